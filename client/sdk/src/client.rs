@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_api::{Epoch, ErrorCode, Hold, Problem};
-use holdfast_model::Command;
+use holdfast_model::{Command, Description};
 use reqwest::Method;
 use reqwest::header::HeaderValue;
 use serde::Serialize;
@@ -93,6 +93,14 @@ impl Client {
         client
     }
 
+    /// Returns a client whose movements record `name` as their `staff`, from model version 8 on. Its writes are never coalesced.
+    #[must_use]
+    pub fn with_staff(&self, name: &Description) -> Self {
+        let mut client = self.with_transport(self.transport().with_staff(name));
+        (client.cluster.coalescer, client.fast_path) = (None, None);
+        client
+    }
+
     /// Sets how often this client and its clones probe a node that responds. The default and minimum is one second. A fleet of
     /// clients should probe less often, which delays the discovery of new members. A stalled request then waits for a tenth of the
     /// interval, up to three seconds, before it looks for another leader.
@@ -113,7 +121,7 @@ impl Client {
     #[must_use]
     pub fn with_coalescing(&self) -> Self {
         let mut client = self.clone();
-        if !self.transport().has_epoch() {
+        if !self.transport().has_own_headers() {
             (client.cluster.coalescer, client.fast_path) = (Some(Arc::default()), Some(Arc::default()));
         }
         client

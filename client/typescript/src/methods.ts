@@ -27,6 +27,11 @@ export class Methods extends BaseClient {
     return this.list("GET /items/{itemId}", { path: { itemId }, query }, (page) => page.rows, options);
   }
 
+  /** Iterates by id over the caller's stores that have rows. */
+  stockedStores(query: ListQuery<"GET /inventory"> = {}, options?: ReadOptions): Paginated<api.StockedStore, api.StockedStorePage> {
+    return this.list("GET /inventory", { query }, (page) => page.stores, options);
+  }
+
   /** Iterates over the oversold rows in all of the caller's stores. */
   oversoldRows(query: ListQuery<"GET /oversold"> = {}, options?: ReadOptions): Paginated<api.Row, api.RowPage> {
     return this.list("GET /oversold", { query }, (page) => page.rows, options);
@@ -132,8 +137,8 @@ export class Methods extends BaseClient {
    * Deletes an item's catalog entry, and keeps its rows. With `correction`, late events do not use the entry
    * either.
    */
-  deleteCatalogItem(itemId: string, options?: WriteOptions & { correction?: boolean | null | undefined }): Promise<api.CatalogItemRef> {
-    return this.write("DELETE /catalog/{itemId}", { path: { itemId }, query: { ...(options?.correction != null && { correction: options.correction }) } }, "key", options);
+  deleteCatalogItem(itemId: string, options?: WriteOptions & { correction?: boolean | null | undefined; ifVersion?: number | null | undefined }): Promise<api.CatalogItemRef> {
+    return this.write("DELETE /catalog/{itemId}", { path: { itemId }, query: { ...(options?.correction != null && { correction: options.correction }), ...(options?.ifVersion != null && { ifVersion: options.ifVersion }) } }, "key", options);
   }
 
   /** Reserves all lines or none. A line names a store or a group. Without `ttlSeconds` the hold never expires. */
@@ -464,6 +469,11 @@ export class Methods extends BaseClient {
   /** Iterates over the matching dead letters, oldest first. */
   deadLetters(query: ListQuery<"GET /dead-letters"> = {}, options?: ReadOptions): Paginated<api.DeadLetter, api.DeadLetterPage> {
     return this.list("GET /dead-letters", { query }, (page) => page.deadLetters, options, { pageSize: 20 });
+  }
+
+  /** Counts dead letters by cause and item, largest group first. */
+  deadLetterGroups(query: { storeId?: string; cause?: string; itemId?: string; code?: string; letters?: number; limit?: number } = {}, options?: ReadOptions): Promise<api.DeadLetterGroups> {
+    return this.read("GET /dead-letter-groups", { query }, options);
   }
 
   /** Marks a dead letter for replay by the sync service. */

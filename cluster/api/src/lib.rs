@@ -87,6 +87,12 @@ pub mod header {
     /// The cursor of the last event that a feed client received.
     pub const LAST_EVENT_ID: &str = "last-event-id";
 
+    /// Encodes a [`STAFF`] value.
+    #[must_use]
+    pub fn staff_value(name: &holdfast_model::Description) -> String {
+        crate::path_segment(name.as_str()).to_string()
+    }
+
     /// Decodes a [`STAFF`] value, or returns `None` if it is invalid.
     #[must_use]
     pub fn staff_name(value: &[u8]) -> Option<holdfast_model::Description> {

@@ -50,6 +50,7 @@ const FLOOR: &[Access] = &[
     StocktakeRoute::Counter.access(),
     ReversalRoute::Reverse.access(),
     RegistryRoute::ListLetters.access(),
+    RegistryRoute::GroupLetters.access(),
     DlqRoute::List.access(),
 ];
 

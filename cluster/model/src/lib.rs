@@ -20,10 +20,10 @@ mod version;
 
 pub use inventory::{
     Admission, Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Footprint, Frozen, FrozenCatalog,
-    FrozenStore, History, HoldCursor, HoldFilter, Inventory, LineQuery, LineScan, ListValidator,
-    MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability,
-    Piece, PieceReader, Replay, RerouteSearches, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot,
-    STRANDED_UNITS, Scan, ScopeCheck, Stats, TransferFilter, Verdict, Violation,
+    FrozenStore, History, HoldCursor, HoldFilter, Inventory, LetterGroupQuery, LetterGroupView, LineQuery,
+    LineScan, ListValidator, MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope,
+    Page, PairAvailability, Piece, PieceReader, Replay, RerouteSearches, RestoreError, ReversalQuery,
+    RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan, ScopeCheck, Stats, TransferFilter, Verdict, Violation,
 };
 pub use types::commands::action::Action;
 pub use types::commands::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};

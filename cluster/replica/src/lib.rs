@@ -31,7 +31,7 @@ pub use open::{automatic_node_id, force_new_cluster};
 pub use replica::Replica;
 pub use start::Parts;
 pub use storage::applied_state::ApplyObserver;
-pub use storage::ledger::store_index::{LedgerScan, ScanOrder};
+pub use storage::ledger::store_index::{Author, LedgerScan, ScanOrder};
 pub use storage::meters::Meters;
 pub use types::{
     AdminError, ArchiveError, ArchiveStatus, LedgerError, Member, MemberStatus, NodeId, Options, ReadError,

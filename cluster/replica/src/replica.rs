@@ -16,7 +16,7 @@ use crate::host::{Host, ProductionHost};
 use crate::membership::change;
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::storage::ledger::Reader;
-use crate::storage::ledger::store_index::LedgerScan;
+use crate::storage::ledger::store_index::{Author, LedgerScan};
 use crate::storage::meters::Meters;
 use crate::types::{
     AdminError, LedgerError, Member, MemberStatus, NodeId, ReadError, Role, Status, SubmitError, Submitted,
@@ -79,6 +79,19 @@ impl<H: Host> Replica<H> {
     pub fn scan_ledger(&self, scan: &mut LedgerScan<'_>, limit: usize) -> Result<Vec<Record>, LedgerError> {
         self.check_kept(Seq(scan.remaining.start))?;
         self.0.state.store_index.scan(&self.0.state.ledger, scan, limit)
+    }
+
+    /// Like [`Self::scan_ledger`], for the records of a caller or a person.
+    ///
+    /// # Errors
+    /// See [`Self::movements`].
+    pub fn scan_authors(
+        &self,
+        scan: &mut LedgerScan<'_, Author>,
+        limit: usize,
+    ) -> Result<Vec<Record>, LedgerError> {
+        self.check_kept(Seq(scan.remaining.start))?;
+        self.0.state.author_index.scan(&self.0.state.ledger, scan, limit)
     }
 
     /// Returns the ledger record `seq`, or `None` if it does not exist yet.

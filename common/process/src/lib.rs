@@ -2,7 +2,7 @@
 //!
 //! Every program uses [`Manual`] for its manual pages and shell completions, expands `~` in its paths, and reads the files that
 //! its settings name with [`read_text`] and [`read_pem`]. The `daemon` feature adds what the node, the order service and the sync
-//! service need as well: settings, logging, the async runtime, shutdown signals and exit codes. The CLI leaves that feature off.
+//! service need as well: settings, logging, the async runtime, shutdown signals and exit codes.
 
 // These macros panic on a closed pipe.
 #![warn(clippy::print_stdout, clippy::print_stderr)]
@@ -27,7 +27,7 @@ pub use holdfast_file::{read_pem, read_text};
 #[cfg(feature = "daemon")]
 pub use lifecycle::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, Process, run_process};
 #[cfg(feature = "daemon")]
-pub use logging::LogOptions;
+pub use logging::{LogOptions, log_to_stderr};
 pub use manual::Manual;
 pub use paths::expand_home;
 #[cfg(feature = "daemon")]

@@ -4,9 +4,9 @@ use std::io::IsTerminal;
 use std::path::PathBuf;
 
 use tracing_appender::non_blocking::WorkerGuard;
-use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::layer::{Layered, SubscriberExt};
 use tracing_subscriber::util::SubscriberInitExt;
-use tracing_subscriber::{EnvFilter, fmt};
+use tracing_subscriber::{EnvFilter, Layer, Registry, fmt};
 
 use crate::log_filter;
 
@@ -58,16 +58,27 @@ pub fn init(program: &str, options: &LogOptions) -> Result<WorkerGuard, String> 
         .build(dir)
         .map_err(|error| format!("log_dir {} cannot be used: {error}", dir.display()))?;
     let (writer, guard) = tracing_appender::non_blocking(files);
-    let people = fmt::layer()
-        .with_writer(std::io::stderr)
-        .with_ansi(std::io::stderr().is_terminal())
-        .with_target(false);
     let machines = fmt::layer().json().flatten_event(true).with_writer(writer);
     tracing_subscriber::registry()
         .with(filter)
-        .with(people)
+        .with(readable_lines())
         .with(machines)
         .try_init()
         .map_err(|error| format!("cannot set up logging: {error}"))?;
     Ok(guard)
+}
+
+/// Installs the global log subscriber of a process that has no directory.
+///
+/// # Errors
+/// Fails if the log level is invalid.
+pub fn log_to_stderr(level: &str) -> Result<(), String> {
+    let filter = EnvFilter::try_new(log_filter::directives(level)?)
+        .map_err(|error| format!("log_level must be a level or directives, got {level:?}: {error}"))?;
+    let subscriber = tracing_subscriber::registry().with(filter).with(readable_lines());
+    subscriber.try_init().map_err(|error| format!("cannot set up logging: {error}"))
+}
+
+fn readable_lines() -> impl Layer<Layered<EnvFilter, Registry>> {
+    fmt::layer().with_writer(std::io::stderr).with_ansi(std::io::stderr().is_terminal()).with_target(false)
 }

@@ -4,25 +4,18 @@
 //! The page reads and changes everything through this node's API, with the credentials of its user. Its files therefore
 //! contain no secrets and grant no rights.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::LazyLock;
 
 use axum::extract::Path;
-use axum::http::header::{
-    CACHE_CONTROL, CONTENT_SECURITY_POLICY, ETAG, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS,
-};
 use axum::http::{HeaderValue, Uri};
 use axum::response::Response;
 use holdfast_api::routes::DashboardRoute;
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_http::response::{problem, with_body};
+use holdfast_http::assets::{CSS, File, HTML, JS, SVG, respond, version_of};
+use holdfast_http::response::problem;
 use holdfast_http::{Routes, endpoint};
 use serde_json::json;
 
-const HTML: &str = "text/html; charset=utf-8";
-const CSS: &str = "text/css; charset=utf-8";
-const JS: &str = "text/javascript; charset=utf-8";
-const SVG: &str = "image/svg+xml";
 const PNG: &str = "image/png";
 const MANIFEST: &str = "application/manifest+json";
 const TEXT: &str = "text/plain; charset=utf-8";
@@ -40,14 +33,8 @@ const WORKER: &str = "store-worker.js";
 
 /// Identifies this build's page and assets, and is the entity tag of each. The service worker compares the tags, so that it never caches
 /// a mix of two releases.
-static VERSION: LazyLock<String> = LazyLock::new(|| {
-    let mut hasher = DefaultHasher::new();
-    (PAGE, POLICY, all_files().collect::<Vec<_>>()).hash(&mut hasher);
-    format!("{:016x}", hasher.finish())
-});
-
-/// An asset, as name, content type and content.
-type File = (&'static str, &'static str, &'static [u8]);
+static VERSION: LazyLock<String> =
+    LazyLock::new(|| version_of((PAGE, POLICY, all_files().collect::<Vec<_>>())));
 
 /// Defines `FILES`, the assets of a module. Paths are relative to the module's source file.
 macro_rules! files {
@@ -120,20 +107,7 @@ fn worker_response(kind: &'static str, content: &[u8]) -> Response {
 }
 
 fn asset_response(kind: &'static str, content: Vec<u8>) -> Response {
-    let mut response = with_body(200, kind, content);
-    let headers = response.headers_mut();
-    for (name, value) in [
-        (CONTENT_SECURITY_POLICY, POLICY),
-        (REFERRER_POLICY, "no-referrer"),
-        (X_CONTENT_TYPE_OPTIONS, "nosniff"),
-        // Browsers must revalidate, because an upgrade changes the files.
-        (CACHE_CONTROL, "no-cache"),
-    ] {
-        headers.insert(name, HeaderValue::from_static(value));
-    }
-    let tag = HeaderValue::try_from(format!("\"{}\"", *VERSION));
-    headers.insert(ETAG, tag.expect("hex digits are valid in a header"));
-    response
+    respond(kind, content, POLICY, &VERSION)
 }
 
 #[cfg(test)]

@@ -66,7 +66,7 @@ function signIn() {
   const why = forgotten();
   openDialog({
     title: text.signIn(),
-    text: `${why ? `${why} ` : ""}${text.needsKey()}`,
+    text: `${why ? `${why} ` : ""}${text.needsKey()} ${text.whereIsKey()}`,
     fields: [{ name: "key", label: text.apiKey(), type: "password" }],
     go: text.signIn(),
     ...DIALOG_WORDS,

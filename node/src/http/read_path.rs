@@ -11,8 +11,12 @@ use crate::errors::{of_archive_error, of_read_error};
 use crate::http::App;
 
 /// The query rules for the node's read routes: `consistency` is always accepted, and a repeated parameter is an error.
-const RULES: QueryRules =
-    QueryRules { rejects_duplicates: true, always_known: &["consistency"], reports_limit_as_number: true };
+const RULES: QueryRules = QueryRules {
+    rejects_duplicates: true,
+    lists: &[],
+    always_known: &["consistency"],
+    reports_limit_as_number: true,
+};
 
 /// Parses the query of a URI whose route accepts the parameters in `known`.
 ///
@@ -20,6 +24,18 @@ const RULES: QueryRules =
 /// If a parameter is malformed, repeated or unknown. No parameter may be ignored silently.
 pub fn parse_query(uri: &Uri, known: &[&str]) -> Result<Params, Problem> {
     Params::parse(uri, known, RULES)
+}
+
+/// Like [`parse_query`], for a route on which the parameters in `lists` may be repeated.
+///
+/// # Errors
+/// As for [`parse_query`].
+pub fn parse_query_with_lists(
+    uri: &Uri,
+    known: &[&str],
+    lists: &'static [&'static str],
+) -> Result<Params, Problem> {
+    Params::parse(uri, known, QueryRules { lists, ..RULES })
 }
 
 /// Parses an optional parameter whose value must be one of the names in `choices`.

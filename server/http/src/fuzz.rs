@@ -10,8 +10,12 @@ use crate::query::{Params, QueryRules};
 
 const KNOWN: [&str; 5] = ["after", "limit", "storeId", "verbose", "cursor"];
 
-const STRICT: QueryRules =
-    QueryRules { rejects_duplicates: true, always_known: &["consistency"], reports_limit_as_number: true };
+const STRICT: QueryRules = QueryRules {
+    rejects_duplicates: true,
+    lists: &[],
+    always_known: &["consistency"],
+    reports_limit_as_number: true,
+};
 
 proptest! {
     #![proptest_config(cases(1))]

@@ -10,6 +10,7 @@
 //! It does not use io_uring: container runtimes block that by default, so it would need a second socket implementation.
 
 mod arrival;
+pub mod assets;
 pub mod body;
 mod connection;
 mod cors;

@@ -21,6 +21,8 @@ const DEFAULT_PAGE: usize = 100;
 pub struct QueryRules {
     /// Rejects a parameter that is given twice. Otherwise the last value wins.
     pub rejects_duplicates: bool,
+    /// Parameters that may be repeated all the same, for [`Params::ids`].
+    pub lists: &'static [&'static str],
     /// Parameters that every route accepts.
     pub always_known: &'static [&'static str],
     /// Selects the error message for an invalid `limit`. If true, a non-numeric value and an out-of-range value get different
@@ -31,12 +33,14 @@ pub struct QueryRules {
 impl QueryRules {
     /// The query parsing rules of the order service and the sync service.
     pub const SERVICES: Self =
-        Self { rejects_duplicates: false, always_known: &[], reports_limit_as_number: false };
+        Self { rejects_duplicates: false, lists: &[], always_known: &[], reports_limit_as_number: false };
 }
 
 /// The parsed query parameters of a request.
 pub struct Params {
     values: BTreeMap<String, String>,
+    /// The earlier values of repeated parameters.
+    repeated: Vec<(String, String)>,
     rules: QueryRules,
 }
 
@@ -56,9 +60,11 @@ impl Params {
     pub fn parse(uri: &Uri, known: &[&str], rules: QueryRules) -> Result<Self, Problem> {
         let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(uri)
             .map_err(|error| malformed(format!("the query cannot be read: {error}")))?;
-        let mut values = BTreeMap::new();
+        let (mut values, mut repeated) = (BTreeMap::new(), Vec::new());
         for (name, value) in pairs {
-            if rules.rejects_duplicates && values.contains_key(&name) {
+            if rules.lists.contains(&name.as_str()) {
+                repeated.extend(values.remove_entry(&name));
+            } else if rules.rejects_duplicates && values.contains_key(&name) {
                 return Err(malformed(format!("{name} is given twice")));
             }
             values.insert(name, value);
@@ -66,7 +72,7 @@ impl Params {
         let is_known = |name: &str| known.contains(&name) || rules.always_known.contains(&name);
         match values.keys().find(|name| !is_known(name)) {
             Some(name) => Err(malformed(format!("there is no parameter {name:?} here"))),
-            None => Ok(Self { values, rules }),
+            None => Ok(Self { values, repeated, rules }),
         }
     }
 
@@ -120,6 +126,15 @@ impl Params {
     /// If the value cannot be parsed.
     pub fn id<T: std::str::FromStr<Err: std::fmt::Display>>(&self, name: &str) -> Result<Option<T>, Problem> {
         self.text(name).map(id).transpose()
+    }
+
+    /// Parses every value of a parameter in [`QueryRules::lists`] as an ID.
+    ///
+    /// # Errors
+    /// If a value cannot be parsed.
+    pub fn ids<T: std::str::FromStr<Err: std::fmt::Display>>(&self, name: &str) -> Result<Vec<T>, Problem> {
+        let earlier = self.repeated.iter().filter(|(key, _)| key == name).map(|(_, value)| value.as_str());
+        earlier.chain(self.text(name)).map(id).collect()
     }
 
     /// The page size from the `limit` parameter, or the default.

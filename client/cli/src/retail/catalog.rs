@@ -60,6 +60,9 @@ pub enum CatalogCommand {
         /// The change corrects a mistake, so it also applies to events that occurred earlier and arrive late
         #[arg(long)]
         correction: bool,
+        /// Change nothing unless the entry has this version, which catalog get shows
+        #[arg(long, value_name = "VERSION")]
+        if_version: Option<u64>,
     },
 }
 
@@ -98,6 +101,9 @@ pub struct PutArgs {
     /// The change corrects a mistake, so it also applies to events that occurred earlier and arrive late
     #[arg(long)]
     correction: bool,
+    /// Change nothing unless the entry has this version, which catalog get shows. With 0, it must not exist
+    #[arg(long, value_name = "VERSION")]
+    if_version: Option<u64>,
 }
 
 /// Arguments of `holdfast catalog scale-labels`.
@@ -174,13 +180,18 @@ impl CatalogCommand {
         let entry = match self {
             Self::Put(args) => client.put_catalog_item(args.item.clone(), args.into_entry()?).await?,
             Self::ScaleLabels(args) => return args.run(client, out).await,
-            Self::Get { item } => client.catalog_item(&item).await?,
+            Self::Get { item } => {
+                let entry = client.catalog_item(&item).await?;
+                out.print(&entry, |entry| table(slice::from_ref(entry)))?;
+                entry.version.inspect(|version| out.note(&format!("version {version}")));
+                return Ok(());
+            }
             Self::Merge(args) => args.run(client).await?,
             Self::Find(args) => return args.run(client, out).await,
             Self::List(args) => return args.run(client, out, None).await,
-            Self::Delete { item, correction } => {
+            Self::Delete { item, correction, if_version } => {
                 let mut body = CatalogDeletion::new();
-                body.correction = correction;
+                (body.correction, body.if_version) = (correction, if_version);
                 client.delete_catalog_item_with(&item, &body).await?;
                 return out
                     .print(&json!({"itemId": item}), |_| one_row(&["deleted"], vec![item.to_string()]));
@@ -199,6 +210,7 @@ impl PutArgs {
         (entry.name, entry.components, entry.correction) = (self.name, self.component, self.correction);
         (entry.tracked, entry.keep_quantities) = (self.tracked, self.keep_quantities);
         entry.unit = (self.no_unit || unit.is_some()).then_some(unit);
+        entry.if_version = self.if_version;
         Ok(entry)
     }
 }

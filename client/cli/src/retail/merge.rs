@@ -16,6 +16,9 @@ pub struct MergeArgs {
     /// What a store that has rows of both items has on hand afterwards. Required if there is such a store
     #[arg(long, ignore_case = true)]
     balances: Option<Balances>,
+    /// Change nothing unless the merged item's entry has this version, which catalog get shows
+    #[arg(long, value_name = "VERSION")]
+    if_version: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
@@ -34,6 +37,7 @@ impl MergeArgs {
             Balances::Add => MergeBalances::Add,
             Balances::Keep => MergeBalances::Keep,
         });
+        body.if_version = self.if_version;
         client.merge_item(self.item, body).await
     }
 }

@@ -4,7 +4,7 @@ use clap::Args;
 use comfy_table::Table;
 use futures_util::{StreamExt, TryStreamExt};
 use holdfast_sdk::api::{NewReversal, Record};
-use holdfast_sdk::model::{ItemId, Reason, Reference, StoreId};
+use holdfast_sdk::model::{Actor, Description, ItemId, Reason, Reference, StoreId};
 use holdfast_sdk::{Client, MovementQuery};
 
 use crate::output::Output;
@@ -28,6 +28,12 @@ pub struct Movements {
     /// Show only records with this external reference, oldest first
     #[arg(long)]
     reference: Option<Reference>,
+    /// Show only records of this API key or token subject, oldest first
+    #[arg(long, conflicts_with = "at_seq")]
+    actor: Option<Actor>,
+    /// Show only movements with this staff name, oldest first
+    #[arg(long, value_name = "NAME", conflicts_with = "at_seq")]
+    staff: Option<Description>,
     /// Show only records after this sequence number, oldest first
     #[arg(long)]
     after: Option<u64>,
@@ -42,17 +48,19 @@ pub struct Movements {
 impl Movements {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let wanted = paging::one_more(self.limit);
+        let is_filtered = self.reference.is_some() || self.actor.is_some() || self.staff.is_some();
         let found: Vec<Record> = match (row_name::filter(self.row, self.store, self.item), self.at_seq) {
             ((Some(store), Some(item)), Some(seq)) => {
                 let then = client.row_at(&store, &item, seq).await?;
                 return out.print(&then, past_row_table);
             }
-            ((Some(store), Some(item)), None) if self.after.is_none() && self.reference.is_none() => {
+            ((Some(store), Some(item)), None) if self.after.is_none() && !is_filtered => {
                 client.history(&store, &item).take(wanted).try_collect().await?
             }
             (filter, _) => {
                 let mut query = MovementQuery::default();
                 ((query.store_id, query.item_id), query.reference) = (filter, self.reference);
+                (query.actor, query.staff) = (self.actor, self.staff);
                 let found = paging::collect(wanted, async |after: Option<u64>, size| {
                     (query.after, query.limit) = (after.or(self.after), Some(size));
                     client.find_movements(&query).await.map(|page| (page.movements, page.next))

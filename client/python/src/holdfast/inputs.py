@@ -557,6 +557,8 @@ class BatchCommandDeleteCatalogItem(TypedDict):
     correction: ReadOnly[NotRequired[bool]]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If set, the request is refused with `version_conflict` unless the entry has this `version`."""
     itemId: ReadOnly[ItemId | UUID]
     op: ReadOnly[Literal["deleteCatalogItem"]]
 
@@ -737,6 +739,8 @@ class ItemMerge(TypedDict):
 
     balances: ReadOnly[NotRequired[MergeBalances | None]]
     """Whether to add the balances, or keep the target's. Required if any store has rows of both items."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If set, the request is refused with `version_conflict` unless the merged item's entry has this `version`, or with 0 does not exist."""
     into: ReadOnly[ItemId | UUID]
     """The item that takes over its stock, open claims, incoming goods and codes. It need not exist."""
 
@@ -1457,6 +1461,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     correction: ReadOnly[NotRequired[bool]]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     itemId: ReadOnly[ItemId | UUID]
     keepQuantities: ReadOnly[NotRequired[bool]]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
@@ -1609,6 +1615,8 @@ class CatalogEntry(TypedDict):
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     correction: ReadOnly[NotRequired[bool]]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: ReadOnly[NotRequired[bool]]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: ReadOnly[NotRequired[ItemName | None]]

@@ -207,7 +207,7 @@ request may have taken effect.
 - `security_off`: The operation requires authentication to be enabled.
 - `dead_letter_exists`: A dead letter with this id has a different store or body.
 - `below_zero`: The adjustment would make available stock negative.
-- `version_conflict`: The row's version differs from `expectedVersion`.
+- `version_conflict`: The version of the row, order or catalog entry differs from `expectedVersion` or `ifVersion`.
 - `transfer_exists`: A transfer with this id was created with different parameters.
 - `over_receipt`: The receipt is for more units than are still in transit.
 - `transfer_conflict`: The operation is not valid in the transfer's current state.
@@ -943,6 +943,8 @@ class CatalogItem(TypedDict):
     """False if the item's events move nothing, and otherwise absent."""
     unit: NotRequired[Unit | None]
     """How files, tills and pages state the item's quantities, if not as whole pieces."""
+    version: NotRequired[int | None]
+    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
 
 
 @final

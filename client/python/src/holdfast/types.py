@@ -373,7 +373,7 @@ request may have taken effect.
 - `security_off`: The operation requires authentication to be enabled.
 - `dead_letter_exists`: A dead letter with this id has a different store or body.
 - `below_zero`: The adjustment would make available stock negative.
-- `version_conflict`: The row's version differs from `expectedVersion`.
+- `version_conflict`: The version of the row, order or catalog entry differs from `expectedVersion` or `ifVersion`.
 - `transfer_exists`: A transfer with this id was created with different parameters.
 - `over_receipt`: The receipt is for more units than are still in transit.
 - `transfer_conflict`: The operation is not valid in the transfer's current state.
@@ -2217,6 +2217,8 @@ class BatchCommandDeleteCatalogItem(TypedDict):
     correction: NotRequired[bool]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If set, the request is refused with `version_conflict` unless the entry has this `version`."""
     itemId: ItemId
     op: Literal["deleteCatalogItem"]
 
@@ -2317,6 +2319,8 @@ class CatalogItem(TypedDict):
     """False if the item's events move nothing, and otherwise absent."""
     unit: NotRequired[Unit | None]
     """How files, tills and pages state the item's quantities, if not as whole pieces."""
+    version: NotRequired[int | None]
+    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
 
 
 @final
@@ -2570,6 +2574,20 @@ class GroupStores(TypedDict):
 
 
 @final
+class GroupedLetter(TypedDict):
+    """A dead letter without its body."""
+
+    at: str
+    """When it was first stored, in RFC 3339."""
+    deadLetterId: str
+    """The letter's id."""
+    reason: str
+    """The most recent reason why it failed."""
+    storeId: StoreId
+    """The store that the message was addressed to or came from."""
+
+
+@final
 class Heartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
@@ -2642,6 +2660,8 @@ class ItemMerge(TypedDict):
 
     balances: NotRequired[MergeBalances | None]
     """Whether to add the balances, or keep the target's. Required if any store has rows of both items."""
+    ifVersion: NotRequired[int | None]
+    """If set, the request is refused with `version_conflict` unless the merged item's entry has this `version`, or with 0 does not exist."""
     into: ItemId
     """The item that takes over its stock, open claims, incoming goods and codes. It need not exist."""
 
@@ -3349,6 +3369,26 @@ class SourcedLineBody(TypedDict):
 
 
 @final
+class StockedStore(TypedDict):
+    """A store that has rows."""
+
+    rows: int
+    """Its number of rows."""
+    storeId: StoreId
+    """The store."""
+
+
+@final
+class StockedStorePage(TypedDict):
+    """One page of stores."""
+
+    next: StoreId | None
+    """The value of `after` for the next page, or null on the last page."""
+    stores: list[StockedStore]
+    """The stores, ordered by id."""
+
+
+@final
 class Stocktake(TypedDict):
     """A stocktake, without its lines."""
 
@@ -3808,6 +3848,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     correction: NotRequired[bool]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     itemId: ItemId
     keepQuantities: NotRequired[bool]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
@@ -3961,6 +4003,8 @@ class CatalogEntry(TypedDict):
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     correction: NotRequired[bool]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
+    ifVersion: NotRequired[int | None]
+    """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: NotRequired[bool]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: NotRequired[ItemName | None]
@@ -3983,6 +4027,40 @@ class ConfirmHold(TypedDict):
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     reacquire: NotRequired[bool]
     """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
+
+
+@final
+class DeadLetterGroup(TypedDict):
+    """The dead letters with one kind, cause and item or barcode."""
+
+    cause: str
+    """The code with which the letters' reasons start, such as `unknown_item`."""
+    code: NotRequired[Code | None]
+    """The barcode that they are about. All labels of a weighed item share one."""
+    count: int
+    """The number of letters."""
+    direction: str
+    """`TO_STORE` or `FROM_STORE`."""
+    itemId: NotRequired[ItemId | None]
+    """The item that they are about."""
+    kind: str
+    """`FAILURE` if nothing was booked or delivered, or `NOTICE` if a person must make a decision."""
+    letters: list[GroupedLetter]
+    """The oldest letters, in creation order."""
+    newestAt: str
+    """When the newest letter was stored, in RFC 3339."""
+    stores: int
+    """The number of stores that have any."""
+
+
+@final
+class DeadLetterGroups(TypedDict):
+    """The groups of dead letters."""
+
+    complete: bool
+    """False if there are more groups or letters than these."""
+    groups: list[DeadLetterGroup]
+    """The groups, largest first."""
 
 
 @final

@@ -4,7 +4,7 @@
 use holdfast_api::routes::{HoldRoute, MovementRoute, OrderRoute, ReportRoute, StockRoute, TransferRoute};
 use holdfast_api::time::Timestamp;
 use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, Report, RowPage, TransferPage};
-use holdfast_model::{ItemId, Owner, Reference, StoreId};
+use holdfast_model::{Actor, Description, ItemId, Owner, Reference, StoreId};
 
 use crate::transport::url::{Url, path};
 use crate::{Client, Error};
@@ -106,6 +106,10 @@ pub struct MovementQuery {
     pub item_id: Option<ItemId>,
     /// The record's external reference.
     pub reference: Option<Reference>,
+    /// The API key or token subject that sent the record's command.
+    pub actor: Option<Actor>,
+    /// The person whom that caller named.
+    pub staff: Option<Description>,
     /// The sequence number to start after, such as the `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
@@ -167,6 +171,8 @@ impl Client {
             .with("storeId", query.store_id.as_ref())
             .with("itemId", query.item_id.as_ref())
             .with("reference", query.reference.as_ref())
+            .with("actor", query.actor.as_ref())
+            .with("staff", query.staff.as_ref())
             .with("after", query.after)
             .with("limit", query.limit);
         self.get(&url.0).await

@@ -1,13 +1,15 @@
 //! Webhook subscriptions and dead letters.
 
 use holdfast_api::routes::RegistryRoute;
-use holdfast_api::{DeadLetter, NewDeadLetter, NewFilteredSubscription, Retire, Subscription};
-use holdfast_model::{Command, DeadLetterId, LetterAction, SubscriptionAction, SubscriptionId};
+use holdfast_api::{
+    DeadLetter, DeadLetterGroups, NewDeadLetter, NewFilteredSubscription, Retire, Subscription,
+};
+use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 use serde_json::Value;
 
 use crate::routes::ids::{new_dead_letter_id, new_subscription_id};
 use crate::routes::write::at;
-use crate::transport::url::path;
+use crate::transport::url::{Url, path};
 use crate::{Client, Error};
 
 /// Webhook subscriptions and dead letters.
@@ -55,6 +57,17 @@ impl Client {
     /// Returns a dead letter.
     pub async fn get_dead_letter(&self, letter: DeadLetterId) -> Result<DeadLetter, Error> {
         self.get(&path(RegistryRoute::GetLetter, &[&letter])).await
+    }
+
+    /// Returns the `limit` largest groups of dead letters with one cause and item, in one store or in all.
+    pub async fn dead_letter_groups(
+        &self,
+        store: Option<&StoreId>,
+        limit: usize,
+    ) -> Result<DeadLetterGroups, Error> {
+        let url =
+            Url(path(RegistryRoute::GroupLetters, &[])).with("storeId", store).with("limit", Some(limit));
+        self.get(&url.0).await
     }
 
     /// Marks a dead letter for replay by the sync service.

@@ -1,7 +1,7 @@
-//! Heartbeats, and whether stores are silent.
+//! The list of stores, their heartbeats, and whether stores are silent.
 
-use holdfast_api::routes::{StoreListRoute, StoreRoute};
-use holdfast_api::{Heartbeat, Retire, StoreStatus, StoreStatusPage};
+use holdfast_api::routes::{StockRoute, StoreListRoute, StoreRoute};
+use holdfast_api::{Heartbeat, Retire, StockedStore, StockedStorePage, StoreStatus, StoreStatusPage};
 use holdfast_model::{Command, StoreId};
 
 use crate::routes::write::at;
@@ -31,6 +31,20 @@ impl Client {
     /// Returns what the cluster knows from a store's heartbeats.
     pub async fn store_status(&self, store: &StoreId) -> Result<StoreStatus, Error> {
         self.get(&path(StoreRoute::Get, &[store])).await
+    }
+
+    /// Returns the caller's stores that have rows, ordered by ID.
+    pub async fn stocked_stores(&self) -> Result<Vec<StockedStore>, Error> {
+        let (mut stores, mut after) = (Vec::new(), None::<StoreId>);
+        loop {
+            let url = Url(path(StockRoute::ListStores, &[])).with("limit", Some(PAGE_SIZE));
+            let page: StockedStorePage = self.get(&url.with("after", after.as_ref()).0).await?;
+            stores.extend(page.stores);
+            after = page.next;
+            if after.is_none() {
+                return Ok(stores);
+            }
+        }
     }
 
     /// Returns the caller's stores that send heartbeats, or only the silent ones, ordered by ID.

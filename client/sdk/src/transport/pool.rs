@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_api::{CLIENT_IDLE_LIMIT, Epoch, header};
+use holdfast_model::Description;
 use holdfast_tls::{ClientConfig, Trust};
 use parking_lot::Mutex;
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
@@ -26,6 +27,8 @@ pub struct Transport {
     traceparent: Option<HeaderValue>,
     /// The value of the `Holdfast-Epoch` header.
     epoch: Option<Epoch>,
+    /// The value of the `Holdfast-Staff` header.
+    staff: Option<Arc<str>>,
 }
 
 /// The HTTP client and its connections. It is rebuilt when the trusted CA certificates change.
@@ -90,7 +93,15 @@ impl Transport {
         let credential =
             options.api_key.as_deref().map(|key| bearer(&format!("Bearer {key}"))).transpose()?;
         let pool = Arc::new(pool);
-        Ok(Self { pool, scheme, credential, is_on_behalf: false, traceparent: None, epoch: None })
+        Ok(Self {
+            pool,
+            scheme,
+            credential,
+            is_on_behalf: false,
+            traceparent: None,
+            epoch: None,
+            staff: None,
+        })
     }
 
     /// Starts a request to `node`, with the credential and the trace context.
@@ -102,6 +113,10 @@ impl Transport {
         };
         let request = match &self.epoch {
             Some(epoch) => request.header(header::EPOCH, epoch.as_str()),
+            None => request,
+        };
+        let request = match &self.staff {
+            Some(staff) => request.header(header::STAFF, &**staff),
             None => request,
         };
         match &self.traceparent {
@@ -125,9 +140,14 @@ impl Transport {
         Self { epoch: Some(epoch.clone()), ..self.clone() }
     }
 
-    /// Whether requests name an epoch. They cannot be coalesced with those of other callers then.
-    pub const fn has_epoch(&self) -> bool {
-        self.epoch.is_some()
+    /// Returns a copy whose writes name the person who makes them.
+    pub fn with_staff(&self, name: &Description) -> Self {
+        Self { staff: Some(header::staff_value(name).into()), ..self.clone() }
+    }
+
+    /// Whether requests name an epoch or a person. They cannot be coalesced with those of other callers then.
+    pub const fn has_own_headers(&self) -> bool {
+        self.epoch.is_some() || self.staff.is_some()
     }
 
     /// Returns a copy that sends the given trace context.
@@ -142,7 +162,7 @@ impl Transport {
 
     /// Returns a copy that shares only the connection pool, and sends no credential or trace context.
     pub fn anonymous(&self) -> Self {
-        Self { credential: None, traceparent: None, epoch: None, ..self.clone() }
+        Self { credential: None, traceparent: None, epoch: None, staff: None, ..self.clone() }
     }
 
     /// Whether requests are forwarded for another caller.

@@ -5,6 +5,9 @@ use holdfast_model::{self as model, Action, Code, Command, ItemId, ItemName, Qua
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::parameters::present;
 
+/// The most items that one read of the catalog can name. Their ids must fit in the request line.
+pub const MAX_NAMED_ITEMS: usize = 200;
+
 open_requests! {
     /// Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed.
     CatalogEntry {
@@ -32,6 +35,9 @@ open_requests! {
         /// Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         keep_quantities: bool,
+        /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Replaces the cluster's scale-label rules.
@@ -48,6 +54,9 @@ open_requests! {
         /// Whether this corrects a mistake, and so also applies to late events that occurred before it.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         correction: bool,
+        /// If set, the request is refused with `version_conflict` unless the entry has this `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// A barcode of an item.
@@ -90,6 +99,9 @@ open_responses! {
         /// If the id is an alias, the item into which it was merged.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         merged_into: Option<ItemId>,
+        /// The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        version: Option<u64>,
     }
 
     /// The rules by which the cluster reads the labels of its stores' scales.
@@ -168,6 +180,7 @@ impl CatalogEntry {
         Command::PutCatalogItem(Box::new(entry)).with_tagged(|tagged| {
             (tagged.correction, tagged.tracked) = (self.correction, self.tracked);
             (tagged.unit, tagged.keep_quantities) = (self.unit, self.keep_quantities);
+            tagged.if_version = self.if_version;
         })
     }
 }
@@ -176,7 +189,9 @@ impl CatalogDeletion {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, item: ItemId) -> Command {
-        Command::DeleteCatalogItem { item }.with_tagged(|tagged| tagged.correction = self.correction)
+        Command::DeleteCatalogItem { item }.with_tagged(|tagged| {
+            (tagged.correction, tagged.if_version) = (self.correction, self.if_version);
+        })
     }
 }
 
@@ -209,6 +224,7 @@ impl From<&model::CatalogItem> for CatalogItem {
             tracked: !entry.tagged.untracked,
             unit: entry.tagged.unit.clone(),
             merged_into: entry.tagged.merged_into.clone(),
+            version: Some(entry.version()),
         }
     }
 }

@@ -13,6 +13,9 @@ open_requests! {
         /// Whether to add the balances, or keep the target's. Required if any store has rows of both items.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         balances: Option<MergeBalances>,
+        /// If set, the request is refused with `version_conflict` unless the merged item's entry has this `version`, or with 0 does not exist.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 }
 
@@ -20,6 +23,7 @@ impl ItemMerge {
     /// Converts the body into the command for one step of the merge.
     #[must_use]
     pub fn into_command(self, item: ItemId) -> Command {
-        Action::Merge(Merge::new(item, self.into, self.balances)).into()
+        Command::from(Action::Merge(Merge::new(item, self.into, self.balances)))
+            .with_tagged(|tagged| tagged.if_version = self.if_version)
     }
 }

@@ -60,6 +60,11 @@ pub(crate) mod openapi {
                         "storeId",
                         "Only items that this store has a row for. It excludes the other filters.",
                     )
+                    .parameter(serde_json::json!({
+                        "name": "itemId", "in": "query", "explode": true,
+                        "description": "Only the entries of these items. It excludes the other filters.",
+                        "schema": {"type": "array", "items": {"type": "string"}, "maxItems": crate::MAX_NAMED_ITEMS},
+                    }))
                     .query::<bool>("kits", "Only kits.")
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()
@@ -83,6 +88,7 @@ pub(crate) mod openapi {
                         Code::CatalogFull,
                         Code::UnitConflict,
                         Code::ItemMerged,
+Code::VersionConflict,
                     ]),
                 CatalogRoute::Delete => document
                     .operation(
@@ -94,6 +100,7 @@ pub(crate) mod openapi {
                         "correction",
                         "Whether the entry was a mistake, so that late events do not use it either.",
                     )
+                    .query::<u64>("ifVersion", "Refuses the request unless the entry has this `version`.")
                     .changes()
                     .answers::<CatalogItemRef>(200, "The item.")
                     .refuses(&[
@@ -101,6 +108,7 @@ pub(crate) mod openapi {
                         Code::UnitConflict,
                         Code::ItemMerged,
                         Code::UnsupportedMediaType,
+Code::VersionConflict,
                     ]),
                 CatalogRoute::Merge => document
                     .operation(route, "mergeItem", "Rename an item, or merge it into another")
@@ -108,7 +116,8 @@ pub(crate) mod openapi {
                     .changes()
                     .answers::<CatalogItem>(200, "The target's entry, once every store has moved.")
                     .refuses(&[Code::UnknownItem, Code::MergeConflict, Code::ItemMerged, Code::KitConflict])
-                    .refuses(&[Code::InvalidCatalogItem, Code::CatalogFull, Code::QuantityOutOfRange]),
+                    .refuses(&[Code::InvalidCatalogItem, Code::CatalogFull, Code::QuantityOutOfRange])
+.refuses(&[Code::VersionConflict]),
                 CatalogRoute::ScaleLabels => document
                     .operation(route, "scaleLabels", "Get the rules by which scale labels are read")
                     .looks()

@@ -43,7 +43,7 @@ operations! {
 
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
-    use holdfast_model::{ItemId, Reference, RunId, StoreId};
+    use holdfast_model::{Actor, Description, ItemId, Reference, RunId, StoreId};
     use serde_json::json;
 
     use super::{FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
@@ -72,6 +72,8 @@ pub(crate) mod openapi {
                     .query::<ItemId>("itemId", "Filter by item.")
                     .query::<Reference>("reference", "Only records with exactly this reference.")
                     .query::<RunId>("runId", "Only the movements of this import or stocktake.")
+                    .query::<Actor>("actor", "Only the records of this API key or token subject.")
+                    .query::<Description>("staff", "Only the movements with exactly this staff name.")
                     .refuses(&[Code::UnknownRun])
                     .pages()
                     .looks()

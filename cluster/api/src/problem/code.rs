@@ -111,7 +111,7 @@ codes! {
     DeadLetterExists = "dead_letter_exists", 409, "The dead letter id is already in use";
     /// The adjustment would make available stock negative.
     BelowZero = "below_zero", 409, "Available stock would go below zero";
-    /// The row's version differs from `expectedVersion`.
+    /// The version of the row, order or catalog entry differs from `expectedVersion` or `ifVersion`.
     VersionConflict = "version_conflict", 409, "The row is not at the expected version";
     /// A transfer with this id was created with different parameters.
     TransferExists = "transfer_exists", 409, "The transfer id is already in use";

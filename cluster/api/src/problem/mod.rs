@@ -227,7 +227,7 @@ impl From<&Refusal> for Problem {
                     .with("delta", *delta)
             }
             Refusal::VersionConflict { current_version } => {
-                Self::new(Code::VersionConflict, format!("the row or order is at version {current_version}; read it again, and check that the change still applies"))
+                Self::new(Code::VersionConflict, format!("the record is at version {current_version}; read it again, and check that the change still applies"))
                     .with("currentVersion", *current_version)
             }
             Refusal::CursorCompacted { oldest } => {

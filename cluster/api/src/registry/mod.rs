@@ -1,10 +1,12 @@
 //! Webhook subscriptions and dead letters.
 
 mod bodies;
+mod groups;
 mod post_url;
 pub(crate) mod routes;
 #[cfg(feature = "openapi")]
 pub(crate) mod webhooks;
 
 pub use bodies::*;
+pub use groups::*;
 pub use post_url::*;

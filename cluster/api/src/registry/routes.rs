@@ -21,6 +21,7 @@ families! {
         GetLetter: ("GET", "/dead-letters/{deadLetterId}", ADMIN, AllStores),
         RemoveLetter: ("DELETE", "/dead-letters/{deadLetterId}", ADMIN, AllStores),
         RequeueLetter: ("POST", "/dead-letters/{deadLetterId}/requeue", ADMIN, AllStores),
+        GroupLetters: ("GET", "/dead-letter-groups", STOCK, Parameter),
     }
 }
 
@@ -46,13 +47,14 @@ operations! {
 
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
-    use holdfast_model::StoreId;
+    use holdfast_model::{ItemId, StoreId};
 
     use super::RegistryRoute;
     use crate::openapi::{DeadLetterRef, Document, SubscriptionRef};
     use crate::problem::ErrorCode as Code;
     use crate::registry::{
-        DeadLetter, DeadLetterPage, NewDeadLetter, NewFilteredSubscription, Subscription, SubscriptionPage,
+        DeadLetter, DeadLetterGroups, DeadLetterPage, NewDeadLetter, NewFilteredSubscription, Subscription,
+        SubscriptionPage,
     };
     use crate::wire::parameters::Retire;
     use crate::wire::route::Route;
@@ -103,6 +105,19 @@ pub(crate) mod openapi {
                     .pages()
                     .looks()
                     .answers::<DeadLetterPage>(200, "A page of dead letters."),
+                RegistryRoute::GroupLetters => document
+                    .operation(route, "deadLetterGroups", "Count dead letters by cause and item")
+                    .query::<StoreId>("storeId", "Filter by store.")
+                    .query::<String>("cause", "Only groups with this cause, such as `unknown_item`.")
+                    .query::<ItemId>("itemId", "Only groups about this item.")
+                    .query::<holdfast_model::Code>("code", "Only groups about this barcode.")
+                    .query::<u64>(
+                        "letters",
+                        "How many of each group's oldest letters to list. Defaults to 1.",
+                    )
+                    .pages()
+                    .looks()
+                    .answers::<DeadLetterGroups>(200, "The largest groups."),
                 RegistryRoute::GetLetter => document
                     .operation(route, "deadLetter", "Get a dead letter")
                     .looks()

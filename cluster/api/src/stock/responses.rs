@@ -1,9 +1,39 @@
 //! Response bodies for stock rows.
 
-use holdfast_model::{RowView, SignalBasis};
+use holdfast_model::{RowView, SignalBasis, StoreId};
 
 use crate::transfers::IncomingTransfer;
-use crate::wire::macros::bodies;
+use crate::wire::macros::{bodies, open_responses};
+
+open_responses! {
+    /// A store that has rows.
+    StockedStore {
+        /// The store.
+        store_id: StoreId,
+        /// Its number of rows.
+        rows: u64,
+    }
+
+    /// One page of stores.
+    StockedStorePage {
+        /// The stores, ordered by id.
+        stores: Vec<StockedStore>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<StoreId>,
+    }
+}
+
+impl StockedStorePage {
+    /// Creates a page from each store and its number of rows.
+    #[must_use]
+    pub fn new(stores: Vec<(StoreId, u64)>, has_more: bool) -> Self {
+        let next = stores.last().filter(|_| has_more).map(|(last, _)| last.clone());
+        Self {
+            stores: stores.into_iter().map(|(store_id, rows)| StockedStore { store_id, rows }).collect(),
+            next,
+        }
+    }
+}
 
 bodies! {
     /// The stock of one item in one store.

@@ -26,6 +26,7 @@ families! {
         Retire: ("POST", "/inventory/{storeId}/items/{itemId}/retire", STOCK, Named),
         Reactivate: ("POST", "/inventory/{storeId}/items/{itemId}/reactivate", STOCK, Named),
         OrdersAtRisk: ("GET", "/inventory/{storeId}/items/{itemId}/orders-at-risk", READ, Named),
+        ListStores: ("GET", "/inventory", READ, LookedUp),
     }
     /// Routes for groups of stores.
     GroupRoute {
@@ -77,7 +78,7 @@ operations! {
 
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
-    use holdfast_model::GroupId;
+    use holdfast_model::{GroupId, StoreId};
 
     use super::{AvailabilityRoute, GroupRoute, StockRoute};
     use crate::openapi::codes::LEDGER;
@@ -86,7 +87,7 @@ pub(crate) mod openapi {
     use crate::problem::ErrorCode as Code;
     use crate::stock::{
         Adjustment, Availability, AvailabilityQuery, Group, GroupPage, GroupStores, NewCount, NewReceipt,
-        NewRow, Row, RowPage, RowPolicy, Sale,
+        NewRow, Row, RowPage, RowPolicy, Sale, StockedStorePage,
     };
     use crate::wire::parameters::Retire;
     use crate::wire::route::Route;
@@ -129,6 +130,12 @@ pub(crate) mod openapi {
                     .pages()
                     .looks()
                     .answers::<RowPage>(200, "A page of rows."),
+                StockRoute::ListStores => document
+                    .operation(route, "stockedStores", "List the caller's stores that have rows")
+                    .query::<StoreId>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<StockedStorePage>(200, "A page of stores."),
                 StockRoute::ListOversold => document
                     .operation(route, "oversoldRows", "List the oversold rows of all of the caller's stores")
                     .query::<u64>("after", "The `next` value of the previous page.")

@@ -29,10 +29,10 @@ pub use admission::{Admission, Footprint, MAX_ENTRY_WORK, Verdict};
 pub use audit::{Audit, CompactReplay, Replay, RowSlot, STRANDED_UNITS, Violation};
 pub use snapshot::{Frozen, FrozenStore, Piece, PieceReader, RestoreError};
 pub use state::{
-    CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter, Inventory, LineQuery,
-    LineScan, ListValidator, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page,
-    PairAvailability, RerouteSearches, ReversalQuery, RowFilter, RowHead, Scan, ScopeCheck, Stats,
-    TransferFilter,
+    CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter, Inventory,
+    LetterGroupQuery, LetterGroupView, LineQuery, LineScan, ListValidator, MAX_LOOKUP_MOVEMENTS, OrderQuery,
+    OrderSelection, OutOfScope, Page, PairAvailability, RerouteSearches, ReversalQuery, RowFilter, RowHead,
+    Scan, ScopeCheck, Stats, TransferFilter,
 };
 
 use self::commands::{Step, Success};

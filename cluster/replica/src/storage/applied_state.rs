@@ -13,7 +13,7 @@ use crate::storage::archive::Archive;
 use crate::storage::digest_history::DigestHistory;
 use crate::storage::history_log::HistoryMark;
 use crate::storage::ledger::Ledger;
-use crate::storage::ledger::store_index::StoreIndex;
+use crate::storage::ledger::store_index::{Author, LedgerIndex};
 use crate::storage::meters::Meters;
 use crate::storage::tail_cache::TailCache;
 use crate::types::{Impediment, LedgerError, LogIdRecord, MembershipRecord};
@@ -38,7 +38,8 @@ pub struct State {
     /// The ledger records of all applied entries.
     pub ledger: Ledger,
     /// The ledger's records by store, as far as they have been read.
-    pub store_index: StoreIndex,
+    pub store_index: LedgerIndex<holdfast_model::StoreId>,
+    pub author_index: LedgerIndex<Author>,
     /// The records that applied entries have evicted.
     pub archive: Archive,
     /// This member's counters and latency histograms.
@@ -125,7 +126,8 @@ impl State {
             digests: Mutex::default(),
             observer,
             ledger,
-            store_index: StoreIndex::default(),
+            store_index: LedgerIndex::default(),
+            author_index: LedgerIndex::default(),
             archive,
             meters: Meters::default(),
             is_low_on_space: AtomicBool::new(false),

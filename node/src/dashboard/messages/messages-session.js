@@ -21,6 +21,11 @@ export const text = messages({
     es: "El servidor requiere una clave. Se guarda en esta pestaña hasta que cierre la sesión o la pestaña.",
     pt: "O servidor exige uma chave. Ela fica nesta aba até você sair ou fechá-la.",
   },
+  whereIsKey: {
+    en: "Your administrator gives you a key. On a cluster that holdfast dev up started, it is in the file .holdfast/credentials/admin-key.",
+    es: "Su administrador le entrega una clave. En un clúster iniciado con holdfast dev up, está en el archivo .holdfast/credentials/admin-key.",
+    pt: "Seu administrador fornece uma chave. Em um cluster iniciado com holdfast dev up, ela está no arquivo .holdfast/credentials/admin-key.",
+  },
   apiKey: { en: "API key", es: "Clave de API", pt: "Chave de API" },
   malformedKey: {
     en: "A key has printable ASCII characters alone, and no spaces.",

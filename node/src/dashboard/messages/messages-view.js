@@ -25,6 +25,11 @@ export const text = messages({
   store: { en: "Store", es: "Tienda", pt: "Loja" },
   storeId: { en: "Store id", es: "Código de la tienda", pt: "Código da loja" },
   open: { en: "Open", es: "Abrir", pt: "Abrir" },
+  storeItems: {
+    en: { one: "{count} item", other: "{count} items" },
+    es: { one: "{count} artículo", other: "{count} artículos" },
+    pt: { one: "{count} item", other: "{count} itens" },
+  },
   openStore: { en: "Open a store", es: "Abrir una tienda", pt: "Abrir uma loja" },
   noStore: { en: "This key has no store", es: "Esta clave no tiene tienda", pt: "Esta chave não tem loja" },
   askForKey: {

@@ -92,10 +92,13 @@ export const timeOfDay = (timestamp) => TIME.format(new Date(timestamp));
  * A day and time in the device's zone. The month is a word, so that it cannot be taken for the day.
  * @param {string | number} timestamp
  */
-export function dateTime(timestamp) {
+export const dateTime = (timestamp) => `${day(timestamp)} ${timeOfDay(timestamp)}`;
+
+/** @param {string | number} timestamp */
+export function day(timestamp) {
   const date = new Date(timestamp);
   const year = date.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
-  return `${isToday(timestamp) ? TODAY : date.toLocaleDateString(locale, { day: "numeric", month: "short", year })} ${timeOfDay(timestamp)}`;
+  return isToday(timestamp) ? TODAY : date.toLocaleDateString(locale, { day: "numeric", month: "short", year });
 }
 
 /** @typedef {string | { one: string, other: string }} Wording The parameter `count` selects the singular or the plural. */

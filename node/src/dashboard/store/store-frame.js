@@ -1,9 +1,11 @@
 // @ts-check
 // The store view's header and menu, which replace the operator's page, and the screen on which an operator chooses a store.
 
+import { languageSwitch } from "./components.js";
 import { byId, h } from "./dom.js";
-import { LANGUAGES, chooseLanguage, language } from "./locale.js";
+import { language } from "./locale.js";
 import { text } from "./messages-view.js";
+import { list } from "./store-api.js";
 import { emptyState, heading, icon, userText } from "./store-dom.js";
 import { address, currentRoute, navigate } from "./store-route.js";
 
@@ -16,14 +18,6 @@ export function replacePage(header, ...content) {
   document.documentElement.lang = language;
   const logo = h("img", { src: "/dashboard/icon.svg", alt: "", width: 28, height: 28 });
   document.body.prepend(h("div", { id: "store" }, h("header", { class: "s-header" }, logo, header), ...content));
-}
-
-/** @returns {HTMLSelectElement} */
-export function languageSwitch() {
-  const options = Object.entries(LANGUAGES).map(([code, name]) => h("option", { value: code, lang: code, selected: code === language }, name));
-  const select = h("select", { id: "store-language", "aria-label": text.language() }, options);
-  select.addEventListener("change", () => chooseLanguage(select.value));
-  return select;
 }
 
 /**
@@ -60,7 +54,29 @@ export function askForStore(caller) {
     event.preventDefault();
     location.hash = address({ store: field.value.trim() });
   });
-  const content = caller.stores === null ? form : emptyState(text.noStore(), text.askForKey());
+  const stores = h("ul", { class: "s-card s-flush s-rows s-choose", id: "store-list", hidden: true });
+  const content = caller.stores === null ? [form, stores] : emptyState(text.noStore(), text.askForKey());
+  // Without the list, as when the node cannot be reached, the id can still be typed.
+  if (caller.stores === null) offerStores(stores, field).catch(() => {});
   mount(caller, "", [], h("main", {}, heading(text.openStore()), content));
   addEventListener("hashchange", () => location.reload());
+}
+
+/**
+ * Lists the stores whose ids contain what has been typed.
+ * @type {(element: HTMLElement, field: HTMLInputElement) => Promise<void>}
+ */
+async function offerStores(element, field) {
+  /** @type {import("./api-types.js").StockedStore[]} */
+  const stores = (await list("/inventory", "stores", {}, Infinity)).items;
+  function show() {
+    const typed = field.value.trim().toLowerCase();
+    const matching = stores.filter(({ storeId }) => storeId.toLowerCase().includes(typed));
+    const link = (/** @type {(typeof stores)[number]} */ { storeId, rows }) =>
+      h("a", { class: "s-row", href: address({ store: storeId }) }, h("span", { class: "s-label" }, userText(storeId)), h("small", {}, text.storeItems({ count: rows })));
+    element.replaceChildren(...matching.map((store) => h("li", {}, link(store))));
+    element.hidden = matching.length === 0;
+  }
+  field.addEventListener("input", show);
+  show();
 }

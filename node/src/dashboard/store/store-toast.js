@@ -1,9 +1,9 @@
 // @ts-check
 // The message that tells the outcome of an action or a scan.
 
+import { button } from "./components.js";
 import { h } from "./dom.js";
 import { text } from "./messages-view.js";
-import { button } from "./store-dom.js";
 
 const TOAST_MS = 6000;
 /** Long enough to read the message and decide to undo. */

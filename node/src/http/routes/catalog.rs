@@ -5,7 +5,8 @@ use axum::http::Uri;
 use axum::http::header::CONTENT_LENGTH;
 use holdfast_api::routes::CatalogRoute;
 use holdfast_api::{
-    CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, ErrorCode, NewScaleLabels, Problem, ScaleLabels,
+    CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, ErrorCode, MAX_NAMED_ITEMS, NewScaleLabels,
+    Problem, ScaleLabels,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -17,7 +18,7 @@ use crate::auth::Principal;
 use crate::blocking::blocking;
 use crate::http::App;
 use crate::http::paging::{page_response, read_page};
-use crate::http::read_path::{await_consistency, choice, parse_query};
+use crate::http::read_path::{await_consistency, choice, parse_query, parse_query_with_lists};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes that search, read, put and delete catalog entries.
@@ -34,7 +35,11 @@ pub fn routes() -> Routes<App> {
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["code", "q", "kits", "storeId", "after", "limit"])?;
+    let params = parse_query_with_lists(
+        &uri,
+        &["code", "q", "kits", "storeId", "itemId", "after", "limit"],
+        &["itemId"],
+    )?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     let code = params.id::<Code>("code")?;
     let words = params
@@ -48,8 +53,22 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     if store.is_some() && (code.is_some() || words.is_some() || only_kits) {
         return Err(malformed("storeId cannot be combined with code, q or kits").into());
     }
+    let named = params.ids::<ItemId>("itemId")?;
+    if !named.is_empty()
+        && (store.is_some() || code.is_some() || words.is_some() || only_kits || after.is_some())
+    {
+        return Err(malformed("itemId cannot be combined with storeId, code, q, kits or after").into());
+    }
+    if named.len() > MAX_NAMED_ITEMS {
+        return Err(malformed(format!("itemId may be given at most {MAX_NAMED_ITEMS} times")).into());
+    }
     principal.may_see_stores(store.as_slice())?;
     await_consistency(&app, &params).await?;
+    if !named.is_empty() {
+        let found =
+            app.replica().read(|it| Vec::from_iter(named.iter().filter_map(|item| it.catalog_item(item))));
+        return Ok(json(200, &CatalogPage::new(found.iter().map(CatalogItem::from).collect(), None)));
+    }
     if let Some(store) = store {
         let page = read_page(&app, after, limit, |inventory, after, limit| {
             inventory.scan_store_catalog(&store, after, limit)
@@ -129,8 +148,15 @@ async fn delete(State(app): State<App>, Path(item): Path<String>, request: Reque
     let item = id(&item)?;
     let mut body: CatalogDeletion = buffered.json()?;
     // Released clients may send any other query, which is ignored.
-    if buffered.parts.uri.query().is_some_and(|query| query.contains("correction")) {
-        body.correction |= parse_query(&buffered.parts.uri, &["correction"])?.boolean("correction")?;
+    if buffered
+        .parts
+        .uri
+        .query()
+        .is_some_and(|query| query.contains("correction") || query.contains("ifVersion"))
+    {
+        let params = parse_query(&buffered.parts.uri, &["correction", "ifVersion"])?;
+        body.correction |= params.boolean("correction")?;
+        body.if_version = params.number("ifVersion")?.or(body.if_version);
     }
     let request = keyed(body.into_command(item), "catalog/delete", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, false).await)

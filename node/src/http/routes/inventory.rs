@@ -5,7 +5,7 @@ use axum::http::Uri;
 use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
     Adjustment, ErrorCode, LineConfirmation, LineReservation, NewCount, NewReceipt, NewRow, OrdersAtRisk,
-    Problem, Release, Retire, Row, RowPage, RowPolicy, Sale,
+    Problem, Release, Retire, Row, RowPage, RowPolicy, Sale, StockedStorePage,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -32,6 +32,7 @@ pub fn routes() -> Routes<App> {
         StockRoute::ListByStore => endpoint(store_rows),
         StockRoute::ListByItem => endpoint(item_rows),
         StockRoute::ListOversold => endpoint(oversold_rows),
+        StockRoute::ListStores => endpoint(stocked_stores),
         StockRoute::Create => endpoint(new_sku),
         StockRoute::Remove => endpoint(remove),
         StockRoute::Adjust => endpoint(adjust),
@@ -106,6 +107,15 @@ async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri)
         next: page.next,
     })
     .await
+}
+
+async fn stocked_stores(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["after", "limit"])?;
+    let (after, limit) = (params.id::<StoreId>("after")?, params.limit()?);
+    await_consistency(&app, &params).await?;
+    let (stores, has_more) =
+        app.replica().read(|it| it.stocked_stores(principal.stores(), after.as_ref(), limit));
+    page_response(&app, stores.len(), move || StockedStorePage::new(stores, has_more)).await
 }
 
 async fn oversold_rows(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {

@@ -10,8 +10,10 @@ use holdfast_api::{ErrorCode, Movement, MovementPage, NewReversal, Problem, Reco
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{ItemId, Reference, Refusal, RowView, RunId, Seq, StoreId, VERSION_8};
-use holdfast_replica::{LedgerError, LedgerScan, Replica, ScanOrder};
+use holdfast_model::{
+    Actor, Description, ItemId, Reference, Refusal, RowView, RunId, Seq, StoreId, VERSION_8,
+};
+use holdfast_replica::{Author, LedgerError, LedgerScan, Replica, ScanOrder};
 use tokio::sync::Semaphore;
 
 use super::inventory::{names, unknown_item};
@@ -25,7 +27,7 @@ use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 /// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
 const MAX_SCANNED_RECORDS: usize = 100_000;
 
-/// A page of one store also ends early once it has added this many records to the store index, which takes under a second.
+/// A page of one store or author also ends early once it has added this many records to its index, which takes under a second.
 const MAX_INDEXED_RECORDS: usize = 500_000;
 
 /// The records that a list reads before other lists get a turn.
@@ -72,12 +74,16 @@ fn find_run(app: &App, run: RunId) -> Result<Run, Problem> {
 }
 
 async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["after", "before", "limit", "storeId", "itemId", "reference", "runId"])?;
+    let params = parse_query(
+        &uri,
+        &["after", "before", "limit", "storeId", "itemId", "reference", "runId", "actor", "staff"],
+    )?;
     let run = params.id::<RunId>("runId")?;
     let reference = params.id::<Reference>("reference")?;
     let (mut after, limit) = (Seq(params.number("after")?.unwrap_or(0)), params.limit()?);
     let before = params.number("before")?;
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
+    let (actor, staff) = (params.id::<Actor>("actor")?, params.id::<Description>("staff")?);
     await_consistency(&app, &params).await?;
     let mut last = app.replica().applied_seq();
     if after > last {
@@ -89,7 +95,7 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
         (after, last) = (after.max(Seq(run.first_seq - 1)), Seq(run.last_seq));
     }
     let mut page = PageScan {
-        filter: RecordFilter { store, item, reference, run },
+        filter: RecordFilter { store, item, reference, run, actor, staff },
         order: if before.is_some() { ScanOrder::NewestFirst } else { ScanOrder::OldestFirst },
         limit,
         remaining: after.next().0..last.next().0.min(before.unwrap_or(u64::MAX)),
@@ -119,6 +125,8 @@ struct RecordFilter {
     item: Option<ItemId>,
     reference: Option<Reference>,
     run: Option<RunId>,
+    actor: Option<Actor>,
+    staff: Option<Description>,
 }
 
 impl RecordFilter {
@@ -127,6 +135,14 @@ impl RecordFilter {
             && self.item.as_ref().is_none_or(|item| Some(item) == record.item())
             && self.reference.as_ref().is_none_or(|reference| Some(reference) == reference_of(record))
             && (self.run.is_none() || self.run == run_of(record))
+            && self.actor.as_ref().is_none_or(|actor| Some(actor) == record.actor())
+            && self.staff.as_ref().is_none_or(|staff| Some(staff) == record.staff())
+    }
+
+    /// The author to look up, unless the store's index serves. Devices keep that one in memory.
+    fn indexed_author(&self) -> Option<Author> {
+        let author = self.staff.clone().map(Author::Staff).or_else(|| self.actor.clone().map(Author::Actor));
+        author.filter(|_| self.store.is_none())
     }
 }
 
@@ -156,8 +172,7 @@ impl PageScan {
             // Reads grow with the number of records that the filter has rejected.
             let rejected = self.scanned - self.found.len();
             let count = (self.limit - self.found.len() + rejected).min(MAX_SCANNED_RECORDS - self.scanned);
-            let mut scan = LedgerScan::new(self.filter.store.as_slice(), self.remaining.clone(), self.order);
-            let records = match replica.scan_ledger(&mut scan, count.min(RECORDS_PER_TURN)) {
+            let (records, remaining) = match self.read(replica, count.min(RECORDS_PER_TURN)) {
                 // Like a row's history, such a list ends where the ledger begins.
                 Err(LedgerError::Compacted { oldest }) if self.order == ScanOrder::NewestFirst => {
                     self.remaining.start = oldest.0;
@@ -166,16 +181,33 @@ impl PageScan {
                 records => records?,
             };
             self.scanned += records.len();
-            self.indexed += scan.indexed;
             let matching = records.into_iter().filter(|record| self.filter.matches(record));
             self.found.extend(matching.take(self.limit - self.found.len()));
             match (self.found.get(self.limit - 1), self.order) {
-                (None, _) => self.remaining = scan.remaining,
+                (None, _) => self.remaining = remaining,
                 (Some(last), ScanOrder::OldestFirst) => self.remaining.start = last.seq().next().0,
                 (Some(last), ScanOrder::NewestFirst) => self.remaining.end = last.seq().0,
             }
         }
         Ok(())
+    }
+
+    /// Reads up to `count` candidates. Also returns the sequence numbers that remain after them.
+    fn read(
+        &mut self,
+        replica: &Replica,
+        count: usize,
+    ) -> Result<(Vec<holdfast_model::Record>, Range<u64>), LedgerError> {
+        let seqs = self.remaining.clone();
+        let (records, remaining, indexed) = if let Some(author) = self.filter.indexed_author() {
+            let mut scan = LedgerScan::new(std::slice::from_ref(&author), seqs, self.order);
+            (replica.scan_authors(&mut scan, count)?, scan.remaining, scan.indexed)
+        } else {
+            let mut scan = LedgerScan::new(self.filter.store.as_slice(), seqs, self.order);
+            (replica.scan_ledger(&mut scan, count)?, scan.remaining, scan.indexed)
+        };
+        self.indexed += indexed;
+        Ok((records, remaining))
     }
 
     /// The `after` or `before` of the next page, if there is one.

@@ -5,14 +5,15 @@ use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
-    DeadLetter, DeadLetterPage, ErrorCode, NewDeadLetter, NewFilteredSubscription, Problem, Retire,
-    Subscription, SubscriptionPage, letter_status,
+    DeadLetter, DeadLetterGroups, DeadLetterPage, ErrorCode, MAX_GROUPED_LETTERS, NewDeadLetter,
+    NewFilteredSubscription, Problem, Retire, Subscription, SubscriptionPage, letter_status,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    Command, DeadLetterId, Direction, LetterAction, Role, StoreId, SubscriptionAction, SubscriptionId,
+    Code, Command, DeadLetterId, Direction, ItemId, LetterAction, LetterGroupQuery, Role, StoreId,
+    SubscriptionAction, SubscriptionId,
 };
 
 use crate::auth::Principal;
@@ -33,6 +34,7 @@ pub fn routes() -> Routes<App> {
         RegistryRoute::Unsubscribe => endpoint(unsubscribe),
         RegistryRoute::KeepLetter => endpoint(keep_letter),
         RegistryRoute::ListLetters => endpoint(letters),
+        RegistryRoute::GroupLetters => endpoint(letter_groups),
         RegistryRoute::GetLetter => endpoint(letter),
         RegistryRoute::RemoveLetter => endpoint(remove_letter),
         RegistryRoute::RequeueLetter => endpoint(requeue_letter),
@@ -152,8 +154,7 @@ async fn letters(State(app): State<App>, parts: Parts) -> HandlerResult {
     await_consistency(&app, &params).await?;
     let mut page =
         app.replica().read(|inventory| inventory.dead_letters(store.as_ref(), status, after, limit));
-    // The letters of webhooks tell of subscriptions, which only an administrator may read.
-    if Principal::of(&parts).is_some_and(|caller| !caller.roles.allow(Role::Admin)) {
+    if !sees_webhook_letters(&parts) {
         page.items.retain(|letter| letter.direction == Direction::FromStore);
     }
     let lines = page.items.iter().map(|letter| 1 + letter.body.as_bytes().len() / LINE_BYTES).sum();
@@ -162,6 +163,29 @@ async fn letters(State(app): State<App>, parts: Parts) -> HandlerResult {
         DeadLetterPage { dead_letters, next: page.next }
     })
     .await
+}
+
+/// The letters of webhooks tell of subscriptions, which only an administrator may read.
+fn sees_webhook_letters(parts: &Parts) -> bool {
+    Principal::of(parts).is_none_or(|caller| caller.roles.allow(Role::Admin))
+}
+
+async fn letter_groups(State(app): State<App>, parts: Parts) -> HandlerResult {
+    let params = parse_query(&parts.uri, &["storeId", "cause", "itemId", "code", "letters", "limit"])?;
+    let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
+    let (code, limit) = (params.id::<Code>("code")?, params.limit()?);
+    let letters = usize::try_from(params.number("letters")?.unwrap_or(1)).unwrap_or(usize::MAX);
+    if letters == 0 || letters.saturating_mul(limit) > MAX_GROUPED_LETTERS {
+        return Err(malformed(format!("letters times limit must be 1 to {MAX_GROUPED_LETTERS}")).into());
+    }
+    let mut query = LetterGroupQuery::default();
+    (query.store, query.item, query.code) = (store.as_ref(), item.as_ref(), code.as_ref());
+    (query.cause, query.letters) = (params.text("cause"), letters);
+    query.only_from_stores = !sees_webhook_letters(&parts);
+    await_consistency(&app, &params).await?;
+    let (groups, is_complete) = app.replica().read(|inventory| inventory.dead_letter_groups(&query, limit));
+    let lines = groups.iter().map(|group| group.oldest.len()).sum();
+    page_response(&app, lines, move || DeadLetterGroups::new(&groups, is_complete)).await
 }
 
 async fn letter(State(app): State<App>, Path(text): Path<String>, uri: Uri) -> HandlerResult {

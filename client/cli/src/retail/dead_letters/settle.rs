@@ -8,13 +8,16 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{ArgGroup, Args};
 use futures_util::TryStreamExt;
 use holdfast_sdk::api::{BatchCommand, CatalogEntry, ErrorCode, ItemCode, ItemMerge, Problem};
-use holdfast_sdk::model::{Command, DeadLetterId, ItemId, LetterAction, Quantity, Refusal, StoreId};
+use holdfast_sdk::model::{
+    Command, DeadLetterId, ItemId, LetterAction, Quantity, Refusal, StoreId, VERSION_8,
+};
 use holdfast_sdk::{Client, Error};
 use holdfast_service::events::{self, Destination, EventStatus, Openings, Quantities, reused};
 use serde::Serialize;
 use serde_json::json;
 
 use super::groups::{Filter, Summarized, describe_deletion};
+use crate::model_version;
 use crate::output::confirm::{Confirmation, Loss};
 use crate::output::failure::{CliResult, Failure};
 use crate::output::{Output, quantity};
@@ -127,6 +130,13 @@ impl SettleArgs {
         let (item, code) = match (&self.filter.item, &self.filter.code) {
             (Some(item), _) => (item.clone(), None),
             (None, Some(code)) => match (client.scan(code).await?.items.pop(), &self.map_to) {
+                (Some(known), None)
+                    if self.untrack && known.tracked && has_rows(client, &known.item_id).await? =>
+                {
+                    let stocked =
+                        format!("{code} is a code of {}, which stores stock; use --replay", known.item_id);
+                    return Err(Failure::Usage(stocked));
+                }
                 (Some(known), None) => (known.item_id, None),
                 (Some(known), Some(target)) if known.item_id == *target => return Ok(()),
                 (_, Some(target)) => (target.clone(), Some(code)),
@@ -142,7 +152,11 @@ impl SettleArgs {
         }
         let known = if_known(client.catalog_item(&item).await)?;
         if known.is_none() || code.is_some() || self.untrack {
+            let version = known.as_ref().map_or(Some(0), |known| known.version);
             let mut entry = known.map_or_else(CatalogEntry::new, CatalogEntry::from);
+            if model_version::is_reached(client, VERSION_8).await? {
+                entry.if_version = version;
+            }
             if let Some(code) = code {
                 let mut code = ItemCode::new(code.clone());
                 code.qty = self.qty;

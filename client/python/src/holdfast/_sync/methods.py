@@ -48,6 +48,12 @@ class Methods(Base):
         """Iterates over an item's rows in all stores."""
         return self._pages(types.Row, route("/items/{}", item_id), "rows", {}, page_size, cursor)
 
+    def stocked_stores(
+        self, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> Pages[types.StockedStore]:
+        """Iterates by id over the caller's stores that have rows."""
+        return self._pages(types.StockedStore, "/inventory", "stores", {}, page_size, cursor)
+
     def oversold_rows(
         self, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
     ) -> Pages[types.Row]:
@@ -180,7 +186,12 @@ class Methods(Base):
         return self._send(types.CatalogItem, call)
 
     def delete_catalog_item(
-        self, item_id: Id, *, correction: bool = False, idempotency_key: Id | None = None
+        self,
+        item_id: Id,
+        *,
+        correction: bool = False,
+        if_version: int | None = None,
+        idempotency_key: Id | None = None,
     ) -> types.CatalogItemRef:
         """Deletes an item's catalog entry, and keeps its rows.
 
@@ -188,7 +199,9 @@ class Methods(Base):
         """
         call = write(
             "DELETE",
-            with_query(route("/catalog/{}", item_id), {"correction": correction or None}),
+            with_query(
+                route("/catalog/{}", item_id), {"correction": correction or None, "ifVersion": if_version}
+            ),
             None,
             idempotency_key,
         )
@@ -793,6 +806,30 @@ class Methods(Base):
             page_size,
             cursor,
         )
+
+    def dead_letter_groups(
+        self,
+        *,
+        store_id: Id | None = None,
+        cause: str | None = None,
+        item_id: Id | None = None,
+        code: Id | None = None,
+        letters: int | None = None,
+        limit: int | None = None,
+    ) -> types.DeadLetterGroups:
+        """Counts dead letters by cause and item, largest group first."""
+        call = self._read(
+            "/dead-letter-groups",
+            {
+                "storeId": store_id,
+                "cause": cause,
+                "itemId": item_id,
+                "code": code,
+                "letters": letters,
+                "limit": limit,
+            },
+        )
+        return self._send(types.DeadLetterGroups, call)
 
     def requeue_dead_letter(
         self, dead_letter_id: Id, *, idempotency_key: Id | None = None

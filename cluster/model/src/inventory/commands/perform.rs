@@ -227,7 +227,7 @@ impl Inventory {
                     Action::Chargeback { order, ref payment } => {
                         self.charge_back(step, by, known_order(order)?, payment)
                     }
-                    Action::Merge(ref merge) => self.merge_item(step, by, merge),
+                    Action::Merge(ref merge) => self.merge_item(step, by, merge, conditions.version),
                     Action::SetScaleLabels { ref rules } => self.set_scale_labels(rules),
                     Action::AmendDelivery { transfer, qty, expected_at } => {
                         let ix = subject.ok_or(Refusal::UnknownTransfer { transfer })?;
@@ -237,7 +237,7 @@ impl Inventory {
             }
             Op::Stocktake(id, action) => self.act_on_stocktake(step, by, id, action),
             Op::PutCatalogItem(entry, options) => self.put_catalog_item(entry, options),
-            Op::DeleteCatalogItem(item, is_correction) => self.delete_catalog_item(item, is_correction),
+            Op::DeleteCatalogItem(item, options) => self.delete_catalog_item(item, options),
             Op::SetGroup(group, stores, strategy) => self.set_group(group, stores, strategy),
             Op::DeleteGroup(group) => self.delete_group(group),
             Op::Heartbeat(heartbeat) => self.heartbeat(heartbeat, tagged),

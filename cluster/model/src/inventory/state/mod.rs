@@ -32,7 +32,8 @@ pub use catalog::{CatalogFilter, FrozenCatalog, components_of};
 pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
 pub use history::{Fetched, History};
 pub use lists::{
-    HoldCursor, HoldFilter, ListValidator, OrderQuery, OrderSelection, RowFilter, Scan, TransferFilter,
+    HoldCursor, HoldFilter, LetterGroupQuery, LetterGroupView, ListValidator, OrderQuery, OrderSelection,
+    RowFilter, Scan, TransferFilter,
 };
 pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};

@@ -234,7 +234,7 @@ impl Inventory {
         numbered_page(&found, limit, |letter| self.letter_view(letter))
     }
 
-    fn letter_view(&self, letter: &DeadLetter) -> DeadLetterView {
+    pub(super) fn letter_view(&self, letter: &DeadLetter) -> DeadLetterView {
         DeadLetterView {
             letter: letter.id,
             store: letter.store.clone(),

@@ -16,6 +16,7 @@ pub mod followed;
 pub mod groups;
 mod hold_lines;
 pub mod holds;
+pub mod letter_groups;
 pub mod list_index;
 pub mod monitors;
 pub mod orders;

@@ -9,11 +9,12 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::digest::{self, DigestKind};
+use super::letter_groups::{GroupKey, LetterGroups};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{
-    ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterStatus, Reason, Secret, Signals,
-    StoreId, SubscriptionId, UtcMillis, WebhookUrl, codec,
+    ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterStatus, LetterSummary, Reason,
+    Secret, Signals, StoreId, SubscriptionId, UtcMillis, WebhookUrl, codec,
 };
 
 /// The number of secrets that are valid at once: the current one, and the previous one that receivers may still use.
@@ -82,6 +83,11 @@ pub trait RegistryRecord: Identified + Clone + Serialize {
         None
     }
 
+    /// The group of a dead letter.
+    fn group(&self) -> Option<GroupKey> {
+        None
+    }
+
     /// The record's contribution to the digest.
     fn digest(&self) -> u128 {
         digest::hash(Self::KIND, &codec::encode(self))
@@ -130,6 +136,12 @@ impl RegistryRecord for DeadLetter {
         Some(self.status)
     }
 
+    fn group(&self) -> Option<GroupKey> {
+        let (store, reason) = (self.store.as_str(), self.reason.as_str());
+        let summary = LetterSummary::of(self.id, store, self.direction, reason, self.body.as_bytes());
+        Some(GroupKey::new(self.direction, summary))
+    }
+
     fn store(&self) -> &StoreId {
         &self.store
     }
@@ -139,13 +151,14 @@ impl RegistryRecord for DeadLetter {
     }
 }
 
-/// A table of records, indexed by id, by creation number, by store and by status.
+/// A table of records, indexed by id, by creation number, by store, by status and by group.
 pub struct RegistryTable<T> {
     records: Slab<T>,
     all: BTreeMap<u64, u32>,
     by_store: BTreeMap<StoreId, BTreeMap<u64, u32>>,
     /// By the discriminant of the status.
     by_status: [BTreeMap<u64, u32>; 2],
+    groups: LetterGroups,
 }
 
 impl<T> Default for RegistryTable<T> {
@@ -155,6 +168,7 @@ impl<T> Default for RegistryTable<T> {
             all: BTreeMap::new(),
             by_store: BTreeMap::new(),
             by_status: Default::default(),
+            groups: LetterGroups::default(),
         }
     }
 }
@@ -174,37 +188,43 @@ impl<T: RegistryRecord> RegistryTable<T> {
         let ix = self.records.insert(record);
         self.all.insert(number, ix);
         self.by_store.entry(store).or_default().insert(number, ix);
-        self.index_status(ix);
+        self.index_content(ix);
     }
 
     /// Changes the record in slot `ix`, except for its id, store and number.
     pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut T)) {
-        self.unindex_status(ix);
+        self.unindex_content(ix);
         change(self.records.get_mut(ix));
-        self.index_status(ix);
+        self.index_content(ix);
     }
 
-    fn index_status(&mut self, ix: u32) {
+    fn index_content(&mut self, ix: u32) {
         let record = self.records.get(ix);
         if let Some(status) = record.status() {
             self.by_status[status as usize].insert(record.number(), ix);
         }
+        if let Some(group) = record.group() {
+            self.groups.insert(group, record.store(), record.number());
+        }
     }
 
-    fn unindex_status(&mut self, ix: u32) {
+    fn unindex_content(&mut self, ix: u32) {
         let record = self.records.get(ix);
         if let Some(status) = record.status() {
             self.by_status[status as usize].remove(&record.number());
         }
+        if let Some(group) = record.group() {
+            self.groups.remove(&group, record.store(), record.number());
+        }
     }
 
-    /// The record in slot `ix`. The caller must not change its id, store, number or status.
+    /// The record in slot `ix`. The caller must not change its id, store, number, status or group.
     pub fn get_mut(&mut self, ix: u32) -> &mut T {
         self.records.get_mut(ix)
     }
 
     pub fn remove(&mut self, ix: u32) -> T {
-        self.unindex_status(ix);
+        self.unindex_content(ix);
         let record = self.records.remove(ix);
         self.all.remove(&record.number());
         if let Some(list) = self.by_store.get_mut(record.store()) {
@@ -238,6 +258,15 @@ impl<T: RegistryRecord> RegistryTable<T> {
         let after = (Bound::Excluded(after), Bound::Unbounded);
         let records = list.into_iter().flat_map(move |list| list.range(after)).map(|(_, &ix)| self.get(ix));
         records.filter(move |record| status.is_none() || record.status() == status)
+    }
+
+    pub const fn groups(&self) -> &LetterGroups {
+        &self.groups
+    }
+
+    /// The record with the creation number `number`, which must exist.
+    pub fn with_number(&self, number: u64) -> &T {
+        self.get(self.all[&number])
     }
 
     pub fn len(&self) -> u64 {

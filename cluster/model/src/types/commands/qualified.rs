@@ -11,8 +11,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
-    Amount, Command, Description, HoldId, LetterBody, Metadata, PaymentId, Reference, Request, Rerouting,
-    RowKey, RunId, SignalBasis, StoreId, Strategy, Target, Unit, UtcMillis, codec,
+    Action, Amount, Command, Description, HoldId, LetterBody, Metadata, PaymentId, Reference, Request,
+    Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy, Target, Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -68,7 +68,7 @@ pub struct CommandOptions {
 tagged! {
     /// The options from model version 8 on. A fact, a new row, a heartbeat, a group and a change of the catalog take only these.
     pub struct TaggedOptions {
-        /// If set, a command on an order is refused unless the order has this version.
+        /// If set, a command on an order or a catalog entry is refused unless that has this version.
         1 => pub if_version: Option<u64>,
         /// The run that the command's movements belong to.
         2 => pub run: Option<RunId>,
@@ -262,6 +262,9 @@ impl Command {
     }
 
     const fn takes_tagged_options(&self) -> bool {
+        if let Self::Action(action) = self {
+            return matches!(**action, Action::Merge(_));
+        }
         matches!(
             self,
             Self::CreateSku { .. }

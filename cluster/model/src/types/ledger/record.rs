@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Actor, Amount, ClusterTime, HoldId, ItemId, Movement, OrderEventDetail, OrderId, OrderStatus, PaymentId,
-    Reason, Reference, Seq, StoreId, UtcMillis,
+    Actor, Amount, ClusterTime, Description, HoldId, ItemId, Movement, OrderEventDetail, OrderId,
+    OrderStatus, PaymentId, Reason, Reference, Seq, StoreId, UtcMillis,
 };
 
 /// The type of an order event.
@@ -180,6 +180,21 @@ impl Record {
             }
         };
         stores.iter().chain(destination).chain(lines.iter().map(|line| &line.store))
+    }
+
+    /// The caller whose command wrote the record.
+    #[must_use]
+    pub const fn actor(&self) -> Option<&Actor> {
+        match self {
+            Self::Movement(movement) => movement.actor.as_ref(),
+            Self::Order(event) => event.actor.as_ref(),
+        }
+    }
+
+    /// The person whom that caller named. Only a movement records one.
+    #[must_use]
+    pub fn staff(&self) -> Option<&Description> {
+        self.movement()?.tagged()?.staff.as_ref()
     }
 
     /// The item of a movement. `None` for an order event.

@@ -42,7 +42,7 @@ pub enum Refusal {
     SkuExists {
         /// The stock row that the command tried to create.
         row: RowKey,
-        /// The row's current version.
+        /// The current version.
         current_version: u64,
     },
     /// There is not enough stock for one or more lines.
@@ -166,7 +166,7 @@ pub enum Refusal {
         /// The requested adjustment.
         delta: i64,
     },
-    /// The row's version differs from the one that the caller expected.
+    /// The version of the row, order or catalog entry differs from the one that the caller expected.
     VersionConflict {
         /// The row's current version.
         current_version: u64,

@@ -2,9 +2,10 @@
 //! every store.
 
 use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
 
 use crate::codec::tagged::tagged;
-use crate::{Code, ItemId, ItemName, Quantity, Unit};
+use crate::{Code, ItemId, ItemName, Quantity, Unit, codec};
 
 /// The most items that the catalog can have had. A deleted item counts until it is put back.
 pub const MAX_CATALOG_ITEMS: u64 = 10_000_000;
@@ -53,6 +54,16 @@ impl CatalogItem {
     #[must_use]
     pub const fn new(item: ItemId) -> Self {
         Self { item, name: None, codes: Vec::new(), components: Vec::new(), tagged: TaggedItem::NONE }
+    }
+
+    /// The value for a conditional write, which is never 0: that stands for an item without an entry.
+    ///
+    /// It is a hash of the content and not a counter. Entries from older releases therefore have one without a migration, and an entry
+    /// that is deleted and put again with other content does not get its old version back.
+    #[must_use]
+    pub fn version(&self) -> u64 {
+        // 48 bits are exact in JavaScript and in a spreadsheet.
+        (xxh3_64(&codec::encode(&(self, &self.tagged))) >> 16).max(1)
     }
 }
 

@@ -2,6 +2,7 @@
 // Enrols this device with the code from an administrator's QR code, and tells a revoked device what to do. `main.js` calls it.
 
 import { Failed, ask } from "./api.js";
+import { languageSwitch } from "./components.js";
 import { h } from "./dom.js";
 import { errorText } from "./errors.js";
 import { device, setDevice, useDevice } from "./key.js";
@@ -10,7 +11,7 @@ import { text } from "./messages-device.js";
 import { Camera } from "./store-camera.js";
 import { isTransient, sleep } from "./store-connection.js";
 import { button, heading, notice, userText } from "./store-dom.js";
-import { languageSwitch, replacePage } from "./store-frame.js";
+import { replacePage } from "./store-frame.js";
 import { storedEntries } from "./store-outbox.js";
 import { address } from "./store-route.js";
 import { randomHex } from "./store-write.js";

@@ -1,6 +1,7 @@
 // @ts-check
 // Quantities as people read and type them: 350 of an item in kg with 3 decimals is 0.350 kg.
 
+import { amountIn } from "./amounts.js";
 import { number, parseNumber } from "./locale.js";
 import { text } from "./messages-view.js";
 import { copy } from "./store-copy.js";
@@ -25,10 +26,7 @@ export const toDecimal = (qty, item) => number(qty, decimalsOf(item), { isGroupe
 export const toWhole = (typed, item) => parseNumber(typed, decimalsOf(item));
 
 /** @type {(qty: number, item: string) => string} */
-export function amount(qty, item) {
-  const unit = unitOf(item);
-  return unit ? `${number(qty, decimalsOf(item))} ${unit.name}` : number(qty);
-}
+export const amount = (qty, item) => amountIn(qty, unitOf(item));
 
 /** @type {(qty: number, item: string) => string} */
 export const signed = (qty, item) => `${qty > 0 ? "+" : ""}${amount(qty, item)}`;

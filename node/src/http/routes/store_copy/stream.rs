@@ -253,6 +253,8 @@ impl CopyStream {
         let encode = move || {
             line.rows = batch.rows.put.iter().map(|row| Row::from(row).into()).collect();
             line.items = batch.items.put.iter().map(Into::into).collect();
+            // A hash does not compress, and no device writes to the catalog.
+            line.items.iter_mut().for_each(|item| item.version = None);
             line.orders =
                 batch.orders.put.into_iter().map(|order| orders::body_for(&principal, order, now)).collect();
             line.blocks =

@@ -67,7 +67,9 @@ async fn the_view_follows_the_key_scope_and_the_url_keeps_the_current_screen() {
     page.click("#store-to-cluster").await;
     page.has("#nodes .node", 1).await;
     page.click("#to-store").await;
+    page.has("#store-list a", 3).await;
     page.fill("#store-name", "S2").await;
+    page.has("#store-list a[href$='store=S2']", 1).await;
     page.click(".s-choose button").await;
     page.has(ROWS, 2).await;
 }

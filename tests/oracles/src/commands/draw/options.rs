@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Command, CommandOptions, HoldView, Line, MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState,
+    Action, Command, CommandOptions, HoldView, Line, MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState,
     Rerouting, RowKey, RunId, SignalBasis, SourcedLine, Strategy, Target, Unit, VERSION_8,
 };
 use uuid::Uuid;
@@ -93,6 +93,7 @@ impl Draw<'_> {
             (on(&[K::Checkout]) || on(&[K::Checkout])).then(|| Rerouting::new(self.group(), self.rng.bool()));
         if self.state.model_version() >= VERSION_8 {
             let (tagged, version) = (&mut options.tagged, order.as_ref().and_then(OrderView::version));
+            let version = version.or_else(|| self.entry_version(&command));
             tagged.if_version = on(version.map(|_| kind).as_slice())
                 .then(|| version.filter(|_| !self.chance(6)).unwrap_or_else(|| self.number(3)));
             tagged.run = on(IMPORTING).then(|| RunId::from_uuid(Uuid::from_u128(self.rng.u128(1..3))));
@@ -113,6 +114,20 @@ impl Draw<'_> {
             tagged.own_only = on(&[K::Reverse, K::Void]) && self.chance(4);
         }
         command.with_options(options)
+    }
+
+    /// The version of the catalog entry that `command` changes, if it changes one.
+    fn entry_version(&self, command: &Command) -> Option<u64> {
+        let item = match command.plain() {
+            Command::PutCatalogItem(entry) => &entry.item,
+            Command::DeleteCatalogItem { item } => item,
+            Command::Action(action) => match &**action {
+                Action::Merge(merge) => &merge.item,
+                _ => return None,
+            },
+            _ => return None,
+        };
+        Some(self.state.catalog_item(item).map_or(0, |entry| entry.version()))
     }
 
     pub fn add_guards(&mut self, command: &mut Command) {

@@ -10,11 +10,10 @@ mod units;
 use std::collections::HashSet;
 
 use holdfast_sdk::api::{BatchCommand, Problem};
-use holdfast_sdk::model::{CatalogItem, Command, ItemId, SHOP_FLOOR_VERSION};
+use holdfast_sdk::model::{CatalogItem, Command, ItemId, SHOP_FLOOR_VERSION, VERSION_8};
 use holdfast_sdk::{Client, Error};
 
 use self::current::CurrentCatalog;
-use self::merge::Change;
 pub use self::report::CatalogReport;
 pub use self::table::CatalogTable;
 pub use self::units::introduce_units;
@@ -44,15 +43,19 @@ pub async fn apply(
 ) -> Result<HashSet<ItemId>, Error> {
     let current = CurrentCatalog::fetch(client, &file).await?;
     let (changes, mut kits) = merge::plan(file, current, stock, is_correction, report);
+    // An entry that somebody changes during the import is reported, and not overwritten.
+    let is_conditional = !changes.is_empty() && model_version::is_reached(client, VERSION_8).await?;
+    let put =
+        |before: Option<&CatalogItem>, after: &CatalogItem| put(before, after, is_correction, is_conditional);
     let bar = out.progress(changes.len() as u64, "catalog");
     if !report.is_dry_run() {
         // A code may move between two items in either direction, so every entry gives up what it loses first.
-        let reduced: Vec<CatalogItem> = changes.iter().filter_map(Change::reduced).collect();
+        let reduced = Vec::from_iter(changes.iter().filter_map(|change| Some((change, change.reduced()?))));
         for entries in reduced.chunks(BATCH) {
             // If one of these is refused, so is the complete entry, which reports it.
             client
                 .batch_repeatable(&Vec::from_iter(
-                    entries.iter().map(|entry| put(Some(entry), entry, is_correction)),
+                    entries.iter().map(|(change, entry)| put(change.before.as_ref(), entry)),
                 ))
                 .await?;
         }
@@ -60,11 +63,12 @@ pub async fn apply(
     for changes in changes.chunks(BATCH) {
         let mut replies = Vec::new();
         if !report.is_dry_run() {
-            replies = client
-                .batch_repeatable(&Vec::from_iter(
-                    changes.iter().map(|change| put(change.before.as_ref(), &change.after, is_correction)),
-                ))
-                .await?;
+            replies =
+                client
+                    .batch_repeatable(&Vec::from_iter(changes.iter().map(|change| {
+                        put(change.reduced().as_ref().or(change.before.as_ref()), &change.after)
+                    })))
+                    .await?;
         }
         for (index, change) in changes.iter().enumerate() {
             let Some(refusal) = replies.get(index).and_then(|reply| reply.result.as_ref().err()) else {
@@ -89,12 +93,18 @@ pub async fn apply(
 }
 
 /// Putting an entry twice has no further effect, so it needs no idempotency key.
-fn put(before: Option<&CatalogItem>, after: &CatalogItem, is_correction: bool) -> BatchCommand {
+fn put(
+    before: Option<&CatalogItem>,
+    after: &CatalogItem,
+    is_correction: bool,
+    is_conditional: bool,
+) -> BatchCommand {
     let mut entry = after.clone();
     let (old, new) =
         (before.map(|before| before.tagged.clone()).unwrap_or_default(), std::mem::take(&mut entry.tagged));
     let command = Command::PutCatalogItem(Box::new(entry)).with_tagged(|it| {
         it.correction = is_correction;
+        it.if_version = is_conditional.then(|| before.map_or(0, CatalogItem::version));
         it.tracked = (new.untracked != old.untracked).then_some(!new.untracked);
         it.unit = (new.unit != old.unit).then_some(new.unit);
     });

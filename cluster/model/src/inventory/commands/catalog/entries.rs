@@ -9,7 +9,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::{
     CatalogItem, CatalogRefusal, Code, ItemId, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
-    MAX_SCALE_LABELS, Outcome, Policy, Quantity, ScaleLabel, TaggedOptions, Unit,
+    MAX_SCALE_LABELS, Outcome, Policy, Quantity, Refusal, ScaleLabel, TaggedOptions, Unit,
 };
 
 /// The most earlier meanings that one code or kit keeps. It allows several changes on each day of the default event window.
@@ -19,12 +19,21 @@ impl Inventory {
     pub(crate) fn put_catalog_item(&mut self, stated: &CatalogItem, options: &TaggedOptions) -> Decision {
         let entry = self.entry_after_put(stated, options);
         self.check_not_alias(&entry.item)?;
+        // The retry of a correction gets here, and finds the entry as it left it.
+        let changes = |_: &u64| self.catalog.get(&entry.item).as_ref() != Some(&entry);
+        self.check_entry_version(&entry.item, options.if_version.filter(changes))?;
         self.check_catalog_item(&entry)?;
         if !options.keep_quantities {
             self.check_unit_change(&entry.item, entry.tagged.unit.as_ref())?;
         }
         self.set_catalog_entry(&entry.item, Some(&entry), options.correction);
         Ok(Success::applied(Outcome::CatalogItem(Box::new(entry))))
+    }
+
+    pub(crate) fn check_entry_version(&self, item: &ItemId, expected: Option<u64>) -> Result<(), Refusal> {
+        let Some(expected) = expected else { return Ok(()) };
+        let current_version = self.catalog.get(item).map_or(0, |entry| entry.version());
+        if current_version == expected { Ok(()) } else { Err(Refusal::VersionConflict { current_version }) }
     }
 
     /// A put keeps the tagged fields that it does not mention, because a released client cannot send them back.
@@ -48,11 +57,12 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Ticked))
     }
 
-    pub(crate) fn delete_catalog_item(&mut self, item: &ItemId, is_correction: bool) -> Decision {
+    pub(crate) fn delete_catalog_item(&mut self, item: &ItemId, options: &TaggedOptions) -> Decision {
         self.catalog.get(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
         self.check_not_alias(item)?;
+        self.check_entry_version(item, options.if_version)?;
         self.check_unit_change(item, None)?;
-        self.set_catalog_entry(item, None, is_correction);
+        self.set_catalog_entry(item, None, options.correction);
         Ok(Success::applied(Outcome::CatalogItemDeleted(item.clone())))
     }
 

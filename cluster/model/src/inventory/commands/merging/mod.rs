@@ -20,8 +20,19 @@ use crate::{
 const KITS_PER_STEP: usize = 32;
 
 impl Inventory {
-    pub(super) fn merge_item(&mut self, step: &mut Step, by: Attribution<'_>, merge: &Merge) -> Decision {
+    pub(super) fn merge_item(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        merge: &Merge,
+        if_version: Option<u64>,
+    ) -> Decision {
         let (mut alias, mut target) = self.merged_entries(merge)?;
+        // The first step changes the entry, so the condition applies only to that step.
+        self.check_entry_version(
+            &merge.item,
+            if_version.filter(|_| self.merged_into(&merge.item).is_none()),
+        )?;
         self.check_not_being_counted(&alias.item, &target.item)?;
         let (mut records, mut receipts) = (0, Vec::new());
         for planned in self.plan_rows(merge)?.iter().take(merge.max_stores.max(1).into()) {

@@ -189,9 +189,7 @@ impl<'a> Converter<'a> {
             Command::Action(ref action) => Op::Action(action, conditions),
             Command::Stocktake { stocktake, ref action } => Op::Stocktake(stocktake, action),
             Command::PutCatalogItem(ref entry) => Op::PutCatalogItem(entry, &self.options.tagged),
-            Command::DeleteCatalogItem { ref item } => {
-                Op::DeleteCatalogItem(item, self.options.tagged.correction)
-            }
+            Command::DeleteCatalogItem { ref item } => Op::DeleteCatalogItem(item, &self.options.tagged),
             Command::SetGroup { ref group, ref stores } => {
                 Op::SetGroup(group, stores, self.options.tagged.strategy)
             }

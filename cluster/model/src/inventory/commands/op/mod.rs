@@ -68,7 +68,7 @@ pub enum Op<'a> {
     Stocktake(StocktakeId, &'a StocktakeAction),
     /// With whether the change is a correction.
     PutCatalogItem(&'a CatalogItem, &'a TaggedOptions),
-    DeleteCatalogItem(&'a ItemId, bool),
+    DeleteCatalogItem(&'a ItemId, &'a TaggedOptions),
     SetGroup(&'a GroupId, &'a [StoreId], Option<Strategy>),
     DeleteGroup(&'a GroupId),
     Heartbeat(&'a Heartbeat),

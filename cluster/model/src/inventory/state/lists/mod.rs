@@ -1,15 +1,17 @@
-//! Filtered lists of rows, holds, orders and transfers. Each file says how its records are indexed, and how a query reads the index.
+//! Filtered lists of rows, holds, orders, transfers and dead letters. Each file says how its records are indexed, and how a query reads the index.
 //!
 //! The index only narrows the candidates, and a list tests each against the whole query. A reader blocks `apply`, so one call does a
 //! bounded amount of work and says where to resume. The node calls again until its page is full.
 
 mod holds;
+mod letters;
 mod orders;
 mod rows;
 mod transfers;
 mod validator;
 
 pub use holds::{HoldCursor, HoldFilter};
+pub use letters::{LetterGroupQuery, LetterGroupView};
 pub use orders::{OrderQuery, OrderSelection};
 pub use rows::RowFilter;
 pub use transfers::TransferFilter;

@@ -1,4 +1,4 @@
-//! The lists of a store's rows and catalog entries, and of oversold rows.
+//! The lists of stores, of a store's rows and catalog entries, and of oversold rows.
 
 use super::orders::MOVABLE;
 use super::{Inventory, MAX_EXAMINED, Scan, scan};
@@ -22,6 +22,32 @@ pub struct RowFilter<'a> {
 }
 
 impl Inventory {
+    /// Up to `limit` stores that have rows and whose ids sort after `after`, in that order, each with its number of rows. With `only`,
+    /// no other store is listed. Also returns whether more follow.
+    #[must_use]
+    pub fn stocked_stores(
+        &self,
+        only: Option<&[StoreId]>,
+        after: Option<&StoreId>,
+        limit: usize,
+    ) -> (Vec<(StoreId, u64)>, bool) {
+        let numbers: Vec<u32> = match only {
+            Some(stores) => stores.iter().filter_map(|store| self.stores.find(store.as_str())).collect(),
+            None => (0..).take(self.stores.len()).collect(),
+        };
+        let stores =
+            numbers.into_iter().map(|ix| (self.stores.text(ix), self.rows.of_store(ix).len() as u64));
+        let mut stores = Vec::from_iter(stores.filter(|&(store, rows)| rows > 0 && Some(store) > after));
+        let has_more = stores.len() > limit;
+        if has_more {
+            stores.select_nth_unstable(limit);
+            stores.truncate(limit);
+        }
+        stores.sort_unstable();
+        stores.dedup();
+        (stores.into_iter().map(|(store, rows)| (store.clone(), rows)).collect(), has_more)
+    }
+
     /// Up to `limit` matching rows of a store, in creation order.
     #[must_use]
     pub fn scan_rows(

@@ -1,8 +1,9 @@
-//! Finds the ledger records of a few stores without reading those of the others. `Replica::scan_ledger` calls it.
+//! Finds the ledger records of a few stores, or of one author, without reading the others. `Replica::scan_ledger` calls it.
 //!
 //! The index is a cache that readers build, one `Span` of the ledger at a time, so writes never touch it. It covers only applied
 //! records, which never change, so nothing invalidates it. Where it cannot be built, a scan reads the ledger itself.
 
+mod key;
 mod span;
 #[cfg(test)]
 mod tests;
@@ -13,20 +14,15 @@ use std::ops::Range;
 use holdfast_model::{Record, Seq, StoreId};
 use parking_lot::Mutex;
 
+pub use self::key::Author;
+use self::key::IndexKey;
 use self::span::{SPAN_RECORDS, Span};
 use super::{Ledger, Reader};
 use crate::storage::block_log::damaged;
 use crate::types::LedgerError;
 
-/// The memory for positions. It covers 60 million records of 1,000 interleaved stores, or four nights that import and plan their rows.
-/// Each catch-up over more than that builds the index again.
-const MAX_POSITION_BYTES: usize = 256 << 20;
-
-/// The memory for copies of records. It covers an import of 3 million interleaved rows and the trading around it.
-const MAX_COPY_BYTES: usize = 192 << 20;
-
-/// With more stores, merging their positions costs about as much as reading every record.
-const MAX_MERGED_STORES: usize = 100;
+/// With more keys, merging their positions costs about as much as reading every record.
+const MAX_MERGED_KEYS: usize = 100;
 
 /// The records that are indexed before other readers get the lock.
 const RECORDS_PER_STEP: u64 = 1024;
@@ -42,20 +38,21 @@ pub enum ScanOrder {
 
 /// A read of the ledger in bounded steps.
 #[derive(Debug)]
-pub struct LedgerScan<'a> {
+pub struct LedgerScan<'a, K = StoreId> {
     /// The sequence numbers that the scan has not passed yet.
     pub remaining: Range<u64>,
     /// How many records the scan has added to the index.
     pub indexed: usize,
-    stores: &'a [StoreId],
+    keys: &'a [K],
     order: ScanOrder,
 }
 
-impl<'a> LedgerScan<'a> {
-    /// Scans the applied records `seqs` for those that [concern](Record::concerned_stores) one of `stores`, or for all if there are no stores.
+impl<'a, K> LedgerScan<'a, K> {
+    /// Scans the applied records `seqs` for those of one of `keys`, or for all if there are no keys. A store has the records that
+    /// [concern](Record::concerned_stores) it.
     #[must_use]
-    pub const fn new(stores: &'a [StoreId], seqs: Range<u64>, order: ScanOrder) -> Self {
-        Self { remaining: seqs, indexed: 0, stores, order }
+    pub const fn new(keys: &'a [K], seqs: Range<u64>, order: ScanOrder) -> Self {
+        Self { remaining: seqs, indexed: 0, keys, order }
     }
 
     /// The next `count` sequence numbers, as far as they are in one span.
@@ -68,17 +65,21 @@ impl<'a> LedgerScan<'a> {
     }
 }
 
-/// One member's index of its ledger by store.
-#[derive(Default)]
-pub struct StoreIndex(Mutex<Spans>);
+/// One member's index of its ledger by one kind of key.
+pub struct LedgerIndex<K>(Mutex<Spans<K>>);
 
-#[derive(Default)]
-struct Spans {
-    by_number: BTreeMap<u64, Span>,
+impl<K> Default for LedgerIndex<K> {
+    fn default() -> Self {
+        Self(Mutex::new(Spans { by_number: BTreeMap::new(), reads: 0 }))
+    }
+}
+
+struct Spans<K> {
+    by_number: BTreeMap<u64, Span<K>>,
     reads: u64,
 }
 
-impl StoreIndex {
+impl<K: IndexKey> LedgerIndex<K> {
     /// Advances `scan`, by at most one span, and returns up to `limit` records. Does blocking I/O.
     ///
     /// # Errors
@@ -86,7 +87,7 @@ impl StoreIndex {
     pub fn scan(
         &self,
         ledger: &Ledger,
-        scan: &mut LedgerScan<'_>,
+        scan: &mut LedgerScan<'_, K>,
         limit: usize,
     ) -> Result<Vec<Record>, LedgerError> {
         if scan.remaining.is_empty() || limit == 0 {
@@ -100,8 +101,8 @@ impl StoreIndex {
         } else {
             passed = scan.next_seqs(limit as u64);
             let mut records = read_exactly(ledger, &passed)?;
-            if !scan.stores.is_empty() {
-                records.retain(|record| record.concerned_stores().any(|store| scan.stores.contains(store)));
+            if !scan.keys.is_empty() {
+                records.retain(|record| K::of(record).any(|key| scan.keys.contains(&key)));
             }
             records
         };
@@ -123,11 +124,11 @@ impl StoreIndex {
     fn find(
         &self,
         ledger: &Ledger,
-        scan: &mut LedgerScan<'_>,
+        scan: &mut LedgerScan<'_, K>,
         seqs: &Range<u64>,
         limit: usize,
     ) -> Option<Vec<(u64, Option<Record>)>> {
-        if !(1..=MAX_MERGED_STORES).contains(&scan.stores.len()) {
+        if !(1..=MAX_MERGED_KEYS).contains(&scan.keys.len()) {
             return None;
         }
         loop {
@@ -135,7 +136,7 @@ impl StoreIndex {
             let span = spans.containing(seqs.start);
             let Range { start, end } = span.seqs();
             if end >= seqs.end {
-                return (start <= seqs.start).then(|| span.find(scan.stores, seqs, scan.order, limit));
+                return (start <= seqs.start).then(|| span.find(scan.keys, seqs, scan.order, limit));
             }
             match read_exactly(ledger, &(end..seqs.end.min(end + RECORDS_PER_STEP))) {
                 Ok(records) => {
@@ -148,13 +149,13 @@ impl StoreIndex {
                 }
                 Err(_) => return None,
             }
-            spans.evict(ledger.start(), MAX_POSITION_BYTES, MAX_COPY_BYTES);
+            spans.evict(ledger.start(), K::MAX_POSITION_BYTES, K::MAX_COPY_BYTES);
         }
     }
 }
 
-impl Spans {
-    fn containing(&mut self, seq: u64) -> &mut Span {
+impl<K: IndexKey> Spans<K> {
+    fn containing(&mut self, seq: u64) -> &mut Span<K> {
         let number = seq / SPAN_RECORDS;
         let first = (number * SPAN_RECORDS).max(1);
         let span = self.by_number.entry(number).or_insert_with(|| Span::starting_at(first));

@@ -1,4 +1,4 @@
-//! Consecutive ledger records, regrouped by store.
+//! Consecutive ledger records, regrouped by key. The comments speak of stores, which are the usual keys.
 //!
 //! Where stores are finely interleaved, positions alone would cost a frame's decompression per record. A span therefore also has
 //! compressed copies of each store's records.
@@ -8,10 +8,11 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use bytes::{Buf, BufMut};
-use holdfast_model::{Record, StoreId, codec};
+use holdfast_model::{Record, codec};
 use lz4_flex::block::{compress_prepend_size, decompress_size_prepended};
 
 use super::ScanOrder;
+use super::key::IndexKey;
 
 /// Spans end at multiples of this sequence number. An offset within a span fits in 16 bits.
 pub const SPAN_RECORDS: u64 = if cfg!(test) { 1 << 12 } else { 1 << 16 };
@@ -31,10 +32,10 @@ const MAX_RECORD_COPY_BYTES: usize = 1024;
 /// An estimate of a chunk's memory besides its offsets and copies, with its store's entry in the map.
 const CHUNK_BYTES: usize = 128;
 
-pub struct Span {
+pub struct Span<K> {
     pub last_read: u64,
     seqs: Range<u64>,
-    stores: BTreeMap<StoreId, Vec<Chunk>>,
+    keys: BTreeMap<K, Vec<Chunk>>,
     position_bytes: usize,
     copy_bytes: usize,
 }
@@ -92,9 +93,9 @@ impl Chunk {
     }
 }
 
-impl Span {
+impl<K: IndexKey> Span<K> {
     pub const fn starting_at(first: u64) -> Self {
-        Self { last_read: 0, seqs: first..first, stores: BTreeMap::new(), position_bytes: 0, copy_bytes: 0 }
+        Self { last_read: 0, seqs: first..first, keys: BTreeMap::new(), position_bytes: 0, copy_bytes: 0 }
     }
 
     /// The records that have been indexed.
@@ -112,33 +113,33 @@ impl Span {
 
     /// Adds the records that follow [`Self::seqs`].
     pub fn extend(&mut self, records: &[Record]) {
-        let mut stores = Vec::new();
-        for run in records.chunk_by(|one, next| one.store().is_some() && one.store() == next.store()) {
+        let mut keys = Vec::new();
+        for run in records.chunk_by(K::are_alike) {
             for record in run {
-                stores.extend(record.concerned_stores());
-                stores.sort_unstable();
-                stores.dedup();
-                let is_cheap = run.len() >= MIN_RUN_RECORDS && stores.len() == 1;
+                keys.extend(K::of(record));
+                keys.sort_unstable();
+                keys.dedup();
+                let is_cheap = run.len() >= MIN_RUN_RECORDS && keys.len() == 1;
                 let mut copy = if is_cheap { Vec::new() } else { codec::encode_fast(record) };
-                if copy.len() * stores.len() > MAX_RECORD_COPY_BYTES {
+                if copy.len() * keys.len() > MAX_RECORD_COPY_BYTES {
                     copy.clear();
                 }
-                stores.drain(..).for_each(|store| self.push(store, &copy));
+                keys.drain(..).for_each(|key| self.push(key, &copy));
                 self.seqs.end += 1;
             }
         }
         if self.seqs.end.is_multiple_of(SPAN_RECORDS) {
-            self.stores.values_mut().flatten().for_each(|chunk| chunk.seal(&mut self.copy_bytes));
+            self.keys.values_mut().flatten().for_each(|chunk| chunk.seal(&mut self.copy_bytes));
         }
     }
 
-    fn push(&mut self, store: &StoreId, copy: &[u8]) {
-        let chunks = self.stores.entry(store.clone()).or_insert_with(|| Vec::with_capacity(1));
+    fn push(&mut self, key: K, copy: &[u8]) {
+        let chunks = self.keys.entry(key).or_insert_with(|| Vec::with_capacity(1));
         if chunks.last().is_none_or(|last| last.offsets.len() == CHUNK_RECORDS) {
             chunks.push(Chunk { offsets: Vec::new(), copies: Copies::Growing(Vec::new()) });
             self.position_bytes += CHUNK_BYTES;
         }
-        let chunk = chunks.last_mut().expect("the store has a chunk");
+        let chunk = chunks.last_mut().expect("the key has a chunk");
         chunk
             .offsets
             .push(u16::try_from(self.seqs.end - self.seqs.start).expect("the record is in this span"));
@@ -154,23 +155,23 @@ impl Span {
     }
 
     pub fn drop_copies(&mut self) {
-        self.stores.values_mut().flatten().for_each(|chunk| chunk.copies = Copies::Dropped);
+        self.keys.values_mut().flatten().for_each(|chunk| chunk.copies = Copies::Dropped);
         self.copy_bytes = 0;
     }
 
-    /// Selects the oldest or newest `limit` records of `stores` among `seqs`. Returns their sequence numbers in ascending order, each
+    /// Selects the oldest or newest `limit` records of `keys` among `seqs`. Returns their sequence numbers in ascending order, each
     /// with its record if there is a copy.
     pub fn find(
         &self,
-        stores: &[StoreId],
+        keys: &[K],
         seqs: &Range<u64>,
         order: ScanOrder,
         limit: usize,
     ) -> Vec<(u64, Option<Record>)> {
         let wanted = seqs.start - self.seqs.start..seqs.end - self.seqs.start;
         let mut offsets = Vec::new();
-        for store in stores {
-            let all = self.chunks(store, &wanted).iter().flat_map(|chunk| &chunk.offsets);
+        for key in keys {
+            let all = self.chunks(key, &wanted).iter().flat_map(|chunk| &chunk.offsets);
             let all = all.map(|&offset| u64::from(offset)).filter(|offset| wanted.contains(offset));
             match order {
                 ScanOrder::OldestFirst => offsets.extend(all.take(limit)),
@@ -185,15 +186,15 @@ impl Span {
         };
         let (Some(&first), Some(&last)) = (selected.first(), selected.last()) else { return Vec::new() };
         let mut found = Vec::from_iter(selected.iter().map(|&offset| (offset, None)));
-        for chunk in stores.iter().flat_map(|store| self.chunks(store, &(first..last + 1))) {
+        for chunk in keys.iter().flat_map(|key| self.chunks(key, &(first..last + 1))) {
             chunk.copy_into(&mut found);
         }
         found.into_iter().map(|(offset, copy)| (self.seqs.start + offset, copy)).collect()
     }
 
-    /// The chunks of `store` that overlap `offsets`.
-    fn chunks(&self, store: &StoreId, offsets: &Range<u64>) -> &[Chunk] {
-        let chunks = self.stores.get(store).map_or(&[][..], Vec::as_slice);
+    /// The chunks of `key` that overlap `offsets`.
+    fn chunks(&self, key: &K, offsets: &Range<u64>) -> &[Chunk] {
+        let chunks = self.keys.get(key).map_or(&[][..], Vec::as_slice);
         let chunks = &chunks[chunks.partition_point(|chunk| chunk.extent().end <= offsets.start)..];
         &chunks[..chunks.partition_point(|chunk| chunk.extent().start < offsets.end)]
     }

@@ -43,7 +43,7 @@ fn order_event(seq: u64, stores: Range<u64>) -> Record {
 }
 
 struct Fixture {
-    index: StoreIndex,
+    index: LedgerIndex<StoreId>,
     ledger: Ledger,
     _dir: TempDir,
 }
@@ -53,7 +53,7 @@ impl Fixture {
         let dir = TempDir::new().unwrap();
         let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();
         records.chunks(100).for_each(|entry| ledger.append(entry).unwrap());
-        Self { index: StoreIndex::default(), ledger, _dir: dir }
+        Self { index: LedgerIndex::default(), ledger, _dir: dir }
     }
 
     fn finish(&self, scan: &mut LedgerScan<'_>, limit: usize) -> Result<Vec<Record>, LedgerError> {
@@ -80,7 +80,7 @@ fn a_scan_equals_a_filter_whatever_has_been_evicted() {
     }
     let (fixture, mut random) = (Fixture::new(&records), fastrand::Rng::with_seed(1));
     for _ in 0..100 {
-        let count = [0, 1, 1, 1, 3, MAX_MERGED_STORES + 1][random.usize(..6)];
+        let count = [0, 1, 1, 1, 3, MAX_MERGED_KEYS + 1][random.usize(..6)];
         let stores = Vec::from_iter((0..count).map(|_| store(random.u64(..13))));
         let start =
             [1, SPAN_RECORDS - 1, SPAN_RECORDS, random.u64(1..END), random.u64(1..END)][random.usize(..5)];
@@ -127,7 +127,7 @@ fn consecutive_records_of_one_store_are_not_copied() {
 
 #[test]
 fn runs_of_one_store_are_indexed_without_encoding_them() {
-    let mut span = Span::starting_at(1);
+    let mut span = Span::<StoreId>::starting_at(1);
     span.extend(&movements(|seq| (seq - 1) / 100)[..1000]);
     assert_eq!(span.copy_bytes(), 1000 * size_of::<u16>());
 }
@@ -171,4 +171,26 @@ fn a_gap_after_a_snapshot_fails_only_the_scans_that_reach_it() {
     fixture.ledger.append(&records[200..400]).unwrap();
     assert!(fixture.ledger.skip_stored().unwrap());
     assert_eq!(fixture.seqs(0, 1..601).unwrap(), [100, 200, 300, 400, 500, 600]);
+}
+
+#[test]
+fn an_author_is_found_by_actor_and_by_staff_name_without_the_other_records() {
+    let mut records = movements(|seq| seq % 300);
+    for (seq, record) in (1..).zip(&mut records) {
+        let Record::Movement(movement) = record else { continue };
+        movement.actor = format!("phone-{}", seq % 300).parse().ok();
+        movement.tagged_mut().staff = "Ana".parse().ok().filter(|_| seq % 1000 == 0);
+    }
+    let (fixture, empty, index) = (Fixture::new(&records), Fixture::new(&[]), LedgerIndex::default());
+    let seqs = |ledger, author: Author| {
+        let authors = [author];
+        let (mut scan, mut found) = (LedgerScan::new(&authors, 1..END, OldestFirst), Vec::new());
+        while !scan.remaining.is_empty() {
+            found.extend(index.scan(ledger, &mut scan, 7).unwrap().iter().map(|record| record.seq().0));
+        }
+        found
+    };
+    let (phone, ana) = (Author::Actor("phone-7".parse().unwrap()), Author::Staff("Ana".parse().unwrap()));
+    assert_eq!(seqs(&fixture.ledger, phone), Vec::from_iter((7..END).step_by(300)));
+    assert_eq!(seqs(&empty.ledger, ana), Vec::from_iter((1000..END).step_by(1000)));
 }

@@ -49,6 +49,16 @@ public abstract class BlockingMethods {
     return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read(Call.path("/items/{itemId}", itemId)).with(query)), "rows", "after", 1000, Row::new));
   }
 
+  /** List the caller's stores that have rows: <code>GET /inventory</code>. */
+  public Pages<StockedStore> stockedStores() {
+    return stockedStores(null);
+  }
+
+  /** List the caller's stores that have rows: <code>GET /inventory</code>. */
+  public Pages<StockedStore> stockedStores(StockedStoresQuery query) {
+    return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read("/inventory").with(query)), "stores", "after", 1000, StockedStore::new));
+  }
+
   /** List the oversold rows of all of the caller's stores: <code>GET /oversold</code>. */
   public Pages<Row> oversoldRows() {
     return oversoldRows(null);
@@ -907,6 +917,16 @@ public abstract class BlockingMethods {
   /** List dead letters: <code>GET /dead-letters</code>. */
   public Pages<DeadLetter> deadLetters(DeadLettersQuery query) {
     return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read("/dead-letters").with(query)), "deadLetters", "after", 20, DeadLetter::new));
+  }
+
+  /** Count dead letters by cause and item: <code>GET /dead-letter-groups</code>. */
+  public DeadLetterGroups deadLetterGroups() {
+    return deadLetterGroups(null);
+  }
+
+  /** Count dead letters by cause and item: <code>GET /dead-letter-groups</code>. */
+  public DeadLetterGroups deadLetterGroups(DeadLetterGroupsQuery query) {
+    return Caller.await(caller.send(() -> caller.consistent(Call.read("/dead-letter-groups").with(query)), DeadLetterGroups::new));
   }
 
   /** Mark a dead letter for retry: <code>POST /dead-letters/{deadLetterId}/requeue</code>. */

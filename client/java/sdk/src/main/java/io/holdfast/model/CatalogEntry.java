@@ -26,6 +26,10 @@ public final class CatalogEntry extends JsonModel {
   /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
   public boolean correction() { return at("correction").asBoolean(false); }
 
+  /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>, or
+   * with 0 does not exist. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
   /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
   public boolean keepQuantities() { return at("keepQuantities").asBoolean(false); }
 
@@ -58,6 +62,14 @@ public final class CatalogEntry extends JsonModel {
 
     /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
     public Builder correction(boolean value) { set("correction", value, false); return this; }
+
+    /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>, or
+     * with 0 does not exist. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>, or
+     * with 0 does not exist. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
     public Builder keepQuantities(boolean value) { set("keepQuantities", value, false); return this; }

@@ -35,4 +35,8 @@ public final class CatalogItem extends JsonModel {
 
   /** How files, tills and pages state the item's quantities, if not as whole pieces. May be null. */
   public Unit unit() { return read("unit", Unit::new); }
+
+  /** The value for <code>ifVersion</code>. It changes with the entry's content, in no order. A store's copy leaves it out.
+   * May be null. */
+  public Long version() { return read("version", JsonNode::asLong); }
 }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 public final class CatalogQuery extends JsonModel {
@@ -22,6 +24,9 @@ public final class CatalogQuery extends JsonModel {
 
   /** Only items that this store has a row for. It excludes the other filters. May be null. */
   public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** Only the entries of these items. It excludes the other filters. */
+  public List<String> itemId() { return readList("itemId", JsonNode::asText); }
 
   /** Only kits. */
   public boolean kits() { return at("kits").asBoolean(false); }
@@ -45,6 +50,12 @@ public final class CatalogQuery extends JsonModel {
 
     /** Only items that this store has a row for. It excludes the other filters. */
     public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Only the entries of these items. It excludes the other filters. */
+    public Builder itemId(List<String> value) { set("itemId", value, false); return this; }
+
+    /** Only the entries of these items. It excludes the other filters. */
+    public Builder itemId(String... values) { return itemId(Arrays.asList(values)); }
 
     /** Only kits. */
     public Builder kits(boolean value) { set("kits", value, false); return this; }

@@ -21,6 +21,10 @@ public final class DeleteCatalogItemCommand extends JsonModel implements BatchCo
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
+  /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>. May be
+   * null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
   public String itemId() { return read("itemId", JsonNode::asText); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
@@ -34,6 +38,12 @@ public final class DeleteCatalogItemCommand extends JsonModel implements BatchCo
     public Builder correction(boolean value) { set("correction", value, false); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public Builder itemId(String value) { set("itemId", value, false); return this; }
 

@@ -17,6 +17,9 @@ public final class DeleteCatalogItemQuery extends JsonModel {
   /** Whether the entry was a mistake, so that late events do not use it either. */
   public boolean correction() { return at("correction").asBoolean(false); }
 
+  /** Refuses the request unless the entry has this <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -24,6 +27,9 @@ public final class DeleteCatalogItemQuery extends JsonModel {
 
     /** Whether the entry was a mistake, so that late events do not use it either. */
     public Builder correction(boolean value) { set("correction", value, false); return this; }
+
+    /** Refuses the request unless the entry has this <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, false); return this; }
 
     public DeleteCatalogItemQuery build() { return new DeleteCatalogItemQuery(finish("DeleteCatalogItemQuery")); }
   }

@@ -18,6 +18,10 @@ public final class ItemMerge extends JsonModel {
   /** Whether to add the balances, or keep the target's. Required if any store has rows of both items. May be null. */
   public String balances() { return read("balances", JsonNode::asText); }
 
+  /** If set, the request is refused with <code>version_conflict</code> unless the merged item's entry has this
+   * <code>version</code>, or with 0 does not exist. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
   /** The item that takes over its stock, open claims, incoming goods and codes. It need not exist. */
   public String into() { return read("into", JsonNode::asText); }
 
@@ -30,6 +34,14 @@ public final class ItemMerge extends JsonModel {
 
     /** Whether to add the balances, or keep the target's. Required if any store has rows of both items. */
     public Builder balances(Balances value) { set("balances", value, true); return this; }
+
+    /** If set, the request is refused with <code>version_conflict</code> unless the merged item's entry has this
+     * <code>version</code>, or with 0 does not exist. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If set, the request is refused with <code>version_conflict</code> unless the merged item's entry has this
+     * <code>version</code>, or with 0 does not exist. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The item that takes over its stock, open claims, incoming goods and codes. It need not exist. */
     public Builder into(String value) { set("into", value, false); return this; }

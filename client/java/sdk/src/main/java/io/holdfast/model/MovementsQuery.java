@@ -33,6 +33,12 @@ public final class MovementsQuery extends JsonModel {
   /** Only the movements of this import or stocktake. May be null. */
   public String runId() { return read("runId", JsonNode::asText); }
 
+  /** Only the records of this API key or token subject. May be null. */
+  public String actor() { return read("actor", JsonNode::asText); }
+
+  /** Only the movements with exactly this staff name. May be null. */
+  public String staff() { return read("staff", JsonNode::asText); }
+
   /** The maximum page size. Defaults to 100. May be null. */
   public Long limit() { return read("limit", JsonNode::asLong); }
 
@@ -58,6 +64,12 @@ public final class MovementsQuery extends JsonModel {
 
     /** Only the movements of this import or stocktake. */
     public Builder runId(String value) { set("runId", value, false); return this; }
+
+    /** Only the records of this API key or token subject. */
+    public Builder actor(String value) { set("actor", value, false); return this; }
+
+    /** Only the movements with exactly this staff name. */
+    public Builder staff(String value) { set("staff", value, false); return this; }
 
     /** The maximum page size. Defaults to 100. */
     public Builder limit(long value) { set("limit", value, false); return this; }

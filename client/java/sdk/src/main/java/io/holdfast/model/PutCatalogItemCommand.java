@@ -29,6 +29,10 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
+  /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>, or
+   * with 0 does not exist. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
   public String itemId() { return read("itemId", JsonNode::asText); }
 
   /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
@@ -67,6 +71,14 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
     public Builder correction(boolean value) { set("correction", value, false); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>, or
+     * with 0 does not exist. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>, or
+     * with 0 does not exist. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public Builder itemId(String value) { set("itemId", value, false); return this; }
 
