@@ -28,7 +28,8 @@ install_tools_of() {
     sdks) $system curl javac mvn; for language in typescript python java; do quietly "scripts/sdk-$language" install; done ;;
     openapi) $system curl javac mvn; quietly scripts/generators install ;;
     install) $system curl ;;
-    kafka | keycloak) $system javac mvn ;;
+    kafka) $system javac mvn ;;
+    keycloak) $system chromedriver javac mvn ;;
     medusa) $system postgres ;;
   esac
 }

@@ -27,6 +27,7 @@ use std::time::Duration;
 
 use clap::{CommandFactory, Parser, Subcommand};
 use holdfast_process::Manual;
+use holdfast_sdk::model::Description;
 use holdfast_sdk::{Client, Options};
 
 use crate::api_key::KeySource;
@@ -100,6 +101,9 @@ struct Cli {
     /// configured otherwise
     #[arg(long, global = true, value_name = "KEY")]
     idempotency_key: Option<String>,
+    /// Write progress to standard error as JSON lines, for the back office
+    #[arg(long = holdfast_office::REPORT_PROGRESS_FLAG, hide = true)]
+    reports_progress: bool,
     #[command(subcommand)]
     command: Command,
 }
@@ -114,6 +118,13 @@ enum Command {
     ///
     /// Example: holdfast dev up
     Dev(dev::Dev),
+    /// Serve the back office, the web pages for head office
+    ///
+    /// The server keeps no state and has no API key: it calls the cluster with the key or token of whoever has signed in. --api-key and
+    /// its variables are ignored.
+    ///
+    /// Example: holdfast office --http 127.0.0.1:8086
+    Office(Box<holdfast_office::Settings>),
     /// Show each node's role, term, applied index, replication lag and storage sizes
     Status,
     /// Show a live view of nodes, silent stores, expiring holds, refusals, webhooks, dead letters and movements
@@ -289,7 +300,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     let cli = holdfast_process::parse_args::<Cli>();
-    let out = Output::new(cli.output);
+    let out = Output::new(cli.output).reporting_progress(cli.reports_progress);
     let mut runtime = match &cli.command {
         Command::Bench(bench) if bench.runs_on_one_thread() => tokio::runtime::Builder::new_current_thread(),
         Command::Replay(_) => tokio::runtime::Builder::new_current_thread(),
@@ -315,6 +326,11 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     if let Command::Cert(command) = cli.command {
         return command.run(out);
     }
+    if let Command::Office(settings) = cli.command {
+        let cluster =
+            holdfast_office::Cluster { endpoints: cli.endpoints, ca: ca_file(cli.ca)?, timeout: cli.timeout };
+        return holdfast_office::run(*settings, cluster, dev::current_exe()?).await.map_err(Failure::Usage);
+    }
     let uses_tls = cli.ca.is_some();
     let options = Options {
         call_timeout: cli.timeout,
@@ -323,6 +339,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         ..Options::default()
     };
     let client = Client::new(cli.endpoints, options.clone())?;
+    let client = staff_name()?.map_or_else(|| client.clone(), |name| client.with_staff(&name));
     let makes_many_changes = matches!(
         cli.command,
         Command::Import(_)
@@ -385,6 +402,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Key(command) => command.run(&client, out, uses_tls).await,
         Command::Cert(command) => command.run(out),
         Command::Dev(command) => command.run(out).await,
+        Command::Office(_) => unreachable!("it was run above"),
         Command::Recover(command) => command.run(out).await,
         Command::Manual(manual) => {
             let written = manual.write(Cli::command());
@@ -393,6 +411,13 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
             })
         }
     }
+}
+
+/// The name that the command's movements record as their `staff`.
+fn staff_name() -> Result<Option<Description>, Failure> {
+    let name = std::env::var(holdfast_office::STAFF_VARIABLE).ok().filter(|name| !name.is_empty());
+    let invalid = |error| Failure::Usage(format!("{}: {error}", holdfast_office::STAFF_VARIABLE));
+    name.map(|name| name.parse().map_err(invalid)).transpose()
 }
 
 /// Checks that the file of `--ca`, if it is set, can be read.

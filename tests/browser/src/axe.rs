@@ -9,12 +9,18 @@ use serde_json::Value;
 /// The exit code of `scripts/lib/tool axe` when axe-core cannot be installed.
 const MISSING: i32 = 3;
 
-/// Returns the serious and critical violations that axe-core finds on the open page. If axe-core is unavailable, reports a skip and
-/// returns an empty list.
+/// Returns the serious and critical ones of [`all_axe_findings`].
+pub async fn axe_findings(browser: &Browser) -> Vec<Value> {
+    let mut found = all_axe_findings(browser).await;
+    found.retain(|finding| finding["impact"] == "serious" || finding["impact"] == "critical");
+    found
+}
+
+/// Returns the violations that axe-core finds on the open page. If axe-core is unavailable, reports a skip and returns an empty list.
 ///
 /// # Panics
 /// If axe-core is installed but fails to run.
-pub async fn axe_findings(browser: &Browser) -> Vec<Value> {
+pub async fn all_axe_findings(browser: &Browser) -> Vec<Value> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let output = Command::new(root.join("scripts/lib/tool")).arg("axe").output().expect("the script runs");
     if output.status.code() == Some(MISSING) {
@@ -22,14 +28,15 @@ pub async fn axe_findings(browser: &Browser) -> Vec<Value> {
         return Vec::new();
     }
     let path = String::from_utf8(output.stdout).expect("a path");
-    browser.run(&std::fs::read_to_string(path.trim()).expect("axe-core is installed")).await;
+    if browser.run("return 'axe' in window;").await == false {
+        browser.run(&std::fs::read_to_string(path.trim()).expect("axe-core is installed")).await;
+    }
     let script = "const done = arguments[arguments.length - 1]; axe.run().then((found) => done(found.violations \
                   .map(({id, impact, help, nodes}) => ({id, impact, help, nodes: nodes.map((node) => node.html)}))));";
     let found = browser.run_async(script).await;
-    let mut found = found.as_array().cloned().expect("findings");
+    let found = found.as_array().cloned().expect("findings");
     for finding in &found {
         eprintln!("axe: {} ({}): {}", finding["id"], finding["impact"], finding["help"]);
     }
-    found.retain(|finding| finding["impact"] == "serious" || finding["impact"] == "critical");
     found
 }

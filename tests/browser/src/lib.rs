@@ -3,5 +3,5 @@
 mod axe;
 mod barcode_video;
 
-pub use axe::axe_findings;
+pub use axe::{all_axe_findings, axe_findings};
 pub use barcode_video::{camera_showing, ean13};

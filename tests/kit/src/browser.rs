@@ -27,6 +27,9 @@ const FLAGS: [&str; 5] = [
 /// The driver's messages for a script that a page load interrupted. WebDriver has no error code of its own for that.
 const NAVIGATION_ERRORS: [&str; 3] = ["document unloaded", "aborted by navigation", "execution context"];
 
+/// The member under which WebDriver returns a reference to an element.
+const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
+
 /// The timeout for closing the WebDriver session.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -136,6 +139,27 @@ impl Browser {
         });
         let keyboard = json!({"type": "key", "id": "keyboard", "actions": press.collect::<Vec<_>>()});
         self.session_post("actions", json!({"actions": [keyboard]})).await;
+    }
+
+    /// Clicks the element that a JavaScript expression yields, once there is one. It fails if another element covers it.
+    pub async fn click(&self, element: &str) {
+        self.session_post(&format!("element/{}/click", self.element(element).await), json!({})).await;
+    }
+
+    /// Types `text` into the element that a JavaScript expression yields, once there is one. A file input takes a path.
+    pub async fn type_into(&self, element: &str, text: &str) {
+        self.session_post(&format!("element/{}/value", self.element(element).await), json!({"text": text}))
+            .await;
+    }
+
+    async fn element(&self, expression: &str) -> String {
+        self.until(expression, expression).await;
+        let found = self
+            .run(&format!(
+                "const found = {expression}; found.scrollIntoView({{block: 'center'}}); return found;"
+            ))
+            .await;
+        found[ELEMENT_KEY].as_str().expect("an element").to_owned()
     }
 
     /// Sets the viewport size in CSS pixels, and optionally emulates a mobile device.

@@ -1,11 +1,12 @@
 //! The optional store agent of a local cluster: the store that the directory remembers, and the files of the agent and its link.
 
-use std::fs::{self, File};
+use std::fs;
 
 use holdfast_sdk::model::StoreId;
 
 use super::component::Component;
 use super::credentials::generate_link_certificates;
+use super::directory::claim;
 use super::layout::Layout;
 use super::welcome::dev_command;
 use crate::output::failure::{CliResult, Failure};
@@ -40,11 +41,7 @@ pub fn check_store(layout: &Layout) -> CliResult {
 /// Creates what the agent and its link lack, and records the store.
 pub async fn prepare(layout: &Layout) -> CliResult {
     for component in Component::STORE {
-        // The log marks the directory as the cluster's, so it comes first.
-        let log = layout.log_file(component);
-        fs::create_dir_all(layout.data_dir(component))
-            .and_then(|()| File::options().create(true).append(true).open(&log))
-            .map_err(|error| Failure::file(&log, &error))?;
+        claim(layout, component)?;
     }
     if let (None, Some(store)) = (recorded_store(layout), &layout.requested_agent) {
         let file = layout.agent_store_file();

@@ -6,7 +6,7 @@ use std::str::FromStr;
 /// The largest cluster, which keeps node numbers to one digit and all ports within 1000 of the base port.
 pub const MAX_NODES: u8 = 9;
 
-/// A node, a service, the store agent or its link.
+/// A node, a service, the store agent or its link, the back office, or the sample chain's trade.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Component {
     Node(u8),
@@ -14,6 +14,8 @@ pub enum Component {
     Sync,
     Link,
     Agent,
+    Office,
+    Trade,
 }
 
 impl Component {
@@ -30,8 +32,18 @@ impl Component {
             Self::Node(_) => "holdfast-node",
             Self::Order => "holdfast-order",
             Self::Sync => "holdfast-sync",
-            Self::Link => "holdfast",
+            Self::Link | Self::Office | Self::Trade => "holdfast",
             Self::Agent => "holdfast-agent",
+        }
+    }
+
+    /// The subcommand of a component that this executable runs itself.
+    pub fn subcommand(self) -> Option<&'static [&'static str]> {
+        match self {
+            Self::Link => Some(&["dev", "relay"]),
+            Self::Office => Some(&["office"]),
+            Self::Trade => Some(&["dev", "trade"]),
+            Self::Node(_) | Self::Order | Self::Sync | Self::Agent => None,
         }
     }
 
@@ -48,6 +60,8 @@ impl Display for Component {
             Self::Sync => f.write_str("sync"),
             Self::Link => f.write_str("link"),
             Self::Agent => f.write_str("agent"),
+            Self::Office => f.write_str("office"),
+            Self::Trade => f.write_str("trade"),
         }
     }
 }
@@ -61,8 +75,10 @@ impl FromStr for Component {
             ("sync", _) => Ok(Self::Sync),
             ("link", _) => Ok(Self::Link),
             ("agent", _) => Ok(Self::Agent),
+            ("office", _) => Ok(Self::Office),
+            ("trade", _) => Ok(Self::Trade),
             (_, Ok(id @ 1..=MAX_NODES)) => Ok(Self::Node(id)),
-            _ => Err("expected a node's number, agent, link, order or sync"),
+            _ => Err("expected a node's number, agent, link, office, trade, order or sync"),
         }
     }
 }

@@ -65,7 +65,7 @@ async fn generate_certificates(dir: &Path) -> CliResult {
 /// Creates a service's or the agent's API key in the running cluster, unless it exists or is not needed.
 pub async fn ensure_service_key(layout: &Layout, component: Component) -> CliResult {
     let (name, role, store) = match component {
-        Component::Node(_) | Component::Link => return Ok(()),
+        Component::Node(_) | Component::Link | Component::Office | Component::Trade => return Ok(()),
         Component::Order => ("order", "sell", None),
         // The sync service reads webhook secrets, which only an admin may do.
         Component::Sync => ("sync", "admin", None),
@@ -108,7 +108,7 @@ fn curl_quote(text: &str) -> String {
 }
 
 /// Replaces a file atomically, because clients read these files without taking the directory's lock.
-fn write(path: &Path, text: &str, mode: u32) -> CliResult {
+pub fn write(path: &Path, text: &str, mode: u32) -> CliResult {
     let replace = || -> std::io::Result<()> {
         let dir = path.parent().expect("the path names a file in the cluster's directory");
         let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(dir)?;

@@ -117,6 +117,14 @@ pub fn check_usable(layout: &Layout, paths: impl IntoIterator<Item = PathBuf>) -
     }
 }
 
+/// Creates a component's directory with its log, which marks the directory as the cluster's.
+pub fn claim(layout: &Layout, component: Component) -> Result<File, Failure> {
+    let log = layout.log_file(component);
+    fs::create_dir_all(layout.data_dir(component))
+        .and_then(|()| File::options().create(true).append(true).open(&log))
+        .map_err(|error| Failure::file(&log, &error))
+}
+
 /// Removes a file or a directory tree, if it exists.
 pub fn remove(path: &Path) -> CliResult {
     let removed = if path.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) };

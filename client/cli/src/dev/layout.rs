@@ -29,6 +29,8 @@ pub struct Layout {
     pub has_services: bool,
     /// The store that `--agent` names.
     pub requested_agent: Option<StoreId>,
+    pub requests_office: bool,
+    pub requests_sample: bool,
     /// The number of nodes and the base port in the `env` file.
     pub recorded: Option<(u8, u16)>,
 }
@@ -45,6 +47,8 @@ impl Layout {
             base_port: options.base_port.unwrap_or(base_port),
             has_services: !options.nodes_only,
             requested_agent: options.agent.clone(),
+            requests_office: options.office || options.sample,
+            requests_sample: options.sample,
             recorded,
         })
     }
@@ -53,13 +57,44 @@ impl Layout {
         (1..=self.nodes).map(Component::Node)
     }
 
-    /// The nodes, both services, and the agent and its link if they were created. It includes every node that has a directory, so
+    /// The nodes, both services, and the other components that were created. It includes every node that has a directory, so
     /// that a smaller `--nodes` overlooks none.
     pub fn all_components(&self) -> Vec<Component> {
         let beyond = (self.nodes + 1..=MAX_NODES).map(Component::Node);
         let beyond = beyond.filter(|node| self.log_file(*node).exists());
         let store = Component::STORE.into_iter().filter(|_| self.agent_store_file().is_file());
-        self.node_components().chain(beyond).chain(Component::SERVICES).chain(store).collect()
+        let office = Some(Component::Office).filter(|&office| self.log_file(office).is_file());
+        let trade = Some(Component::Trade).filter(|&trade| self.log_file(trade).is_file());
+        // The trade comes before the services, so that it stops first.
+        self.node_components()
+            .chain(beyond)
+            .chain(trade)
+            .chain(Component::SERVICES)
+            .chain(store)
+            .chain(office)
+            .collect()
+    }
+
+    /// Whether `up` starts the back office.
+    pub fn starts_office(&self) -> bool {
+        self.requests_office || (self.has_services && self.log_file(Component::Office).is_file())
+    }
+
+    /// Whether `up` starts the trade, if the cluster has the whole sample.
+    pub fn starts_trade(&self) -> bool {
+        self.requests_sample || (self.has_services && self.sample_file().is_file())
+    }
+
+    pub fn sample_file(&self) -> PathBuf {
+        self.data_dir(Component::Trade).join("sample.json")
+    }
+
+    pub fn sign_in_dir(&self) -> PathBuf {
+        self.data_dir(Component::Office).join("sign-in")
+    }
+
+    pub fn dashboard_url(&self) -> String {
+        format!("{}://localhost:{}/", self.scheme(), self.base_port)
     }
 
     /// Whether `up` starts the agent and its link.
@@ -132,6 +167,8 @@ impl Layout {
             Component::Sync => self.base_port + 1,
             Component::Agent => self.base_port + 2,
             Component::Link => self.base_port + 3,
+            Component::Office => self.base_port + 4,
+            Component::Trade => unreachable!("the trade listens on no port"),
         }
     }
 
@@ -142,7 +179,8 @@ impl Layout {
     pub fn ports(&self, component: Component) -> Vec<u16> {
         match component {
             Component::Node(id) => vec![self.http_port(component), self.peer_port(id)],
-            Component::Order | Component::Sync | Component::Link | Component::Agent => {
+            Component::Trade => Vec::new(),
+            Component::Order | Component::Sync | Component::Link | Component::Agent | Component::Office => {
                 vec![self.http_port(component)]
             }
         }
@@ -153,7 +191,12 @@ impl Layout {
     }
 
     pub fn url(&self, component: Component) -> String {
-        let scheme = if component == Component::Link { "https" } else { self.scheme() };
+        let scheme = match component {
+            Component::Link => "https",
+            // Loopback is a secure context, and a generated certificate would greet a newcomer with a warning.
+            Component::Office => "http",
+            _ => self.scheme(),
+        };
         format!("{scheme}://{}", self.address(component))
     }
 

@@ -7,10 +7,12 @@ mod directory;
 mod layout;
 mod link;
 mod logs;
+mod office;
 mod process;
 mod programs;
 mod readiness;
 mod report;
+mod sample;
 mod start;
 mod status;
 mod stop;
@@ -24,6 +26,7 @@ use holdfast_sdk::model::StoreId;
 use self::component::{Component, MAX_NODES};
 use self::directory::Lock;
 use self::layout::Layout;
+pub use self::programs::current_exe;
 use crate::output::Output;
 use crate::output::closed_pipe::while_stdout_is_read;
 use crate::output::failure::{CliResult, Failure};
@@ -48,7 +51,8 @@ struct DevOptions {
     #[arg(value_parser = value_parser!(u8).range(1..=i64::from(MAX_NODES)))]
     nodes: Option<u8>,
     /// HTTP port of node 1. Defaults to that of the cluster in DIR, or 8082. Node N listens on P + 100 * (N - 1), and 5 above that
-    /// for its peers. The order service listens on P - 1, the sync service on P + 1, the agent on P + 2 and its link on P + 3
+    /// for its peers. The order service listens on P - 1, the sync service on P + 1, the agent on P + 2, its link on P + 3 and
+    /// the back office on P + 4
     #[arg(long, global = true, value_name = "P", overrides_with = "base_port")]
     #[arg(value_parser = value_parser!(u16).range(1024..=i64::from(layout::MAX_BASE_PORT)))]
     base_port: Option<u16>,
@@ -56,7 +60,14 @@ struct DevOptions {
     /// so "kill link" takes the store offline and "start link" reconnects it
     #[arg(long, global = true, value_name = "STORE", overrides_with = "agent")]
     agent: Option<StoreId>,
-    /// Do not start the order and sync services, or an agent that --agent does not name
+    /// Also start the back office, and print a one-time link that signs in to it. Later runs of up start it again
+    #[arg(long, global = true, overrides_with = "office")]
+    office: bool,
+    /// Load a made-up chain into an empty cluster, start the back office, and keep the chain's tills and web shop trading in a process
+    /// named trade. A cluster that has other data is refused
+    #[arg(long, global = true, overrides_with = "sample")]
+    sample: bool,
+    /// Do not start the order and sync services, or anything else that this command's options do not name
     #[arg(long, global = true, overrides_with = "nodes_only")]
     nodes_only: bool,
     /// Start without TLS or API keys, so anyone who can reach a port has full access. Pass it to every up
@@ -98,11 +109,14 @@ enum DevCommand {
     /// Run the agent's link in the foreground
     #[command(hide = true)]
     Relay,
+    /// Keep the sample chain trading, in the foreground
+    #[command(hide = true)]
+    Trade,
 }
 
 #[derive(Debug, Args)]
 struct Target {
-    /// A node's number, order, sync, agent or link
+    /// A node's number, order, sync, agent, link, office or trade
     #[arg(value_name = "PROCESS")]
     component: Component,
 }
@@ -115,6 +129,11 @@ impl Target {
                 layout.nodes
             ))),
             Component::Link | Component::Agent => agent::require_store(layout).map(|_| self.component),
+            Component::Trade if !layout.sample_file().is_file() => Err(Failure::Check(format!(
+                "the cluster in {} has no sample chain; an empty cluster gets one with: {}",
+                layout.dir.display(),
+                welcome::dev_command(layout, "up --sample")
+            ))),
             component => Ok(component),
         }
     }
@@ -129,7 +148,7 @@ impl Dev {
             DevCommand::Down | DevCommand::Kill(_) | DevCommand::Start(_) | DevCommand::Wipe => {
                 Lock::existing(&options.dir, out)?
             }
-            DevCommand::Status | DevCommand::Logs { .. } | DevCommand::Relay => None,
+            DevCommand::Status | DevCommand::Logs { .. } | DevCommand::Relay | DevCommand::Trade => None,
         };
         let layout = Layout::resolve(&options)?;
         match command {
@@ -143,6 +162,7 @@ impl Dev {
             }
             DevCommand::Wipe => stop::wipe(&layout, &options.dir, out).await,
             DevCommand::Relay => link::serve(&layout, out).await,
+            DevCommand::Trade => sample::trade::run(&layout, out).await,
         }
     }
 }

@@ -15,12 +15,9 @@ use crate::output::failure::Failure;
 const CLIENT_VARIABLES: [&str; 4] =
     ["HOLDFAST_ENDPOINTS", "HOLDFAST_CA", "HOLDFAST_API_KEY", "HOLDFAST_API_KEY_FILE"];
 
-/// The arguments that make this executable run the agent's link.
-pub const LINK_ARGUMENTS: [&str; 2] = ["dev", "relay"];
-
 /// The executable that runs a component.
 pub fn of(component: Component) -> Result<PathBuf, Failure> {
-    if component == Component::Link { current_exe() } else { find(component.program()) }
+    if component.subcommand().is_some() { current_exe() } else { find(component.program()) }
 }
 
 /// Looks only in `HOLDFAST_BIN` if that is set. Otherwise looks beside this executable, and then in `PATH`.

@@ -27,7 +27,7 @@ const QUOTED_LOG_LINES: usize = 5;
 /// ready, because it may be the only one running.
 pub async fn await_listening(layout: &Layout, component: Component, process: &Process) -> CliResult {
     let started = Instant::now();
-    while started.elapsed() < STRAGGLER_TIMEOUT {
+    while component != Component::Trade && started.elapsed() < STRAGGLER_TIMEOUT {
         check_alive(layout, component, process)?;
         if is_listening(layout, component).await {
             break;
@@ -77,10 +77,11 @@ fn probe_client(layout: &Layout) -> Result<reqwest::Client, Failure> {
 
 async fn is_ready(client: &reqwest::Client, layout: &Layout, component: Component) -> bool {
     match component {
-        Component::Node(_) | Component::Order | Component::Sync => {
+        Component::Node(_) | Component::Order | Component::Sync | Component::Office => {
             let response = client.get(format!("{}/readyz", layout.url(component))).send().await;
             response.is_ok_and(|response| response.status().is_success())
         }
+        Component::Trade => true,
         Component::Link => is_listening(layout, component).await,
         // An agent's `/readyz` succeeds before it has reached the cluster, when it cannot answer look-ups yet.
         Component::Agent => agent_status(client, layout).await.is_some_and(|status| {

@@ -30,9 +30,10 @@ impl<'a> Report<'a> {
     }
 
     pub fn add(&mut self, component: Component, state: State) {
-        let url = self.layout.url(component);
+        let url = (component != Component::Trade).then(|| self.layout.url(component));
+        let at = url.as_ref().map(|url| format!(": {url}")).unwrap_or_default();
         let (name, pid, text) = match state {
-            State::Started(pid) => ("started", Some(pid), format!("started: {url} (process {pid})")),
+            State::Started(pid) => ("started", Some(pid), format!("started{at} (process {pid})")),
             State::AlreadyRunning(pid) => ("running", Some(pid), format!("runs already (process {pid})")),
             State::Running(pid) => ("running", Some(pid), format!("runs (process {pid})")),
             State::Stopped(pid) => ("stopped", Some(pid), "stopped".to_owned()),

@@ -1,6 +1,5 @@
 //! `holdfast dev up` and `start`. Both run every check before they write a file or start a process.
 
-use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, TcpListener};
 
@@ -8,13 +7,13 @@ use serde_json::json;
 use tokio::process::Command;
 
 use super::component::Component;
-use super::directory::{check_usable, has_node_data, require_cluster};
+use super::directory::{check_usable, claim, has_node_data, require_cluster};
 use super::layout::Layout;
 use super::process::{Process, first_running};
 use super::readiness::{await_listening, await_ready};
 use super::report::{Report, State};
 use super::welcome::{Welcome, dev_command};
-use super::{agent, credentials, programs};
+use super::{agent, credentials, office, programs, sample};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
@@ -22,10 +21,12 @@ pub async fn up(layout: &Layout, insecure: bool, out: &Output) -> CliResult {
     let nodes: Vec<Component> = layout.node_components().collect();
     let services = if layout.has_services { &Component::SERVICES[..] } else { &[] };
     let store = if layout.starts_agent() { &Component::STORE[..] } else { &[] };
+    let office = if layout.starts_office() { &[Component::Office][..] } else { &[] };
+    let trade = if layout.starts_trade() { &[Component::Trade][..] } else { &[] };
     let files = [layout.env_file(), layout.curl_file(), layout.credentials(), layout.staged_credentials()];
     check_usable(layout, files)?;
     check_security(layout, insecure)?;
-    check_startable(layout, &[&nodes, services, store].concat()).await?;
+    check_startable(layout, &[&nodes, services, store, office, trade].concat()).await?;
 
     credentials::prepare(layout, !insecure).await?;
     if layout.starts_agent() {
@@ -33,16 +34,27 @@ pub async fn up(layout: &Layout, insecure: bool, out: &Output) -> CliResult {
     }
     let mut report = Report::new(layout, out);
     // The services' keys can only be created once the nodes have a leader.
-    for group in [&nodes, services, store] {
-        let mut processes = Vec::new();
-        for &component in group {
-            processes.push((component, ensure_running(layout, component, &mut report).await?));
-        }
-        await_ready(layout, &processes).await?;
+    for group in [&nodes, services, store, office] {
+        start_group(layout, group, &mut report).await?;
     }
-    let welcome = Welcome::new(layout).await?;
+    if layout.requests_sample {
+        sample::load(layout, out).await?;
+    }
+    let has_sample = layout.starts_trade() && sample::is_loaded(layout).await?;
+    if has_sample {
+        start_group(layout, trade, &mut report).await?;
+    }
+    let welcome = Welcome::new(layout, has_sample).await?;
     out.line(&welcome.text())?;
     report.finish(welcome.json())
+}
+
+async fn start_group(layout: &Layout, group: &[Component], report: &mut Report<'_>) -> CliResult {
+    let mut processes = Vec::new();
+    for &component in group {
+        processes.push((component, ensure_running(layout, component, report).await?));
+    }
+    await_ready(layout, &processes).await
 }
 
 pub async fn start(layout: &Layout, component: Component, out: &Output) -> CliResult {
@@ -145,18 +157,13 @@ fn spawn(layout: &Layout, component: Component) -> Result<Process, Failure> {
     let mut command = programs::command(&programs::of(component)?);
     add_arguments(&mut command, layout, component)?;
 
-    let (dir, log_file) = (layout.data_dir(component), layout.log_file(component));
-    fs::create_dir_all(&dir).map_err(|error| Failure::file(&dir, &error))?;
-    let open_log = || {
-        let opened = File::options().create(true).append(true).open(&log_file);
-        opened.map_err(|error| Failure::file(&log_file, &error))
-    };
-    command.stdout(open_log()?).stderr(open_log()?);
+    command.stdout(claim(layout, component)?).stderr(claim(layout, component)?);
     Process::spawn(layout, component, command)
 }
 
 fn add_arguments(command: &mut Command, layout: &Layout, component: Component) -> CliResult {
     let (dir, credentials) = (layout.data_dir(component), layout.credentials());
+    command.args(component.subcommand().unwrap_or_default());
     match component {
         Component::Node(id) => {
             let peer = |id| format!("127.0.0.1:{}", layout.peer_port(id));
@@ -174,8 +181,12 @@ fn add_arguments(command: &mut Command, layout: &Layout, component: Component) -
         Component::Sync => {
             command.arg("--dir").arg(dir).args(["--endpoints", &layout.endpoints()]);
         }
-        Component::Link => {
-            command.args(programs::LINK_ARGUMENTS).arg("--dir").arg(&layout.dir);
+        Component::Link | Component::Trade => {
+            command.arg("--dir").arg(&layout.dir);
+            return Ok(());
+        }
+        Component::Office => {
+            office::add_arguments(command, layout);
             return Ok(());
         }
         Component::Agent => {

@@ -21,17 +21,20 @@ pub struct Welcome<'a> {
     first_sale: [String; 4],
     /// The store of the agent, if `up` has started one.
     agent: Option<StoreId>,
+    /// The link that signs in to the back office, if `up` has started that.
+    office: Option<String>,
+    has_sample: bool,
 }
 
 impl<'a> Welcome<'a> {
-    pub async fn new(layout: &'a Layout) -> Result<Self, Failure> {
+    pub async fn new(layout: &'a Layout, has_sample: bool) -> Result<Self, Failure> {
         // Creating the row would be refused if an earlier session has already done so.
         let lookup = admin_cli(layout)?.args(["sku", "get"]).args(ROW).output().await;
         let stock = if lookup.is_ok_and(|output| output.status.success()) { "receive" } else { "create" };
         let (holdfast, row) = (holdfast(), ROW.join(" "));
         Ok(Self {
             layout,
-            dashboard: format!("{}://localhost:{}/", layout.scheme(), layout.base_port),
+            dashboard: layout.dashboard_url(),
             first_sale: [
                 format!(". {}", quote(&layout.env_file())),
                 format!("{holdfast} sku {stock} {row} 12"),
@@ -39,11 +42,13 @@ impl<'a> Welcome<'a> {
                 format!("{holdfast} sku get {row}"),
             ],
             agent: recorded_store(layout).filter(|_| layout.starts_agent()),
+            office: layout.starts_office().then(|| super::office::new_link(layout)).transpose()?,
+            has_sample,
         })
     }
 
     pub fn text(&self) -> String {
-        let Self { layout, dashboard, first_sale, agent } = self;
+        let Self { layout, dashboard, first_sale, agent, office, has_sample } = self;
         let mut lines = vec![
             "the cluster is ready".to_owned(),
             format!("  holdfast:   . {} && {} status", quote(&layout.env_file()), holdfast()),
@@ -79,13 +84,28 @@ impl<'a> Welcome<'a> {
             ]);
         }
         lines.push(format!("  stop:       {}", dev_command(layout, "down")));
-        lines.push("make a first sale (stock 12 mugs, sell one, see what is left):".to_owned());
-        lines.extend(first_sale.iter().map(|command| format!("  {command}")));
+        if !has_sample {
+            lines.push("make a first sale (stock 12 mugs, sell one, see what is left):".to_owned());
+            lines.extend(first_sale.iter().map(|command| format!("  {command}")));
+        }
+        if let Some(link) = office {
+            let what = if *has_sample {
+                "the sample chain is trading; open its back office"
+            } else {
+                "open the back office"
+            };
+            let note = if layout.is_secure() {
+                " (the link signs you in once, within an hour; each up prints a new one)"
+            } else {
+                ""
+            };
+            lines.extend([format!("{what}{note}:"), format!("  {link}")]);
+        }
         lines.join("\n")
     }
 
     pub fn json(&self) -> Value {
-        let Self { layout, dashboard, first_sale, agent } = self;
+        let Self { layout, dashboard, first_sale, agent, office, has_sample } = self;
         let if_secure = |path: PathBuf| layout.is_secure().then_some(path);
         let (url, key_file) = (layout.url(Component::Agent), layout.service_key_file(Component::Agent));
         json!({
@@ -96,6 +116,8 @@ impl<'a> Welcome<'a> {
             "ca": if_secure(layout.ca_file()),
             "apiKeyFile": if_secure(layout.admin_key_file()),
             "firstSale": first_sale,
+            "office": office,
+            "sample": has_sample,
             "agent": agent.as_ref().map(|store| json!({"storeId": store, "url": url, "apiKeyFile": if_secure(key_file)})),
         })
     }

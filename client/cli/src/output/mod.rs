@@ -4,6 +4,7 @@
 pub mod closed_pipe;
 pub mod confirm;
 pub mod failure;
+mod progress_lines;
 pub mod row_name;
 pub mod tables;
 
@@ -31,11 +32,25 @@ pub enum Format {
 #[derive(Debug, Clone, Copy)]
 pub struct Output {
     format: Format,
+    /// Whether progress goes to standard error as JSON lines.
+    reports_progress: bool,
 }
 
 impl Output {
     pub fn new(format: Format) -> Self {
-        Self { format }
+        Self { format, reports_progress: false }
+    }
+
+    /// Selects whether progress is reported to a program.
+    pub const fn reporting_progress(self, reports_progress: bool) -> Self {
+        Self { reports_progress, ..self }
+    }
+
+    /// Tells a program that follows the progress something that it needs even if the command is interrupted.
+    pub fn report(&self, fact: &serde_json::Value) {
+        if self.reports_progress {
+            print_stderr(fact);
+        }
     }
 
     /// Returns whether `-o json` was selected.
@@ -101,6 +116,9 @@ impl Output {
     }
 
     fn bar(&self, total: u64, what: &'static str, template: &str) -> ProgressBar {
+        if self.reports_progress {
+            return progress_lines::bar(total, what);
+        }
         if self.is_json() {
             return ProgressBar::hidden();
         }

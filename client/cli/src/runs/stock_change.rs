@@ -21,10 +21,16 @@ pub struct StockChange {
 impl StockChange {
     /// Adds a row's on hand before and after.
     pub fn add(&mut self, before: i64, after: i64) {
+        self.add_in_unit(before, after, 0);
+    }
+
+    /// Like [`Self::add`], for an item whose unit has `decimals`. A started kilogram counts as one unit, so that a cheese does not outweigh a store.
+    pub fn add_in_unit(&mut self, before: i64, after: i64, decimals: u8) {
+        let whole = |quantity: u64| quantity.div_ceil(10_u64.pow(decimals.into()));
         self.rows += u64::from(before != after);
-        self.units_before = self.units_before.saturating_add(before.max(0).unsigned_abs());
+        self.units_before = self.units_before.saturating_add(whole(before.max(0).unsigned_abs()));
         let total = if after > before { &mut self.units_added } else { &mut self.units_removed };
-        *total = total.saturating_add(after.abs_diff(before));
+        *total = total.saturating_add(whole(after.abs_diff(before)));
     }
 
     /// The units that are added or removed.

@@ -35,7 +35,7 @@ pub const SKU: &str = "sku skuid skucode skunumber variantsku itemsku productsku
 pub const SKU_ES_PT: &str = "codigo cod clave codigosku codigointerno codinterno referenciainterna codigoproducto \
     codproducto codprod claveproducto codigoarticulo codarticulo codart clavearticulo codigoproduto codproduto \
     codigoartigo codartigo codigoitem coditem codigomaterial codmaterial codigomercadoria cveart cveproducto \
-    skuproducto skuproduto numeroarticulo numeroparte";
+    skuproducto skuproduto numeroarticulo numeroparte iddelarticulo iddoitem";
 /// Either the item's ID or the number of its record in another database.
 pub const RECORD_ID: &str = "itemid productid";
 /// Either the item's ID or that of a document.
@@ -108,7 +108,7 @@ pub const STOCK_ES_PT: &str = "existencia existencias exist existenciaactual exi
     quantidadeestoque quantidadestock quantidademaos quantestoque qtestoque qtdstock unidadesestoque qtdatual \
     qtdestoque qtdeatual qtdeestoque";
 /// Either a quantity or a yes or no.
-pub const IN_STOCK_ES_PT: &str = "enstock eninventario enexistencia emestoque emstock";
+pub const IN_STOCK_ES_PT: &str = "enstock eninventario enexistencia emestoque emstock entienda naloja";
 /// What someone found.
 pub const COUNTED: &str = "counted count countedqty countedquantity qtycounted quantitycounted countqty physicalcount \
     actual actualqty actualquantity tally gezahlt physical physicalqty physicalquantity found stocktake";

@@ -2,4 +2,5 @@
 
 mod compatibility;
 mod dashboard;
+mod office;
 mod security;

@@ -5,6 +5,7 @@ mod api;
 mod cli;
 mod docs;
 mod failures;
+mod office;
 mod operations;
 mod order;
 mod security;

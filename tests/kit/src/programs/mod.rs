@@ -3,6 +3,7 @@
 pub mod agent;
 pub mod cluster;
 pub mod node;
+pub mod office;
 pub mod order;
 pub mod program;
 pub mod service;

@@ -41,12 +41,16 @@ impl SigningKey {
     /// Signs a token that is valid for an hour. `claims` adds to and overrides `iss`, `aud` and `exp`.
     #[must_use]
     pub fn token(&self, claims: &Value) -> String {
+        self.token_of_type("at+jwt", claims)
+    }
+
+    pub(super) fn token_of_type(&self, kind: &str, claims: &Value) -> String {
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970");
         let mut all = json!({"iss": ISSUER, "aud": AUDIENCE, "exp": now.as_secs() + 3600});
         for (name, value) in claims.as_object().expect("claims are an object") {
             all[name.as_str()] = value.clone();
         }
-        let header = json!({"alg": "ES256", "typ": "at+jwt", "kid": self.id});
+        let header = json!({"alg": "ES256", "typ": kind, "kid": self.id});
         let message = [header, all].map(|part| URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
         let signature = self.pair.sign(&SystemRandom::new(), message.as_bytes()).expect("it is signed");
         format!("{message}.{}", URL_SAFE_NO_PAD.encode(signature))

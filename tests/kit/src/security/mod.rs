@@ -3,3 +3,4 @@
 pub mod certificates;
 pub mod identity_provider;
 pub mod issuer;
+pub mod sign_in_provider;

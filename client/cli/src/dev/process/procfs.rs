@@ -10,7 +10,6 @@ use rustix::process::{Signal, getpid};
 use crate::dev::component::Component;
 use crate::dev::directory::is_same_file;
 use crate::dev::layout::Layout;
-use crate::dev::programs::LINK_ARGUMENTS;
 
 pub fn is_mounted() -> bool {
     Stat::read(getpid().as_raw_nonzero().get()).is_some()
@@ -54,20 +53,26 @@ impl Entry {
 
     /// Whether the command line names the component's program and data directory, however that path is spelled.
     pub fn runs(self, layout: &Layout, component: Component) -> bool {
-        // The link is a `holdfast dev` command, whose `--dir` is the cluster's.
-        let expected =
-            if component == Component::Link { layout.dir.clone() } else { layout.data_dir(component) };
+        // The link and the trade are `holdfast dev` commands, whose `--dir` is the cluster's.
+        let expected = if matches!(component, Component::Link | Component::Trade) {
+            layout.dir.clone()
+        } else {
+            layout.data_dir(component)
+        };
         let Ok(data_dir) = expected.metadata() else { return false };
         let command_line = self.read("cmdline");
         let args: Vec<&Path> =
             command_line.split(|byte| *byte == 0).map(|arg| Path::new(OsStr::from_bytes(arg))).collect();
         let value_of = |flag: &str| args.iter().skip_while(|arg| arg.as_os_str() != flag).nth(1).copied();
         let dir = match component {
-            Component::Node(_) | Component::Sync | Component::Link | Component::Agent => value_of("--dir"),
+            Component::Node(_) | Component::Sync | Component::Link | Component::Agent | Component::Trade => {
+                value_of("--dir")
+            }
             Component::Order => value_of("--log-dir").and_then(Path::parent),
+            Component::Office => value_of("--sign-in-dir").and_then(Path::parent),
         };
-        let is_program = if component == Component::Link {
-            args.get(1..3) == Some(&LINK_ARGUMENTS.map(Path::new)[..])
+        let is_program = if let Some(words) = component.subcommand() {
+            args.iter().skip(1).take(words.len()).copied().eq(words.iter().map(Path::new))
         } else {
             // The program is the second argument if it is a wrapper script.
             args.iter().take(2).any(|arg| arg.ends_with(component.program()))

@@ -38,6 +38,8 @@ struct AbsentRow {
     #[serde(skip_serializing_if = "Option::is_none")]
     refusal: Option<String>,
     #[serde(skip)]
+    decimals: u8,
+    #[serde(skip)]
     current: CurrentRow,
     /// A count that changes nothing is booked too, because it absorbs earlier changes that are reported later.
     #[serde(skip)]
@@ -77,7 +79,7 @@ pub struct AbsentReport {
 
 impl AbsentRows {
     /// Takes the absent rows out of `current`.
-    pub fn take(current: &mut CurrentRows, table: &StockTable) -> Self {
+    pub fn take(current: &mut CurrentRows, table: &StockTable, decimals_of: impl Fn(&ItemId) -> u8) -> Self {
         let Unlisted { rows: mut unlisted, dropped, .. } = current.take_unlisted();
         // A line whose cells have shifted names a row that does not exist, and may have been meant for any other.
         let doubtful = table.rejected.iter().find(|(_, named)| {
@@ -90,6 +92,7 @@ impl AbsentRows {
             unlisted.remove(row);
         }
         let rows = unlisted.into_iter().map(|((store_id, item_id), current)| AbsentRow {
+            decimals: decimals_of(&item_id),
             kept: table
                 .continuation_cells
                 .contains(item_id.as_str())
@@ -140,7 +143,11 @@ impl AbsentRows {
     /// Adds the planned counts to `change`.
     pub fn added_to(&self, mut change: StockChange) -> StockChange {
         for row in self.rows.iter().filter(|row| row.is_counted) {
-            change.add(row.on_hand, row.on_hand.saturating_add(row.correction.unwrap_or(0)));
+            change.add_in_unit(
+                row.on_hand,
+                row.on_hand.saturating_add(row.correction.unwrap_or(0)),
+                row.decimals,
+            );
         }
         change
     }

@@ -100,6 +100,14 @@ mod tests {
     }
 
     #[test]
+    fn a_weight_counts_in_started_kilograms() {
+        let mut change = change(&[(1000, 959)]);
+        change.add_in_unit(8000, 600, 3);
+        assert_eq!((change.units_removed, change.units_before), (41 + 8, 1008));
+        assert!(!is_large(&change));
+    }
+
+    #[test]
     fn malformed_limits_are_refused() {
         for text in ["", "%", "-1", "-1%", "1.5", "1.234%", "NaN%", "1e3", "5%%", "1.-1%", "+%", "1,000"] {
             assert!(text.parse::<MaxChange>().is_err(), "{text}");

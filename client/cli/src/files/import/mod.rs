@@ -141,6 +141,8 @@ impl Import {
         let (doubtful, is_catalog_only) = (reader.doubtful_stores(), reader.is_catalog_only());
         let known = std::mem::take(reader.known_items());
         drop(reader);
+        let decimals_of = |item: &_| known.unit_of(item).map_or(0, holdfast_sdk::model::Unit::decimals);
+        table.rows.iter_mut().for_each(|row| row.decimals = decimals_of(&row.item));
         for warning in &warnings {
             out.note(&format!("warning: {warning}"));
         }
@@ -175,7 +177,7 @@ impl Import {
             warn(warning);
         }
 
-        let mut absent = AbsentRows::take(&mut current, &table);
+        let mut absent = AbsentRows::take(&mut current, &table, decimals_of);
         let mut renamed = Vec::from_iter(renames::by_barcode(&entries, &known).take(self.max_listed.max(1)));
         if renamed.is_empty() {
             renamed.extend(renames::by_absence(&table, &current, &absent));
@@ -335,6 +337,7 @@ impl Import {
         let last_row = last_absent.as_ref().or(table.rows.last());
         let counts = as_of.zip(last_row).map(|(as_of, last_row)| Counts { as_of, last_row });
         let (id, is_continued) = run::choose(client, &table.rows, counts).await?;
+        out.report(&serde_json::json!({"runId": id}));
         if is_continued {
             out.note(&format!(
                 "this continues an earlier import of the same rows; holdfast undo {id} takes back both"

@@ -96,7 +96,7 @@ impl Tally {
         self.existed += u64::from(before.is_some());
         self.changed += u64::from(is_changed);
         self.differ += u64::from(file != after);
-        self.stock_change.add(before.map_or(0, |before| before.on_hand), after.on_hand);
+        self.stock_change.add_in_unit(before.map_or(0, |before| before.on_hand), after.on_hand, row.decimals);
         let listed = || ListedRow {
             line: row.line,
             store_id: row.store.clone(),

@@ -57,6 +57,8 @@ pub struct FileRow {
     /// The first line that names the row.
     pub line: u64,
     pub on_hand: i64,
+    /// The decimals of the item's unit.
+    pub decimals: u8,
     /// Boxed because most files have none, and every row is held in memory.
     settings: Option<Box<Settings>>,
 }
@@ -97,7 +99,7 @@ impl Settings {
 impl FileRow {
     /// A quantity of 0 for a row that no line names.
     pub fn implied_zero(store: StoreId, item: ItemId) -> Self {
-        Self { store, item, line: 0, on_hand: 0, settings: None }
+        Self { store, item, line: 0, on_hand: 0, decimals: 0, settings: None }
     }
 
     /// Returns the state that the file states, taking what it does not state from `base`.
@@ -266,7 +268,14 @@ impl StockTable {
                 position.insert(self.rows.len());
                 let settings = Settings::of(&row).boxed();
                 self.aliases.extend(row.alias.map(|alias| ((store.clone(), row.item.clone()), alias)));
-                self.rows.push(FileRow { store, item: row.item, line, on_hand: row.on_hand, settings });
+                self.rows.push(FileRow {
+                    store,
+                    item: row.item,
+                    line,
+                    on_hand: row.on_hand,
+                    decimals: 0,
+                    settings,
+                });
             }
             Entry::Occupied(position)
                 if self.aliases.get(&(store.clone(), row.item.clone())) != row.alias.as_ref() =>

@@ -8,22 +8,11 @@ use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-use holdfast_kit::{binary, eventually};
+use holdfast_kit::{Http, binary, eventually, free_base_port};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 const PROGRAMS: [&str; 4] = ["holdfast", "holdfast-node", "holdfast-order", "holdfast-sync"];
-
-/// Returns a base port for which all of a dev cluster's ports are free. It is below the ephemeral range, so no outgoing connection
-/// takes one.
-pub fn free_base_port() -> u16 {
-    let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
-    std::iter::repeat_with(|| fastrand::u16(10_000..19_000))
-        .find(|base| {
-            is_free(base - 1) && [0, 1, 2, 3, 5, 100, 105, 200, 205].iter().all(|it| is_free(base + it))
-        })
-        .unwrap()
-}
 
 pub fn is_open(port: u16) -> bool {
     TcpStream::connect(("127.0.0.1", port)).is_ok()
@@ -308,6 +297,52 @@ async fn concurrent_ups_start_one_cluster_whose_log_can_be_followed() {
     drop(lines);
     let exit = eventually("logs notices the closed pipe", || std::future::ready(logs.0.try_wait().unwrap()));
     assert!(exit.await.success());
+}
+
+#[tokio::test]
+async fn the_sample_trades_until_down_and_its_link_signs_in_once() {
+    let install = Install::new(&PROGRAMS);
+    let up = install.json("up --sample --nodes 1 --base-port PORT");
+    let (origin, code) = up["office"].as_str().unwrap().split_once("/#sign-in=").unwrap();
+    assert_eq!(origin, format!("http://localhost:{}", install.port + 4));
+    let office = || Http::new(&format!("127.0.0.1:{}", install.port + 4));
+    let redeem = async || office().post("/office/sign-in/link", json!({"code": code})).await;
+    let key = redeem().await.expect(200).body["key"].take();
+    let admin = office().with_key(key.as_str());
+    redeem().await.expect_problem(401, "unauthenticated");
+
+    let newest =
+        async || admin.get("/api/movements?before=99999999&limit=1").await.body["movements"][0].take();
+    let loaded = newest().await;
+    eventually("a till sells", || async { (newest().await != loaded).then_some(()) }).await;
+    let stores = admin.get("/api/inventory").await.expect(200).body;
+    install.run("down");
+    assert!(!is_open(install.port + 4));
+
+    assert_eq!(install.json("up --sample")["sample"], true);
+    let admin = office().with_key(key.as_str());
+    assert_eq!(admin.get("/api/inventory").await.body, stores, "a second up adds nothing");
+    assert_eq!(admin.get("/api/orders?reference=WEB-1001").await.body["orders"].as_array().unwrap().len(), 1);
+    succeeds(&mut install.shell(&format!(". {} && holdfast audit", quoted_env(&install))));
+    install.run("wipe");
+    assert_eq!(install.files(), [""; 0]);
+}
+
+fn quoted_env(install: &Install) -> String {
+    format!("'{}'", install.path(".holdfast/env").display().to_string().replace('\'', r"'\''"))
+}
+
+#[tokio::test]
+async fn the_sample_is_never_added_to_other_data() {
+    let install = Install::new(&PROGRAMS);
+    install.run("up --office --insecure --nodes 1 --nodes-only --base-port PORT");
+    let node = Http::new(&format!("127.0.0.1:{}", install.port));
+    holdfast_kit::scenario::requests::put(&node, "/catalog/MINE", json!({"name": "Mine"})).await.expect(200);
+
+    fails(&mut install.dev("up --sample --insecure --nodes-only"), 1, "has other data");
+    assert_eq!(install.json("up --insecure --nodes-only")["sample"], false);
+    assert_eq!(node.get("/catalog").await.body["items"].as_array().unwrap().len(), 1);
+    assert_eq!(node.get("/movements").await.body["movements"], json!([]));
 }
 
 #[test]

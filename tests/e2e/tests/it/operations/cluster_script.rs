@@ -8,7 +8,9 @@ use std::process::{Command, Output};
 use holdfast_kit::{binary, eventually};
 use tempfile::TempDir;
 
-use crate::cli::dev::{free_base_port, is_open};
+use holdfast_kit::free_base_port;
+
+use crate::cli::dev::is_open;
 
 struct Script {
     dir: TempDir,

@@ -1,7 +1,8 @@
 //! Tokens of a real Keycloak, set up as `docs/operating/security.md` describes. `scripts/test --all` runs this test.
 
 use holdfast_e2e::Keycloak;
-use holdfast_kit::{Cluster, Http, HttpResponse, eventually};
+use holdfast_kit::scenario::requests::{assert_fields, create};
+use holdfast_kit::{ADMIN_KEY, Browser, Cluster, Http, HttpResponse, Office, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -202,4 +203,56 @@ async fn keycloak_tokens_grant_their_roles_and_stores_across_a_key_rotation() {
 
     check_rotation(&keycloak, &node, &polling).await;
     check_algorithms(&keycloak).await;
+}
+
+#[tokio::test]
+#[ignore = "needs Keycloak: run scripts/test --all"]
+async fn a_clerk_signs_in_to_the_back_office_through_keycloak_works_and_signs_out() {
+    let keycloak = Keycloak::start(realm()).await;
+    let (cluster, node) = start_node(&keycloak, "resource_access.holdfast.roles", "300").await;
+    let admin = node.with_key(Some(ADMIN_KEY));
+    for store in ["S1", "S2"] {
+        create(&admin, store, "MUG", 5).await;
+    }
+    let secret = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&secret, Keycloak::SECRET).unwrap();
+    let (issuer, ca) = (keycloak.issuer(), keycloak.ca());
+    let flags = [
+        ["--oidc-issuer", issuer.as_str()],
+        ["--oidc-ca", ca.as_str()],
+        ["--oidc-client-id", "back-office"],
+        ["--oidc-client-secret-file", secret.path().to_str().unwrap()],
+    ];
+    let office = Office::start(&cluster, flags.as_flattened()).await;
+    // The page renews a token that expires within 30 seconds, so every request uses the refresh token.
+    let attributes = json!({"access.token.lifespan": "30", "pkce.code.challenge.method": "S256", "post.logout.redirect.uris": office.url("/")});
+    let mut registration = client("back-office", &attributes);
+    registration["redirectUris"] = json!([office.url("/signed-in")]);
+    keycloak.admin(Method::POST, "/clients", Some(registration)).await;
+
+    let Some(browser) = Browser::start_with(&["--ignore-certificate-errors".to_owned()]).await else {
+        return;
+    };
+    let element = |selector: &str| format!("document.querySelector({})", json!(selector));
+    browser.open(&office.url("/transfers/new?item=MUG&to=S2")).await;
+    browser.click(&element("[data-action=provider]")).await;
+    browser.type_into(&element("#username"), "clerk").await;
+    browser.type_into(&element("#password"), &format!("{}\u{e007}", Keycloak::SECRET)).await;
+    browser.click(&element("[name=from] [value=S1]")).await;
+    assert_eq!(
+        browser.text("[name=from]").await.trim_end().lines().count(),
+        3,
+        "a prompt, and the token's two stores"
+    );
+    browser.click(&element("[name=qty]")).await;
+    browser.click(&element(".o-form [type=submit]")).await;
+    browser.until("the transfer is listed", &element("[data-list=transfers] tbody tr")).await;
+    let shipped = admin.get("/movements?staff=clerk+clerk&storeId=S1").await.body;
+    assert_fields(&shipped, json!({"movements": [{"itemId": "MUG", "onHand": 4}]}));
+    assert!(shipped["movements"][0]["actor"].as_str().unwrap().starts_with("jwt:"), "{shipped}");
+
+    browser.click(&element(".o-viewer")).await;
+    browser.click(&element("[data-action=sign-out]")).await;
+    browser.click(&element("[data-action=provider]")).await;
+    browser.until("Keycloak asks for the password again", &element("#password")).await;
 }

@@ -1,0 +1,121 @@
+//! Forwards the page's requests under `/api` to the cluster, with the viewer's credentials.
+
+use axum::extract::{Request, State};
+use axum::http::Method;
+use holdfast_http::body::json_object;
+use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
+use holdfast_sdk::Relay;
+use holdfast_sdk::api::routes::{
+    Access, AvailabilityRoute, BatchRoute, CatalogRoute, ClusterRoute, HoldRoute, KeyRoute, MovementRoute,
+    OrderRoute, RegistryRoute, ReportRoute, StockRoute, StocktakeRoute, StoreListRoute, StoreRoute,
+    TransferRoute,
+};
+use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
+use holdfast_service::of_cluster;
+use serde_json::value::RawValue;
+
+use crate::app::App;
+
+/// It fits a transfer of the most lines that the page allows, with the longest ids.
+const MAX_BODY_BYTES: usize = 2 << 20;
+
+/// The routes that the pages use. More people may reach the back office than the nodes, so it does not forward the others, such as
+/// membership changes and backups.
+const RELAYED: &[Access] = &[
+    AvailabilityRoute::Read.access(),
+    BatchRoute::Commands.access(),
+    CatalogRoute::Get.access(),
+    CatalogRoute::List.access(),
+    CatalogRoute::Merge.access(),
+    CatalogRoute::Put.access(),
+    ClusterRoute::Status.access(),
+    HoldRoute::Get.access(),
+    HoldRoute::List.access(),
+    KeyRoute::List.access(),
+    KeyRoute::WhoAmI.access(),
+    MovementRoute::History.access(),
+    MovementRoute::List.access(),
+    MovementRoute::Run.access(),
+    OrderRoute::Cancel.access(),
+    OrderRoute::Get.access(),
+    OrderRoute::List.access(),
+    OrderRoute::Refund.access(),
+    OrderRoute::ReplaceLines.access(),
+    OrderRoute::RequestRefund.access(),
+    RegistryRoute::GetLetter.access(),
+    RegistryRoute::GroupLetters.access(),
+    RegistryRoute::ListLetters.access(),
+    ReportRoute::Get.access(),
+    StockRoute::Create.access(),
+    StockRoute::Get.access(),
+    StockRoute::ListByItem.access(),
+    StockRoute::ListByStore.access(),
+    StockRoute::ListOversold.access(),
+    StockRoute::ListStores.access(),
+    StockRoute::SetPolicy.access(),
+    StocktakeRoute::Cancel.access(),
+    StocktakeRoute::Get.access(),
+    StocktakeRoute::List.access(),
+    StocktakeRoute::Open.access(),
+    StocktakeRoute::Post.access(),
+    StocktakeRoute::PostLate.access(),
+    StoreListRoute::List.access(),
+    StoreRoute::Get.access(),
+    TransferRoute::Cancel.access(),
+    TransferRoute::Close.access(),
+    TransferRoute::Get.access(),
+    TransferRoute::List.access(),
+];
+
+pub async fn relay(State(app): State<App>, request: Request) -> HandlerResult {
+    let (method, uri) = (request.method().clone(), request.uri().clone());
+    let target = uri.path_and_query().map_or("", |target| &target.as_str()["/api".len()..]);
+    if !is_relayed(&method, &uri.path()["/api".len()..]) {
+        let detail = format!("the back office does not forward {method} {}", uri.path());
+        return Err(Problem::new(ErrorCode::UnknownRoute, detail).into());
+    }
+    let (headers, body, _permit) = app.read(request, MAX_BODY_BYTES).await?;
+    let (mut client, timeout) = (app.viewer(&headers)?, app.cluster.timeout);
+    let relay = if method.is_safe() {
+        Relay::get(target, timeout)
+    } else {
+        // The SDK retries across a leader change. The header also keeps other sites' forms out when authentication is off.
+        let key = headers.get(header::IDEMPOTENCY_KEY).and_then(|key| key.to_str().ok());
+        client = client
+            .with_key(key.ok_or_else(|| malformed("a write needs an Idempotency-Key"))?)
+            .map_err(of_cluster)?;
+        let body: Box<RawValue> = json_object(&headers, &body)?;
+        Relay::change(method, target, &body, timeout).map_err(of_cluster)?
+    };
+    let answer = client.relay(&relay).await.map_err(of_cluster)?;
+    Ok(with_body(answer.status, if answer.status < 400 { JSON } else { PROBLEM_JSON }, answer.body.into()))
+}
+
+fn is_relayed(method: &Method, path: &str) -> bool {
+    // The HTTP client would resolve these into another path than the one that was checked.
+    let is_relative =
+        |segment: &str| matches!(&*segment.to_ascii_lowercase().replace("%2e", "."), "." | "..");
+    !path.contains('\\')
+        && !path.split('/').any(is_relative)
+        && !access::find(RELAYED, method.as_str(), path).0.path.is_empty()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_pages_routes_are_relayed() {
+        assert!(is_relayed(&Method::GET, "/catalog/TEE%2FRED") && is_relayed(&Method::POST, "/batch"));
+        for path in [
+            "/cluster/backup",
+            "/feed",
+            "/catalog/..",
+            "/inventory/%2E%2e/items",
+            "/catalog/..\\cluster\\backup",
+        ] {
+            assert!(!is_relayed(&Method::GET, path), "{path}");
+        }
+        assert!(!is_relayed(&Method::POST, "/keys"));
+    }
+}

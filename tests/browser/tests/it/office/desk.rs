@@ -1,0 +1,142 @@
+//! Operates the back office as a person does: with real clicks and keys, on what is visible.
+
+use std::cell::Cell;
+use std::time::Duration;
+
+use holdfast_browser_tests::all_axe_findings;
+use holdfast_kit::{Browser, WAIT_LIMIT};
+use serde_json::json;
+
+pub const ENTER: &str = "\u{e007}";
+
+/// Collects what must never happen in a page.
+const WATCH: &str = "
+    const record = (fault) => sessionStorage.setItem('faults', `${sessionStorage.getItem('faults') ?? ''}${fault}\\n`);
+    addEventListener('error', (event) => record(event.error?.stack ?? event.message));
+    addEventListener('unhandledrejection', (event) => record(event.reason?.stack ?? event.reason));
+    addEventListener('securitypolicyviolation', (event) => record(event.violatedDirective));";
+
+const IS_IDLE: &str = "document.querySelector('h1') && !document.querySelector('[aria-busy]')";
+
+pub struct Desk {
+    pub browser: Browser,
+    origin: String,
+    clicks: Cell<u32>,
+}
+
+/// An expression for the first visible and enabled element that matches `selector` and contains `text`. An open dialog hides the rest.
+pub fn visible(selector: &str, text: &str) -> String {
+    format!(
+        "[...(document.querySelector('dialog') ?? document).querySelectorAll({})]
+            .find((it) => (it.closest('select') ?? it).checkVisibility() && !it.matches(':disabled') && it.textContent.includes({}))",
+        json!(selector),
+        json!(text)
+    )
+}
+
+impl Desk {
+    pub async fn start(origin: &str) -> Option<Self> {
+        // The identity provider has a CA of its own.
+        let browser = Browser::start_with(&["--ignore-certificate-errors".to_owned()]).await?;
+        browser.resize(1280, 800, false).await;
+        browser.run_in_every_page(WATCH).await;
+        let desk = Self { browser, origin: origin.to_owned(), clicks: Cell::new(0) };
+        desk.prefer("en-GB").await;
+        Some(desk)
+    }
+
+    pub async fn prefer(&self, languages: &str) {
+        let agent = self.browser.run("return navigator.userAgent;").await;
+        let settings = json!({"userAgent": agent, "acceptLanguage": languages});
+        self.browser.command("Emulation.setUserAgentOverride", settings).await;
+    }
+
+    pub async fn open(&self, path: &str) {
+        self.browser.open(&format!("{}{path}", self.origin)).await;
+        self.idle().await;
+    }
+
+    pub async fn sign_in(&self, key: &str) {
+        self.fill("#key", &format!("{key}{ENTER}")).await;
+        self.sees(".o-nav", "").await;
+        self.idle().await;
+    }
+
+    async fn idle(&self) {
+        self.browser.until("the screen has loaded", IS_IDLE).await;
+    }
+
+    pub async fn click(&self, selector: &str, text: &str) {
+        self.idle().await;
+        self.browser.click(&visible(selector, text)).await;
+        self.clicks.set(self.clicks.get() + 1);
+    }
+
+    pub async fn section(&self, name: &str) {
+        self.click(".o-nav a", name).await;
+    }
+
+    pub async fn follow(&self, link: &str) {
+        self.click("main a", link).await;
+    }
+
+    pub async fn act(&self, name: &str) {
+        self.click(&format!("[data-action='{name}']"), "").await;
+    }
+
+    /// Opening a list and choosing from it are two clicks.
+    pub async fn choose(&self, name: &str, option: &str) {
+        self.click(&format!("[name='{name}'] option"), option).await;
+        self.clicks.set(self.clicks.get() + 1);
+    }
+
+    /// Replaces a field's text. Reaching the field counts as a click.
+    pub async fn fill(&self, selector: &str, text: &str) {
+        self.idle().await;
+        let field = visible(selector, "");
+        self.browser.until(selector, &field).await;
+        self.browser.run(&format!("({field}).value = '';")).await;
+        self.browser.type_into(&field, text).await;
+        self.clicks.set(self.clicks.get() + 1);
+    }
+
+    pub async fn search(&self, text: &str, title: &str) {
+        self.fill("#search", &format!("{text}{ENTER}")).await;
+        self.sees("h1", title).await;
+    }
+
+    /// Submits the open form, and waits for its message of success.
+    pub async fn save(&self, message: &str) {
+        self.click(".o-form [type=submit]", "").await;
+        self.sees(".s-toast", message).await;
+    }
+
+    pub async fn sees(&self, selector: &str, text: &str) {
+        let element = visible(selector, text);
+        let waiting = self.browser.until(selector, &element);
+        // This limit comes before that of `until`, so that the failure can quote the page.
+        if tokio::time::timeout(WAIT_LIMIT - Duration::from_secs(5), waiting).await.is_err() {
+            panic!("no {selector} shows {text:?} in:\n{}", self.browser.text("body").await);
+        }
+    }
+
+    pub async fn count(&self, selector: &str) -> u64 {
+        self.idle().await;
+        let script = format!("return document.querySelectorAll({}).length;", json!(selector));
+        self.browser.run(&script).await.as_u64().unwrap()
+    }
+
+    /// The clicks since the last call.
+    pub fn take_clicks(&self) -> u32 {
+        self.clicks.take()
+    }
+
+    /// Checks the screen for faults and accessibility, and saves a screenshot of it.
+    pub async fn inspect(&self, name: &str) {
+        self.idle().await;
+        self.browser.screenshot_of_viewport(&format!("office-{name}")).await;
+        assert_eq!(self.browser.run("return sessionStorage.getItem('faults');").await, json!(null), "{name}");
+        let findings = all_axe_findings(&self.browser).await;
+        assert!(findings.is_empty(), "{name}: {findings:#?}");
+    }
+}

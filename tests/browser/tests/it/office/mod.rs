@@ -1,0 +1,7 @@
+//! The back office.
+
+mod desk;
+mod mistakes;
+mod sample;
+mod sign_in;
+mod twelve_jobs;

@@ -1,0 +1,122 @@
+//! Signing in, and what each viewer is offered.
+
+use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, paid_order, row};
+use holdfast_kit::{ADMIN_KEY, Cluster, Office, SignInProvider};
+use serde_json::json;
+
+use super::desk::{Desk, ENTER};
+
+fn arguments<'a>(flags: &'a [(&str, String)]) -> Vec<&'a str> {
+    flags.iter().flat_map(|(flag, value)| [*flag, value]).collect()
+}
+
+#[tokio::test]
+async fn a_token_gets_only_its_stores_and_actions_and_a_forged_sign_in_is_refused() {
+    let provider = SignInProvider::start(
+        json!({"sub": "reader", "roles": ["read"], "stores": ["S1"], "nonce": "another"}),
+    )
+    .await;
+    let mut cluster = Cluster::start_with_auth(1, &arguments(&provider.node_flags())).await;
+    let (admin, office) =
+        (cluster.leader_http().await, Office::start(&cluster, &arguments(&provider.office_flags())).await);
+    for store in ["S1", "S2"] {
+        create(&admin, store, "MUG", 5).await;
+    }
+    let order = paid_order(&admin, deferred(&[line("S1", "MUG", 1)])).await;
+    let Some(desk) = Desk::start(&office.url("")).await else { return };
+
+    desk.open("/signed-in?code=theirs&state=theirs").await;
+    desk.sees("[role=alert]", "not started in this tab").await;
+    desk.open("/items/MUG").await;
+    desk.act("provider").await;
+    desk.sees("[role=alert]", "the ID token is invalid").await;
+
+    provider.set_claim("nonce", json!(null));
+    desk.act("provider").await;
+    desk.sees("h1", "MUG").await;
+    assert_eq!(desk.browser.text("tbody a").await, "S1");
+    assert_eq!(desk.count("tbody tr").await, 1);
+    for path in [
+        "/",
+        "/items/MUG",
+        "/stores/S1/items/MUG",
+        &order,
+        "/transfers",
+        "/stocktakes",
+        "/attention",
+        "/reports",
+        "/activity",
+    ] {
+        desk.open(path).await;
+        assert_eq!(desk.count(".o-problem").await, 0, "{path}");
+        let writes = "main [data-action]:not([data-action=download], [data-action=more]), [href='/upload'], [href^='/transfers/new']";
+        assert_eq!(desk.count(writes).await, 0, "{path}");
+    }
+    desk.open("/stores/S2").await;
+    desk.sees("h1", "cannot be shown").await;
+
+    // The renewed token has the roles that the provider grants by then.
+    provider.set_claim("roles", json!(["sell"]));
+    let age = "const key = 'holdfast-office-credential'; sessionStorage[key] = JSON.stringify({...JSON.parse(sessionStorage[key]), expiresAt: 0});";
+    desk.browser.run(age).await;
+    desk.browser.open_tab(&office.url(&order)).await;
+    desk.sees("[data-action=cancel]", "").await;
+}
+
+#[tokio::test]
+async fn an_empty_cluster_offers_its_first_steps_in_every_language() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let (admin, office) = (cluster.leader_http().await, Office::start(&cluster, &[]).await);
+    let Some(desk) = Desk::start(&office.url("")).await else { return };
+    desk.prefer("es-AR").await;
+    desk.open("/").await;
+    desk.sees("form", "admin-key").await;
+    desk.fill("#key", &format!("wrong{ENTER}")).await;
+    desk.sees("[role=alert]", "clave").await;
+    desk.sign_in(ADMIN_KEY).await;
+    desk.sees("main a[href='/upload']", "Cargar un archivo").await;
+    desk.inspect("empty").await;
+
+    let name = "<img src=x> Jamón & \"queso\"";
+    desk.act("add-item").await;
+    for (field, text) in [("id", "JAMÓN/1 #?"), ("name", name), ("store", "Córdoba"), ("qty", "1,250")] {
+        desk.fill(&format!("[name={field}]"), text).await;
+    }
+    desk.choose("unit", "kg").await;
+    desk.save("Se agregó").await;
+    assert_fields(&row(&admin, "C%C3%B3rdoba", "JAM%C3%93N%2F1%20%23%3F").await, json!({"onHand": 1250}));
+    desk.browser.reload().await;
+    desk.sees("h1", name).await;
+    desk.sees("tbody", "1,250 kg").await;
+    desk.browser.resize(390, 800, true).await;
+    desk.browser
+        .command(
+            "Emulation.setEmulatedMedia",
+            json!({"features": [{"name": "prefers-color-scheme", "value": "dark"}]}),
+        )
+        .await;
+    desk.inspect("phone-dark").await;
+    assert_eq!(desk.browser.run("return document.documentElement.scrollWidth;").await, 390);
+
+    let placeholders = r"(async () => {
+        const found = {};
+        for (const file of ['', '-errors', '-catalog', '-orders', '-attention', '-goods', '-files', '-insight']) {
+            for (const [part, messages] of Object.entries(await import(`/assets/messages-office${file}.js`))) {
+                for (const [key, message] of Object.entries(messages)) {
+                    const names = new Set();
+                    message(new Proxy({}, {get: (_, name) => names.add(name) && 2}));
+                    found[`${file} ${part}.${key}`] = [...names].sort();
+                }
+            }
+        }
+        return found;
+    })().then(arguments[0]);";
+    let spanish = desk.browser.run_async(placeholders).await;
+    assert!(spanish.as_object().unwrap().len() > 500);
+    for (language, items) in [("pt-BR", "Itens"), ("en", "Items")] {
+        desk.prefer(language).await;
+        desk.open("/items").await;
+        desk.sees("h1", items).await;
+        assert_eq!(desk.browser.run_async(placeholders).await, spanish, "{language}");
+    }
+}
