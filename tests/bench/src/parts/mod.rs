@@ -83,6 +83,8 @@ pub enum Part {
     Fulfillment,
     /// The memory of --growth-rows catalog items, and reservations during searches by name
     Catalog,
+    /// What a page of the back office costs a node, with 300 stores against 30
+    Office,
     /// Planning --growth-rows rows from --commands movements, against exporting them
     Planning,
     /// The store agent: latency, backlogs and memory, and checkouts while many stores reconnect
@@ -209,6 +211,7 @@ impl Part {
             Self::Disk => state::disk::measure(config).await,
             Self::Ledger => state::ledger::measure(config).await,
             Self::Catalog => state::catalog::measure(config).await,
+            Self::Office => state::office::measure(config).await,
             Self::Planning => state::planning::measure(config).await,
             Self::Failover => failover::measure(config).await,
             Self::Handover => handover::measure(config).await,

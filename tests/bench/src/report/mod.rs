@@ -242,6 +242,7 @@ impl Part {
             Self::Fulfillment => "fulfillment",
             Self::Planning => "planning",
             Self::Catalog => "catalog",
+            Self::Office => "office",
             Self::Chain => "chain",
             Self::Agent => "agent",
             Self::Tills => "tills",

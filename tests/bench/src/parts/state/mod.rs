@@ -7,6 +7,7 @@ pub mod expiry;
 pub mod growth;
 pub mod large_state;
 pub mod ledger;
+pub mod office;
 pub mod planning;
 pub mod restart;
 mod single_node;
