@@ -84,10 +84,13 @@ pub(super) fn of_store(inventory: &Inventory, store: &StoreId) -> Vec<Stocktake>
     inventory.stocktakes_of(store).map(|view| body_of(inventory, view)).collect()
 }
 
-/// A stocktake has a run only if it booked counts under model version 8 or later.
+/// A stocktake has a run only if it booked counts under model version 8 or later. Before it is posted, a run with its UUID is somebody else's.
 fn body_of(inventory: &Inventory, view: &StocktakeView) -> Stocktake {
     let mut body = Stocktake::from(view);
-    body.run_id = Some(RunId::from_uuid(view.id.uuid())).filter(|&run| inventory.run_records(run).is_some());
+    if matches!(view.status, model::StocktakeStatus::Posting | model::StocktakeStatus::Posted) {
+        let run = RunId::from_uuid(view.id.uuid());
+        body.run_id = inventory.run_records(run).map(|_| run);
+    }
     if view.status == model::StocktakeStatus::Open {
         body.counters = inventory.stocktake_counters(view.id).map(Into::into).collect();
     }
