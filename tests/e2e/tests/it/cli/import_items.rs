@@ -49,7 +49,8 @@ async fn kilograms_are_imported_in_the_items_unit_and_survive_an_export() {
     let source = shop().await;
     source.run("import stock-mixed-units.csv --store S1 --sum-duplicates", 2).await;
     let import = "import stock-kilograms.csv --store S1";
-    assert_eq!(source.json(&format!("{import} --dry-run"), 0).await["stockChange"]["unitsAdded"], 16_500);
+    // The 16.5 kg count in started kilograms.
+    assert_eq!(source.json(&format!("{import} --dry-run"), 0).await["stockChange"]["unitsAdded"], 17);
     assert!(source.rows().await.is_empty());
     source.run(import, 0).await;
     assert_eq!([source.on_hand("FLOUR").await, source.on_hand("SUGAR").await], [12_500, 4000]);

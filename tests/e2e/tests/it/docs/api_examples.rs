@@ -48,6 +48,7 @@ const VARYING: &[&str] = &[
     "logSizeBytes",
     "matchedIndex",
     "members",
+    "newestAt",
     "nodeId",
     "nodes",
     "now",

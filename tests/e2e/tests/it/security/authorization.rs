@@ -279,7 +279,13 @@ impl AccessTable<'_> {
                 assert_contains(&route, &json!([{"storeId": "S1"}]), &page["stores"]);
                 "–".to_owned()
             }
-            // So is this one.
+            // So are these two.
+            _ if access.path == "/inventory" => {
+                let scoped = self.http.with_key(Some(&callers.for_role(role).only_s1));
+                let page = scoped.get(access.path).await.expect(200).body;
+                assert_contains(&route, &json!([{"storeId": "S1"}]), &page["stores"]);
+                "–".to_owned()
+            }
             _ if access.path == "/oversold" => {
                 for store in ["S1", "S2"] {
                     self.http

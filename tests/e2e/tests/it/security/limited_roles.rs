@@ -49,6 +49,7 @@ const FLOOR: &[&str] = &[
     "POST /stocktakes/{stocktakeId}/tallies",
     "POST /stocktakes/{stocktakeId}/counters",
     "GET /dead-letters",
+    "GET /dead-letter-groups",
     "GET /dlq",
     "POST /calls",
 ];
