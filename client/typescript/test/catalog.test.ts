@@ -13,7 +13,8 @@ test("an entry is put, read, replaced and deleted", async (t) => {
   const client = clientOf(t);
   const [itemId, code] = [`TEE/Köln ${unique()}`, `a+b&c=${unique()}`];
   const put = await client.putCatalogItem(itemId, { name: "Grüner Tee", codes: [{ code }] });
-  assert.deepEqual(put, { itemId, name: "Grüner Tee", codes: [{ code, qty: 1 }], components: [] });
+  assert.deepEqual(put, { itemId, name: "Grüner Tee", codes: [{ code, qty: 1 }], components: [], version: put.version });
+  assert.equal((await failure(client.putCatalogItem(itemId, { ifVersion: 0 }), ConflictError)).problem.currentVersion, put.version);
   assert.deepEqual(await client.catalogItem(itemId), put);
   assert.deepEqual(await client.itemWithCode(code), { item: put, qty: 1 });
   const taken = await failure(client.putCatalogItem(unique(), { codes: [{ code }] }), ConflictError);
