@@ -77,7 +77,8 @@ async fn an_unresponsive_node_fails_over_to_the_next_endpoint() {
 async fn a_redirect_loop_backs_off_and_ends_at_the_deadline() {
     let (one, two) = Node::start_two(|one, two| ([Act::redirect(two)], [Act::redirect(one)])).await;
     let client = holdfast_sdk::Client::new([&one.address, &two.address], impatient()).unwrap();
-    let error = client.hold(hold()).await.unwrap_err();
+    // The deadline can pass while an attempt is in flight, which would leave the outcome of a write unknown.
+    let error = client.groups().await.unwrap_err();
     assert!(matches!(error, Error::Unavailable { .. }), "{error}");
     // The client backs off after every four attempts, for up to 10 ms at first and twice as long each time. Without the backoff, 600
     // ms of redirects on loopback would produce far more than 200 requests.
