@@ -1,4 +1,4 @@
-//! What the handlers share, and the routes that lead to them.
+//! The shared state of the handlers, and the router.
 
 use std::sync::Arc;
 
@@ -99,7 +99,7 @@ async fn as_private_data(mut response: Response) -> Response {
     response
 }
 
-/// What the page needs to know before anybody has signed in.
+/// The settings that the page reads before sign-in.
 async fn page_settings(State(app): State<App>) -> Response {
     let Settings { node_url, key_hint, limits, .. } = &app.settings;
     json(

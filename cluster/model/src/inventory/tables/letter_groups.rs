@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{Code, Direction, ItemId, LetterKind, LetterSummary, StoreId};
 
-/// What the letters of a group have in common.
+/// The fields by which dead letters are grouped.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct GroupKey {
     pub kind: LetterKind,

@@ -1,4 +1,4 @@
-//! What the ledger can be indexed by.
+//! The keys of the ledger indexes.
 
 use holdfast_model::{Actor, Description, Record, StoreId};
 
