@@ -38,6 +38,11 @@ open_requests! {
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
+        /// Accepted and ignored, because programs written for release 0.3 put back an entry as they read it.
+        #[doc(hidden)]
+        #[serde(default, skip_serializing)]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        version: Option<u64>,
     }
 
     /// Replaces the cluster's scale-label rules.

@@ -203,3 +203,22 @@ async fn of_concurrent_conditional_writes_to_a_catalog_entry_one_succeeds() {
     delete(&json!(1)).await.expect_problem(409, "version_conflict");
     delete(&version).await.expect(200);
 }
+
+#[tokio::test]
+async fn a_catalog_entry_can_be_put_back_as_it_was_read() {
+    let mut cluster = Cluster::start(1).await;
+    let node = cluster.leader_http().await;
+    let entry = json!({"name": "Mug", "codes": [{"code": "4006381333931"}]});
+    let mut read = put(&node, "/catalog/MUG", entry).await.expect(200).body;
+    assert!(read["version"].is_u64());
+
+    read["name"] = json!("Blue mug");
+    let mut body = read.clone();
+    body.as_object_mut().unwrap().remove("itemId");
+    assert_eq!(put(&node, "/catalog/MUG", body).await.expect(200).body["name"], "Blue mug");
+
+    // Its `version` is now out of date, and is no condition.
+    (read["op"], read["name"]) = (json!("putCatalogItem"), json!("Red mug"));
+    node.post("/batch", json!({"commands": [read]})).await.expect(200);
+    assert_eq!(node.get("/catalog/MUG").await.body["name"], "Red mug");
+}
