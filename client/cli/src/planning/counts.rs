@@ -9,7 +9,7 @@ use holdfast_sdk::{Client, Error};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use super::input::Input;
+use super::input::{Input, Purpose};
 use super::listing::Listing;
 use crate::clock;
 use crate::files::export::Column;
@@ -40,7 +40,7 @@ pub struct CountsArgs {
 
 impl CountsArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let (mut history, sales) = self.input.read(client, out, &self.listing, false).await?;
+        let (mut history, sales) = self.input.read(client, out, &self.listing, Purpose::Suggest).await?;
         let mut stores = Planner::new(&mut history, clock::now()).counts(self.rows.into());
         stores.retain(|counts| self.input.selects(counts[0].store_id));
         let lines = Vec::from_iter(stores.iter().flatten());

@@ -1,5 +1,6 @@
 //! Reads the rows and the recent ledger that every plan starts from.
 
+use std::collections::HashSet;
 use std::time::Duration;
 
 use clap::Args;
@@ -11,6 +12,7 @@ use holdfast_sdk::{Client, Error};
 
 use super::listing::Listing;
 use super::past_sales::{SalesArgs, SalesReport};
+use crate::files::known_items;
 use crate::ledger_scan::LedgerScan;
 use crate::output::Output;
 use crate::output::failure::Failure;
@@ -32,6 +34,16 @@ pub struct Input {
     sales: SalesArgs,
 }
 
+/// What a plan is made for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Purpose {
+    Suggest,
+    /// A ledger that is trimmed too far to learn from is an error.
+    ApplyBuffers,
+    /// The rows of untracked items are read too, because they may have buffers from an earlier plan.
+    ClearBuffers,
+}
+
 /// Parses a duration with a unit.
 pub fn period_up_to<const DAYS: u64>(text: &str) -> Result<Duration, String> {
     let period = duration::period(text)?;
@@ -43,13 +55,12 @@ impl Input {
         self.store.as_ref().is_none_or(|wanted| wanted.as_str() == store)
     }
 
-    /// With `is_applied`, a ledger that is trimmed too far to learn from is an error.
     pub async fn read(
         &self,
         client: &Client,
         out: &Output,
         listing: &Listing,
-        is_applied: bool,
+        purpose: Purpose,
     ) -> Result<(History, Option<SalesReport>), Failure> {
         let mut scan = match LedgerScan::open(client, None, None).await {
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {
@@ -67,7 +78,7 @@ impl Input {
         let mut start = UtcMillis(now.0 - self.history.as_millis() as i64);
         // A file of sales stands in for the part of the ledger that is trimmed.
         if let Some(oldest) = scan.trimmed_until.filter(|&oldest| oldest > start && sales.is_none()) {
-            if is_applied && now.0 - oldest.0 < MIN_TRIMMED_HISTORY_MS {
+            if purpose == Purpose::ApplyBuffers && now.0 - oldest.0 < MIN_TRIMMED_HISTORY_MS {
                 return Err(Failure::Check(format!(
                     "the ledger is trimmed, and reaches back only to {}, so nothing was changed; to apply a plan from so little, pass a --history that short",
                     rfc3339(oldest)
@@ -79,10 +90,19 @@ impl Input {
             ));
             start = oldest;
         }
+        let mut unplanned = HashSet::new();
+        if purpose != Purpose::ClearBuffers {
+            known_items::for_each(client, self.store.as_ref(), |entry| {
+                unplanned.extend((!entry.tracked).then(|| entry.item_id.to_string()));
+            })
+            .await?;
+        }
         let mut has_rows = false;
         let add = |history: &mut History, row: &Row| {
             has_rows |= self.selects(&row.store_id);
-            history.set_row(row);
+            if !unplanned.contains(&row.item_id) {
+                history.set_row(row);
+            }
             if let Some(sales) = &mut sales {
                 sales.note_row(&row.store_id, &row.item_id);
             }

@@ -9,7 +9,7 @@ use holdfast_sdk::api::ErrorCode;
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
-use super::input::{DAY_SECONDS, Input, period_up_to};
+use super::input::{DAY_SECONDS, Input, Purpose, period_up_to};
 use super::listing::Listing;
 use crate::clock;
 use crate::files::export::Column;
@@ -50,7 +50,7 @@ impl ReplenishmentArgs {
         if self.cover < self.min_cover {
             return Err(Failure::Usage("--cover must be at least --min-cover".to_owned()));
         }
-        let (mut history, sales) = self.input.read(client, out, &self.listing, false).await?;
+        let (mut history, sales) = self.input.read(client, out, &self.listing, Purpose::Suggest).await?;
         let groups = match client.groups().await {
             // A key that is scoped to stores has read only one, so there is nothing to transfer from.
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => Vec::new(),

@@ -10,7 +10,7 @@ use holdfast_sdk::{Client, Error};
 use serde::Serialize;
 use serde_json::json;
 
-use super::input::{Input, period_up_to};
+use super::input::{Input, Purpose, period_up_to};
 use super::listing::Listing;
 use crate::files::export::Column;
 use crate::files::export::Kind::{Number, Text};
@@ -101,8 +101,12 @@ impl SafetyStockArgs {
     }
 
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let (mut history, sales) =
-            self.input.read(client, out, &self.listing, self.apply && !self.clear).await?;
+        let purpose = match (self.clear, self.apply) {
+            (true, _) => Purpose::ClearBuffers,
+            (false, true) => Purpose::ApplyBuffers,
+            (false, false) => Purpose::Suggest,
+        };
+        let (mut history, sales) = self.input.read(client, out, &self.listing, purpose).await?;
         let (policy, mut warnings) = (self.policy(), Vec::new());
         let can_rank = model_version::is_reached(client, VERSION_8).await?;
         if !can_rank && self.rank_only {

@@ -1,7 +1,7 @@
 // @ts-check
 // The planner's three kinds of suggestions: their options, their columns, and what accepting some of them writes.
 
-import { decimalsOf, entryOf } from "./catalog.js";
+import { decimalsOf } from "./catalog.js";
 import { at, find, write } from "./client.js";
 import { h } from "./dom.js";
 import { problemText } from "./failures.js";
@@ -53,7 +53,7 @@ const replenishment = () => ({
     { title: text.soldPerDay(), isNumber: true, value: (line) => line.soldPerDay / 10 ** decimalsOf(line.itemId), show: (line) => rounded(line.soldPerDay / 10 ** decimalsOf(line.itemId), 2) },
     { title: text.daysOfCover(), isNumber: true, value: (line) => line.daysOfCover, show: (line) => rounded(line.daysOfCover) },
   ],
-  mayAccept: (line) => may.stock(line.fromStoreId ?? line.storeId) && entryOf(line.itemId)?.tracked !== false,
+  mayAccept: (line) => may.stock(line.fromStoreId ?? line.storeId),
   confirmation(lines, plannedOn) {
     const transfers = lines.filter((line) => line.fromStoreId).length;
     const [date, supplier] = [input("expected", { type: "date", required: true, value: localTime(new Date(Date.now() + 3 * 86_400_000)).slice(0, 10) }), input("supplier", { maxlength: 120 })];

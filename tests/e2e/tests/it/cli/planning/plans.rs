@@ -131,6 +131,28 @@ async fn replenishment_takes_a_surplus_within_the_group_and_counts_incoming_unit
 }
 
 #[tokio::test]
+async fn no_plan_names_an_untracked_item_but_its_buffer_can_be_cleared() {
+    let shell = trading().await;
+    let planned = async |plan: &str| {
+        let items = columns(&shell.json(&format!("plan {plan}")).await, ["itemId"]);
+        items.as_array().unwrap().contains(&json!(["FAST"]))
+    };
+    let plans = ["replenishment", "replenishment --store S1", "counts --dry-run", "safety-stock"];
+    for plan in plans {
+        assert!(planned(plan).await, "{plan}");
+    }
+    shell.json("plan safety-stock --apply").await;
+    assert!(safety_stock(&shell, "S1/FAST").await > 0);
+
+    shell.json("catalog put FAST --tracked false").await;
+    for plan in plans {
+        assert!(!planned(plan).await, "{plan}");
+    }
+    shell.json("plan safety-stock --clear --apply").await;
+    assert_eq!(safety_stock(&shell, "S1/FAST").await, 0);
+}
+
+#[tokio::test]
 async fn a_file_sets_a_minimum_but_an_exported_buffer_does_not() {
     let shell = trading().await;
     for file in ["rows.csv", "rows.jsonl", "rows.parquet"] {
