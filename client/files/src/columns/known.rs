@@ -66,7 +66,7 @@ impl KnownItems {
     }
 
     /// Returns the components of a kit, and nothing for any other item.
-    pub(super) fn components(&self, item: &ItemId) -> &[(ItemId, Quantity)] {
+    pub fn components(&self, item: &ItemId) -> &[(ItemId, Quantity)] {
         self.items.get(self.target(item)).map_or(&[], |known| &known.components)
     }
 

@@ -141,6 +141,8 @@ impl Import {
         let (doubtful, is_catalog_only) = (reader.doubtful_stores(), reader.is_catalog_only());
         let known = std::mem::take(reader.known_items());
         drop(reader);
+        // An item for which the file has an entry may stop being a kit, so it is decided with the catalog, below.
+        table.skip_kits(|item| !known.components(item).is_empty() && !entries.contains(item));
         let decimals_of = |item: &_| known.unit_of(item).map_or(0, holdfast_sdk::model::Unit::decimals);
         table.rows.iter_mut().for_each(|row| row.decimals = decimals_of(&row.item));
         for warning in &warnings {
@@ -203,10 +205,11 @@ impl Import {
                 }
                 warn(warning);
                 report.not_imported = Some(reason);
-            } else if table
-                .skip_kits(&catalog::apply(client, out, entries, &table, self.correction, report).await?)
-            {
-                current = CurrentRows::fetch(client, &table, &known, None).await?;
+            } else {
+                let kits = catalog::apply(client, out, entries, &table, self.correction, report).await?;
+                if table.skip_kits(|item| kits.contains(item)) {
+                    current = CurrentRows::fetch(client, &table, &known, None).await?;
+                }
             }
             // Beside stock, a value that is left out is only a warning, because the line's row is imported.
             report.finish(|problem| {

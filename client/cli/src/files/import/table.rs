@@ -229,9 +229,9 @@ impl StockTable {
         self.positions.values().any(|items| items.contains_key(item))
     }
 
-    /// Skips the rows of `kits`, whose stock is that of their components. Returns whether there were any, in which case positions change.
-    pub fn skip_kits(&mut self, kits: &HashSet<ItemId>) -> bool {
-        self.skip("kit", |row| kits.contains(&row.item))
+    /// Skips the rows of kits, whose stock is that of their components. Returns whether there were any, in which case positions change.
+    pub fn skip_kits(&mut self, is_kit: impl Fn(&ItemId) -> bool) -> bool {
+        self.skip("kit", |row| is_kit(&row.item))
     }
 
     fn skip(&mut self, reason: &'static str, selects: impl Fn(&FileRow) -> bool) -> bool {

@@ -85,6 +85,11 @@ async fn a_kit_gets_no_row_and_a_refused_kit_keeps_its_stock() {
     );
     assert_eq!((shop.rows().await.len(), shop.on_hand("SHIRT").await), (4, 4));
     assert_eq!(shop.json("import kits.csv", 0).await["catalog"]["unchanged"], 1);
+
+    shop.write("stock.csv", "Store,SKU,Qty\nS1,SET,5\nS1,NEW,1\n");
+    for line in ["import stock.csv --dry-run", "import stock.csv"] {
+        assert_eq!(totals(&shop.json(line, 0).await, ["created", "skipped", "rejected"]), [1, 1, 0]);
+    }
 }
 
 #[tokio::test]
