@@ -120,7 +120,7 @@ enum Command {
     Dev(dev::Dev),
     /// Serve the back office, the web pages for head office
     ///
-    /// The server keeps no state and has no API key: it calls the cluster with the key or token of whoever has signed in. --api-key and
+    /// The server keeps no state and has no API key: it calls the cluster with the signed-in user's key or token. --api-key and
     /// its variables are ignored.
     ///
     /// Example: holdfast office --http 127.0.0.1:8086

@@ -31,7 +31,8 @@ export async function signIn() {
   } catch (error) {
     const isAnonymous = error instanceof RequestError && error.code === "unauthenticated" && !credential();
     const isDown = error instanceof RequestError && (error.status === 0 || error.status >= 500);
-    showSignIn(isAnonymous ? problem : failureText(error), isDown);
+    const hasNoRole = error instanceof RequestError && error.status === 403;
+    showSignIn(isAnonymous ? problem : hasNoRole ? text.noReadRole() : failureText(error), isDown);
     return false;
   }
 }
@@ -74,6 +75,7 @@ async function finishWithProvider() {
   history.replaceState(null, "", location.origin + (attempt?.returnTo ?? "/"));
   // Without this check, a link could sign somebody in as its sender.
   if (!attempt || given.get("state") !== attempt.state) throw new InputError(text.signInNotStarted());
+  if (given.get("error") === "access_denied" && !given.has("error_description")) throw new InputError(text.providerDenied());
   if (!given.has("code")) throw new InputError(text.providerRefused({ detail: given.get("error_description") ?? given.get("error") ?? "" }));
   const body = { code: given.get("code"), nonce: attempt.nonce, verifier: attempt.verifier };
   const tokens = await send("/office/sign-in/finish", { body }).catch((error) => {
@@ -87,7 +89,7 @@ function showSignIn(problem, isDown) {
   const status = h("p", { class: "o-status", role: "alert", "data-state": "bad" }, problem);
   const fail = (/** @type {unknown} */ error) => (status.textContent = error instanceof RequestError && error.status === 401 ? sessionText.unknownKey() : failureText(error));
   const key = h("input", { id: "key", type: "password", required: true, autocomplete: "current-password" });
-  const where = settings.keyFile ? around((path) => text.keyIsIn({ path }), h("code", {}, settings.keyFile)) : sessionText.whereIsKey();
+  const where = settings.keyFile ? around((path) => text.keyIsIn({ path }), h("code", {}, settings.keyFile)) : settings.hasProvider ? undefined : sessionText.whereIsKey();
   const form = h("form", {}, field(sessionText.apiKey(), key, where), h("button", { class: settings.hasProvider && "s-secondary" }, sessionText.signIn()));
   form.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();

@@ -29,9 +29,12 @@ const WORDINGS = {
 /** @param {{ storeId: string, itemId: string, available: number }} line */
 const shortLine = ({ storeId, itemId, available }) => text.tooFew({ store: storeId, item: nameOf(itemId), amount: amount(Math.max(available, 0), itemId) });
 
+/** @type {(problem: Record<string, any>) => boolean} */
+const isStaleProblem = ({ code, failures }) => STALE.includes(code) || (code === "batch_aborted" && failures.every(isStaleProblem));
+
 /** @param {Record<string, any>} problem */
 export function problemText(problem) {
-  if (STALE.includes(problem.code)) return text.stale();
+  if (isStaleProblem(problem)) return text.stale();
   return WORDINGS[problem.code]?.(problem) ?? errorText(problem);
 }
 
@@ -42,7 +45,7 @@ export function failureText(error) {
 }
 
 /** @param {unknown} error */
-export const isStale = (error) => error instanceof RequestError && STALE.includes(error.code);
+export const isStale = (error) => error instanceof RequestError && isStaleProblem(error.problem);
 
 /** For a record that the page itself has found changed, where the cluster has no condition to check. */
 export const staleError = () => new RequestError(409, { code: "record_changed" });

@@ -176,6 +176,7 @@ export const text = messages({
     es: { one: "Registrar {count} evento", other: "Registrar {count} eventos" },
     pt: { one: "Registrar {count} evento", other: "Registrar {count} eventos" },
   },
+  alreadySettled: { en: "These events have been settled.", es: "Estos eventos ya se resolvieron.", pt: "Estes eventos já foram resolvidos." },
   booked: {
     en: { one: "{count} event was booked.", other: "{count} events were booked." },
     es: { one: "Se registró {count} evento.", other: "Se registraron {count} eventos." },
@@ -198,7 +199,7 @@ export const text = messages({
     es: { one: "Se volverá a enviar {count} movimiento.", other: "Se volverán a enviar {count} movimientos." },
     pt: { one: "{count} movimento será enviado de novo.", other: "{count} movimentos serão enviados de novo." },
   },
-  discard: { en: "Discard them", es: "Descartarlos", pt: "Descartá-los" },
+  discard: { en: "Discard", es: "Descartar", pt: "Descartar" },
   discardExplained: {
     en: { one: "Delete this event for good, without acting on it.", other: "Delete these {count} events for good, without acting on them." },
     es: { one: "Elimine este evento para siempre, sin procesarlo.", other: "Elimine estos {count} eventos para siempre, sin procesarlos." },

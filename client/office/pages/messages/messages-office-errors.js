@@ -22,13 +22,13 @@ export const text = messages({
   nothingSaved: { en: "Nothing was saved.", es: "No se guardó nada.", pt: "Nada foi salvo." },
   codeInUse: {
     en: "One of these barcodes belongs to {item}. Remove it there first, or merge the two items.",
-    es: "Uno de estos códigos de barras pertenece a {item}. Quítelo de allí primero, o fusione los dos artículos.",
-    pt: "Um destes códigos de barras pertence a {item}. Remova-o de lá primeiro, ou mescle os dois itens.",
+    es: "Uno de estos códigos de barras pertenece a {item}. Quítelo de allí primero, o unifique los dos artículos.",
+    pt: "Um destes códigos de barras pertence a {item}. Remova-o de lá primeiro, ou unifique os dois itens.",
   },
   unitConflict: {
     en: "The unit does not fit the stock that is already recorded. Two items merge only if their units are the same, and an item with stock changes its unit only with “Keep the stored numbers”.",
-    es: "La unidad no coincide con el stock ya registrado. Dos artículos se fusionan solo si tienen la misma unidad, y un artículo con stock cambia de unidad solo con “Mantener los números guardados”.",
-    pt: "A unidade não combina com o estoque já registrado. Dois itens só são mesclados se têm a mesma unidade, e um item com estoque só muda de unidade com “Manter os números gravados”.",
+    es: "La unidad no coincide con el stock ya registrado. Dos artículos se unifican solo si tienen la misma unidad, y un artículo con stock cambia de unidad solo con “Mantener los números guardados”.",
+    pt: "A unidade não combina com o estoque já registrado. Dois itens só são unificados se têm a mesma unidade, e um item com estoque só muda de unidade com “Manter os números gravados”.",
   },
   refundExceedsPayment: {
     en: "That is more than is left of the payment.",

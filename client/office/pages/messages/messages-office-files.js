@@ -119,6 +119,11 @@ export const text = messages({
     es: { one: "Se aplicó el archivo, salvo {count} línea.", other: "Se aplicó el archivo, salvo {count} líneas." },
     pt: { one: "O arquivo foi aplicado, exceto {count} linha.", other: "O arquivo foi aplicado, exceto {count} linhas." },
   },
+  totalsOfRetry: {
+    en: "The figures below leave out what the earlier attempt had saved.",
+    es: "Las cifras de abajo no incluyen lo que guardó el intento anterior.",
+    pt: "Os números abaixo não incluem o que a tentativa anterior salvou.",
+  },
   applyAgain: {
     en: "Applying it again is safe: rows that were saved are not changed twice.",
     es: "Puede aplicarlo de nuevo: las filas ya guardadas no cambian dos veces.",
@@ -147,8 +152,8 @@ export const text = messages({
   },
   maybeRenamed: {
     en: "The file has new items, and lacks some that have stock. If an item only has a new id, merge the two afterwards, so that its stock is not counted twice.",
-    es: "El archivo tiene artículos nuevos y le faltan otros con stock. Si un artículo solo cambió de ID, fusione luego los dos para no contar su stock dos veces.",
-    pt: "O arquivo tem itens novos e não tem outros com estoque. Se um item só mudou de ID, mescle os dois depois, para não contar o estoque duas vezes.",
+    es: "El archivo tiene artículos nuevos y le faltan otros con stock. Si un artículo solo cambió de ID, unifique luego los dos para no contar su stock dos veces.",
+    pt: "O arquivo tem itens novos e não tem outros com estoque. Se um item só mudou de ID, unifique os dois depois, para não contar o estoque duas vezes.",
   },
   stillRunning: { en: "Still running", es: "Sigue en curso", pt: "Ainda em andamento" },
   runIsGrowing: {

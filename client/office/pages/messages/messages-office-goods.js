@@ -69,6 +69,11 @@ export const text = messages({
     es: "Este es el borrador que dejó. No se ha guardado.",
     pt: "Este é o rascunho que você deixou. Ele não foi salvo.",
   },
+  draftWasSent: {
+    en: "Your last document was sent, but has not arrived yet. If you send the same items again, they are saved once.",
+    es: "Su último documento se envió, pero aún no ha llegado. Si envía de nuevo los mismos artículos, se guardan una sola vez.",
+    pt: "Seu último documento foi enviado, mas ainda não chegou. Se você enviar os mesmos itens de novo, eles serão salvos uma só vez.",
+  },
   discardDraft: { en: "Discard the draft", es: "Descartar el borrador", pt: "Descartar o rascunho" },
   draftWasSaved: {
     en: "{reference} was saved. Do not enter it again.",
@@ -111,6 +116,7 @@ export const text = messages({
     es: "La tienda ya no esperará esta mercadería.",
     pt: "A loja não vai mais esperar esta mercadoria.",
   },
+  lineCancelled: { en: "The line was cancelled.", es: "Se canceló la línea.", pt: "A linha foi cancelada." },
   lineEnded: { en: "The line was closed.", es: "Se cerró la línea.", pt: "A linha foi encerrada." },
   submitted: { en: "Submitted", es: "Enviado", pt: "Enviado" },
   allOpen: { en: "All open", es: "Todos los abiertos", pt: "Todos em aberto" },

@@ -87,6 +87,16 @@ export const text = messages({
     pt: "Por exemplo, o cliente recebeu um vale.",
   },
   confirmCancel: { en: "Confirm the cancellation", es: "Confirmar la cancelación", pt: "Confirmar o cancelamento" },
+  refundNeedsEveryStore: {
+    en: "If other stores share this order, only head office can refund it.",
+    es: "Si otras tiendas comparten este pedido, solo la oficina central puede reembolsarlo.",
+    pt: "Se outras lojas compartilham este pedido, só a matriz pode reembolsá-lo.",
+  },
+  onlyYourStores: {
+    en: "You see only the part of your stores. Other stores may have lines and refunds in this order too.",
+    es: "Solo ve la parte de sus tiendas. Otras tiendas también pueden tener líneas y reembolsos en este pedido.",
+    pt: "Você vê só a parte das suas lojas. Outras lojas também podem ter linhas e reembolsos neste pedido.",
+  },
   orderCancelled: { en: "The order was cancelled.", es: "Se canceló el pedido.", pt: "O pedido foi cancelado." },
   unitsCancelled: { en: "The units were cancelled.", es: "Se cancelaron las unidades.", pt: "As unidades foram canceladas." },
   move: { en: "Move", es: "Mover", pt: "Mover" },
@@ -109,7 +119,7 @@ export const text = messages({
     es: "Ninguna de sus otras tiendas tiene suficiente.",
     pt: "Nenhuma das suas outras lojas tem o suficiente.",
   },
-  movedTo: { en: "Moved to {stores}", es: "Movido a {stores}", pt: "Movido para {stores}" },
+  movedTo: { en: "Moved, and now in {stores}", es: "Movido, y ahora en {stores}", pt: "Movido, e agora em {stores}" },
   storeReports: {
     en: "{store} has reported something that does not fit this order. Check it before you refund.",
     es: "{store} informó algo que no coincide con este pedido. Revíselo antes de reembolsar.",

@@ -44,6 +44,11 @@ export const text = messages({
     es: "Este inicio de sesión no comenzó en esta pestaña. Inténtelo de nuevo.",
     pt: "Este login não começou nesta aba. Tente de novo.",
   },
+  providerDenied: {
+    en: "The sign-in was cancelled, or your account may not use the back office.",
+    es: "Se canceló el inicio de sesión, o su cuenta no tiene acceso a esta aplicación.",
+    pt: "O login foi cancelado, ou sua conta não tem acesso a este aplicativo.",
+  },
   providerRefused: { en: "The sign-in failed: {detail}", es: "No se pudo iniciar sesión: {detail}", pt: "Não foi possível entrar: {detail}" },
   search: { en: "Search", es: "Buscar", pt: "Buscar" },
   searchHint: {

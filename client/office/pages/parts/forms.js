@@ -37,7 +37,7 @@ function newAttempt() {
 }
 
 /** @param {unknown} error Whether the write may have been applied all the same. */
-const isUnknown = (error) => error instanceof RequestError && (error.status === 0 || (error.status >= 500 && !error.problem.maxJobs));
+export const isUnknown = (error) => error instanceof RequestError && (error.status === 0 || (error.status >= 500 && !error.problem.maxJobs));
 
 /**
  * @param {Form} form

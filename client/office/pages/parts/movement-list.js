@@ -52,7 +52,10 @@ function what(record) {
 }
 
 /** @param {LedgerRecord} record */
-const why = (record) => (record.reason && !(isMovement(record) && record.alreadyCounted) ? reasonText(record.reason).replace(/^undo of RUN-.*/, text.undoOfRun()) : "");
+function why(record) {
+  if (!record.reason || (isMovement(record) && record.alreadyCounted)) return "";
+  return isMovement(record) && record.reasonCode === "MERGED" ? record.reason.replace(" was merged into ", " → ") : reasonText(record.reason).replace(/^undo of RUN-.*/, text.undoOfRun());
+}
 
 /** @param {LedgerRecord} record */
 function documentOf(record) {

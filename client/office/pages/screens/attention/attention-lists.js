@@ -39,7 +39,7 @@ export function attentionLists(query) {
       items: (/** @type {Row} */ { itemId }) => [itemId],
       columns: [...itemColumns((/** @type {Row} */ row) => row.itemId, (row) => row.storeId), storeColumn((/** @type {Row} */ row) => row.storeId), ...balanceColumns()],
     },
-    { ...orderList(), name: "refunds", title: text.refunds(), summary: text.refundsSummary(), about: text.refundsAbout(), source: listOf("/orders", "orders", { status: "REFUND_DUE", storeId }), hasStoreFilter: true },
+    { ...orderList({ showsDue: true }), name: "refunds", title: text.refunds(), summary: text.refundsSummary(), about: text.refundsAbout(), source: listOf("/orders", "orders", { status: "REFUND_DUE", storeId }), hasStoreFilter: true },
     { ...stocktakeList(), name: "stocktakes", title: text.stocktakes(), summary: text.stocktakesSummary(), about: text.stocktakesAbout(), source: listOf("/stocktakes", "stocktakes", { submitted: true, storeId }), hasStoreFilter: true },
     {
       ...transferList(),

@@ -8,7 +8,7 @@ import { InputError, field, input, select } from "./fields.js";
 import { openDialog } from "./forms.js";
 import { newUuid } from "./ids.js";
 import { itemPicker } from "./item-picker.js";
-import { runJob } from "./jobs.js";
+import { JobError, runJob } from "./jobs.js";
 import { goodsOf, readGroup } from "./letter-screen.js";
 import { parseNumber } from "./locale.js";
 import { text as common } from "./messages-office.js";
@@ -44,6 +44,11 @@ export function groupActions(group, known, store, listUrl) {
   const isBookable = isFailure && group.direction === "FROM_STORE";
   const isUnknown = isBookable && ["unknown_item", "unknown_code"].includes(cause) && Boolean(goods) && !known;
 
+  /** @param {unknown} error The job fails if it finds no letter, which an earlier submission or a colleague may have settled. */
+  async function unlessSettled(error) {
+    if (!(error instanceof JobError) || (await readGroup(group, store, 1))) throw error;
+  }
+
   /** @type {(name: string, label: string, detail: string, more?: () => { content: HTMLElement[], read: () => Promise<{ target: CatalogItem, options: object }> }) => Choice} */
   const settling = (name, label, detail, more) => ({
     name,
@@ -60,7 +65,9 @@ export function groupActions(group, known, store, listUrl) {
         if (!question.hidden && !quantities.value) throw new InputError(text.howTillsWrite(), quantities);
         const options = { store, cause, ...(itemId ? { item: itemId } : { code }), quantities: !question.hidden && quantities.value, ...(chosen?.options ?? { [name]: true }) };
         progress.element.hidden = false;
-        const { settled, failed } = await runJob("settle", options, progress).finally(() => (progress.element.hidden = true));
+        const report = await runJob("settle", options, progress).catch(unlessSettled).finally(() => (progress.element.hidden = true));
+        if (!report) return { message: text.alreadySettled(), url: listUrl };
+        const { settled, failed } = report;
         if (failed.length > 0) throw new InputError([isUnknown && name !== "replay" ? text.catalogIsChanged() : "", text.failedAgain({ settled, count: failed.length, reason: failed[0].reason })].join(" "));
         return { message: text.booked({ count: settled }), url: listUrl };
       }

@@ -46,14 +46,15 @@ const rowList = (name, title, rows) =>
       });
 
 /** @type {(runId: string, report: UndoReport) => void} */
-function openUndo(runId, { undone }) {
+function openUndo(runId, { undone, alreadyUndone }) {
   const progress = progressBar();
   progress.element.hidden = true;
   async function act() {
     progress.element.hidden = false;
     /** @type {UndoReport} */
     const report = await runJob("undo", { run: runId }, progress).finally(() => (progress.element.hidden = true));
-    return { message: text.undoneRows({ count: report.undone }) + (report.skipped + report.refused > 0 ? ` ${text.leftRows({ count: report.skipped + report.refused })}` : "") };
+    // After a lost response, the rows of the earlier submission count too.
+    return { message: text.undoneRows({ count: report.undone + report.alreadyUndone - alreadyUndone }) + (report.skipped + report.refused > 0 ? ` ${text.leftRows({ count: report.skipped + report.refused })}` : "") };
   }
   openDialog(text.undo(), { content: [h("p", {}, text.confirmUndo({ count: undone })), progress.element], submit: text.undo(), isDangerous: true, act });
 }

@@ -72,15 +72,21 @@ export async function uploadScreen({ signal }) {
     const [accepted, status] = [checkbox("accept-large"), h("div", { class: "o-stack" })];
     // If the books have changed so that the file now changes more than was shown, the import stops before it writes.
     const limit = parameters.mode === "set" ? { yes: true, "max-change": String(unitsAdded + unitsRemoved) } : {};
-    const confirm = action("apply", text.apply(), () => apply({ ...parameters, ...limit }, chosen, confirm, status), "primary");
+    const unsaved = hint(text.previewHint());
+    const confirm = action("apply", text.apply(), start, "primary");
+    function start() {
+      const isRetry = !unsaved.isConnected;
+      unsaved.remove();
+      return apply({ ...parameters, ...limit }, chosen, { confirm, status, isRetry });
+    }
     confirm.disabled = isLarge(report.stockChange);
     accepted.addEventListener("change", () => (confirm.disabled = !accepted.checked));
     const warning = confirm.disabled && choice(accepted, text.acceptLarge({ units: unitsAdded + unitsRemoved, before: unitsBefore }));
-    return h("section", { class: "o-card" }, h("div", { class: "o-card-top" }, h("div", {}, h("h2", {}, text.preview()), hint(text.previewHint())), confirm), warning, status);
+    return h("section", { class: "o-card" }, h("div", { class: "o-card-top" }, h("div", {}, h("h2", {}, text.preview()), unsaved), confirm), warning, status);
   }
 
-  /** @type {(parameters: import("./client.js").Parameters, chosen: NonNullable<typeof file>, confirm: HTMLButtonElement, status: HTMLElement) => Promise<void>} */
-  async function apply(parameters, chosen, confirm, status) {
+  /** @type {(parameters: import("./client.js").Parameters, chosen: NonNullable<typeof file>, submission: { confirm: HTMLButtonElement, status: HTMLElement, isRetry: boolean }) => Promise<void>} */
+  async function apply(parameters, chosen, { confirm, status, isRetry }) {
     if (fields.disabled) return;
     const progress = progressBar();
     fields.disabled = confirm.disabled = true;
@@ -97,8 +103,9 @@ export async function uploadScreen({ signal }) {
       const outcome = report.rejected > 0 ? text.appliedInPart({ count: report.rejected }) : text.applied();
       if (signal.aborted) return void notify(outcome, "good");
       forgetItems();
-      const undo = report.runId && report.created + report.changed + report.stockChange.rows > 0 ? actionLink(at`/runs/${report.runId}`, text.undoUpload()) : null;
-      const done = Object.assign(banner(report.rejected > 0 ? "warn" : "good", h("b", {}, outcome), undo), { role: "status" });
+      // A retry continues the run of the earlier submission, which may have changed everything already.
+      const undo = report.runId && (isRetry || report.created + report.changed + report.stockChange.rows > 0) ? actionLink(at`/runs/${report.runId}`, text.undoUpload()) : null;
+      const done = Object.assign(banner(report.rejected > 0 ? "warn" : "good", h("b", {}, outcome), isRetry && h("span", {}, text.totalsOfRetry()), undo), { role: "status" });
       result.replaceChildren(done, ...(await importReport(report, String(parameters.mode))).filter((part) => part instanceof Node));
       [file, chooser.value] = [null, ""];
     } catch (error) {

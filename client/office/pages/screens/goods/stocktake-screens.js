@@ -69,12 +69,15 @@ const linesOf = (stocktakeId, filter) => listOf(at`/stocktakes/${stocktakeId}`, 
 async function tallied(stocktakeId) {
   const [{ status, tallies, countedItems, heldItems }, lines] = await Promise.all([request(at`/stocktakes/${stocktakeId}`, { limit: 1 }), readAll(linesOf(stocktakeId, "variance"), Infinity)]);
   const differing = lines.filter(({ counted }) => counted !== null);
-  return { differing: differing.length, state: JSON.stringify([status, tallies, countedItems, heldItems, differing.map(({ itemId, counted }) => [itemId, counted])]) };
+  return { status, heldItems, differing: differing.length, state: JSON.stringify([status, tallies, countedItems, heldItems, differing.map(({ itemId, counted }) => [itemId, counted])]) };
 }
 
 /** @type {(stocktake: Stocktake, reviewed: string, path: string, body: () => object, done: { message: string, url?: string }) => import("./forms.js").Form["act"]} */
 const ifUnchanged = ({ stocktakeId }, reviewed, path, body, done) => async ({ key, isRetry }) => {
-  if (!isRetry && (await tallied(stocktakeId)).state !== reviewed) throw staleError();
+  const now = await tallied(stocktakeId);
+  // If the earlier submission may have made the change, the idempotency key gets its result.
+  const mayBeDone = isRetry && (path === "post-late" ? !now.heldItems : now.status !== "OPEN");
+  if (!mayBeDone && now.state !== reviewed) throw staleError();
   await write(key, "POST", at`/stocktakes/${stocktakeId}/${path}`, body());
   return done;
 };

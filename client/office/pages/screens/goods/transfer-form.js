@@ -5,7 +5,7 @@ import { identify } from "./catalog.js";
 import { at, find, write } from "./client.js";
 import { h } from "./dom.js";
 import { InputError, endOfDay, field, input, localTime, optional, storeInput } from "./fields.js";
-import { writeForm } from "./forms.js";
+import { isUnknown, writeForm } from "./forms.js";
 import { derivedUuid, newUuid } from "./ids.js";
 import { action, actionLink, banner, card, hint, page, tabs } from "./layout.js";
 import { text as common } from "./messages-office.js";
@@ -17,18 +17,22 @@ import { may, seesChain, viewer } from "./viewer.js";
 
 /**
  * What has been entered, which the tab keeps until it is saved. The lines' ids derive from `id`, so a draft is booked once even across a reload.
- * @typedef {{ id: string, fields: Record<string, string>, lines: [item: string, qty: string][] }} Draft
+ * `sent` has the items of submissions whose outcome is unknown.
+ * @typedef {{ id: string, fields: Record<string, string>, lines: [item: string, qty: string][], sent?: string[] }} Draft
  */
 
 /** @type {(draftId: string, item: string) => string} */
 const transferIdOf = (draftId, item) => `T-${derivedUuid(draftId, item)}`;
 
+/** @type {(draftId: string, item: string | undefined) => Promise<import("./api-types.js").Transfer | null>} */
+const findLine = async (draftId, item) => (item === undefined ? null : find(at`/transfers/${transferIdOf(draftId, item)}`));
+
 /** @type {(stored: string) => Promise<{ draft: Draft | null, saved: import("./api-types.js").Transfer | null }>} A draft whose response was lost is `saved`. */
 async function readDraft(stored) {
   /** @type {Draft | null} */
   const draft = JSON.parse(sessionStorage.getItem(stored) ?? "null");
-  if (!draft?.lines.length) return { draft: null, saved: null };
-  const saved = await find(at`/transfers/${transferIdOf(draft.id, draft.lines[0][0])}`);
+  if (!draft?.lines.length && !draft?.sent?.length) return { draft: null, saved: null };
+  const saved = await findLine(draft.id, draft.sent?.[0] ?? draft.lines[0][0]);
   if (saved) sessionStorage.removeItem(stored);
   return { draft: saved ? null : draft, saved };
 }
@@ -39,7 +43,7 @@ export async function newTransferScreen({ query, signal }) {
   const isDelivery = query.get("kind") === "delivery";
   const stored = `holdfast-office-draft ${isDelivery} ${viewer.name}`;
   const { draft, saved } = await readDraft(stored);
-  const draftId = draft?.id ?? newUuid();
+  const [draftId, sentEarlier] = [draft?.id ?? newUuid(), draft?.sent ?? []];
   const [from, known] = await Promise.all([isDelivery ? null : storeInput("from"), storeInput("to", { chosen: query.get("to") ?? "" })]);
   // A viewer with a store scope may ship to a store that it cannot list.
   const typed = !isDelivery && !seesChain() && input("to", { required: true, value: query.get("to") });
@@ -49,26 +53,41 @@ export async function newTransferScreen({ query, signal }) {
   const lines = lineEditor(async () => (await from?.read()) ?? "");
   from?.control.addEventListener("change", lines.showAllStock);
   const controls = [from?.control ?? supplier, to.control, date, reference];
-  if (draft) controls.forEach((control) => (control.value = draft.fields[control.name] ?? ""));
+  if (draft?.lines.length) controls.forEach((control) => (control.value = draft.fields[control.name] ?? ""));
   await lines.restore(draft?.lines ?? []);
-  const first = !draft && !saved && query.get("item") && (await identify(query.get("item") ?? ""));
+  const first = !draft?.lines.length && !saved && query.get("item") && (await identify(query.get("item") ?? ""));
   if (first) lines.addScan(first.entry, 1);
 
-  let isOpen = true;
-  const keepDraft = () => isOpen && sessionStorage.setItem(stored, JSON.stringify({ id: draftId, fields: Object.fromEntries(controls.map(({ name, value }) => [name, value])), lines: lines.asTyped() }));
+  let [isOpen, sent] = [true, sentEarlier];
+  const keepDraft = () => isOpen && sessionStorage.setItem(stored, JSON.stringify({ id: draftId, fields: Object.fromEntries(controls.map(({ name, value }) => [name, value])), lines: lines.asTyped(), sent }));
   function dropDraft() {
     isOpen = false;
     sessionStorage.removeItem(stored);
+  }
+  function discard() {
+    dropDraft();
+    // A request may still be on its way. The next draft keeps the id, so that the same goods are not sent twice.
+    if (sent.length > 0) sessionStorage.setItem(stored, JSON.stringify({ id: draftId, fields: {}, lines: [], sent }));
+    return refresh();
   }
   addEventListener("pagehide", keepDraft, { signal });
   signal.addEventListener("abort", keepDraft);
 
   /** @param {import("./forms.js").Attempt} attempt */
-  async function act({ key }) {
+  async function act({ key, isRetry }) {
     const [fromStoreId, toStoreId, wanted] = [await from?.read(), await to.read(), lines.read()];
     if (fromStoreId === toStoreId) throw new InputError(text.sameStore(), to.control);
     const shared = { op: "transfer", fromStoreId, toStoreId, reference: optional(reference), expectedAt: endOfDay(date), supplier: isDelivery ? optional(supplier) : undefined };
-    await write(key, "POST", "/batch", { atomic: true, commands: wanted.map((line) => ({ ...shared, ...line, transferId: transferIdOf(draftId, line.itemId) })) });
+    const items = wanted.map(({ itemId }) => itemId);
+    const booked = await findLine(draftId, isRetry ? undefined : items.find((item) => sentEarlier.includes(item)));
+    if (booked) throw new InputError(text.draftWasSaved({ reference: booked.reference ?? "" }));
+    sent = [...new Set([...items, ...sentEarlier])];
+    try {
+      await write(key, "POST", "/batch", { atomic: true, commands: wanted.map((line) => ({ ...shared, ...line, transferId: transferIdOf(draftId, line.itemId) })) });
+    } catch (error) {
+      if (!isRetry && !isUnknown(error)) sent = sentEarlier;
+      throw error;
+    }
     dropDraft();
     return { message: (isDelivery ? text.deliveryCreated : text.transferCreated)({ count: wanted.length }), url: url("/transfers", { reference: shared.reference }) };
   }
@@ -78,6 +97,6 @@ export async function newTransferScreen({ query, signal }) {
   const kinds = tabs([[withFilters({ kind: "" }), text.betweenStores(), !isDelivery], [withFilters({ kind: "delivery" }), text.fromSupplier(), isDelivery]]);
   const notice = saved
     ? banner("good", text.draftWasSaved({ reference: saved.reference ?? "" }), actionLink(url("/transfers", { reference: saved.reference }), common.transfers()))
-    : draft && banner("warn", text.draftRestored(), action("discard-draft", text.discardDraft(), () => (dropDraft(), refresh())));
+    : draft && banner("warn", sent.length > 0 ? text.draftWasSent() : text.draftRestored(), draft.lines.length > 0 && action("discard-draft", text.discardDraft(), discard));
   return page(isDelivery ? text.newDelivery() : common.newTransfer(), { back: ["/transfers", common.transfers()] }, kinds, notice, writeForm({ content, submit: isDelivery ? text.announce() : text.ship(), act }));
 }

@@ -84,7 +84,7 @@ function openEnding({ transferId, inTransit }, name, label, explanation) {
   // The cluster cancels only what is wholly in transit, which is its own condition.
   const act = async (/** @type {import("./forms.js").Attempt} */ { key }) => {
     await write(key, "POST", at`/transfers/${transferId}/${name}`, name === "close" ? { ifOpenQty: inTransit, reason: "did not arrive" } : {});
-    return { message: text.lineEnded() };
+    return { message: name === "close" ? text.lineEnded() : text.lineCancelled() };
   };
   openDialog(label, { content: [h("p", {}, explanation)], submit: label, isDangerous: true, act });
 }
@@ -94,7 +94,9 @@ function openNewDate(lines) {
   const [{ transferId, expectedAt }] = lines;
   const date = input("expected", { type: "date", required: true, value: expectedAt && localTime(new Date(expectedAt)).slice(0, 10) });
   async function act(/** @type {import("./forms.js").Attempt} */ { key, isRetry }) {
-    if (!isRetry && (await request(at`/transfers/${transferId}`)).expectedAt !== expectedAt) throw staleError();
+    const now = (await request(at`/transfers/${transferId}`)).expectedAt;
+    const isOwnChange = isRetry && Date.parse(now) === Date.parse(endOfDay(date) ?? "");
+    if (now !== expectedAt && !isOwnChange) throw staleError();
     await write(key, "POST", "/batch", { atomic: true, commands: lines.map((line) => ({ op: "changeTransfer", transferId: line.transferId, expectedAt: endOfDay(date) })) });
     return { message: text.dateChanged() };
   }

@@ -63,21 +63,30 @@ const replenishment = () => ({
       field(text.expectedOn(), date),
       transfers < lines.length && field(text.supplierOptional(), supplier),
     ];
-    /** @param {import("./forms.js").Attempt} attempt */
-    async function accept({ key, isRetry }) {
-      const commands = lines.map(({ storeId, itemId, fromStoreId, qty }) => ({
+    /** @type {(attempt: import("./forms.js").Attempt, chosen?: Suggestion[], generation?: number) => Promise<Outcome[]>} */
+    async function accept(attempt, chosen = lines, generation = 0) {
+      const commands = chosen.map(({ storeId, itemId, fromStoreId, qty }) => ({
         op: "transfer",
-        // Two people who accept the same suggestion on one day name the same transfer, so the goods are sent once.
-        transferId: `T-${derivedUuid(plannedOn, storeId, itemId, fromStoreId ?? "")}`,
+        // Two people who accept the same suggestion on one day name the same transfer, so the goods are sent once. A suggestion whose
+        // transfer was cancelled gets the id of the next generation.
+        transferId: `T-${derivedUuid(plannedOn, storeId, itemId, fromStoreId ?? "", generation)}`,
         ...{ itemId, qty, toStoreId: storeId, fromStoreId: fromStoreId ?? undefined, expectedAt: endOfDay(date), reference: `PLAN-${plannedOn}` },
         supplier: fromStoreId ? undefined : optional(supplier),
       }));
       /** @type {{ outcomes: { status: number, replayed: boolean, body: any }[] }} */
-      const { outcomes } = await write(key, "POST", "/batch", { commands });
-      return outcomes.map(({ status, replayed, body }) => {
-        if (body.code === "transfer_exists" || (status < 400 && replayed && !isRetry)) return { isDone: true, message: text.acceptedEarlier(), wasDone: true };
-        return status < 400 ? { isDone: true, message: text.accepted() } : { isDone: false, message: problemText(body) };
-      });
+      const { outcomes } = await write(derivedUuid(attempt.key, generation), "POST", "/batch", { commands });
+      /** @type {(Outcome | null)[]} Null for a cancelled transfer. */
+      const results = [];
+      for (const [position, { status, replayed, body }] of outcomes.entries()) {
+        const isEarlier = body.code === "transfer_exists" || (status < 400 && replayed && !attempt.isRetry);
+        const transfer = isEarlier ? await find(at`/transfers/${commands[position].transferId}`) : body;
+        if (transfer?.status === "CANCELLED") results.push(null);
+        else if (isEarlier) results.push({ isDone: true, message: text.acceptedEarlier(), wasDone: true });
+        else results.push(status < 400 ? { isDone: true, message: text.accepted() } : { isDone: false, message: problemText(body) });
+      }
+      const cancelled = chosen.filter((_, position) => results[position] === null);
+      const again = cancelled.length > 0 ? await accept(attempt, cancelled, generation + 1) : [];
+      return results.flatMap((result) => result ?? again.splice(0, 1));
     }
     return { content, accept };
   },

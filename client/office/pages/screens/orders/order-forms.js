@@ -79,7 +79,7 @@ export function openCancel(order) {
     const amountMinor = currency && !waived.checked ? refund.read(currency) : undefined;
     // A refund without an amount would block every later one until somebody prices it.
     if (left && !waived.checked && amountMinor === undefined && !(isWhole && isUntouched)) throw new InputError(text.amountNeeded(), refund.control);
-    await write(attempt.key, "POST", at`/orders/${order.orderId}/cancel`, {
+    const { status } = await write(attempt.key, "POST", at`/orders/${order.orderId}/cancel`, {
       ...(await unchanged(order, attempt)),
       // A viewer with a store scope is shown only some of the lines.
       ...(lines.length > 0 && { refundId: `office-${attempt.uuid()}`, lines: isWhole && seesChain() ? undefined : wanted.filter(({ qty }) => qty > 0) }),
@@ -87,7 +87,7 @@ export function openCancel(order) {
       ...(waived.checked && { refund: false }),
       reason: optional(reason),
     });
-    return { message: isWhole ? text.orderCancelled() : text.unitsCancelled() };
+    return { message: status === "CANCELLED" ? text.orderCancelled() : text.unitsCancelled() };
   }
   const content = [
     hint(lines.length > 0 ? text.cancelExplained() : text.cancelUnpaid()),
@@ -135,14 +135,15 @@ function currencyInput(known) {
 export function openRefund(order) {
   const known = [...new Set(refundablePayments(order).flatMap((payment) => payment.currency ?? []))];
   const [refund, currency, reason] = [moneyInput(true), currencyInput(known), input("reason", { maxlength: 200 })];
-  const left = known.flatMap((code) => rest(order, code) ?? []).join(" + ");
+  // A viewer with a store scope is not shown the refunds of an order that other stores share.
+  const left = seesChain() ? known.flatMap((code) => rest(order, code) ?? []).join(" + ") : "";
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const priced = { amountMinor: refund.read(currency.read()), currency: currency.read() };
     await write(attempt.key, "POST", at`/orders/${order.orderId}/refunds`, { ...(await unchanged(order, attempt)), ...priced, refundId: `office-${attempt.uuid()}`, reason: optional(reason) });
     return { message: text.refundRequested({ amount: money(priced) ?? "" }) };
   }
-  const content = [hint(text.refundExplained()), field(currency.label, refund.control, left && text.leftToRefund({ amount: left })), currency.element, field(common.reasonOptional(), reason)];
+  const content = [hint(text.refundExplained()), !seesChain() && hint(text.refundNeedsEveryStore()), field(currency.label, refund.control, left && text.leftToRefund({ amount: left })), currency.element, field(common.reasonOptional(), reason)];
   openDialog(text.refundOrder({ name: orderName(order) }), { content, submit: text.refundAction(), act });
 }
 

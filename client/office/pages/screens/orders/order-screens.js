@@ -52,10 +52,13 @@ const linesOf = ({ lines }) => (lines.some((line) => line.reserved + line.confir
 const paid = ({ payments }) => payments.filter(({ status }) => status !== "FAILED").flatMap((payment) => money(payment) ?? []).join(" + ");
 
 /** @param {Order} order */
+const due = ({ payments, refunds }) => [...payments, ...(refunds ?? [])].filter(({ status }) => status === "REFUND_DUE").map((entry) => money(entry) ?? text.noAmount()).join(" + ");
+
+/** @param {Order} order */
 const storesOf = (order) => [...new Set(linesOf(order).map(({ storeId }) => storeId))];
 
-/** @returns {Pick<import("./table.js").List<Order>, "name" | "columns" | "items">} */
-export const orderList = () => ({
+/** @type {(options?: { showsDue?: boolean }) => Pick<import("./table.js").List<Order>, "name" | "columns" | "items">} */
+export const orderList = ({ showsDue = false } = {}) => ({
   name: "orders",
   items: (order) => linesOf(order).slice(0, 1).map(({ itemId }) => itemId),
   columns: [
@@ -65,6 +68,7 @@ export const orderList = () => ({
     { title: common.store(), value: (order) => storesOf(order).join(", ") },
     { title: common.items(), value: (order) => linesOf(order).slice(0, 1).map(({ itemId }) => nameOf(itemId) + (linesOf(order).length > 1 ? ` ${text.andMore({ count: linesOf(order).length - 1 })}` : ""))[0] },
     { title: text.paid(), value: paid, isNumber: true },
+    showsDue && { title: orderStatuses.REFUND_DUE(), value: due, isNumber: true },
     { title: text.customer(), value: ({ owner }) => owner, isHidden: true },
     { title: common.id(), value: ({ orderId }) => orderId, isHidden: true },
   ],
@@ -77,7 +81,7 @@ export async function ordersScreen({ query }) {
   const views = ["OPEN", "READY", "REFUND_DUE", "FULFILLED", "CANCELLED", "ALL"];
   const view = views.find((name) => name === query.get("status")) ?? (reference ? "ALL" : "OPEN");
   const source = listOf("/orders", "orders", { storeId, reference, status: view === "ALL" ? null : view });
-  const [filter, list] = await Promise.all([storeFilter(storeId), listCard({ ...orderList(), title: orderStatuses[view](), about: text.listIsRecent(), source, empty: text.noOrders() })]);
+  const [filter, list] = await Promise.all([storeFilter(storeId), listCard({ ...orderList({ showsDue: view === "REFUND_DUE" }), title: orderStatuses[view](), about: text.listIsRecent(), source, empty: text.noOrders() })]);
   return page(common.orders(), {}, tabs(views.map((status) => [withFilters({ status }), orderStatuses[status](), status === view])), filterBar(filter, textFilter("reference", common.reference(), query)), list);
 }
 
@@ -141,6 +145,7 @@ export async function orderScreen({ ids: [orderId] }) {
     listCard({
       name: "order-lines",
       title: common.items(),
+      about: seesChain() ? undefined : text.onlyYourStores(),
       source: linesOf(order),
       isDownloadable: false,
       columns: [

@@ -17,6 +17,25 @@ const LOSE_NEXT_RESPONSE: &str = "const real = fetch;
         throw new TypeError('Failed to fetch');
     };";
 
+/// The next write fails in the page, and reaches the cluster only when the test sends the request that `sessionStorage.delayed` keeps.
+const DELAY_NEXT_REQUEST: &str = "const real = fetch;
+    window.fetch = async (url, options) => {
+        if (options.method === 'GET' || url === '/api/availability') return real(url, options);
+        window.fetch = real;
+        sessionStorage.delayed = JSON.stringify([url, {...options, signal: null}]);
+        throw new TypeError('Failed to fetch');
+    };";
+
+/// Like [`LOSE_NEXT_RESPONSE`], for a job, which has ended by then.
+const LOSE_NEXT_RESULT: &str = "const real = fetch;
+    window.fetch = async (url, options) => {
+        const response = await real(url, options);
+        if (!url.startsWith('/office/jobs/')) return response;
+        window.fetch = real;
+        await response.text();
+        throw new TypeError('Failed to fetch');
+    };";
+
 #[tokio::test]
 async fn a_write_acts_once_and_never_over_a_newer_change() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
@@ -28,10 +47,12 @@ async fn a_write_acts_once_and_never_over_a_newer_change() {
     desk.open("/").await;
     desk.sign_in(ADMIN_KEY).await;
     retry_a_transfer(&desk, &admin).await;
+    discard_a_transfer_in_flight(&desk, &admin).await;
     refund_an_order(&desk, &admin).await;
     edit_a_stale_item(&desk, &admin).await;
     post_a_stale_stocktake(&desk, &admin).await;
     book_a_barcode_on_a_weighed_item(&desk, &admin).await;
+    retry_an_upload_and_its_undo(&desk, &admin).await;
 }
 
 async fn double_click(desk: &Desk) {
@@ -72,6 +93,30 @@ async fn retry_a_transfer(desk: &Desk, admin: &Http) {
     desk.sees(".o-banner", "Do not enter it again").await;
     assert_eq!(desk.count("tbody tr").await, 0);
     assert_fields(&row(admin, "S1", "MUG").await, json!({"onHand": 5}));
+}
+
+async fn discard_a_transfer_in_flight(desk: &Desk, admin: &Http) {
+    let enter = async |qty: &str| {
+        desk.choose("from", "S1").await;
+        desk.fill("[name=qty]", qty).await;
+    };
+    desk.open("/transfers/new?item=MUG&to=S2").await;
+    enter("1").await;
+    desk.browser.run(DELAY_NEXT_REQUEST).await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "may have been saved").await;
+    desk.browser.reload().await;
+    desk.sees(".o-banner", "has not arrived yet").await;
+    desk.act("discard-draft").await;
+    let is_empty =
+        "document.querySelector('[name=qty]') && !document.querySelector('[data-action=discard-draft]')";
+    desk.browser.until("the form is new", is_empty).await;
+    let deliver = "fetch(...JSON.parse(sessionStorage.delayed)).then(({status}) => arguments[0](status));";
+    assert_eq!(desk.browser.run_async(deliver).await, 200);
+    enter("2").await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "Do not enter it again").await;
+    assert_fields(&row(admin, "S1", "MUG").await, json!({"onHand": 4}));
 }
 
 async fn refund_an_order(desk: &Desk, admin: &Http) {
@@ -128,7 +173,23 @@ async fn post_a_stale_stocktake(desk: &Desk, admin: &Http) {
     desk.act("post").await;
     submit_stale(desk).await;
     desk.sees("tbody", "+80").await;
+
+    // A retry is checked like the first submission.
+    desk.act("post").await;
+    desk.browser.run(DELAY_NEXT_REQUEST).await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "may have been saved").await;
+    tally(900).await;
+    submit_stale(desk).await;
+    desk.sees("tbody", "+890").await;
     assert_eq!(row(admin, "S2", "MUG").await["onHand"], 10);
+
+    desk.act("post").await;
+    desk.browser.run(LOSE_NEXT_RESPONSE).await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "may have been saved").await;
+    desk.save("was posted").await;
+    assert_eq!(row(admin, "S2", "MUG").await["onHand"], 900);
 }
 
 async fn book_a_barcode_on_a_weighed_item(desk: &Desk, admin: &Http) {
@@ -149,6 +210,31 @@ async fn book_a_barcode_on_a_weighed_item(desk: &Desk, admin: &Http) {
     desk.sees("[role=alert]", "How do the tills write").await;
     assert_eq!(admin.get("/catalog/HAM").await.body["codes"], json!([]));
     desk.choose("quantities", "2 means 2 kg").await;
-    desk.save("1 event was booked").await;
+    desk.browser.run(LOSE_NEXT_RESULT).await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "may have been saved").await;
+    desk.save("have been settled").await;
     assert_eq!(row(admin, "S1", "HAM").await["onHand"], 3000);
+}
+
+async fn retry_an_upload_and_its_undo(desk: &Desk, admin: &Http) {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("stock.csv");
+    std::fs::write(&file, "store,item,quantity\nS1,CUP,6\n").unwrap();
+    desk.section("Upload").await;
+    desk.fill("[name=file]", file.to_str().unwrap()).await;
+    desk.sees("#upload-result", "Nothing has been saved yet").await;
+    desk.browser.run(LOSE_NEXT_RESULT).await;
+    desk.act("apply").await;
+    desk.sees("#upload-result", "Applying it again is safe").await;
+    assert_eq!(row(admin, "S1", "CUP").await["onHand"], 6);
+    desk.act("apply").await;
+    desk.sees(".o-banner", "what the earlier attempt had saved").await;
+
+    desk.follow("Review or undo").await;
+    desk.act("undo").await;
+    desk.browser.run(LOSE_NEXT_RESULT).await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "may have been saved").await;
+    desk.save("1 row was undone").await;
 }

@@ -61,6 +61,13 @@ async fn a_token_gets_only_its_stores_and_actions_and_a_forged_sign_in_is_refuse
     desk.browser.run(age).await;
     desk.browser.open_tab(&office.url(&order)).await;
     desk.sees("[data-action=cancel]", "").await;
+
+    let shared = paid_order(&admin, deferred(&[line("S1", "MUG", 1), line("S2", "MUG", 1)])).await;
+    desk.open(&shared).await;
+    desk.sees("main", "only the part of your stores").await;
+    desk.act("cancel").await;
+    desk.save("The units were cancelled").await;
+    assert_eq!(admin.get(&shared).await.body["status"], "PAID");
 }
 
 #[tokio::test]

@@ -46,6 +46,7 @@ async fn head_office_does_its_twelve_jobs_without_a_terminal() {
     done("10. accept suggestions of three plans");
     see_who_did_what(&desk, &chain).await;
     done("12. see what a person and a device did");
+    accept_a_cancelled_suggestion_again(&desk, &chain).await;
     chain.cli(&["audit"]);
 }
 
@@ -88,7 +89,7 @@ async fn change_an_order(desk: &Desk, chain: &Sample) {
     desk.inspect("move").await;
     desk.save("was moved").await;
     assert_fields(&order().await, json!({"lines": [{"storeId": "Leeds", "reserved": 1}]}));
-    desk.sees(".o-entries li", &format!("Moved to Leeds{CLERK}")).await;
+    desk.sees(".o-entries li", &format!("Moved, and now in Leeds{CLERK}")).await;
     assert_eq!(chain.get("/oversold").await["rows"], json!([]));
 
     desk.act("refund").await;
@@ -328,6 +329,20 @@ async fn accept_suggestions(desk: &Desk, chain: &Sample) {
 
     let (store, _) = accept_first(desk, "Counts").await;
     assert_fields(&chain.get("/stocktakes?status=OPEN").await, json!({"stocktakes": [{"storeId": store}]}));
+}
+
+async fn accept_a_cancelled_suggestion_again(desk: &Desk, chain: &Sample) {
+    let planned = async || {
+        let open = chain.get("/transfers?status=SHIPPED").await;
+        let is_planned = |it: &&Value| it["reference"].as_str().is_some_and(|it| it.starts_with("PLAN-"));
+        Value::from_iter(listed(&open, "transfers").iter().filter(is_planned).cloned())
+    };
+    let first = planned().await[0].take();
+    let cancel = format!("/transfers/{}/cancel", first["transferId"].as_str().unwrap());
+    chain.api.post(&cancel, json!({})).await.expect(200);
+    desk.section("Planning").await;
+    accept_first(desk, "Replenishment").await;
+    assert_fields(&planned().await, json!([{"toStoreId": first["toStoreId"], "itemId": first["itemId"]}]));
 }
 
 async fn see_who_did_what(desk: &Desk, chain: &Sample) {
