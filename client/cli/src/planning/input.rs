@@ -34,7 +34,7 @@ pub struct Input {
     sales: SalesArgs,
 }
 
-/// What a plan is made for.
+/// The purpose of a plan, which decides the checks on its input and the rows that it reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
     Suggest,
