@@ -1,16 +1,16 @@
 //! An immutable copy of the state, and its encoding as snapshot chunks.
 //!
-//! Snapshots, audits and long scans read a [`Frozen`], so that they do not block `apply`. [`Chunk`] and everything in it is a
-//! storage format.
+//! Snapshots, audits and long scans read a [`Frozen`], so that they do not block `apply`.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
+use super::chunk::{Chunk, Counts, Header};
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
-use crate::inventory::dedup::{DedupRecord, DedupTable};
+use crate::inventory::dedup::DedupTable;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::{ApiKey, ApiKeyMap};
 use crate::inventory::tables::archive_tail::{self, ArchiveMarks};
@@ -20,22 +20,19 @@ use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::groups::Groups;
 use crate::inventory::tables::holds::{self, BlockReason, Hold, HoldLine};
-use crate::inventory::tables::monitors::{Monitor, MonitorMap, TaggedMonitor};
-use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
+use crate::inventory::tables::monitors::MonitorMap;
+use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::recent::Recent;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
-use crate::inventory::tables::row_extras::{RowExtra, RowExtras};
+use crate::inventory::tables::row_extras::RowExtras;
 use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::stocktakes::{StocktakeMap, StocktakeRecord};
-use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
+use crate::inventory::tables::timeline::Timeline;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
-use crate::types::replies::detail::TransferExtension;
 use crate::version::ARCHIVE_VERSION;
 use crate::{
-    Actor, ArchiveBounds, ArchivedRecord, CatalogItem, Config, DeadLetterId, Digest, GroupId, GroupView,
-    HoldId, HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView,
-    ScaleLabel, Seq, SignalBasis, Signals, StoreId, Strategy, SubscriptionId, TaggedItem, TaggedTransfer,
-    TransferDetail, TransferId, UtcMillis, codec,
+    ArchiveBounds, ArchivedRecord, CatalogItem, Config, Digest, HoldId, HoldKind, HoldView, Incoming, ItemId,
+    Reason, RowKey, RowView, ScaleLabel, Seq, StoreId, TaggedItem, UtcMillis, codec,
 };
 
 /// The maximum size of a chunk, measured in bytes before encoding. A larger record gets a chunk of its own.
@@ -82,90 +79,6 @@ struct Lookups {
     /// The open transfers by the slot of their destination row.
     incoming: BTreeMap<u32, Vec<Incoming>>,
     block_reasons: BTreeMap<HoldId, Reason>,
-}
-
-/// One chunk of a snapshot. The header comes first and counts the records that follow, so that a missing chunk is detected.
-#[derive(Serialize, Deserialize)]
-pub(super) enum Chunk {
-    Header(Box<Header>),
-    Stores(Vec<StoreId>),
-    Items(Vec<ItemId>),
-    Rows(Vec<Row>),
-    Holds(Vec<Hold>),
-    Transfers(Vec<Transfer>),
-    ItemSums(Vec<(u32, ItemSums)>),
-    Orders(Vec<Order>),
-    Subscriptions(Vec<Subscription>),
-    DeadLetters(Vec<DeadLetter>),
-    Keys(Vec<DedupRecord>),
-    Events(Vec<DedupRecord>),
-    /// A batch of API keys. The snapshot header's format predates this variant and the later ones, so the header does not count
-    /// their records. The digest detects a missing chunk instead.
-    ApiKeys(Vec<ApiKey>),
-    RowTimes(Vec<(u32, RowTimes)>),
-    StatedChanges(Vec<StatedChange>),
-    Horizon(Horizon),
-    RowExtras(Vec<(u32, RowExtra)>),
-    /// This and the following variants complete records of earlier chunks, whose encoding predates these fields.
-    CommittedHolds(Vec<HoldId>),
-    Blocks(Vec<BlockReason>),
-    OrderDetails(Vec<(OrderId, OrderDetail)>),
-    TransferDetails(Vec<(TransferId, TransferDetail)>),
-    SubscriptionSignals(Vec<(SubscriptionId, Signals)>),
-    Groups(Vec<GroupView>),
-    /// The settings and counters of model version 6. The records of the archive tail follow it.
-    Archive(Retention, ArchiveMarks),
-    ArchiveTail(Vec<ArchivedRecord>),
-    /// This and the following variants have the fields of model version 7.
-    OrderExtensions(Vec<(OrderId, OrderExtension)>),
-    TransferExtensions(Vec<(TransferId, TransferExtension)>),
-    LetterTimes(Vec<(DeadLetterId, UtcMillis)>),
-    ApiKeyTimes(Vec<(Actor, UtcMillis)>),
-    RowPromises(Vec<(u32, (u64, SignalBasis))>),
-    /// Catalog entries in the order of their slots. A deleted one has only its id.
-    Catalog(Vec<Result<CatalogItem, ItemId>>),
-    Monitors(Vec<(StoreId, Monitor)>),
-    Stocktakes(Vec<(crate::StocktakeId, StocktakeRecord)>),
-    PlannedBuffers(Vec<(u32, u64)>),
-    DefaultOrderTtl(u64),
-    /// This and the following variants have the fields and records from model version 8 on.
-    TaggedOrders(Vec<(OrderId, OrderTags)>),
-    TaggedTransfers(Vec<(TransferId, TaggedTransfer)>),
-    Recent(Vec<Recent>),
-    TaggedMonitors(Vec<(StoreId, TaggedMonitor)>),
-    /// In the order of the catalog's slots.
-    CatalogRevisions(Vec<u64>),
-    /// Takes the place of a `Catalog` chunk in which some entry has tagged fields.
-    TaggedCatalog(Vec<(Result<CatalogItem, ItemId>, TaggedItem)>),
-    ScaleLabels(Vec<ScaleLabel>),
-    RankingBuffers(Vec<(u32, u64)>),
-    GroupStrategies(Vec<(GroupId, Strategy)>),
-}
-
-#[derive(Serialize, Deserialize)]
-pub(super) struct Header {
-    pub clock: Clock,
-    pub config: Config,
-    pub sums: Sums,
-    /// The part of the digest that covers the clock and the settings.
-    pub config_digest: u128,
-    pub counts: Counts,
-}
-
-/// The number of records of each kind in a snapshot.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Counts {
-    pub stores: u64,
-    pub items: u64,
-    pub rows: u64,
-    pub holds: u64,
-    pub transfers: u64,
-    pub item_sums: u64,
-    pub orders: u64,
-    pub subscriptions: u64,
-    pub dead_letters: u64,
-    pub keys: u64,
-    pub events: u64,
 }
 
 impl Inventory {

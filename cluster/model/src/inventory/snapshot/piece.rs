@@ -1,7 +1,7 @@
 //! Decodes snapshot chunks and hashes their rows. This is about half the work of a restore, and needs no access to the state that
 //! is being assembled, so a replica runs it on another thread.
 
-use super::frozen::Chunk;
+use super::chunk::Chunk;
 use super::restore::{RestoreError, invalid};
 use crate::codec;
 use crate::collections::interner::hash_of;

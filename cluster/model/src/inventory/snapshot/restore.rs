@@ -5,7 +5,8 @@
 
 use std::sync::Arc;
 
-use super::frozen::{Chunk, Counts, Frozen, Header};
+use super::chunk::{Chunk, Counts, Header};
+use super::frozen::Frozen;
 use super::large_tables::{FullTables, LargeTables};
 use super::piece::{Piece, PieceReader, RowHashes};
 use crate::inventory::state::Inventory;

@@ -19,10 +19,12 @@
 //! In each step, a tie goes to the lowest [`Penalty`] before it goes to the earlier store. Ranking must never cost a sale, so a command
 //! that it may have harmed is sourced once more without it, and gets the better result.
 
+mod cover;
+mod offers;
+mod remainder;
+
 use std::cell::Cell;
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
-use std::ops::Range;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::inventory::commands::op::lines::{MergedLine, merge};
@@ -35,15 +37,8 @@ use crate::{
     ItemId, Line, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, Strategy, UnsourcedLine,
 };
 
-/// Stores are examined in stages that end at these positions, in the hope that an early one has everything. The rest are examined
-/// together, which is cheaper per store.
-const STAGE_ENDS: [usize; 3] = [1, 2, 32];
-/// The number of offers for which a store's list is allocated in advance.
-const USUAL_OFFERS: usize = 16;
 /// What a kit's component counts against the budget, because it takes that much longer than a plain pair.
 const PAIRS_PER_COMPONENT: usize = 4;
-/// The pairs that step 2 compares at a time, if the budget does not cover all.
-const WINDOW_PAIRS: usize = 10_000;
 /// Splitting stops at this many parts. It is the highest `maxHoldLines`, for each kind of supply.
 const MAX_PARTS: usize = 4 * 10_000;
 
@@ -365,151 +360,8 @@ impl<'a> Plan<'a> {
         (is_avoidable && self.departs_from_order.get()).then_some(self.shortfall)
     }
 
-    /// Leaves each demand with the store that has picked it, if that has all of it. Otherwise a change of rank would undo the pick.
-    fn bind_picked(&mut self, inventory: &mut Inventory, order: u32) -> Result<(), Refusal> {
-        let mut picked = BTreeMap::<StoreId, BTreeSet<u32>>::new();
-        for Line { store, item, .. } in &inventory.orders.get(order).progress().picks {
-            picked.entry(store.clone()).or_default().extend(inventory.row_slot(store, item));
-        }
-        for candidate in 0..self.candidates.len() {
-            let Some(rows) = picked.get(self.candidates[candidate].store) else { continue };
-            self.departs_from_order.set(true);
-            self.load_offers(inventory, candidate..candidate + 1)?;
-            for position in 0..self.offers(candidate).len() {
-                self.refresh(candidate, position);
-                let Offer { demand, row, free } = self.offers(candidate)[position];
-                let mut parts = self.kit_rows.get(&(candidate, demand)).into_iter().flatten();
-                let is_picked = rows.contains(&row) || parts.any(|(part, _)| rows.contains(part));
-                if is_picked && free[SHELF] >= self.demands[demand].qty {
-                    self.bind(demand, (candidate, row), self.demands[demand].qty);
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Steps 1 and 2: binds every demand that a single store can supply.
-    fn cover(&mut self, inventory: &mut Inventory) -> Result<(), Refusal> {
-        self.cover_from_used(inventory)?;
-        let (mut start, all) = (0, self.candidates.len());
-        while start < all
-            && let weight @ 1.. = self.unbound().map(Demand::weight).sum::<usize>()
-        {
-            let end =
-                if self.budget.is_some() { all.min(start + WINDOW_PAIRS.div_ceil(weight)) } else { all };
-            self.cover_window(inventory, start..end)?;
-            start = end;
-        }
-        Ok(())
-    }
-
-    /// Step 1. From the first store with a penalty on, those that cover equally many demands take their turns by penalty.
-    fn cover_from_used(&mut self, inventory: &mut Inventory) -> Result<(), Refusal> {
-        let (mut waiting, mut first_by_count) = (Vec::new(), BTreeMap::new());
-        for candidate in 0..self.candidates.len() {
-            if !self.candidates[candidate].is_used {
-                continue;
-            }
-            self.load_offers(inventory, candidate..candidate + 1)?;
-            let penalty = self.store_penalty(inventory, candidate);
-            if penalty == Penalty::NONE && waiting.is_empty() {
-                self.bind_whole(candidate);
-            } else {
-                let first = *first_by_count.entry(self.covered(candidate).count()).or_insert(candidate);
-                waiting.push((first, penalty, candidate));
-            }
-        }
-        waiting.sort_unstable();
-        for (.., candidate) in waiting {
-            self.bind_whole(candidate);
-        }
-        Ok(())
-    }
-
     fn unbound(&self) -> impl Iterator<Item = &Demand<'a>> {
         self.demands.iter().filter(|demand| demand.bound.is_empty())
-    }
-
-    /// Step 2 among the candidates of `window`.
-    fn cover_window(&mut self, inventory: &mut Inventory, window: Range<usize>) -> Result<(), Refusal> {
-        let mut unbound = self.unbound().count();
-        // What a store covers only shrinks, so it is counted again only if its last count would win.
-        let mut counts = vec![unbound; window.len()];
-        while unbound > 0 {
-            let (mut best, mut most) = (0, 0);
-            for (candidate, covered) in window.clone().zip(&mut counts) {
-                if *covered <= most {
-                    continue;
-                }
-                self.load_stage(inventory, candidate..window.end)?;
-                *covered = self.covered(candidate).count();
-                if *covered > most {
-                    (best, most) = (candidate, *covered);
-                }
-                if most == unbound {
-                    break;
-                }
-            }
-            if most == 0 {
-                break;
-            }
-            if self.store_penalty(inventory, best) == Penalty::NONE {
-                unbound -= self.bind_whole(best);
-            } else {
-                self.bind_tied(
-                    inventory,
-                    best..window.end,
-                    &mut counts[best - window.start..],
-                    &mut unbound,
-                )?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Uses the stores that cover as many demands as the first of `candidates`, by penalty, for as long as they do. A store's penalty
-    /// changes only with its count, so one ranking serves all of these rounds.
-    fn bind_tied(
-        &mut self,
-        inventory: &mut Inventory,
-        candidates: Range<usize>,
-        counts: &mut [usize],
-        unbound: &mut usize,
-    ) -> Result<(), Refusal> {
-        let (most, mut tied) = (counts[0], Vec::new());
-        for (candidate, covered) in candidates.clone().zip(counts).filter(|(_, covered)| **covered >= most) {
-            if *unbound < most {
-                return Ok(());
-            }
-            self.load_stage(inventory, candidate..candidates.end)?;
-            *covered = self.covered(candidate).count();
-            if *covered == most {
-                match self.store_penalty(inventory, candidate) {
-                    Penalty::NONE => *unbound -= self.bind_whole(candidate),
-                    penalty => tied.push(Reverse((penalty, candidate))),
-                }
-            }
-        }
-        let mut tied = BinaryHeap::from(tied);
-        while *unbound >= most
-            && let Some(Reverse((_, candidate))) = tied.pop()
-        {
-            if self.covered(candidate).count() == most {
-                *unbound -= self.bind_whole(candidate);
-            }
-        }
-        Ok(())
-    }
-
-    /// The penalty of a store for all the demands that it covers.
-    fn store_penalty(&self, inventory: &Inventory, candidate: usize) -> Penalty {
-        if !self.is_ranked {
-            return Penalty::NONE;
-        }
-        let of_offer = |&Offer { demand, row, free }: &Offer| {
-            self.penalty(inventory, demand, &((candidate, row), free), self.demands[demand].qty)
-        };
-        self.covered(candidate).map(of_offer).sum()
     }
 
     /// The penalty for taking `qty` of a demand from one store. Each component of a kit must be found, so each counts.
@@ -538,154 +390,6 @@ impl<'a> Plan<'a> {
         penalty
     }
 
-    /// Computes the offers of the first of `candidates`, if it has none yet, and of the others in its stage.
-    #[inline]
-    fn load_stage(&mut self, inventory: &mut Inventory, candidates: Range<usize>) -> Result<(), Refusal> {
-        if self.candidates[candidates.start].offers.is_some() {
-            return Ok(());
-        }
-        let stages = STAGE_ENDS.into_iter().filter(|&end| end > candidates.start);
-        self.load_offers(inventory, candidates.start..stages.fold(candidates.end, usize::min))
-    }
-
-    /// Computes the offers of those of `candidates` that have none yet.
-    fn load_offers(&mut self, inventory: &mut Inventory, candidates: Range<usize>) -> Result<(), Refusal> {
-        let mut stores = Vec::with_capacity(candidates.len());
-        for position in candidates {
-            let candidate = &mut self.candidates[position];
-            if candidate.offers.is_none() {
-                candidate.offers = Some(Vec::with_capacity(self.demands.len().min(USUAL_OFFERS)));
-                candidate.is_silent = inventory.is_silent(candidate.store);
-                stores.extend(inventory.stores.find(candidate.store.as_str()).map(|store| (store, position)));
-            }
-        }
-        stores.sort_unstable();
-        let (mut rows, mut by_group) = (Vec::new(), BTreeMap::new());
-        for turn in 0..self.priority.len() {
-            let demand = self.priority[turn];
-            let Demand { item_number, group, ref bound, ref kit, .. } = self.demands[demand];
-            if !bound.is_empty() {
-                continue;
-            }
-            let stores = if self.groups.len() == 1 {
-                &stores
-            } else {
-                let is_member =
-                    |(_, position): &(u32, usize)| self.groups[group].binary_search(position).is_ok();
-                &*by_group
-                    .entry(group)
-                    .or_insert_with(|| Vec::from_iter(stores.iter().copied().filter(is_member)))
-            };
-            if let Some(kit) = kit.clone() {
-                self.spend(stores.len() * self.demands[demand].weight())?;
-                self.load_kit_offers(inventory, demand, &kit, stores);
-            } else if let Some(item) = item_number {
-                self.spend(stores.len().min(inventory.rows.of_item(item).len()))?;
-                inventory.find_item_rows(item, stores, &mut rows);
-            }
-            for (candidate, row) in rows.drain(..) {
-                if let Some(free) = self.supply_of(inventory, candidate, row) {
-                    self.candidates[candidate].offers.get_or_insert_default().push(Offer {
-                        demand,
-                        row,
-                        free,
-                    });
-                }
-            }
-        }
-        Ok(())
-    }
-
-    fn spend(&mut self, pairs: usize) -> Result<(), Refusal> {
-        if let Some(left) = &mut self.budget {
-            *left = left.checked_sub(pairs as u64).ok_or(Refusal::TooManyPairs { got: self.pairs })?;
-        }
-        Ok(())
-    }
-
-    /// Adds the offers for a kit. `stores` has interned numbers and candidate positions.
-    fn load_kit_offers(
-        &mut self,
-        inventory: &mut Inventory,
-        demand: usize,
-        kit: &Components,
-        stores: &[(u32, usize)],
-    ) {
-        for &(store, candidate) in stores {
-            let part_row = |(item, per): &(ItemId, Quantity)| {
-                let row = inventory.find_interned_row(store, inventory.items.find(item.as_str())?)?;
-                self.supply_of(inventory, candidate, row).map(|_| (row, per.get()))
-            };
-            let Some(rows) = kit.iter().map(part_row).collect::<Option<Vec<_>>>() else { continue };
-            let offer =
-                Offer { demand, row: rows[0].0, free: whole_kits(self.stock.get_or_insert_default(), &rows) };
-            self.candidates[candidate].offers.get_or_insert_default().push(offer);
-            self.kit_rows.insert((candidate, demand), rows);
-        }
-    }
-
-    /// What a row has left after the fixed lines, or `None` if it takes no holds.
-    #[inline]
-    fn supply_of(&mut self, inventory: &mut Inventory, candidate: usize, row: u32) -> Option<Supply> {
-        let [own, taken] = [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
-        if own == 0 && inventory.rows.get(row).retired {
-            return None;
-        }
-        let own = own + self.early.get(&inventory.rows.get(row).number.get()).copied().unwrap_or_default();
-        let is_silent = self.candidates[candidate].is_silent;
-        let free = without(inventory.free_for_sourcing(self.terms, row, own, is_silent), taken);
-        Some(self.stock.as_mut().map_or(free, |stock| *stock.entry(row).or_insert(free)))
-    }
-
-    fn offers(&self, candidate: usize) -> &[Offer] {
-        self.candidates[candidate].offers.as_deref().unwrap_or_default()
-    }
-
-    /// A store's offers for the unbound demands that it can supply in full.
-    fn covered(&self, candidate: usize) -> impl Iterator<Item = &Offer> {
-        self.offers(candidate).iter().filter(|offer| self.is_covered_by(offer))
-    }
-
-    fn is_covered_by(&self, offer: &Offer) -> bool {
-        let demand = &self.demands[offer.demand];
-        // A line that may be split takes what the live stores have before it takes any unit from a silent one.
-        offer.free[self.covering] >= demand.qty
-            && demand.bound.is_empty()
-            && (self.covering == LIVE || !demand.may_split())
-    }
-
-    /// Binds the demands that a store can supply in full, and returns their number.
-    fn bind_whole(&mut self, candidate: usize) -> usize {
-        let mut bound = 0;
-        for position in 0..self.offers(candidate).len() {
-            self.refresh(candidate, position);
-            let offer = &self.offers(candidate)[position];
-            if self.is_covered_by(offer) {
-                self.bind(offer.demand, (candidate, offer.row), self.demands[offer.demand].qty);
-                bound += 1;
-            }
-        }
-        (0..self.offers(candidate).len()).for_each(|position| self.refresh(candidate, position));
-        bound
-    }
-
-    /// What an offer has left. With kits, binding one demand only lowers `stock`, because updating all other offers would be quadratic.
-    fn supply_left(&self, candidate: usize, offer: &Offer) -> Supply {
-        match (&self.stock, self.kit_rows.get(&(candidate, offer.demand))) {
-            (None, _) => offer.free,
-            (Some(stock), None) => stock[&offer.row],
-            (Some(stock), Some(rows)) => whole_kits(stock, rows),
-        }
-    }
-
-    fn refresh(&mut self, candidate: usize, position: usize) {
-        let offer = &self.offers(candidate)[position];
-        if self.demands[offer.demand].bound.is_empty() {
-            let free = self.supply_left(candidate, offer);
-            self.candidates[candidate].offers.get_or_insert_default()[position].free = free;
-        }
-    }
-
     fn bind(&mut self, demand: usize, (candidate, row): (usize, u32), qty: u64) {
         self.demands[demand].bound.push((candidate, qty));
         let Candidate { is_used, offers, .. } = &mut self.candidates[candidate];
@@ -699,98 +403,6 @@ impl<'a> Plan<'a> {
             // Demands from different sources can be for the same item, and then compete for the row.
             for offer in offers.iter_mut().flatten().filter(|offer| offer.row == row) {
                 offer.free = without(offer.free, qty);
-            }
-        }
-    }
-
-    /// The demands that `cover` has left, by priority, each with the candidates and positions of its offers. All of those are loaded.
-    fn unbound_offers(&self) -> Vec<(usize, Vec<(usize, usize)>)> {
-        if self.unbound().next().is_none() {
-            return Vec::new();
-        }
-        let mut lists =
-            Vec::from_iter(self.demands.iter().map(|demand| demand.bound.is_empty().then(Vec::new)));
-        for candidate in 0..self.candidates.len() {
-            for (position, offer) in self.offers(candidate).iter().enumerate() {
-                if let Some(list) = &mut lists[offer.demand] {
-                    list.push((candidate, position));
-                }
-            }
-        }
-        self.priority.iter().filter_map(|&demand| Some((demand, lists[demand].take()?))).collect()
-    }
-
-    /// Step 3: binds a demand that no single store can supply, or returns it as short.
-    fn bind_rest(
-        &mut self,
-        inventory: &Inventory,
-        demand: usize,
-        offers: &[(usize, usize)],
-        allow_partial: bool,
-    ) -> Option<UnsourcedLine> {
-        let Demand { source, item, qty: requested, .. } = self.demands[demand];
-        let offer_of = |&(candidate, position): &(usize, usize)| {
-            let offer = &self.offers(candidate)[position];
-            ((candidate, offer.row), self.supply_left(candidate, offer))
-        };
-        let offers: Vec<((usize, u32), Supply)> = offers.iter().map(offer_of).collect();
-        let is_kit = self.demands[demand].kit.is_some();
-        let may_split = self.demands[demand].may_split();
-        let free = offers.iter().map(|(_, free)| free[ALL]);
-        let available =
-            if may_split { free.fold(0, u64::saturating_add) } else { free.max().unwrap_or_default() };
-        self.shortfall.missing_units =
-            self.shortfall.missing_units.saturating_add(requested.saturating_sub(available));
-        if available < requested && (!allow_partial || offers.is_empty() || (is_kit && available == 0)) {
-            let (source, item) = (source.clone(), item.clone());
-            return Some(UnsourcedLine { source, item, requested, available: signed(available) });
-        }
-        if may_split && available > 0 {
-            self.split(inventory, demand, offers);
-            // The first store is also asked for what nobody has, so that the hold shows the full request.
-            self.demands[demand].bound[0].1 += requested.saturating_sub(available);
-        } else {
-            // The store that supplies the most wins, and then the one that needs the fewest backorders and incoming units.
-            let rank = |offer @ ((candidate, _), free): &&((usize, u32), Supply)| {
-                let supply = [free[ALL], free[INCOMING], free[SHELF]].map(|units| units.min(requested));
-                (
-                    Reverse(supply),
-                    self.candidates[*candidate].is_silent,
-                    self.penalty(inventory, demand, offer, requested),
-                )
-            };
-            let &(best, _) = offers.iter().min_by_key(rank).expect("there is an offer");
-            self.bind(demand, best, if is_kit { requested.min(available) } else { requested });
-        }
-        None
-    }
-
-    /// Shares a demand among `offers`, and uses each kind of supply only for what the earlier kinds lack.
-    fn split(&mut self, inventory: &Inventory, demand: usize, mut offers: Vec<((usize, u32), Supply)>) {
-        let mut missing = self.demands[demand].qty;
-        for kind in LIVE..=ALL {
-            let rank = |(position, offer @ ((candidate, _), free)): (usize, &((usize, u32), Supply))| {
-                let Candidate { is_silent, is_used, .. } = self.candidates[*candidate];
-                (missing > 0 && free[kind] > 0).then(|| {
-                    let penalty = self.penalty(inventory, demand, offer, free[kind]);
-                    ((!is_silent, is_used), free[kind], Reverse((penalty, position)))
-                })
-            };
-            let mut best: BinaryHeap<_> = offers.iter().enumerate().filter_map(rank).collect();
-            while missing > 0
-                && let Some((class, units, Reverse((_, mut position)))) = best.pop()
-            {
-                // Among the stores that can supply all of the rest, the lowest penalty wins, and then the earliest.
-                if units >= missing {
-                    let equals = best.iter().filter(|other| other.0 == class && other.1 >= missing);
-                    let rank = |at: usize| (self.penalty(inventory, demand, &offers[at], missing), at);
-                    (_, position) =
-                        equals.map(|&(.., Reverse((_, at)))| rank(at)).fold(rank(position), Ord::min);
-                }
-                let (target, free) = &mut offers[position];
-                let qty = free[kind].min(missing);
-                (*free, missing) = (without(*free, qty), missing - qty);
-                self.bind(demand, *target, qty);
             }
         }
     }
@@ -839,10 +451,4 @@ fn rank_stores<'a>(groups: &[&'a [StoreId]]) -> (Vec<&'a StoreId>, Vec<Vec<usize
 
 fn without(supply: Supply, units: u64) -> Supply {
     supply.map(|free| free.saturating_sub(units))
-}
-
-/// The whole kits that the `rows` of their components can supply.
-fn whole_kits(stock: &BTreeMap<u32, Supply>, rows: &[(u32, u64)]) -> Supply {
-    let kits = rows.iter().map(|(row, per)| stock[row].map(|units| units / per));
-    kits.reduce(|least, next| std::array::from_fn(|kind| least[kind].min(next[kind]))).unwrap_or_default()
 }
