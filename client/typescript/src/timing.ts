@@ -7,6 +7,12 @@ const FIRST_BACKOFF_MS = 10;
 /** The cap on the backoff, not counting `Retry-After`. It is short because an election takes less than a second. */
 const MAX_BACKOFF_MS = 400;
 
+/**
+ * No retry starts with less time left than this, or than a tenth of the call's time. It could time out before its connection is
+ * refused, and a write that was never sent would then have an unknown outcome.
+ */
+const MIN_ATTEMPT_MS = 50;
+
 /** The reason for aborting a request whose call goes on, or has ended, with another copy of it. */
 export class Superseded extends Error {}
 
@@ -75,10 +81,12 @@ export class Scope {
 /** Exponential backoff with full jitter, so that clients that failed together do not retry together. */
 export class Backoff {
   readonly #deadline: number;
+  readonly #minAttemptMs: number;
   #boundMs = FIRST_BACKOFF_MS;
 
   constructor(timeoutMs: number) {
     this.#deadline = performance.now() + timeoutMs;
+    this.#minAttemptMs = Math.min(MIN_ATTEMPT_MS, timeoutMs / 10);
   }
 
   get remainingMs(): number {
@@ -88,10 +96,10 @@ export class Backoff {
   /** Sleeps for `atLeastMs` plus jitter, or until `signal` aborts. Returns false if the deadline leaves no time to retry. */
   async wait(signal: AbortSignal, atLeastMs = 0): Promise<boolean> {
     const ms = atLeastMs + Math.random() * this.#boundMs;
-    if (ms >= this.remainingMs) return false;
+    if (ms + this.#minAttemptMs >= this.remainingMs) return false;
     this.#boundMs = Math.min(this.#boundMs * 2, MAX_BACKOFF_MS);
     await sleep(Math.ceil(ms), signal);
-    return this.remainingMs > 0;
+    return this.remainingMs > this.#minAttemptMs;
   }
 }
 

@@ -188,3 +188,17 @@ test("calls beyond the concurrency limit wait, and one that times out waiting wa
   await Promise.all([first, ...queued]);
   assert.equal(node.requests.length, 3);
 });
+
+test("no retry starts so close to the deadline that it could only time out", async (t) => {
+  let now = performance.now();
+  t.mock.method(performance, "now", () => now);
+  t.mock.method(Math, "random", () => 0);
+  const busy = problem("overloaded", 503);
+  const lateAndBusy: typeof busy = (...request) => {
+    now += 59_960;
+    return busy(...request);
+  };
+  const node = await serve(t, lateAndBusy, hang);
+  await assert.rejects(connect(t, node.address).receive("S1", "A", { qty: 1 }, { timeoutMs: 60_000 }), UnavailableError);
+  assert.equal(node.requests.length, 1);
+});
