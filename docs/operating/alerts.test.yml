@@ -1,7 +1,7 @@
 # Rule tests for alerts.yml: no alert fires on a healthy cluster with values near the thresholds, and each alert fires when it should.
 rule_files:
   - alerts.yml
-evaluation_interval: 30s
+evaluation_interval: 1m
 tests:
   - name: all is well
     interval: 1m

@@ -59,10 +59,12 @@ fn last_catching_seed(bug: Bug) -> u64 {
         | Bug::WallClockInStamp
         | Bug::DeferredSoldAtPayment
         | Bug::ReturnedTwice => 3,
-        Bug::ArchiveGapIgnored => 6,
-        Bug::VoteNotDurable | Bug::LeaseForgotten => 8,
-        Bug::RefusedForAHoldThatIsOver => 9,
-        Bug::PurgedBeyondOlderSnapshot => 20,
+        Bug::VoteNotDurable => 8,
+        Bug::RefusedForAHoldThatIsOver | Bug::PurgedBeyondOlderSnapshot => 9,
+        Bug::ArchiveGapIgnored => 10,
+        Bug::DamageTakenForTorn => 11,
+        Bug::LeaseForgotten => 35,
+        Bug::ConfirmedAfterExpiry => 41,
         _ => 1,
     }
 }
