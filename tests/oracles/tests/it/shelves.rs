@@ -76,7 +76,8 @@ fn preorders_kits_edits_and_picks_match_the_goods_and_refunds_match_the_payments
 
 #[test]
 fn buyers_get_what_they_are_owed_after_any_operation_in_any_order_state() {
-    let orders = seeds().div_ceil(5);
+    // Fewer orders would miss the rarest states.
+    let orders = seeds().max(DEFAULT_SEEDS).div_ceil(5);
     let findings = desk::money::run(1..=orders);
     let wrong = &findings.violations;
     println!("{orders} orders, {} wrong: {:#?}", wrong.len(), findings.situations);

@@ -2,13 +2,15 @@
 
 use holdfast_simulation::{Plan, run, run_many};
 
-/// The number of seeds in the regular test run.
-const SEEDS: u64 = 200;
+/// The number of seeds, unless `HOLDFAST_SIMULATION_SEEDS` sets it.
+const DEFAULT_SEEDS: u64 = 200;
 
 #[test]
 fn many_seeds_pass_every_check_with_full_coverage() {
     let jobs = std::thread::available_parallelism().map_or(2, usize::from);
-    let summary = run_many(&Plan { seeds: SEEDS, jobs, ..Plan::default() });
+    let seeds = std::env::var("HOLDFAST_SIMULATION_SEEDS")
+        .map_or(DEFAULT_SEEDS, |text| text.parse().expect("a number"));
+    let summary = run_many(&Plan { seeds, jobs, ..Plan::default() });
     println!("{}", summary.report());
     assert!(summary.has_passed(), "the simulation failed; see the report above");
 }
