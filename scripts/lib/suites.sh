@@ -42,7 +42,6 @@ run_steps_of() {
       step --optional dependencies scripts/deny --offline
       step --optional workflows lint_workflows
       step --optional "dashboard lints" scripts/lint-dashboard
-      RUSTDOCFLAGS="-D warnings" step documentation cargo doc --workspace --no-deps --locked --quiet --lib --bins --examples
       ;;
     chaos) step chaos limited scripts/soak chaos --minutes "${HOLDFAST_CHAOS_MINUTES:-3}" --fault mixed ;;
     sdks)
@@ -60,6 +59,7 @@ run_steps_of() {
       step "smoke test" limited scripts/lib/smoke
       step installation limited scripts/check-install --tarball
       ;;
+    rustdoc) RUSTDOCFLAGS="-D warnings" step documentation cargo doc --workspace --no-deps --locked --quiet --lib --bins --examples ;;
     kafka) step --optional "Apache Kafka" run_with_server kafka holdfast-broker-tests sinks_apache_kafka:: ;;
     keycloak) step --optional Keycloak run_with_server keycloak holdfast-e2e security::keycloak:: ;;
     kubernetes) step --optional Kubernetes limited scripts/check-kubernetes ;;
