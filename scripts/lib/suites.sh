@@ -43,7 +43,7 @@ run_steps_of() {
       step --optional workflows lint_workflows
       step --optional "dashboard lints" scripts/lint-dashboard
       ;;
-    chaos) step chaos limited scripts/soak chaos --minutes "${HOLDFAST_CHAOS_MINUTES:-3}" --fault mixed ;;
+    chaos) step chaos limited scripts/soak chaos --minutes 3 --fault mixed ;;
     sdks)
       step --optional "TypeScript SDK" limited scripts/sdk-typescript test
       step --optional "Python SDK" limited scripts/sdk-python test
