@@ -1,4 +1,4 @@
-//! What each candidate store has left for each demand. Offers are computed on first use, and count against the command's budget.
+//! Each candidate store's remaining supply for each demand. Offers are computed on first use, and count against the command's budget.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -109,7 +109,7 @@ impl Plan<'_> {
         }
     }
 
-    /// What a row has left after the fixed lines, or `None` if it takes no holds.
+    /// A row's remaining supply after the fixed lines, or `None` if it takes no holds.
     #[inline]
     fn supply_of(&mut self, inventory: &mut Inventory, candidate: usize, row: u32) -> Option<Supply> {
         let [own, taken] = [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
@@ -126,7 +126,7 @@ impl Plan<'_> {
         self.candidates[candidate].offers.as_deref().unwrap_or_default()
     }
 
-    /// What an offer has left. With kits, binding one demand only lowers `stock`, because updating all other offers would be quadratic.
+    /// An offer's remaining supply. With kits, binding one demand only lowers `stock`, because updating all other offers would be quadratic.
     pub(super) fn supply_left(&self, candidate: usize, offer: &Offer) -> Supply {
         match (&self.stock, self.kit_rows.get(&(candidate, offer.demand))) {
             (None, _) => offer.free,
