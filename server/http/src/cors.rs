@@ -27,8 +27,9 @@ const ANY_ORIGIN: &str = "*";
 const ALLOWED_METHODS: &str = "GET, HEAD, POST, PUT, PATCH, DELETE";
 
 /// The response headers that a page may read, in addition to those that browsers always expose.
-const EXPOSED_HEADERS: &str = "Allow, Content-Disposition, Holdfast-Applied-Seq, Holdfast-Leader, Idempotency-Replayed, \
-                               Location, RateLimit, RateLimit-Policy, Retry-After, WWW-Authenticate";
+const EXPOSED_HEADERS: &str = "Allow, Content-Disposition, Holdfast-Applied-Seq, Holdfast-Leader, Holdfast-Topology, \
+                               Idempotency-Replayed, Location, RateLimit, RateLimit-Policy, Retry-After, \
+                               WWW-Authenticate";
 
 /// The request headers on which the response to a preflight depends.
 const PREFLIGHT_VARY: &str = "Origin, Access-Control-Request-Method, Access-Control-Request-Headers";

@@ -51,7 +51,9 @@ async fn every_server_sends_cors_headers_only_to_listed_origins() {
                 (response.header("access-control-allow-origin"), response.header("vary")),
                 (SHOP, "Origin")
             );
-            assert!(response.header("access-control-expose-headers").contains("Retry-After"), "{response:?}");
+            for name in ["Holdfast-Topology", "Retry-After"] {
+                assert!(response.header("access-control-expose-headers").contains(name), "{response:?}");
+            }
         }
         let foreign = admin.send(Method::GET, path, &[("origin", "https://other.example")], None).await;
         for response in [foreign, admin.get(path).await] {
