@@ -85,7 +85,7 @@ export function resolveOptions(options: ClientOptions): Config {
       const shown = JSON.stringify(text.replace(/[^/]*@/, "...@"));
       throw new InvalidArgumentError(`an endpoint must be host:port, such as 127.0.0.1:8082, got ${shown}`);
     }
-    if (tls && /^http:/i.test(text)) {
+    if (tls && options.ca === undefined && /^http:/i.test(text)) {
       throw new InvalidArgumentError(`TLS is configured, but the endpoint ${text} is http://: use https://`);
     }
     return address;

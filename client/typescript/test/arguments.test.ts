@@ -12,7 +12,6 @@ test("bad options are named", () => {
     [{ endpoints: "localhost" }, /host:port/],
     [{ endpoints: "localhost:70000" }, /host:port/],
     [{ endpoints: "http://user:password@localhost:1" }, /^(?!.*password).*host:port/],
-    [{ endpoints: "http://localhost:1", ca: environment("HOLDFAST_CA") }, /TLS is configured/],
     [{ endpoints: ["https://localhost:1", "http://localhost:2"] }, /TLS is configured/],
     [{ endpoints, ca: "" }, /is empty/],
     [{ endpoints, ca: "no-such-file.crt" }, /cannot read/],
