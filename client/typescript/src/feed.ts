@@ -140,6 +140,9 @@ export class Feed implements AsyncIterable<FeedEvent> {
 
   /** Moves the position past `line`. Returns undefined for a duplicate, and throws rather than skip a record. */
   #advance(stream: LineStream<FeedLine>, { cursor, record, error }: FeedLine): FeedEvent | undefined {
+    if (error && this.#cluster.newCredentials().refreshAfter(error.status)) {
+      throw stream.broken("the feed's key has expired or was revoked");
+    }
     if (error) throw streamError(stream.node, error);
     const position = parseCursor(cursor);
     if (!cursor || !position) throw stream.broken("a feed line has no cursor");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { AbortError, CursorError, ProtocolError, UnavailableError } from "holdfast-sdk";
+import { AbortError, CursorError, ProtocolError, RefusedError, UnavailableError } from "holdfast-sdk";
 import { type Reply, collect, connect, failure, problem, problemOf, serve } from "./support/servers.js";
 
 const NDJSON = { "content-type": "application/x-ndjson" };
@@ -35,6 +35,15 @@ test("lines and characters may be split anywhere", async (t) => {
     { type: "record", ...record(1, "Köln 🧦") },
     { type: "record", ...record(2, "靴下") },
   ]);
+});
+
+test("a feed whose key expires reconnects only if it has a token provider", async (t) => {
+  const expired = open(bookmark(0), { error: problemOf("unauthenticated", 401) });
+  const node = await serve(t, expired, problem("unauthenticated", 401), open(record(1)), expired);
+  const client = connect(t, node.address, { tokenProvider: ({ refresh }) => (refresh ? "new" : "old") });
+  assert.equal((await collect(client.subscribe(), 2))[1]?.cursor, "e.1");
+  assert.equal(node.requests[2]?.headers.authorization, "Bearer new");
+  await assert.rejects(collect(connect(t, node.address, { apiKey: "old" }).subscribe()), RefusedError);
 });
 
 test("the feed resumes from its cursor, drops duplicates and never skips a record", async (t) => {
