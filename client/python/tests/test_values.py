@@ -29,6 +29,12 @@ def test_uuids_work_in_bodies_paths_filters_and_keys(connect: Any) -> None:
     ]
 
 
+def test_a_uuid_names_a_run(connect: Any, store: str) -> None:
+    client, run = connect(), uuid.uuid4()
+    seq = client.count(store, "A", {"counted": 3, "runId": run})["lastSeq"]
+    assert [it["seq"] for it in client.movements(run_id=run)] == [client.get_run(run)["lastSeq"]] == [seq]
+
+
 def test_a_uuid_gets_the_prefix_of_its_record(connect: Any, store: str) -> None:
     client, own = connect(), uuid.uuid4()
     client.hold({**one_unit(store), "holdId": own})

@@ -14,6 +14,7 @@ _PREFIXES = {
     **dict.fromkeys(("stocktakeId", "stocktakes"), "ST-"),
     **dict.fromkeys(("subscriptionId", "subscriptions"), "W-"),
     **dict.fromkeys(("deadLetterId", "dead-letters"), "D-"),
+    **dict.fromkeys(("runId", "runs"), "RUN-"),
 }
 
 
