@@ -47,8 +47,8 @@ def connect(request: pytest.FixtureRequest, loop: asyncio.AbstractEventLoop) -> 
 def serve() -> Iterator[Callable[..., FakeServer]]:
     with ExitStack() as servers:
 
-        def serve(*steps: Any) -> FakeServer:
-            server = servers.enter_context(FakeServer(*steps))
+        def serve(*steps: Any, tls: ssl.SSLContext | None = None) -> FakeServer:
+            server = servers.enter_context(FakeServer(*steps, tls=tls))
             servers.callback(server.shutdown)
             return server
 

@@ -1,6 +1,7 @@
 """A scripted HTTP server on a real socket, which stands in for a node or a proxy."""
 
 import json
+import ssl
 import threading
 import time
 from collections.abc import Callable
@@ -101,8 +102,10 @@ class FakeServer(ThreadingHTTPServer):
 
     request_queue_size = 64
 
-    def __init__(self, *steps: Any) -> None:
+    def __init__(self, *steps: Any, tls: ssl.SSLContext | None = None) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.address = f"127.0.0.1:{self.server_port}"
         self.steps = list(steps)
         self.requests: list[Request] = []
@@ -111,16 +114,17 @@ class FakeServer(ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
 
     def announce(
-        self, node_id: int, leader_id: int, members: list[str], term: int = 1, epoch: str = "e1"
+        self, node_id: int, leader_id: int, members: list[str], term: int = 1, epoch: str = "e1", **more: Any
     ) -> None:
         view = {"epoch": epoch, "nodeId": node_id, "term": term, "appliedIndex": 1, "leaderId": leader_id}
-        topology = json.dumps({**view, "members": list(enumerate(members, 1))})
+        topology = json.dumps({**view, **more, "members": list(enumerate(members, 1))})
         self.probe_step = Reply(headers={"holdfast-topology": topology})
 
     def step_for(self, request: Request) -> Any:
         if request.target == "/livez":
             self.probes.append(request)
-            return self.probe_step
+            step = self.probe_step
+            return step(request) if callable(step) else step
         step = self.steps.pop(0) if len(self.steps) > 1 else self.steps[0]
         self.requests.append(request)
         return step(request) if callable(step) else step

@@ -16,7 +16,7 @@ import type { Problem } from "./generated.js";
 import { type Copy, type Hedged, Hedger, type RaceRules } from "./hedging.js";
 import { Nodes, type Target } from "./nodes.js";
 import { type CallOptions, type Config, checkTimeout } from "./options.js";
-import { type ApiResponse, type Attempt, type Failure, classify, isVerdict } from "./response.js";
+import { type ApiResponse, type Attempt, type Failure, classify, isVerdict, noSuccessor } from "./response.js";
 import { Semaphore } from "./semaphore.js";
 import { Backoff, Lifetime, Scope, Superseded } from "./timing.js";
 import { Transport, transportFailure } from "./transport.js";
@@ -98,9 +98,12 @@ export class Cluster {
     const headers = traceHeaders(options);
     if (call.idempotencyKey !== undefined) headers["idempotency-key"] = call.idempotencyKey;
     const scope = new Scope(this.closed, options.signal);
+    // A pending fetch keeps a process alive, so the core ends the probes that can no longer matter.
+    const probes = platform.isLongLived ? undefined : new AbortController();
     try {
-      return await this.#retry(call, headers, backoff, scope.signal);
+      return await this.#retry(call, headers, backoff, scope.signal, probes?.signal);
     } finally {
+      if (probes && this.nodes.sites.isSettled) probes.abort();
       scope.dispose();
     }
   }
@@ -116,6 +119,7 @@ export class Cluster {
     headers: Record<string, string>,
     backoff: Backoff,
     signal: AbortSignal,
+    probeSignal: AbortSignal | undefined,
   ): Promise<ApiResponse<unknown>> {
     // Describes an attempt that may have been applied. Only a verdict on the request itself overrides it.
     let unknown: string | undefined;
@@ -128,15 +132,24 @@ export class Cluster {
     let mustForward = false;
     let rechecks = 0;
     const credentials = this.newCredentials();
+    const mustAwaitSurvey = (): boolean => {
+      if (call.kind === "read" || signal.aborted) return false;
+      this.discovery.survey(probeSignal);
+      return this.nodes.sites.isSurveying;
+    };
 
     for (;;) {
-      await this.discovery.bootstrap(signal, backoff.remainingMs);
+      const surveyMs = backoff.remainingMs / 2;
+      const surveyDeadline = performance.now() + surveyMs;
+      await this.discovery.bootstrap(signal, mustAwaitSurvey() ? surveyMs : backoff.remainingMs);
       if (signal.aborted) break;
       const { misconfiguration } = this.nodes;
       if (misconfiguration !== undefined) throw fail(new UnavailableError(misconfiguration));
       if (!(await this.#inFlight.acquire(signal, backoff.remainingMs))) break;
       let sent;
       try {
+        // A survey may have become due while this call was queued.
+        if (mustAwaitSurvey()) await this.discovery.awaitSurvey(signal, surveyDeadline);
         if (signal.aborted || backoff.remainingMs < 1) break;
         const timeoutMs = (): number => Math.min(backoff.remainingMs, this.attemptTimeoutMs);
         const authorized = { ...headers, ...(await credentials.headers(timeoutMs(), signal)) };
@@ -185,6 +198,7 @@ export class Cluster {
         case "unknown":
         case "not-applied":
           this.nodes.failed(address);
+          if (attempt.problem === undefined) this.nodes.sites.suspectFailover();
           last = attempt;
           problem = attempt.problem ?? problem;
           if (attempt.kind === "unknown" && call.kind !== "read") unknown = attempt.detail;
@@ -234,6 +248,7 @@ export class Cluster {
     timeoutMs: number,
     { isFirst, newConnection, signal }: Copy,
   ): Promise<Attempt> {
+    if (!this.nodes.sites.allows(address)) return noSuccessor(address);
     const headers = { ...callHeaders };
     if (call.kind !== "read") {
       headers["holdfast-redirect"] = forwards ? "0" : "1";

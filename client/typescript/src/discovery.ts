@@ -3,7 +3,8 @@ import { platform } from "#platform";
 import { parseObject } from "./encoding.js";
 import { type Nodes, parseTopology } from "./nodes.js";
 import { isProblem } from "./response.js";
-import { type Lifetime, Scope, whenAborted } from "./timing.js";
+import { SURVEY_PROBE_TIMEOUT_MS } from "./sites.js";
+import { type Lifetime, Scope, sleep, whenAborted } from "./timing.js";
 import { type Transport, transportFailure } from "./transport.js";
 
 /** The pause between two rounds of background probes. */
@@ -15,7 +16,11 @@ const STALL_THRESHOLD_MS = 250;
 /** How often a stalled request checks. It is also the shortest interval between two probes of one node. */
 const STALL_CHECK_INTERVAL_MS = 100;
 
+/** Writes poll for the end of a survey, because in an edge runtime no call may wait for another's I/O. */
+const SURVEY_POLL_MS = 5;
+
 export class Discovery {
+  readonly #surveyProbes = new Map<string, Promise<void>>();
   readonly #inFlight = new Map<string, Promise<void>>();
   readonly #startedAt = new Map<string, number>();
   #isTracking = false;
@@ -40,7 +45,7 @@ export class Discovery {
       await probe;
       if (this.nodes.hasConnected) scope.abort();
     };
-    const probes = this.nodes.seeds.map((seed) => finishAfter(this.probe(seed)));
+    const probes = this.nodes.seeds.map((seed) => finishAfter(this.#surveyProbes.get(seed) ?? this.probe(seed)));
     // A load balancer may have given the first probe to a paused node.
     const timer = setInterval(() => {
       if (this.nodes.hasConnected) return scope.abort();
@@ -53,6 +58,27 @@ export class Discovery {
     await Promise.race([done, Promise.all(probes)]);
     clearInterval(timer);
     scope.dispose();
+  }
+
+  /** Starts a survey if one is due. Its probes outlive the call that starts them, unless that call aborts `unneeded`. */
+  survey(unneeded: AbortSignal | undefined): void {
+    const { sites } = this.nodes;
+    for (const seed of sites.beginSurvey()) {
+      const isObsolete = (): boolean => unneeded?.aborted === true || !sites.isPending(seed);
+      const probe = this.#send(seed, Math.max(SURVEY_PROBE_TIMEOUT_MS, this.probeTimeoutMs), unneeded, isObsolete).finally(() => {
+        if (this.#surveyProbes.get(seed) !== probe) return;
+        this.#surveyProbes.delete(seed);
+        sites.endProbe(seed);
+      });
+      this.#surveyProbes.set(seed, probe);
+      this.#startedAt.set(seed, performance.now());
+    }
+  }
+
+  async awaitSurvey(signal: AbortSignal, deadline: number): Promise<void> {
+    while (this.nodes.sites.isSurveying && !signal.aborted && performance.now() < deadline) {
+      await sleep(SURVEY_POLL_MS, signal);
+    }
   }
 
   /** Starts following the membership in the background, unless that has started already. */
@@ -98,10 +124,12 @@ export class Discovery {
     clearTimeout(this.#timer);
   }
 
-  async #send(node: string): Promise<void> {
-    const scope = new Scope(this.closed).setTimeout(this.probeTimeoutMs, "the probe timed out");
+  /** The failure of a probe that `isObsolete` says nothing about the node. */
+  async #send(node: string, timeoutMs = this.probeTimeoutMs, signal?: AbortSignal, isObsolete?: () => boolean): Promise<void> {
+    const scope = new Scope(this.closed, signal).setTimeout(timeoutMs, "the probe timed out");
+    if (platform.isLongLived) scope.unref();
     try {
-      const response = await this.transport.send(node, { method: "GET", path: "/livez" }, scope.signal);
+      const response = await this.transport.send(node, { method: "GET", path: "/livez", isBackground: true }, scope.signal);
       const body = parseObject(await response.text());
       // A TLS port responds like this to plain HTTP. Failing here keeps the API key from being sent unencrypted.
       if (isProblem(body) && body.code === "malformed") return this.nodes.unreachable(node, `${node}: ${body.detail}`);
@@ -111,6 +139,7 @@ export class Discovery {
       this.nodes.probed(node, topology);
       if (topology) this.track();
     } catch (error) {
+      if (isObsolete?.()) return;
       const { kind, detail } = transportFailure(node, error);
       this.nodes.unreachable(node, kind === "misconfigured" ? detail : undefined);
     } finally {

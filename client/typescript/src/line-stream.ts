@@ -4,7 +4,7 @@ import { parseObject } from "./encoding.js";
 import { AbortError, ProtocolError, UnavailableError, refusal } from "./errors.js";
 import type { Problem } from "./generated.js";
 import type { Copy } from "./hedging.js";
-import { type Attempt, classify } from "./response.js";
+import { type Attempt, classify, noSuccessor } from "./response.js";
 import { type Backoff, Scope } from "./timing.js";
 import { transportFailure } from "./transport.js";
 
@@ -76,6 +76,7 @@ export class LineStream<Line> {
     copy: Copy,
     signal: AbortSignal,
   ): Promise<Opening<Line>> {
+    if (!cluster.nodes.sites.allows(node)) return noSuccessor(node);
     const { newConnection } = copy;
     // The copy's signal stops following the caller's once the stream is open.
     const scope = new Scope(signal, copy.signal).setTimeout(openTimeoutMs, "the request timed out");

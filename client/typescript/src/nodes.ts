@@ -4,14 +4,13 @@
 // goes to an advertised address only after a probe has reached it. Until then a seed forwards writes to the leader.
 import { parseObject } from "./encoding.js";
 import { parseAddress } from "./options.js";
+import { type SiteView, Sites } from "./sites.js";
 
 /** How long an unreachable node is left alone. */
 const COOLDOWN_MS = 2_000;
 
 /** The `Holdfast-Topology` header of `GET /livez`. */
-export interface Topology {
-  epoch: string;
-  nodeId: number;
+export interface Topology extends SiteView {
   term: number;
   appliedIndex: number;
   leaderId: number | undefined;
@@ -49,6 +48,8 @@ export function parseTopology(header: string | null): Topology | undefined {
     appliedIndex: Number(value.appliedIndex),
     leaderId: typeof value.leaderId === "number" ? value.leaderId : undefined,
     members,
+    replaces: Array.isArray(value.replaces) ? value.replaces.map(String) : [],
+    learners: Array.isArray(value.learners) ? value.learners.map(Number) : undefined,
   };
 }
 
@@ -65,8 +66,11 @@ export class Nodes {
   #misconfiguration: string | undefined;
   /** Whether any node has ever responded, which shows that the client's settings can work. */
   hasConnected = false;
+  readonly sites: Sites;
 
-  constructor(readonly seeds: readonly string[]) {}
+  constructor(readonly seeds: readonly string[]) {
+    this.sites = new Sites(seeds);
+  }
 
   /** The highest Raft term that a probe has reported, or 0. */
   get term(): number {
@@ -87,13 +91,14 @@ export class Nodes {
   }
 
   target(): Target {
+    if (this.#preferred !== undefined && !this.sites.allows(this.#preferred)) this.#preferred = undefined;
     return { address: this.#preferred ?? this.next(), forwards: this.#forwards };
   }
 
   /** The next node in turn that is worth a request. It is `except` only if there is no other. */
   next(except?: string): string {
-    const known = this.#known().filter((node) => !this.#mismatched.has(node));
-    const usable = known.filter((node) => this.#isUsable(node));
+    const known = this.#known().filter((node) => !this.#mismatched.has(node) && this.sites.allows(node));
+    const usable = this.sites.preferSuccessors(known.filter((node) => this.#isUsable(node)));
     const choices = [
       usable.filter((node) => node !== except && this.#isUp(node)),
       usable.filter((node) => node !== except),
@@ -114,8 +119,9 @@ export class Nodes {
     return health !== undefined && !health.isUp && performance.now() - health.at < COOLDOWN_MS;
   }
 
-  /** Whether `node` failed to respond after `since`, while another node does respond. */
+  /** Whether `node` has been replaced, or failed to respond after `since` while another node does respond. */
   hasBetterThan(node: string, since: number): boolean {
+    if (!this.sites.allows(node)) return true;
     const health = this.#health.get(node);
     return health?.isUp === false && health.at > since && this.#known().some((other) => this.#isUp(other));
   }
@@ -137,14 +143,19 @@ export class Nodes {
     if (misconfiguration !== undefined) this.#mismatched.add(node);
     this.failed(node);
     this.#mark(node, false);
+    this.sites.unreachable(node);
   }
 
   probed(node: string, reported: Topology | undefined): void {
+    this.sites.probed(node, reported);
+    if (this.sites.isReplaced(this.#topology?.epoch)) this.#topology = undefined;
+    if (this.sites.isReplaced(reported?.epoch)) return;
     const known = this.#topology;
     if (known && reported && known.epoch !== reported.epoch && !this.seeds.includes(node)) {
       // Another cluster has taken over a member's address. Only a seed can announce a restore.
       this.#health.delete(node);
-      return this.unreachable(node);
+      this.failed(node);
+      return this.#mark(node, false);
     }
     this.#mark(node, true, reported?.nodeId);
     if (!reported) return;
@@ -166,6 +177,7 @@ export class Nodes {
    * node. `term` is the term that was known when the request was sent to `node`.
    */
   failOver(node: string, term: number, since: number): boolean {
+    if (!this.sites.allows(node)) return true;
     const topology = this.#topology;
     if (topology?.leaderId === undefined || this.#topologyAt < since) return false;
     const leader = topology.members.get(topology.leaderId);
@@ -184,18 +196,19 @@ export class Nodes {
   }
 
   #isUp(node: string): boolean {
-    return this.#health.get(node)?.isUp === true;
+    return this.#health.get(node)?.isUp === true && this.sites.allows(node);
   }
 
   #isUsable(node: string): boolean {
+    if (!this.sites.allows(node)) return false;
     return this.#isUp(node) || (this.seeds.includes(node) && !this.isCoolingDown(node) && !this.#mismatched.has(node));
   }
 
   /** A reachable seed at which the member that advertises `advertised` has responded. */
   #seedOf(advertised: string): string | undefined {
     return this.seeds.find((seed) => {
-      const health = this.#health.get(seed);
-      return health?.isUp && health.nodeId !== undefined && this.#topology?.members.get(health.nodeId) === advertised;
+      const nodeId = this.#health.get(seed)?.nodeId;
+      return this.#isUp(seed) && nodeId !== undefined && this.#topology?.members.get(nodeId) === advertised;
     });
   }
 

@@ -77,6 +77,11 @@ export function classify(node: string, { status, headers }: HttpResponse, text: 
   return { kind: "invalid", detail, status };
 }
 
+/** Takes the place of an attempt when the only addresses left may belong to a replaced site. */
+export function noSuccessor(node: string): Failure {
+  return { kind: "not-applied", detail: `${node}: a standby has replaced the cluster, and none of its nodes is reachable` };
+}
+
 /** Whether a refusal shows that no earlier attempt of the same write was applied either. */
 export function isVerdict({ status, code }: Problem): boolean {
   return VERDICT_STATUSES.has(status) && !PRECHECK_CODES.has(code);

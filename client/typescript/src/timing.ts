@@ -68,6 +68,11 @@ export class Scope {
     return this;
   }
 
+  /** Lets a Node.js process exit before the time limit. */
+  unref(): void {
+    this.#timer?.unref();
+  }
+
   clearTimeout(): void {
     clearTimeout(this.#timer);
   }

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { test } from "node:test";
 import * as sdk from "holdfast-sdk";
 import * as core from "holdfast-sdk/core";
-import { hang, json, problemOf, serve } from "./support/servers.js";
+import { drop, hang, json, problemOf, serve } from "./support/servers.js";
 
 const require = createRequire(import.meta.url);
 
@@ -22,11 +22,13 @@ test("all builds have the same exports and recognise each other's errors", () =>
   assert.ok(!(new sdk.HoldfastError("") instanceof ShopError));
 });
 
-test("the core gets past a silent endpoint without probes", async (t) => {
+test("the core gets past a silent endpoint without background probes", async (t) => {
   const [silent, healthy] = [await serve(t, hang), await serve(t, json({ onHand: 4 }))];
+  // Failed probes leave the endpoints in their order.
+  silent.onProbe = healthy.onProbe = drop;
   const client = new core.Client({ endpoints: [silent.address, healthy.address], attemptTimeoutMs: 60_000 });
   assert.equal((await client.sale("S1", "A", { qty: 1 })).onHand, 4);
-  assert.deepEqual([silent.requests.length, silent.probes.length, healthy.probes.length], [1, 0, 0]);
+  assert.deepEqual([silent.requests.length, silent.probes.length, healthy.probes.length], [1, 1, 1]);
 });
 
 test("the core refuses settings that need Node.js", () => {

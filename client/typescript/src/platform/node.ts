@@ -44,7 +44,7 @@ class Pool implements Connections {
     this.#unpooled = new Agent({ ...trust, keepAlive: false });
   }
 
-  send(url: string, { method, headers, body, newConnection }: HttpMessage, signal: AbortSignal): Promise<HttpResponse> {
+  send(url: string, { method, headers, body, newConnection, isBackground }: HttpMessage, signal: AbortSignal): Promise<HttpResponse> {
     const { tls, connectTimeoutMs } = this.settings;
     return new Promise((resolve, reject) => {
       signal.throwIfAborted();
@@ -56,6 +56,7 @@ class Pool implements Connections {
       let response: http.IncomingMessage | undefined;
       let isSent = false;
       const timer = setTimeout(() => request.destroy(new Error("the connection timed out")), connectTimeoutMs);
+      if (isBackground) timer.unref();
       const abort = (): void => void (response ?? request).destroy(new Error(messageOf(signal.reason)));
       const connected = (): void => {
         clearTimeout(timer);
@@ -67,6 +68,8 @@ class Pool implements Connections {
       };
       signal.addEventListener("abort", abort);
       request.on("socket", (socket) => {
+        // The agent undoes this when it reuses the socket.
+        if (isBackground) socket.unref();
         if (!socket.connecting) connected();
         else socket.setNoDelay().once(tls ? "secureConnect" : "connect", connected);
       });

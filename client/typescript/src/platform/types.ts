@@ -38,6 +38,8 @@ export interface HttpMessage {
   body?: string | (() => Uint8Array) | undefined;
   /** Bypasses the pool where possible, so that a TCP load balancer chooses a node again. */
   newConnection?: boolean;
+  /** Lets the process exit without waiting for the response, where possible. */
+  isBackground?: boolean;
 }
 
 export interface HttpResponse {

@@ -84,14 +84,15 @@ export const redirect = (url: string): Reply => json({}, { location: url }, 307)
 export const drop: Reply = (response) => response.destroy();
 export const hang: Reply = () => undefined;
 
-export function topology(nodeId: number, leaderId: number, members: Server[], { term = 1, epoch = "e" } = {}): Reply {
+export function topology(nodeId: number, leaderId: number, members: Server[], more: object = {}): Reply {
   const value = {
-    epoch,
+    epoch: "e",
     nodeId,
-    term,
+    term: 1,
     appliedIndex: 1,
     leaderId,
     members: members.map((it, i) => [i + 1, it.address]),
+    ...more,
   };
   return json({ live: true }, { "holdfast-topology": JSON.stringify(value) });
 }

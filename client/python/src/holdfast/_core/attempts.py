@@ -52,6 +52,11 @@ class Failed:
 Attempt: TypeAlias = Done | Rejected | Redirected | Failed
 
 
+def no_successor(node: str) -> Failed:
+    """Takes the place of an attempt when the only addresses left may belong to a replaced site."""
+    return Failed(f"{node}: a standby has replaced the cluster, and none of its nodes is reachable")
+
+
 def classify(node: str, status: int, headers: Mapping[str, str], body: bytes, *, is_json: bool) -> Attempt:
     """Unless `is_json` demands JSON, a success with another content type yields its bytes."""
     if status == 307:

@@ -13,8 +13,8 @@ from copy import copy
 from dataclasses import dataclass, replace
 from typing import Concatenate, ParamSpec, TypeVar
 
-from holdfast._core.attempts import parse_object
-from holdfast._core.settings import address_of
+from holdfast._core.sites import Sites
+from holdfast._core.topology import Topology
 from holdfast.errors import HoldfastError
 
 P = ParamSpec("P")
@@ -28,28 +28,6 @@ _MIN_PROBE_INTERVAL_SECONDS = 0.1
 _DISCOVERY_OVERLAP_SECONDS = 0.2
 # How long a sign of a silent member counts. It spans several rounds of probes.
 _SILENCE_SECONDS = 10.0
-
-
-@dataclass(frozen=True)
-class Topology:
-    """One node's view of the cluster, from the `Holdfast-Topology` header of `GET /livez`."""
-
-    epoch: str
-    node_id: int
-    term: int
-    applied_index: int
-    leader_id: int | None
-    members: dict[int, str]
-
-    @staticmethod
-    def parse(header: str) -> "Topology | None":
-        view = parse_object(header) or {}
-        try:
-            members = {int(n): address for n, text in view["members"] if (address := address_of(text))}
-            term, applied_index = int(view["term"]), int(view["appliedIndex"])
-            return Topology(view["epoch"], view["nodeId"], term, applied_index, view.get("leaderId"), members)
-        except (KeyError, TypeError, ValueError):
-            return None
 
 
 @dataclass
@@ -86,6 +64,7 @@ class Nodes:
         self._lock = threading.RLock()
         self._silence_seen_at = -math.inf
         self._seeds = seeds
+        self._sites = Sites(seeds)
         self._health: defaultdict[str, _Health] = defaultdict(_Health)
         self._preferred: str | None = None
         self._turn = 0
@@ -118,7 +97,7 @@ class Nodes:
 
     @_locked
     def target(self) -> str:
-        if self._preferred:
+        if self._preferred and self._sites.allows(self._preferred):
             return self._preferred
         candidates = self.candidates()
         self._turn += 1
@@ -130,14 +109,18 @@ class Nodes:
         usable, possible = [], []
         for node in self._known():
             health, is_seed = self._health[node], node in self._seeds
-            if health.has_tls_mismatch:
+            if health.has_tls_mismatch or not self._sites.allows(node):
                 continue
-            is_suspect = health.is_cooling_down or health.is_probing
+            is_suspect = health.is_cooling_down or health.is_probing or node in self._sites.pending
             if health.is_up or (is_seed and not is_suspect):
                 usable.append(node)
             if is_seed or health.node_id is not None:
                 possible.append(node)
-        return usable or possible or list(self._seeds)
+        return self._sites.prefer_successors(usable) or possible or list(self._seeds)
+
+    @_locked
+    def may_be_replaced(self, node: str) -> bool:
+        return not self._sites.allows(node)
 
     @_locked
     def is_unverified(self, node: str) -> bool:
@@ -148,8 +131,8 @@ class Nodes:
     def served(self, node: str, leader: str | None) -> None:
         """Records that `node` served or redirected a request, and the leader that it named."""
         self._mark_up(node)
-        if address := address_of(leader):
-            self._follow(address, via=node)
+        if leader:
+            self._follow(leader, via=node)
 
     @_locked
     def declined(self, node: str) -> None:
@@ -158,10 +141,9 @@ class Nodes:
 
     @_locked
     def unreachable(self, node: str, tls_mismatch: HoldfastError | None = None) -> None:
-        self.declined(node)
-        health = self._health[node]
-        health.is_up, health.failed_at = False, time.monotonic()
-        health.has_tls_mismatch |= tls_mismatch is not None
+        self._mark_down(node)
+        self._sites.unreachable(node)
+        self._health[node].has_tls_mismatch |= tls_mismatch is not None
         self._tls_mismatch = tls_mismatch or self._tls_mismatch
 
     @_locked
@@ -177,6 +159,8 @@ class Nodes:
 
         `term` is the term that was known when the request was sent to `node`.
         """
+        if not self._sites.allows(node):
+            return True
         view = self._topology
         if view is None or view.leader_id is None or self._topology_seen_at < since:
             return False
@@ -202,7 +186,8 @@ class Nodes:
             if self.has_probed:
                 is_due = not (health.is_probing or is_recent or health.is_cooling_down)
             else:
-                is_due = not health.is_probing or now - health.probed_at >= _DISCOVERY_OVERLAP_SECONDS
+                is_probing = health.is_probing or node in self._sites.pending
+                is_due = not is_probing or now - health.probed_at >= _DISCOVERY_OVERLAP_SECONDS
             if is_due:
                 health.probed_at = now
                 health.probes += 1
@@ -215,17 +200,44 @@ class Nodes:
 
     @_locked
     def is_probing(self) -> bool:
-        return any(health.is_probing for health in self._health.values())
+        return bool(self._sites.pending) or any(health.is_probing for health in self._health.values())
+
+    @_locked
+    def begin_survey(self) -> list[str]:
+        """Returns the seeds to probe if a survey is due. Each must be followed by `end_survey_probe`."""
+        due = self._sites.begin_survey()
+        for seed in due:
+            self._health[seed].probed_at = time.monotonic()
+        return due
+
+    @_locked
+    def is_survey_pending(self, seed: str) -> bool:
+        return seed in self._sites.pending
+
+    @_locked
+    def end_survey_probe(self, seed: str) -> None:
+        self._sites.pending.discard(seed)
+
+    @_locked
+    def survey_seconds_left(self) -> float:
+        return self._sites.survey_seconds_left()
+
+    @_locked
+    def suspect_failover(self) -> None:
+        self._sites.suspect_failover()
 
     @_locked
     def probed(self, node: str, view: Topology | None) -> None:
         """Records a probe's response. A service, or a node of an older release, sends no topology."""
         self.has_probed = True
+        self._sites.probed(node, view)
+        if view and view.epoch in self._sites.replaced_epochs:
+            return
         known = self._topology
         if view and known and view.epoch != known.epoch:
-            if node not in self._seeds:
+            if node not in self._seeds and known.epoch not in self._sites.replaced_epochs:
                 # Another cluster has taken over a member's address. Only a seed can announce a restore.
-                self.unreachable(node)
+                self._mark_down(node)
                 return
             known = None
         self._mark_up(node)
@@ -252,16 +264,23 @@ class Nodes:
         """A reachable seed at which the member that advertises this address has responded."""
         ids = [node_id for node_id, address in self._members().items() if address == advertised]
         seeds = (it for it in self._seeds if self._health[it].is_up and self._health[it].node_id in ids)
-        return next(seeds, None)
+        return next(filter(self._sites.allows, seeds), None)
 
     def _follow(self, leader: str, via: str | None) -> None:
         health = self._health[leader]
-        if leader in self._seeds:
+        if not self._sites.allows(leader):
+            self.must_forward = True
+        elif leader in self._seeds:
             self.must_forward = health.is_cooling_down or health.has_tls_mismatch
         else:
             # Only a probe vouches for a doubtful member, so that no request pays for a connection timeout.
             self.must_forward = not health.is_up and (health.failed_at is not None or health.is_probing)
         self._preferred = (self._seed_of(leader) or via) if self.must_forward else leader
+
+    def _mark_down(self, node: str) -> None:
+        self.declined(node)
+        health = self._health[node]
+        health.is_up, health.failed_at = False, time.monotonic()
 
     def _mark_up(self, node: str) -> None:
         self._has_connected = True

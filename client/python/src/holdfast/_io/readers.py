@@ -11,7 +11,7 @@ from contextlib import AbstractAsyncContextManager
 from typing import Any, Generic, Literal, TypeVar
 
 from holdfast import types
-from holdfast._core.attempts import Failed, Rejected, classify_problem, is_problem, parse_object
+from holdfast._core.attempts import Failed, Rejected, classify_problem, is_problem, no_successor, parse_object
 from holdfast._core.calls import Call, CallOptions, Id, Query, with_query
 from holdfast._core.retries import Retries
 from holdfast._core.streams import BrokenStreamError, FeedEvent, FeedPosition
@@ -121,6 +121,8 @@ class Reader(ABC, Generic[T]):
         nodes = session.nodes.candidates()
         turn = nodes.index(self._node) + 1 if self._node in nodes else random.randrange(len(nodes))
         self._node = node = nodes[turn % len(nodes)]
+        if session.nodes.may_be_replaced(node):
+            return no_successor(node)
         timeout = min(retries.seconds_left, session.settings.attempt_timeout)
         give_up_at = time.monotonic() + STALL_SECONDS * 1.5 ** min(retries.failures, _MAX_PATIENCE_STEPS)
 

@@ -16,12 +16,15 @@ from holdfast._core.attempts import (
     Rejected,
     classify,
     is_problem,
+    no_successor,
     parse_object,
 )
 from holdfast._core.calls import Call, CallOptions, timeout_header
-from holdfast._core.nodes import Nodes, Topology
+from holdfast._core.nodes import Nodes
 from holdfast._core.retries import Retries, is_verdict
-from holdfast._core.settings import Settings, credential
+from holdfast._core.settings import Settings, address_of, credential
+from holdfast._core.sites import SURVEY_PROBE_TIMEOUT_SECONDS
+from holdfast._core.topology import Topology
 from holdfast._io.coalescer import Coalescer
 from holdfast._io.hedging import Hedges
 from holdfast._io.runtime import STALL_SECONDS, Event, Limit, Runtime
@@ -58,7 +61,7 @@ class Session:
         # Set once redirects go in a circle, as when a port mapping hides the leader behind another node.
         must_forward = False
         while True:
-            await self.prepare_attempt(retries)
+            await self.prepare_attempt(retries, is_write=call.is_write)
             headers = await self.headers(call, options, retries)
             node = self.nodes.target()
             timeout = min(retries.seconds_left, self.settings.attempt_timeout)
@@ -77,6 +80,8 @@ class Session:
                     if is_circling:
                         await self.back_off(retries, Failed(f"{node}: redirected to the leader {leader}"))
                 case Failed() as failure:
+                    if failure.problem is None:
+                        self.nodes.suspect_failover()
                     is_overloaded = failure.problem and failure.problem["code"] == "overloaded"
                     if is_overloaded and self.nodes.has_silent_member and self.nodes.is_balancer(node):
                         # A node that resumes sheds its backlog, while the others have room.
@@ -112,11 +117,20 @@ class Session:
         }
         return {name: value for name, value in headers.items() if value}
 
-    async def prepare_attempt(self, retries: Retries) -> None:
+    async def prepare_attempt(self, retries: Retries, *, is_write: bool = False) -> None:
         """Learns the members before the first request, because the only seed may die right after it."""
-        if not self.nodes.has_probed and not self.is_closed:
-            # A seed whose probes hang may still serve requests, so they keep half of the time.
-            await self._discover(min(retries.seconds_left / 2, self.settings.connect_timeout))
+        # A seed whose probes hang may still serve requests, so they keep half of the time.
+        seconds = retries.seconds_left / 2
+        deadline = time.monotonic() + seconds
+        if not self.is_closed:
+            if self._tracking.acquire(blocking=False):
+                self.runtime.spawn(_track_membership(weakref.ref(self), self._closed), "holdfast")
+            if is_write:
+                self._survey()
+            if not self.nodes.has_probed:
+                await self._discover(min(seconds, self.settings.connect_timeout))
+            if is_write:
+                await self._await_survey(deadline)
         if self.is_closed:
             raise retries.final(ClientClosedError("the client is closed"))
         if mismatch := self.nodes.tls_error():
@@ -127,8 +141,6 @@ class Session:
     async def _discover(self, seconds: float) -> None:
         deadline = time.monotonic() + seconds
         self._probe_all()
-        if self._tracking.acquire(blocking=False):
-            self.runtime.spawn(_track_membership(weakref.ref(self), self._closed), "holdfast")
         while (left := deadline - time.monotonic()) > 0:
             self._probe_waiters.add(probe_ended := self.runtime.event())
             try:
@@ -139,6 +151,21 @@ class Session:
                 self._probe_waiters.discard(probe_ended)
             if not probe_ended.is_set():
                 self._probe_all()
+
+    def _survey(self) -> None:
+        """Starts a survey if one is due."""
+        for seed in self.nodes.begin_survey():
+            if not self.runtime.spawn(self._probe(seed, is_survey=True), "holdfast-probe"):
+                self.nodes.end_survey_probe(seed)
+
+    async def _await_survey(self, deadline: float) -> None:
+        while self.nodes.survey_seconds_left() and time.monotonic() < deadline and not self.is_closed:
+            # The survey is read again after this, so that the end of a probe on another thread is not missed.
+            self._probe_waiters.add(probe_ended := self.runtime.event())
+            try:
+                await probe_ended.wait(min(self.nodes.survey_seconds_left(), deadline - time.monotonic()))
+            finally:
+                self._probe_waiters.discard(probe_ended)
 
     async def back_off(self, retries: Retries, failure: Failed) -> None:
         """Waits for the next attempt, or raises the call's error if there is none."""
@@ -159,6 +186,8 @@ class Session:
     async def _attempt(
         self, node: str, call: Call, headers: dict[str, str], timeout: float, is_json: bool, retries: Retries
     ) -> Attempt:
+        if self.nodes.may_be_replaced(node):
+            return no_successor(node)
         term, stalled_at = self.nodes.term, time.monotonic() + STALL_SECONDS
 
         async def send_copy(limit: Limit) -> Attempt:
@@ -211,14 +240,22 @@ class Session:
                 self.nodes.unreachable(node)
                 return Failed(f"{node}: {refused}")
             case Done() | Rejected():
-                self.nodes.served(node, response.headers.get("holdfast-leader"))
+                hint = response.headers.get("holdfast-leader", "")
+                self._follow_hint(node, address_of(hint), hint)
             case Redirected(leader):
-                self.nodes.served(node, leader)
+                self._follow_hint(node, leader, response.headers["location"])
             case Failed(may_have_applied=False):
                 self.nodes.declined(node)
             case Failed():
                 self.nodes.unreachable(node)
         return attempt
+
+    def _follow_hint(self, node: str, leader: str | None, url: str) -> None:
+        needs_tls = self.settings.tls is None and url.lower().startswith("https://")
+        if leader and needs_tls and self.nodes.is_unverified(leader):
+            # The API key must not travel there in clear text, so `node` forwards instead.
+            self.nodes.unreachable(leader)
+        self.nodes.served(node, leader)
 
     def _probe_all(self) -> None:
         """Starts the probes that are due. A slow node does not delay the others."""
@@ -227,7 +264,7 @@ class Session:
                 if not self.runtime.spawn(self._probe(node), "holdfast-probe"):
                     self.nodes.end_probe(node)
 
-    async def _probe(self, node: str) -> None:
+    async def _probe(self, node: str, *, is_survey: bool = False) -> None:
         def should_abandon() -> bool:
             if node in self.settings.seeds:
                 self.nodes.suspect_silence()
@@ -235,10 +272,13 @@ class Session:
 
         # Probes carry no API key: the address may belong to something else by now.
         exchange = self.transport.exchange(node, _PROBE, {})
+        timeout = max(self.settings.connect_timeout, SURVEY_PROBE_TIMEOUT_SECONDS if is_survey else 0)
         try:
-            response = await exchange.complete(Limit(self.settings.connect_timeout, should_abandon))
+            response = await exchange.complete(Limit(timeout, should_abandon))
         except NETWORK_ERRORS as error:
-            self.record_unreachable(node, exchange.failure(error))
+            # A failure says nothing about a seed that has responded to a later probe.
+            if not is_survey or self.nodes.is_survey_pending(node):
+                self.record_unreachable(node, exchange.failure(error))
         else:
             is_first = not self.nodes.has_probed
             body = parse_object(response.content)
@@ -252,7 +292,10 @@ class Session:
                 if is_first:
                     self._probe_all()
         finally:
-            self.nodes.end_probe(node)
+            if is_survey:
+                self.nodes.end_survey_probe(node)
+            else:
+                self.nodes.end_probe(node)
             for waiter in self._probe_waiters.copy():
                 waiter.set()
 

@@ -30,6 +30,11 @@ record Failure(String detail, boolean mayHaveApplied, Problem problem, int statu
     return new Failure(detail, mayHaveApplied, null, 0, null, null);
   }
 
+  /** Takes the place of an attempt when the only addresses left may belong to a replaced site. */
+  static Failure noSuccessor(String node) {
+    return of(node + ": a standby has replaced the cluster, and none of its nodes is reachable", false);
+  }
+
   static Failure ofNetwork(String node, Throwable error) {
     boolean isUnsent = causes(error).anyMatch(it ->
         it instanceof ConnectException || it instanceof HttpConnectTimeoutException || it instanceof SSLHandshakeException);

@@ -22,6 +22,7 @@ final class Invocation {
   /** Far above a healthy request's latency, and just above an election's duration. */
   static final long STALL_MS = 250;
   private static final long CHECK_INTERVAL_MS = 100;
+  private static final long SURVEY_POLL_MS = 5;
   /** Without evidence of a stuck node, copies would only add load to a slow cluster. */
   private static final int MAX_COPIES = 2;
   /** With one stuck node in three, all of these reach it in about one call of 60,000. */
@@ -66,13 +67,29 @@ final class Invocation {
     timer = session.after(Math.min(STALL_MS, retries.leftMs()), this::check);
     if (session.isClosed()) {
       fail(Session.closed());
-    } else {
-      session.admit(this);
+      return;
     }
+    if (call.isWrite()) {
+      // Before the first discovery, which then shares the survey's probes.
+      session.survey();
+    }
+    session.admit(this);
   }
 
   void launch() {
+    if (call.isWrite() && !result.isDone()) {
+      session.survey();
+    }
+    launchAfterSurvey(Session.nowMs() + retries.leftMs() / 2);
+  }
+
+  private void launchAfterSurvey(long deadline) {
     if (result.isDone() || pendingRefusal != null) {
+      return;
+    }
+    isHeldBack = true;
+    if (call.isWrite() && nodes.sites.isSurveying() && Session.nowMs() < deadline) {
+      session.after(SURVEY_POLL_MS, () -> launchAfterSurvey(deadline));
       return;
     }
     String tlsError = nodes.tlsError();
@@ -80,7 +97,6 @@ final class Invocation {
       fail(new TlsException(tlsError));
       return;
     }
-    isHeldBack = true;
     boolean isRefresh = needsFreshToken && !hasRefreshed;
     hasRefreshed |= isRefresh;
     awaitsToken = session.settings.canRefresh();
@@ -105,6 +121,10 @@ final class Invocation {
 
   private void send(String token) {
     String node = nodes.target();
+    if (!nodes.sites.allows(node)) {
+      backOff(Failure.noSuccessor(node));
+      return;
+    }
     var attempt = new Attempt(node, Session.nowMs(), hasRefreshed, exchange(node, token));
     inFlight.add(attempt);
     attempt.exchange.whenCompleteAsync((response, error) -> {
@@ -204,6 +224,9 @@ final class Invocation {
   }
 
   private void backOff(Failure failure) {
+    if (failure.problem() == null) {
+      nodes.sites.suspectFailover();
+    }
     long delayMs = retries.delayMsAfter(failure);
     String tlsError = nodes.tlsError();
     redirects = 0;

@@ -165,6 +165,10 @@ public abstract class LineReader<T> implements Iterable<T>, AutoCloseable {
         throw new TlsException(tlsError);
       }
       node = session.nodes.streamTarget(node);
+      if (!session.nodes.sites.allows(node)) {
+        outage.note(Failure.noSuccessor(node));
+        throw outage.exhausted();
+      }
       var request = session.request(node, call(), token, caller.traceparent()).header("accept", "application/x-ndjson");
       connection = new LineConnection(session, request);
       isFirstLine = true;

@@ -37,6 +37,8 @@ final class Nodes {
     }
   }
 
+  final Sites sites;
+
   private final List<String> seeds;
   private final Map<String, State> states = new HashMap<>();
   private final Map<Long, String> members = new LinkedHashMap<>();
@@ -55,10 +57,11 @@ final class Nodes {
 
   Nodes(List<String> seeds) {
     this.seeds = seeds;
+    sites = new Sites(seeds);
   }
 
   synchronized String target() {
-    return preferred != null ? preferred : next(candidates());
+    return preferred != null && sites.allows(preferred) ? preferred : next(candidates());
   }
 
   /** Streams start on a random seed, which spreads them over the nodes, and then move on in order. */
@@ -71,11 +74,10 @@ final class Nodes {
 
   /** The nodes that are worth a request or, if none is, all that could be. Never empty. */
   synchronized List<String> candidates() {
-    List<String> possible =
-        known().filter(it -> !state(it).hasTlsMismatch && (state(it).isUp || seeds.contains(it) || state(it).nodeId >= 0)).toList();
-    List<String> usable =
-        possible.stream().filter(it -> state(it).isUp || seeds.contains(it) && !state(it).isCoolingDown() && !state(it).isProbing).toList();
-    return Stream.of(usable, possible).filter(it -> !it.isEmpty()).findFirst().orElse(seeds);
+    List<String> possible = known().filter(sites::allows)
+        .filter(it -> !state(it).hasTlsMismatch && (state(it).isUp || seeds.contains(it) || state(it).nodeId >= 0)).toList();
+    List<String> usable = possible.stream().filter(it -> state(it).isUp || seeds.contains(it) && !isSuspect(it)).toList();
+    return Stream.of(sites.preferSuccessors(usable), possible).filter(it -> !it.isEmpty()).findFirst().orElse(seeds);
   }
 
   /** Whether a redirect would be useless, because the leader's address is not known to be reachable. */
@@ -114,9 +116,8 @@ final class Nodes {
   }
 
   synchronized void unreachable(String node, Throwable cause) {
-    declined(node);
-    state(node).isUp = false;
-    state(node).failedAt = Session.nowMs();
+    markDown(node);
+    sites.unreachable(node);
     if (Failure.isTlsMismatch(cause)) {
       mismatched(node, Caller.unwrap(cause).getMessage() + "; check the CA and the endpoint's name and scheme");
     }
@@ -136,6 +137,9 @@ final class Nodes {
 
   /** Switches to the leader if probes after {@code since} show that it is reachable, and is not {@code node}. */
   synchronized boolean failOver(String node, long since) {
+    if (!sites.allows(node)) {
+      return true;
+    }
     String leader = members.get(leaderId);
     if (leader == null || topologySeenAt < since || leader.equals(node) || state(node).nodeId == leaderId) {
       return false;
@@ -153,12 +157,20 @@ final class Nodes {
     List<String> due = new ArrayList<>();
     for (String node : known().toList()) {
       State state = state(node);
-      if (!state.isProbing && Session.nowMs() - state.probedAt >= MIN_PROBE_INTERVAL_MS && !(hasProbed && state.isCoolingDown())) {
+      boolean isProbing = state.isProbing || sites.isPending(node) && !hasProbed;
+      if (!isProbing && Session.nowMs() - state.probedAt >= MIN_PROBE_INTERVAL_MS && !(hasProbed && state.isCoolingDown())) {
         state.isProbing = true;
         state.probedAt = Session.nowMs();
         due.add(node);
       }
     }
+    return due;
+  }
+
+  /** See {@link Sites#beginSurvey}. */
+  synchronized List<String> beginSurvey() {
+    List<String> due = sites.beginSurvey();
+    due.forEach(it -> state(it).probedAt = Session.nowMs());
     return due;
   }
 
@@ -170,11 +182,15 @@ final class Nodes {
   synchronized void probed(String node, JsonNode view) {
     hasProbed = true;
     String seenEpoch = view.path("epoch").textValue();
+    sites.probed(node, view);
+    if (sites.isReplaced(seenEpoch)) {
+      return;
+    }
     if (seenEpoch != null && !seenEpoch.equals(epoch)) {
-      if (!seeds.contains(node)) {
+      if (!seeds.contains(node) && !sites.isReplaced(epoch)) {
         // Another cluster has taken over a member's address. Only a seed can announce a restore.
         state(node).nodeId = -1;
-        unreachable(node, null);
+        markDown(node);
         return;
       }
       epoch = seenEpoch;
@@ -212,12 +228,14 @@ final class Nodes {
   private void follow(String leader, String via) {
     // Only a probe vouches for a member, so that no request pays for a connection timeout.
     mustForward = seeds.contains(leader) ? state(leader).isCoolingDown() || state(leader).hasTlsMismatch : !state(leader).isUp;
+    mustForward |= !sites.allows(leader);
     preferred = mustForward ? Optional.ofNullable(seedOf(leader)).orElse(via) : leader;
   }
 
   /** A reachable seed at which the member that advertises this address has responded, or null. */
   private String seedOf(String advertised) {
-    return seeds.stream().filter(it -> state(it).isUp && advertised.equals(members.get(state(it).nodeId))).findFirst().orElse(null);
+    return seeds.stream().filter(sites::allows)
+        .filter(it -> state(it).isUp && advertised.equals(members.get(state(it).nodeId))).findFirst().orElse(null);
   }
 
   private String next(List<String> nodes) {
@@ -230,6 +248,16 @@ final class Nodes {
 
   private State state(String node) {
     return states.computeIfAbsent(node, it -> new State());
+  }
+
+  private boolean isSuspect(String node) {
+    return state(node).isCoolingDown() || state(node).isProbing || sites.isPending(node);
+  }
+
+  private void markDown(String node) {
+    declined(node);
+    state(node).isUp = false;
+    state(node).failedAt = Session.nowMs();
   }
 
   private void markUp(String node) {

@@ -147,40 +147,59 @@ public final class Session {
   }
 
   void probeAll() {
-    nodes.beginProbes().forEach(this::probe);
+    for (String node : nodes.beginProbes()) {
+      probe(node, settings.connectTimeoutMs()).whenCompleteAsync((response, error) -> {
+        nodes.endProbe(node);
+        recordProbe(node, response, error);
+      }, loop);
+    }
   }
 
-  private void probe(String node) {
+  /** Starts a survey if one is due. */
+  void survey() {
+    for (String seed : nodes.beginSurvey()) {
+      probe(seed, Math.max(Sites.SURVEY_PROBE_TIMEOUT_MS, settings.connectTimeoutMs())).whenCompleteAsync((response, error) -> {
+        // A failure says nothing about a seed that has responded to a later probe.
+        if (error == null || nodes.sites.isPending(seed)) {
+          recordProbe(seed, response, error);
+        }
+        nodes.sites.endProbe(seed);
+      }, loop);
+    }
+  }
+
+  private CompletableFuture<HttpResponse<byte[]>> probe(String node, long timeoutMs) {
     // Probes carry no credentials: the address may belong to something else by now.
     var exchange = send(request(node, Call.read("/livez"), null, null), HttpResponse.BodyHandlers.ofByteArray());
-    Future<?> timeout = after(settings.connectTimeoutMs(), () -> exchange.cancel(true));
-    exchange.whenCompleteAsync((response, error) -> {
-      timeout.cancel(false);
-      nodes.endProbe(node);
-      if (error != null || response.statusCode() >= 500) {
-        nodes.unreachable(node, error);
+    Future<?> timeout = after(timeoutMs, () -> exchange.cancel(true));
+    exchange.whenComplete((response, error) -> timeout.cancel(false));
+    return exchange;
+  }
+
+  private void recordProbe(String node, HttpResponse<byte[]> response, Throwable error) {
+    if (error != null || response.statusCode() >= 500) {
+      nodes.unreachable(node, error);
+      return;
+    }
+    if (response.statusCode() / 100 != 2) {
+      var problem = Failure.ofResponse(node, response.statusCode(), response.headers(), Json.parse(response.body())).problem();
+      if (problem != null && problem.code().equals("malformed")) {
+        // A TLS port responds like this to plain HTTP.
+        nodes.mismatched(node, problem.detail());
+        if (nodes.tlsError() != null) {
+          discovered.complete(null);
+        }
         return;
       }
-      if (response.statusCode() / 100 != 2) {
-        var problem = Failure.ofResponse(node, response.statusCode(), response.headers(), Json.parse(response.body())).problem();
-        if (problem != null && problem.code().equals("malformed")) {
-          // A TLS port responds like this to plain HTTP.
-          nodes.mismatched(node, problem.detail());
-          if (nodes.tlsError() != null) {
-            discovered.complete(null);
-          }
-          return;
-        }
-        if (!settings.seeds().contains(node)) {
-          nodes.unreachable(node, null);
-          return;
-        }
+      if (!settings.seeds().contains(node)) {
+        nodes.unreachable(node, null);
+        return;
       }
-      nodes.probed(node, Json.parse(response.headers().firstValue("holdfast-topology").orElse("").getBytes(UTF_8)));
-      if (discovered.complete(null)) {
-        probeAll();
-      }
-    }, loop);
+    }
+    nodes.probed(node, Json.parse(response.headers().firstValue("holdfast-topology").orElse("").getBytes(UTF_8)));
+    if (discovered.complete(null)) {
+      probeAll();
+    }
   }
 
   private void trackMembership() {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A loopback HTTP server that records requests, and responds to the nth as a test says. */
 public final class FakeNode implements AutoCloseable {
@@ -26,10 +28,18 @@ public final class FakeNode implements AutoCloseable {
     }
   }
 
-  public record Reply(int status, byte[] body) {
+  public record Reply(int status, byte[] body, Map<String, String> headers) {
+    public Reply(int status, byte[] body) {
+      this(status, body, Map.of());
+    }
+
     /** Single quotes become double quotes. */
     public Reply(int status, String body) {
       this(status, body.replace('\'', '"').getBytes(UTF_8));
+    }
+
+    public Reply withHeader(String name, String value) {
+      return new Reply(status, body, Map.of(name, value));
     }
 
     public static Reply ok(String body) {
@@ -94,10 +104,14 @@ public final class FakeNode implements AutoCloseable {
 
   /** Responds to probes with {@code reply}. The result gets a permit for each. */
   public Semaphore onProbe(Reply reply) {
+    return onProbe(() -> reply);
+  }
+
+  public Semaphore onProbe(Supplier<Reply> reply) {
     var probes = new Semaphore(0);
     server.removeContext("/livez");
     server.createContext("/livez", exchange -> {
-      respond(exchange, reply);
+      respond(exchange, reply.get());
       probes.release();
     });
     return probes;
@@ -115,6 +129,7 @@ public final class FakeNode implements AutoCloseable {
 
   private static void respond(HttpExchange exchange, Reply reply) throws IOException {
     if (reply != null) {
+      reply.headers.forEach(exchange.getResponseHeaders()::add);
       exchange.sendResponseHeaders(reply.status, 0);
       exchange.getResponseBody().write(reply.body);
       exchange.close();
