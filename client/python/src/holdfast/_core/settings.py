@@ -59,6 +59,12 @@ def positive_seconds(name: str, value: float) -> float:
     return value
 
 
+def boolean(name: str, value: object) -> bool:
+    if not isinstance(value, bool):
+        raise InvalidRequestError(f"{name} must be True or False, got {value!r}")
+    return value
+
+
 def credential(name: str, value: object) -> str:
     text = value.strip() if isinstance(value, str) else ""
     if not (text and text.isascii() and text.isprintable()):

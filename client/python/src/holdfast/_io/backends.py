@@ -7,12 +7,12 @@ from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from typing import Any, TypeAlias, TypeVar
 
-from holdfast._core.settings import Settings
+from holdfast._core.settings import Settings, boolean
 from holdfast._io.coalescer import Coalescer
 from holdfast._io.session import Session
 from holdfast._io.tasks import TaskRuntime
 from holdfast._io.threads import ThreadLock, ThreadRuntime, run_inline
-from holdfast.errors import ClientClosedError, HoldfastError, InvalidRequestError
+from holdfast.errors import ClientClosedError, HoldfastError
 
 T = TypeVar("T")
 Work: TypeAlias = Callable[[Session], Coroutine[Any, Any, T]]
@@ -23,10 +23,8 @@ class AsyncBackend:
     _runtime: TaskRuntime
 
     def __init__(self, settings: Settings, *, coalesce: bool) -> None:
-        if not isinstance(coalesce, bool):
-            raise InvalidRequestError(f"coalesce must be True or False, got {coalesce!r}")
         self.settings = settings
-        self._coalesce = coalesce
+        self._coalesce = boolean("coalesce", coalesce)
         self._is_closed = False
         self._session: Session | None = None
 

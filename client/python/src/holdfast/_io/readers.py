@@ -183,7 +183,9 @@ class FeedReader(Reader[FeedEvent]):
     ) -> None:
         super().__init__(options, lock)
         self._filters = filters
-        self._position = FeedPosition(after, is_filtered=any(filters.values()))
+        self._position = FeedPosition(
+            after, is_filtered=any(filters.values()), plain_dicts=options.plain_dicts
+        )
         self.start = self._position.cursor
 
     def _call(self) -> Call:
