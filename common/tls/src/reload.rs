@@ -16,6 +16,15 @@ pub(crate) const RELOAD_INTERVAL: Duration = Duration::from_secs(2);
 /// `reload` must return whether the files changed, and must keep the old contents in use if it fails. `what` and `path` identify
 /// the files in log messages.
 pub async fn watch_for_changes<E: Display>(what: &str, path: &Path, reload: impl Fn() -> Result<bool, E>) {
+    watch(what, path, move || std::future::ready(reload().map_err(|error| error.to_string()))).await;
+}
+
+/// Like [`watch_for_changes`], with an asynchronous `reload`.
+pub(crate) async fn watch<E: Display, F: Future<Output = Result<bool, E>>>(
+    what: &str,
+    path: &Path,
+    reload: impl Fn() -> F,
+) {
     #[cfg(unix)]
     let mut hangup = signal(SignalKind::hangup()).ok();
     let mut told = String::new();
@@ -32,8 +41,12 @@ pub async fn watch_for_changes<E: Display>(what: &str, path: &Path, reload: impl
             () = asked => told.clear(),
             () = sleep(RELOAD_INTERVAL) => {}
         }
-        match reload() {
-            Ok(true) => tracing::info!(path = %path.display(), "new {what} are in use"),
+        let reloading = reload();
+        match reloading.await {
+            Ok(true) => {
+                told.clear();
+                tracing::info!(path = %path.display(), "new {what} are in use");
+            }
             Ok(false) => told.clear(),
             // Files that are replaced one at a time can mismatch briefly, so keep polling and log each distinct error once.
             Err(error) => {

@@ -1,22 +1,24 @@
 //! Accepts and opens TLS streams for the HTTP and peer transports, with certificates that can be rotated while in use.
 
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use parking_lot::RwLock;
-use rustls::client::Resumption;
 use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::{IpAddr, ServerName};
-use rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
-use rustls::{ClientConfig, ServerConfig, SupportedProtocolVersion, version};
+use rustls::server::Acceptor;
+use rustls::{ClientConfig, SupportedProtocolVersion, version};
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
+use tokio_rustls::{LazyConfigAcceptor, TlsConnector, client, server};
 
-use crate::TlsError;
+use crate::agreement::{self, Candidate, MemberAddress};
 use crate::expiry::Usage;
+use crate::faults::Requirements;
 use crate::files::Files;
-use crate::reload::watch_for_changes;
+use crate::identity::Identity;
+use crate::reload::watch;
+use crate::{TlsError, problems};
 
 /// The kind of connection that a set of certificates secures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,30 +29,59 @@ pub enum Use {
     Peers,
 }
 
+impl Use {
+    const fn usage(self) -> Usage {
+        match self {
+            Self::Clients => Usage::Server,
+            Self::Peers => Usage::Peer,
+        }
+    }
+}
+
 /// The TLS configuration loaded from one certificate directory. Cheap to clone.
 #[derive(Clone)]
 pub struct Tls(Arc<Inner>);
 
 struct Inner {
-    purpose: Use,
-    current: RwLock<Current>,
-}
-
-#[derive(Clone)]
-struct Current {
-    files: Files,
-    server: Arc<ServerConfig>,
-    client: Arc<ClientConfig>,
+    dir: PathBuf,
+    requirements: Requirements,
+    current: RwLock<Arc<Identity>>,
+    /// The files on disk, if they are valid by themselves but not in use.
+    candidate: RwLock<Option<Arc<Candidate>>>,
 }
 
 impl Tls {
     /// Loads `tls.crt`, `tls.key` and `ca.crt` from `dir`.
     ///
+    /// A certificate that the other end would refuse, such as an expired one, is loaded with a warning: there is no other to use,
+    /// this machine's clock may be what is wrong, and a running process picks up the repair.
+    ///
     /// # Errors
     /// Fails if a file is missing or invalid, or the key does not match the certificate.
     pub fn open(dir: &Path, purpose: Use) -> Result<Self, TlsError> {
-        let current = Current::new(Files::read(dir)?, purpose)?;
-        Ok(Self(Arc::new(Inner { purpose, current: RwLock::new(current) })))
+        Self::open_with(dir, Requirements { purpose, host: None })
+    }
+
+    /// Like [`Self::open`], for a member that advertises `address` (`host:port`). Its certificate must name that host.
+    ///
+    /// # Errors
+    /// As for [`Self::open`].
+    pub fn open_for_member(dir: &Path, purpose: Use, address: &str) -> Result<Self, TlsError> {
+        let host = server_name(address).ok().map(|name| name.to_str().into_owned());
+        Self::open_with(dir, Requirements { purpose, host })
+    }
+
+    fn open_with(dir: &Path, requirements: Requirements) -> Result<Self, TlsError> {
+        let identity = Identity::new(Files::read(dir)?, requirements.purpose)?;
+        let usage = requirements.purpose.usage();
+        identity.files.record_expiry(usage);
+        let fault = requirements.fault_in_use(&identity);
+        if let Some(reason) = &fault {
+            tracing::warn!(path = %dir.display(), reason, "started with a certificate that others will refuse");
+        }
+        problems::update(usage, dir, |problems| problems.in_use = fault);
+        let current = RwLock::new(Arc::new(identity));
+        Ok(Self(Arc::new(Inner { dir: dir.to_owned(), requirements, current, candidate: RwLock::default() })))
     }
 
     /// Performs the server side of the TLS handshake.
@@ -61,8 +92,14 @@ impl Tls {
         &self,
         stream: S,
     ) -> io::Result<server::TlsStream<S>> {
-        let config = self.0.current.read().server.clone();
-        TlsAcceptor::from(config).accept(stream).await
+        // Boxed, so that the handshake's state does not enlarge the connection's task for as long as that lives.
+        Box::pin(async {
+            let start = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
+            let config =
+                agreement::server_config(&start.client_hello(), &self.current(), self.candidate().as_deref());
+            start.into_stream(config).await
+        })
+        .await
     }
 
     /// Performs the client side of the TLS handshake with the server at `address` (`host:port`).
@@ -88,58 +125,86 @@ impl Tls {
     /// # Errors
     /// Fails if the new files cannot be used. The previous certificates then stay in use.
     pub fn reload(&self) -> Result<bool, TlsError> {
-        let dir = self.0.current.read().files.dir().to_owned();
-        let files = Files::read(&dir)?;
-        if files == self.0.current.read().files {
-            return Ok(false);
-        }
-        let current = Current::new(files, self.0.purpose)?;
-        *self.0.current.write() = current;
-        Ok(true)
+        self.finish_reload(self.read_candidate())
     }
 
     /// Reloads the files whenever they change, and immediately on SIGHUP. Never returns. Open connections are not affected.
     pub async fn watch_for_changes(self) {
-        let dir = self.0.current.read().files.dir().to_owned();
-        watch_for_changes("certificates", &dir, || self.reload()).await;
+        self.watch_among(Vec::new).await;
     }
-}
 
-impl Current {
-    fn new(files: Files, purpose: Use) -> Result<Self, TlsError> {
-        let unusable = |reason: String| TlsError::Unusable { path: files.dir().to_owned(), reason };
-        let fails = |error: rustls::Error| unusable(error.to_string());
-        let roots = Arc::new(files.authorities()?);
-        let server = ServerConfig::builder_with_provider(provider())
-            .with_protocol_versions(versions(purpose))
-            .map_err(fails)?;
-        let server = match purpose {
-            Use::Clients => server.with_no_client_auth(),
-            Use::Peers => {
-                let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider()).build();
-                server.with_client_cert_verifier(verifier.map_err(|error| unusable(error.to_string()))?)
-            }
-        };
-        let mut server = server.with_single_cert(files.chain()?, files.key()?).map_err(fails)?;
-        let client = ClientConfig::builder_with_provider(provider())
-            .with_protocol_versions(versions(purpose))
-            .map_err(fails)?
-            .with_root_certificates(roots);
-        let mut client = match purpose {
-            Use::Clients => client.with_no_client_auth(),
-            Use::Peers => client.with_client_auth_cert(files.chain()?, files.key()?).map_err(fails)?,
-        };
-        if purpose == Use::Peers {
-            // Disable resumption: a resumed session would skip verification against the current CAs.
-            server.session_storage = Arc::new(NoServerSessionStorage {});
-            server.send_tls13_tickets = 0;
-            client.resumption = Resumption::disabled();
+    /// Like [`Self::reload`], but first asks the other `members` about a change of CA.
+    ///
+    /// # Errors
+    /// Also fails if the change would cut this member off from one of them.
+    pub async fn reload_among(&self, members: &[MemberAddress]) -> Result<bool, TlsError> {
+        let candidate = self.read_candidate();
+        if let Ok(Some(candidate)) = &candidate {
+            candidate.probe(&self.current(), members).await;
         }
-        files.record_expiry(match purpose {
-            Use::Clients => Usage::Server,
-            Use::Peers => Usage::Peer,
+        self.finish_reload(candidate)
+    }
+
+    /// Like [`Self::watch_for_changes`], with [`Self::reload_among`] the current `members`.
+    pub async fn watch_among(self, members: impl Fn() -> Vec<MemberAddress>) {
+        watch("certificates", &self.0.dir, || async { self.reload_among(&members()).await }).await;
+    }
+
+    fn current(&self) -> Arc<Identity> {
+        self.0.current.read().clone()
+    }
+
+    fn candidate(&self) -> Option<Arc<Candidate>> {
+        self.0.candidate.read().clone()
+    }
+
+    /// Reads and checks the files, and makes them known to members that probe. Returns `None` if they are in use already.
+    fn read_candidate(&self) -> Result<Option<Arc<Candidate>>, TlsError> {
+        let checked = Files::read(&self.0.dir).and_then(|files| self.check(files));
+        *self.0.candidate.write() = checked.as_ref().ok().cloned().flatten();
+        checked
+    }
+
+    fn check(&self, files: Files) -> Result<Option<Arc<Candidate>>, TlsError> {
+        let current = self.current();
+        if files == current.files {
+            return Ok(None);
+        }
+        let candidate = match self.candidate().filter(|known| known.identity.files == files) {
+            Some(known) => known,
+            None => Arc::new(Candidate::new(Identity::new(files, self.0.requirements.purpose)?)),
+        };
+        self.0
+            .requirements
+            .check_renewal(&current, &candidate.identity)
+            .map_err(|reason| self.unusable(reason))?;
+        Ok(Some(candidate))
+    }
+
+    fn finish_reload(&self, candidate: Result<Option<Arc<Candidate>>, TlsError>) -> Result<bool, TlsError> {
+        let purpose = self.0.requirements.purpose;
+        let outcome = candidate.and_then(|candidate| {
+            let Some(candidate) = candidate else { return Ok(false) };
+            candidate.check_agreement(&self.current(), purpose).map_err(|reason| self.unusable(reason))?;
+            candidate.identity.files.record_expiry(purpose.usage());
+            *self.0.current.write() = candidate.identity.clone();
+            *self.0.candidate.write() = None;
+            Ok(true)
         });
-        Ok(Self { files, server: Arc::new(server), client: Arc::new(client) })
+        problems::update(purpose.usage(), &self.0.dir, |problems| {
+            problems.rejected = outcome.as_ref().err().map(|error| match error {
+                TlsError::Unusable { reason, .. } => reason.clone(),
+                other => other.to_string(),
+            });
+            if problems.in_use.is_some() {
+                problems.in_use = self.0.requirements.fault_in_use(&self.current());
+            }
+        });
+        outcome
+    }
+
+    fn unusable(&self, reason: String) -> TlsError {
+        TlsError::Unusable { path: self.0.dir.clone(), reason }
     }
 }
 
@@ -160,7 +225,7 @@ pub(crate) fn versions(purpose: Use) -> &'static [&'static SupportedProtocolVers
 }
 
 /// The name that the server's certificate must match: the host part of `address`.
-fn server_name(address: &str) -> io::Result<ServerName<'static>> {
+pub(crate) fn server_name(address: &str) -> io::Result<ServerName<'static>> {
     let wrong = || io::Error::new(io::ErrorKind::InvalidInput, format!("{address} is not a host and a port"));
     let (host, _) = address.rsplit_once(':').ok_or_else(wrong)?;
     let plain = host.trim_start_matches('[').trim_end_matches(']');

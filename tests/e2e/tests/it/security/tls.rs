@@ -88,6 +88,46 @@ async fn rotated_certificates_are_reloaded_without_a_restart() {
 }
 
 #[tokio::test]
+async fn peer_certificates_from_another_ca_are_rejected_until_every_node_has_them() {
+    let (mut cluster, certificates) = Cluster::prepare_secure(3);
+    let listing = cluster.listing();
+    let dirs = [(); 3].map(|()| tempfile::tempdir().unwrap());
+    let install = |from: &Certificates, index: usize| {
+        let staged = dirs[index].path().join("staged");
+        std::os::unix::fs::symlink(from.peer(), &staged).unwrap();
+        let dir = dirs[index].path().join("peer");
+        std::fs::rename(staged, &dir).unwrap();
+        format!("--peer-tls={}", dir.display())
+    };
+    let server = format!("--tls={}", certificates.server().display());
+    for (index, node) in cluster.nodes.iter_mut().enumerate() {
+        node.start(&["--cluster", &listing, &server, &install(&certificates, index)]);
+    }
+    cluster.leader().await;
+    let next = Certificates::make(&cluster.nodes.iter().map(Node::host).collect::<Vec<_>>());
+    let for_another_host = Certificates::make(&["other.test".to_owned()]);
+    let rejections = [(&next, "other members do not trust"), (&for_another_host, "not valid for the host")];
+    for (index, (faulty, cause)) in rejections.into_iter().enumerate() {
+        install(faulty, index);
+        eventually(cause, || async { cluster.nodes[index].output().contains(cause).then_some(()) }).await;
+    }
+    add_item(&cluster.leader_http().await, "A").await;
+    cluster.equal_digests().await;
+    assert!(cluster.nodes.iter().all(|node| !node.output().contains("no secure connection")));
+
+    install(&next, 1);
+    install(&next, 2);
+    eventually("every node has switched", || async {
+        cluster.nodes.iter().all(|node| node.output().contains("new certificates are in use")).then_some(())
+    })
+    .await;
+    let item = json!({"storeId": "S1", "itemId": "B", "available": 5});
+    cluster.write(0, "/admin/newSKU", "B", &item).await.expect_created();
+    cluster.equal_digests().await;
+    assert_eq!(cluster.nodes[0].output().matches("other members do not trust").count(), 1);
+}
+
+#[tokio::test]
 async fn a_peer_without_a_trusted_certificate_is_refused() {
     let (mut cluster, certificates) = Cluster::prepare_secure(3);
     start(&mut cluster).await;
