@@ -1,4 +1,5 @@
-//! `holdfast cert`: generates CAs and certificates for trying out TLS on a development cluster.
+//! `holdfast cert`: generates CAs and certificates for trying out TLS on a development cluster. `setup` shares the
+//! certificates' profiles.
 
 use std::fs::{DirBuilder, OpenOptions};
 use std::io::Write;
@@ -32,7 +33,8 @@ pub enum CertCommand {
     ///
     /// DIR/server holds the certificate that nodes and services present to clients (--tls); clients trust it with
     /// DIR/server/ca.crt (--ca). DIR/peer holds the certificate for traffic between nodes (--peer-tls). It has a separate CA,
-    /// because anyone with a certificate from that CA is accepted as a node. The CAs' private keys are discarded.
+    /// because anyone with a certificate from that CA is accepted as a node. The CAs' private keys are discarded, so use
+    /// holdfast setup in production.
     Dev(Dev),
 }
 
@@ -76,11 +78,12 @@ impl Dev {
 
 /// Generates a CA and one certificate signed by it, and writes them to `dir`.
 fn make(dir: &Path, name: &str, hosts: &[String]) -> CliResult {
-    let fails = |error: rcgen::Error| Failure::Usage(format!("cannot generate a certificate: {error}"));
-    let authority = authority(name).map_err(fails)?;
-    let key = KeyPair::generate().map_err(fails)?;
+    let authority =
+        KeyPair::generate().and_then(|key| CertifiedIssuer::self_signed(authority_params(name), key));
+    let authority = authority.map_err(generation_failure)?;
+    let key = KeyPair::generate().map_err(generation_failure)?;
     let certificate = end_entity(name, hosts).and_then(|params| params.signed_by(&key, &authority));
-    let certificate = certificate.map_err(fails)?;
+    let certificate = certificate.map_err(generation_failure)?;
     let made = DirBuilder::new().recursive(true).mode(SECRET_DIR_MODE).create(dir);
     made.map_err(|error| Failure::file(dir, &error))?;
     write(&dir.join(AUTHORITY), &authority.pem())?;
@@ -88,15 +91,21 @@ fn make(dir: &Path, name: &str, hosts: &[String]) -> CliResult {
     write(&dir.join(KEY), &key.serialize_pem())
 }
 
-fn authority(name: &str) -> Result<CertifiedIssuer<'static, KeyPair>, rcgen::Error> {
-    let mut params = CertificateParams::new(Vec::new())?;
+pub fn generation_failure(error: rcgen::Error) -> Failure {
+    Failure::Usage(format!("cannot generate a certificate: {error}"))
+}
+
+/// The profile of a CA. `setup` rebuilds a stored CA's subject from it, so that must not change.
+pub fn authority_params(name: &str) -> CertificateParams {
+    let mut params = CertificateParams::default();
     params.distinguished_name.push(DnType::CommonName, format!("{name} authority"));
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-    CertifiedIssuer::self_signed(params, KeyPair::generate()?)
+    params
 }
 
-fn end_entity(name: &str, hosts: &[String]) -> Result<CertificateParams, rcgen::Error> {
+/// The profile of a certificate for both ends of a connection.
+pub fn end_entity(name: &str, hosts: &[String]) -> Result<CertificateParams, rcgen::Error> {
     let mut params = CertificateParams::new(hosts)?;
     params.distinguished_name.push(DnType::CommonName, name);
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];

@@ -27,6 +27,7 @@ use self::component::{Component, MAX_NODES};
 use self::directory::Lock;
 use self::layout::Layout;
 pub use self::programs::current_exe;
+pub use self::welcome::quote;
 use crate::output::Output;
 use crate::output::closed_pipe::while_stdout_is_read;
 use crate::output::failure::{CliResult, Failure};

@@ -12,6 +12,8 @@ pub mod metrics;
 pub mod ownership;
 pub mod packaging;
 pub mod setting_files;
+pub mod setup_directory;
+pub mod setup_page;
 pub mod systemd;
 pub mod test_report;
 pub mod traces;

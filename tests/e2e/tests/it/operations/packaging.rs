@@ -39,7 +39,7 @@ fn documented(start: &str) -> String {
 }
 
 /// Creates shell scripts that exec the real programs. They are packed instead, because unoptimised binaries take seconds to compress.
-fn launchers() -> TempDir {
+pub fn launchers() -> TempDir {
     let dir = TempDir::with_prefix("holdfast bin ").unwrap();
     for program in PROGRAMS {
         let path = dir.path().join(program);
@@ -50,7 +50,7 @@ fn launchers() -> TempDir {
     dir
 }
 
-fn package(bin: &Path, out: &Path) -> Command {
+pub fn package(bin: &Path, out: &Path) -> Command {
     let mut command = Command::new(root().join("scripts/package"));
     command.arg(bin).arg(out);
     command
@@ -124,6 +124,7 @@ fn the_tarball_installs_programs_manual_pages_completions_and_units() {
     assert_eq!(read(&share.join("doc/holdfast/LICENSE")), read(&root().join("LICENSE")));
     assert!(read(&share.join("doc/holdfast/README.md")).contains("holdfast dev up"));
     assert!(read(&share.join("doc/holdfast/systemd.md")).contains("systemctl enable"));
+    assert!(read(&share.join("doc/holdfast/setup.md")).contains("holdfast setup init"));
 }
 
 #[test]

@@ -1,0 +1,192 @@
+//! Runs the commands of docs/operating/setup.md. A host is a directory and a loopback address, and its units run as plain processes.
+
+use std::collections::BTreeMap;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
+use std::path::PathBuf;
+use std::process::{Command, Output, Stdio};
+
+use holdfast_kit::{Http, Process, Signal, binary, eventually, own_address, stdout_of};
+use serde_json::Value;
+use tempfile::TempDir;
+
+use super::packaging::{launchers, package};
+
+const PAGE: &str = include_str!("../../../../../docs/operating/setup.md");
+const TRIAL_HEADING: &str = "## Try it on one machine";
+
+/// Stand-ins for the programs that need root or another machine.
+const STAND_INS: [(&str, &str); 5] = [
+    ("sudo", r#"exec "$@""#),
+    ("ssh", r#"cd "${1#root@}"; shift; DESTDIR=$PWD sh -c "$*""#),
+    ("systemctl", r#"if [ "$1 $2" = 'enable --now' ]; then shift 2; echo "$@" >>"$DESTDIR/enabled"; fi"#),
+    ("groupadd", ""),
+    ("chgrp", ""),
+];
+
+fn commands(text: &str) -> Vec<String> {
+    let blocks = text.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0);
+    blocks.flat_map(str::lines).filter(|line| !line.is_empty()).map(str::to_owned).collect()
+}
+
+struct Site {
+    units: BTreeMap<(String, String), Process>,
+    hosts: [String; 4],
+    /// The earlier commands that changed the shell's state.
+    preamble: String,
+    _launchers: TempDir,
+    dir: TempDir,
+}
+
+impl Site {
+    fn new() -> Self {
+        let dir = TempDir::new().unwrap();
+        let hosts: [String; 4] = std::array::from_fn(|_| own_address());
+        for machine in hosts.iter().map(String::as_str).chain([""]) {
+            fs::create_dir_all(dir.path().join(machine).join("usr/local/bin")).unwrap();
+        }
+        for (name, script) in STAND_INS {
+            let path = dir.path().join("usr/local/bin").join(name);
+            fs::write(&path, format!("#!/bin/sh\nset -e\n{script}\n")).unwrap();
+            fs::set_permissions(path, Permissions::from_mode(0o700)).unwrap();
+        }
+        let launchers = launchers();
+        stdout_of(&mut package(launchers.path(), dir.path())).unwrap();
+        Self { units: BTreeMap::new(), hosts, preamble: String::new(), _launchers: launchers, dir }
+    }
+
+    fn localize(&self, line: &str) -> String {
+        let line = line.replace("/usr/local", "usr/local");
+        (1..).zip(&self.hosts).fold(line, |line, (number, host)| line.replace(&format!("db{number}"), host))
+    }
+
+    fn path(&self, relative: &str) -> PathBuf {
+        self.dir.path().join(self.localize(relative))
+    }
+
+    fn shell(&self, line: &str) -> Output {
+        let path = format!("{}:{}", self.path("usr/local/bin").display(), std::env::var("PATH").unwrap());
+        let script = self.localize(&format!("{}{line}", self.preamble));
+        Command::new("sh")
+            .args(["-ec", &script])
+            .current_dir(self.dir.path())
+            .env_clear()
+            .env("PATH", path)
+            .output()
+            .unwrap()
+    }
+
+    fn run(&mut self, line: &str) {
+        let output = self.shell(line);
+        assert!(output.status.success(), "{line}: {output:?}");
+        if line.starts_with(". ") || line.contains("() {") {
+            self.preamble.push_str(&format!("{line}\n"));
+        }
+        for host in &self.hosts {
+            let root = self.dir.path().join(host);
+            for unit in fs::read_to_string(root.join("enabled")).unwrap_or_default().split_whitespace() {
+                self.units
+                    .entry((host.clone(), unit.to_owned()))
+                    .or_insert_with(|| start_unit(root.to_str().unwrap(), unit));
+            }
+        }
+    }
+
+    fn http(&self, address: &str) -> Http {
+        let key = fs::read_to_string(self.path("holdfast-cluster/keys/admin-key")).unwrap();
+        Http::secure(&self.localize(address), &self.path("holdfast-cluster/ca/server/ca.crt"))
+            .with_key(Some(key.trim()))
+    }
+
+    async fn until_healthy(&self) {
+        eventually("doctor has no findings", || async {
+            let output = self.shell("holdfast doctor -o json");
+            println!("{output:?}");
+            let report: Value = serde_json::from_slice(&output.stdout).ok()?;
+            // Other tests share the disk.
+            report["findings"].as_array()?.iter().all(|finding| finding["code"] == "slow_fsync").then_some(())
+        })
+        .await;
+    }
+}
+
+/// Starts an installed unit with its command and environment, and with its paths moved below `root`.
+fn start_unit(root: &str, unit: &str) -> Process {
+    let read = |path: &str| {
+        let text = fs::read_to_string(path).expect(path);
+        ["/etc/holdfast", "/var/lib/", "/usr/local/"]
+            .iter()
+            .fold(text, |text, dir| text.replace(dir, &format!("{root}{dir}")))
+    };
+    let (name, instance) = unit.split_at(unit.find('@').map_or(unit.len(), |at| at + 1));
+    let text = read(&format!("{root}/usr/local/lib/systemd/system/{name}.service")).replace("%i", instance);
+    let values = |key: &'static str| {
+        text.lines().filter_map(move |line| line.strip_prefix(key)).flat_map(str::split_whitespace)
+    };
+    for dir in values("StateDirectory=") {
+        fs::create_dir_all(format!("{root}/var/lib/{dir}")).unwrap();
+    }
+    let files: String = values("EnvironmentFile=").map(|path| read(path.trim_start_matches('-'))).collect();
+    let variables = values("Environment=").chain(files.lines()).map(|line| line.split_once('=').unwrap());
+    let mut words = values("ExecStart=");
+    let mut command = Command::new(words.next().unwrap());
+    command.args(words).env_clear().envs(variables).current_dir(root).stdout(Stdio::null());
+    // The default timeouts would cause elections on a busy machine, which doctor reports.
+    command.env("HOLDFAST_ELECTION_MIN_MS", "1000").env("HOLDFAST_ELECTION_MAX_MS", "2000");
+    Process::spawn(command, format!("{root}/{unit}.log").as_ref(), Signal::KILL).unwrap()
+}
+
+#[tokio::test]
+async fn the_page_leads_from_the_tarball_to_a_healthy_cluster_that_grows_and_renews() {
+    let mut site = Site::new();
+    let (growth, renewal) = PAGE.split_once(TRIAL_HEADING).unwrap().0.split_once("## Renew").unwrap();
+    for part in [growth, renewal] {
+        for line in commands(part) {
+            if line == "holdfast doctor" { site.until_healthy().await } else { site.run(&line) }
+        }
+        let added = site.http("db4:8082");
+        eventually("the added node is a voter", || async {
+            matches!(added.get("/cluster").await.body["role"].as_str(), Some("FOLLOWER" | "LEADER"))
+                .then_some(())
+        })
+        .await;
+        for (address, path) in [("db1:8081", "/readyz"), ("db1:8083", "/readyz"), ("db1:8086", "/livez")] {
+            let service = site.http(address);
+            eventually(address, || async { (service.get(path).await.status == 200).then_some(()) }).await;
+        }
+    }
+    for id in 1..=4 {
+        let log = site.path(&format!("db{id}/holdfast-node@{id}.log"));
+        eventually("the node loads both renewed certificates", || async {
+            (fs::read_to_string(&log).unwrap().matches("new certificates are in use").count() == 2)
+                .then_some(())
+        })
+        .await;
+    }
+    site.run("holdfast sku create S1/MUG 10");
+    site.run("test -n \"$(ls db3/var/lib/holdfast/backups)\"");
+    site.run("test -z \"$(find db1/etc/holdfast/* -perm /027 -o -name ca.key)\"");
+    site.run("holdfast setup register-keys");
+
+    // Installing keeps what was changed on the host, and refuses another host's folder.
+    site.run("echo rotated >db2/etc/holdfast/secrets/order-key; push db2; grep rotated db2/etc/holdfast/secrets/order-key");
+    let refused = site.shell("ssh root@db2 ../holdfast-cluster/hosts/db1/install");
+    assert!(!refused.status.success() && String::from_utf8_lossy(&refused.stderr).contains("another host's"));
+    site.run("ssh root@db2 ../holdfast-cluster/hosts/db2/install --replace; grep hfk_ db2/etc/holdfast/secrets/order-key");
+    for (_, process) in std::mem::take(&mut site.units) {
+        process.kill().await.unwrap();
+    }
+}
+
+#[test]
+fn three_hosts_run_on_one_machine() {
+    let dir = TempDir::with_prefix("holdfast setup ").unwrap();
+    let script =
+        commands(PAGE.split_once(TRIAL_HEADING).unwrap().1).join("\n").replace("127.0.0.1", &own_address());
+    let path =
+        format!("{}:{}", binary("holdfast").parent().unwrap().display(), std::env::var("PATH").unwrap());
+    let mut shell = Command::new("bash");
+    shell.args(["-ec", &format!("trap 'kill -KILL $(jobs -p); wait' EXIT\n{script}")]);
+    let printed = stdout_of(shell.current_dir(dir.path()).env_clear().env("PATH", path)).unwrap();
+    assert!(printed.contains("API keys are registered") && printed.contains(":9282"), "{printed}");
+}
