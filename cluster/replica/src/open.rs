@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use holdfast_tls::Tls;
+use openraft::async_runtime::watch::WatchReceiver as _;
 use tokio::net::TcpListener;
 
 use crate::host::file_disk::FileDisk;
@@ -80,6 +81,12 @@ impl Replica<ProductionHost> {
         fencing::spawn(&replica.0);
         fencing::check_not_replaced(&replica.0).await.map_err(StartError)?;
         Ok(replica)
+    }
+
+    /// The learners according to the log. After a crash, the applied state can lack the newest until a leader is elected.
+    #[must_use]
+    pub fn learner_ids(&self) -> Vec<NodeId> {
+        self.0.raft.metrics().borrow_watched().membership_config.membership().non_write_voter_ids().collect()
     }
 
     /// The epochs of the clusters that this member has replaced and fences.

@@ -20,6 +20,9 @@ pub struct Topology {
     pub leader_id: Option<u64>,
     /// Each member's ID and advertised client address.
     pub members: Vec<(u64, String)>,
+    /// The IDs of the members that do not vote, any of which may be a standby. Nodes of release 0.4 and earlier do not report them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub learners: Option<Vec<u64>>,
     /// The epochs of the clusters that this node has fenced. Clients must not use their nodes any more.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub replaces: Vec<String>,
@@ -36,6 +39,7 @@ impl Topology {
             applied_index,
             leader_id: None,
             members: Vec::new(),
+            learners: None,
             replaces: Vec::new(),
         }
     }

@@ -43,6 +43,7 @@ fn topology(app: &App) -> Option<HeaderValue> {
     let mut topology = Topology::new(status.epoch, status.me.id, status.term, status.applied_index);
     topology.replaces = app.replica().replaced_epochs();
     topology.leader_id = status.leader.map(|leader| leader.id);
+    topology.learners = Some(app.replica().learner_ids());
     topology.members = status.members.into_iter().map(|it| (it.member.id, it.member.http)).collect();
     serde_json::to_string(&topology).ok()?.try_into().ok()
 }
