@@ -3,11 +3,15 @@
 //! A setting can name the wrong file, such as a backup, a device or a pipe that nobody closes, so every read is bounded in size and
 //! in time. The contents are returned as UTF-8 without a byte order mark, even if a Windows tool saved them as UTF-16.
 
+mod secret;
+
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::Path;
 use std::sync::mpsc;
 use std::time::Duration;
+
+pub use secret::SecretFile;
 
 /// The size limit of a configuration, key or JWK set file, in MiB. Real ones have a few KiB.
 const MAX_TEXT_MIB: u64 = 1;

@@ -23,7 +23,7 @@ mod shutdown;
 mod stdio;
 
 pub use args::parse_args;
-pub use holdfast_file::{read_pem, read_text};
+pub use holdfast_file::{SecretFile, read_pem, read_text};
 #[cfg(feature = "daemon")]
 pub use lifecycle::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, Process, run_process};
 #[cfg(feature = "daemon")]
@@ -31,5 +31,5 @@ pub use logging::{LogOptions, log_to_stderr};
 pub use manual::Manual;
 pub use paths::expand_home;
 #[cfg(feature = "daemon")]
-pub use shutdown::ShutdownSignal;
+pub use shutdown::{ShutdownSignal, survive_hangups};
 pub use stdio::{print_stderr, write_stdout};

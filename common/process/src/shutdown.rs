@@ -3,6 +3,21 @@
 use tokio::io::AsyncReadExt;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
+/// Keeps SIGHUP, which asks a daemon to reload its files, from ending the process. Call it outside a runtime, as soon as the process
+/// is known to be a daemon: reading its settings can take seconds.
+pub fn survive_hangups() {
+    // Tokio never removes a handler, so it outlives this runtime.
+    let installed = tokio::runtime::Builder::new_current_thread().enable_io().build().and_then(|runtime| {
+        let _context = runtime.enter();
+        signal(SignalKind::hangup()).map(drop)
+    });
+    if let Err(error) = installed {
+        crate::print_stderr(format_args!(
+            "warning: SIGHUP cannot be handled, and will end this process: {error}"
+        ));
+    }
+}
+
 /// Listens for SIGTERM and SIGINT.
 #[derive(Debug)]
 pub struct ShutdownSignal {
