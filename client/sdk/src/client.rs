@@ -16,6 +16,7 @@ use tokio::time::Instant;
 use crate::transport::attempt::{Answer, Attempt, Call, Payload, attempt};
 use crate::transport::backoff::Backoff;
 use crate::transport::cluster::Cluster;
+use crate::transport::endpoint::Endpoints;
 use crate::transport::fast_path::{FastPath, FastPathResult, hold_result};
 use crate::transport::nodes::{Nodes, Target};
 use crate::transport::pool::Transport;
@@ -37,15 +38,17 @@ impl Client {
     /// Creates a client for the nodes at `endpoints`, each `host:port`. It does not connect until the first request. The
     /// endpoints are seeds: the client discovers the other members from them.
     ///
+    /// An endpoint may also be a URL such as `https://stock.example`, whose port defaults to 443. If any endpoint is `https://`, or
+    /// [`Options::ca`] is set, every connection uses TLS.
+    ///
     /// # Errors
     /// Fails if `endpoints` is empty, an endpoint is not a valid address, or the CA file or API key cannot be used.
     pub fn new(
         endpoints: impl IntoIterator<Item = impl AsRef<str>>,
         options: Options,
     ) -> Result<Self, Error> {
-        let nodes = Arc::new(Nodes::new(endpoints)?);
-        let transport = Transport::new(&options)?;
-        let cluster = Cluster { nodes, transport, coalescer: None };
+        let Endpoints { addresses, has_https } = Endpoints::parse(endpoints)?;
+        let cluster = Cluster::new(addresses, Transport::new(&options)?.requiring_tls(has_https));
         Ok(Self { cluster, options: Arc::new(options), key: None, fast_path: None })
     }
 
@@ -127,12 +130,15 @@ impl Client {
         client
     }
 
-    /// Returns a client for other nodes, or for a service, with this client's options, connection pool and credentials.
+    /// Returns a client for other nodes, or for a service, with this client's options, connection pool and credentials. It uses TLS
+    /// if this client does, or if any of `endpoints` is `https://`.
     ///
     /// # Errors
     /// Fails if `endpoints` is empty or an endpoint is not a valid address.
     pub fn of(&self, endpoints: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, Error> {
-        let cluster = Cluster { nodes: Arc::new(Nodes::new(endpoints)?), ..self.cluster.clone() };
+        let Endpoints { addresses, has_https } = Endpoints::parse(endpoints)?;
+        let mut cluster = Cluster::new(addresses, self.transport().clone().requiring_tls(has_https));
+        cluster.coalescer = self.cluster.coalescer.is_some().then(Arc::default);
         Ok(Self { cluster, options: self.options.clone(), key: None, fast_path: None })
     }
 
@@ -145,16 +151,36 @@ impl Client {
         self.cluster.track_membership();
     }
 
-    /// The endpoints that this client was created with.
+    /// The endpoints that this client was created with, each as `host:port`. They have no scheme, so derive a client for one of
+    /// them with [`Self::of`], which keeps TLS.
     #[must_use]
     pub fn endpoints(&self) -> &[String] {
         self.cluster.nodes.seeds()
     }
 
+    /// Whether every connection uses TLS, because of an `https://` endpoint or a CA file.
+    #[must_use]
+    pub const fn uses_tls(&self) -> bool {
+        self.cluster.transport.uses_tls()
+    }
+
+    /// The epochs of the clusters that a standby has replaced. A new client with several endpoints first asks them, for up to a
+    /// second. The client avoids those clusters by itself, except in methods that name a node, such as [`Self::status_of`].
+    pub async fn replaced_epochs(&self) -> Vec<String> {
+        self.cluster.await_survey(false, self.options.call_timeout).await;
+        self.nodes().replaced_epochs()
+    }
+
+    /// The nodes that may serve a stream. The list is never empty.
+    pub(crate) async fn stream_candidates(&self) -> Vec<String> {
+        self.cluster.await_survey(false, self.options.call_timeout).await;
+        self.nodes().candidates()
+    }
+
     /// Whether the client is configured with neither TLS nor an API key.
     #[must_use]
     pub fn is_open(&self) -> bool {
-        self.options.ca.is_none() && self.options.api_key.is_none()
+        !self.uses_tls() && self.options.api_key.is_none()
     }
 
     /// Returns the error if every endpoint has failed, none has ever responded, and the TLS settings are a cause. Retrying is then
@@ -238,7 +264,9 @@ impl Client {
             && self.key.is_none()
             && self.transport().traceparent().is_none()
         {
-            match fast_path.send(&self.cluster, command, attempt_timeout.min(call_timeout)).await {
+            let target = self.cluster.target(true, deadline).await;
+            let left = deadline.saturating_duration_since(Instant::now());
+            match fast_path.send(&self.cluster, target, command, attempt_timeout.min(left)).await {
                 FastPathResult::Done(reply) => {
                     if let Some(done) = hold_result(reply) {
                         return done;
@@ -285,7 +313,7 @@ impl Client {
         // Set once redirects go in a circle, as they do when a port mapping hides the leader's address behind another node.
         let mut must_forward = false;
         loop {
-            let mut target = nodes.target();
+            let mut target = self.cluster.target(!call.is_read(), deadline).await;
             target.forwards |= must_forward;
             let node = &target.address;
             let left = deadline.saturating_duration_since(Instant::now());

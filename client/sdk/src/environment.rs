@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
+use crate::transport::endpoint::Endpoints;
 use crate::{ApiKey, Client, Error, Options};
 
 /// The nodes of a local cluster on its default ports.
@@ -13,10 +14,10 @@ impl Client {
     ///
     /// | variable | meaning |
     /// |---|---|
-    /// | `HOLDFAST_ENDPOINTS` | Comma-separated seeds, each `host:port`. The default is the local cluster. |
+    /// | `HOLDFAST_ENDPOINTS` | Comma-separated seeds, each `host:port` or a URL. The default is the local cluster. |
     /// | `HOLDFAST_CA` | A PEM file with the CA certificates to trust. Setting it turns on TLS. |
     /// | `HOLDFAST_API_KEY` | The API key. |
-    /// | `HOLDFAST_API_KEY_FILE` | A file with the API key. It is ignored if `HOLDFAST_API_KEY` is set. |
+    /// | `HOLDFAST_API_KEY_FILE` | A file with the API key, [reloaded](ApiKey::from_file) when it changes. It is ignored if `HOLDFAST_API_KEY` is set. |
     ///
     /// # Errors
     /// Returns [`Error::Invalid`] if a value is invalid or a file cannot be used.
@@ -50,21 +51,16 @@ impl Client {
             };
         }
         let endpoints = text("HOLDFAST_ENDPOINTS")?;
-        let seeds = endpoints
-            .as_deref()
-            .unwrap_or(DEFAULT_ENDPOINTS)
-            .split(',')
-            .map(crate::transport::nodes::address);
-        let seeds = seeds.collect::<Result<Vec<_>, _>>();
-        Self::new(seeds.map_err(|error| Error::Invalid(format!("HOLDFAST_ENDPOINTS: {error}")))?, options)
+        let seeds = endpoints.as_deref().unwrap_or(DEFAULT_ENDPOINTS).split(',');
+        Endpoints::parse(seeds.clone())
+            .map_err(|error| Error::Invalid(format!("HOLDFAST_ENDPOINTS: {error}")))?;
+        Self::new(seeds, options)
     }
 }
 
 fn read_key(file: &Path) -> Result<ApiKey, Error> {
     let invalid = |cause: &str| Error::Invalid(format!("HOLDFAST_API_KEY_FILE: {}: {cause}", file.display()));
-    let text = std::fs::read_to_string(file).map_err(|error| invalid(&error.to_string()))?;
-    // Some editors start a file with a byte order mark.
-    let key = ApiKey::new(text.trim_start_matches('\u{feff}'));
+    let key = ApiKey::from_file(file).map_err(|error| invalid(&error.to_string()))?;
     if key.is_empty() { Err(invalid("the file is empty")) } else { Ok(key) }
 }
 
@@ -93,6 +89,13 @@ mod tests {
         assert_eq!(key(Options::default()).as_deref(), Some("variable"));
         let options = Options { api_key: Some(ApiKey::new("option")), ..Options::default() };
         assert_eq!(key(options).as_deref(), Some("option"));
+    }
+
+    #[test]
+    fn an_https_endpoint_turns_on_tls() {
+        let client = client(Options::default(), &[("HOLDFAST_ENDPOINTS", "https://stock.example")]).unwrap();
+        assert!(client.uses_tls() && !client.is_open());
+        assert_eq!(client.endpoints(), ["stock.example:443"]);
     }
 
     #[test]

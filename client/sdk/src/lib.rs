@@ -11,6 +11,7 @@
 //! The cluster has limited space for idempotency keys, so they are reserved for writes that need one, such as confirming *part*
 //! of a hold, or setting a value that a later write may change, such as a pick, a delivery date or a catalog entry.
 
+mod api_key;
 mod client;
 mod compat;
 mod environment;
@@ -20,11 +21,13 @@ mod routes;
 mod streams;
 mod transport;
 
+pub use api_key::ApiKey;
 pub use client::Client;
 pub use error::Error;
 pub use holdfast_api as api;
+pub use holdfast_file::SecretFile;
 pub use holdfast_model as model;
-pub use options::{ApiKey, Options};
+pub use options::Options;
 pub use routes::catalog::CatalogQuery;
 pub use routes::queries::{HoldQuery, MovementQuery, OrderQuery, RowQuery, TransferQuery};
 pub use routes::relay::Relay;

@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use crate::ApiKey;
+
 /// Timeouts, TLS and authentication settings of a client.
 #[derive(Debug, Clone)]
 pub struct Options {
@@ -13,36 +15,11 @@ pub struct Options {
     pub attempt_timeout: Duration,
     /// The time limit for establishing a connection.
     pub connect_timeout: Duration,
-    /// A PEM file with the CA certificates that verify the nodes. Setting it turns on TLS.
+    /// A PEM file with the CA certificates that verify the nodes. Setting it turns on TLS, whatever the endpoints' scheme. Without
+    /// it, an `https://` endpoint is verified against the system's CA certificates.
     pub ca: Option<PathBuf>,
     /// The API key, for a cluster that requires authentication.
     pub api_key: Option<ApiKey>,
-}
-
-/// A secret API key. `Debug` does not print it.
-#[derive(Clone, PartialEq, Eq)]
-pub struct ApiKey(String);
-
-impl ApiKey {
-    /// Creates a key from text, ignoring surrounding whitespace.
-    #[must_use]
-    pub fn new(text: &str) -> Self {
-        Self(text.trim().to_owned())
-    }
-}
-
-impl std::ops::Deref for ApiKey {
-    type Target = str;
-
-    fn deref(&self) -> &str {
-        &self.0
-    }
-}
-
-impl std::fmt::Debug for ApiKey {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("ApiKey(…)")
-    }
 }
 
 impl Default for Options {

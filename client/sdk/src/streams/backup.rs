@@ -47,8 +47,9 @@ impl Client {
     /// # Errors
     /// Fails if the node does not respond or rejects the request.
     pub async fn confirm_backup(&self, node: &str) -> Result<(), Error> {
-        let request = self.transport().request(Method::POST, node, ClusterRoute::BackupStored.access().path);
-        let detail = match timeout(self.options().call_timeout, request.send()).await {
+        let request =
+            || self.transport().request(Method::POST, node, ClusterRoute::BackupStored.access().path);
+        let detail = match timeout(self.options().call_timeout, self.transport().open(request)).await {
             // An older node has neither the route nor the metric.
             Ok(Ok(response)) if matches!(response.status(), StatusCode::OK | StatusCode::NOT_FOUND) => {
                 return Ok(());
@@ -71,9 +72,10 @@ impl Client {
         let mut last =
             Error::Unavailable { detail: "no node was given to back up from".to_owned(), problem: None };
         for node in nodes {
-            let request = self.transport().request(Method::GET, node, &path);
-            let request = if will_confirm { request.header(header::CONFIRM_BACKUP, "1") } else { request };
-            let asked = request.send();
+            let asked = self.transport().open(|| {
+                let request = self.transport().request(Method::GET, node, &path);
+                if will_confirm { request.header(header::CONFIRM_BACKUP, "1") } else { request }
+            });
             let unavailable =
                 |detail: String| Error::Unavailable { detail: format!("{node}: {detail}"), problem: None };
             let response = match timeout(self.options().call_timeout, asked).await {

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use holdfast_api::Problem;
 use holdfast_api::routes::FeedRoute;
+use holdfast_api::{ErrorCode, Problem};
 
 use crate::streams::feed::FeedError;
 use crate::streams::lines::{Encoding, LineStream, OpenResult};
@@ -53,9 +53,18 @@ impl Connection {
         }
     }
 
+    /// Converts the problem that ended an open stream into a final error, or returns `None` if reconnecting may help. A stream ends when
+    /// its key expires, and by then the key file may have the next one.
+    pub fn final_error(&self, problem: &Problem) -> Option<FeedError> {
+        if problem.code == ErrorCode::Unauthenticated && self.client.transport().key_file().is_some() {
+            return None;
+        }
+        FeedError::of(problem)
+    }
+
     /// Makes one attempt to open the feed. Each parameter of `query` starts with `&`.
     pub async fn connect(&mut self, query: &str) -> Result<(), FeedError> {
-        let candidates = self.client.nodes().candidates();
+        let candidates = self.client.stream_candidates().await;
         let last = candidates.iter().position(|node| Some(node) == self.node.as_ref());
         let turn =
             last.map_or_else(|| fastrand::usize(..candidates.len()), |last| (last + 1) % candidates.len());

@@ -230,7 +230,9 @@ impl Subscription {
     fn handle_line(&mut self, line: FeedLine) -> LineOutcome {
         let (cursor, record) = match line {
             FeedLine { error: Some(problem), .. } => {
-                return FeedError::of(&problem)
+                return self
+                    .connection
+                    .final_error(&problem)
                     .map_or_else(|| LineOutcome::Broken(problem.detail), LineOutcome::Fatal);
             }
             FeedLine { cursor: None, .. } => {

@@ -58,11 +58,11 @@ impl LineStream {
         idle_timeout: Duration,
         encoding: Encoding,
     ) -> OpenResult {
-        let mut request = transport.request(Method::GET, node, path).header(ACCEPT, NDJSON);
-        if encoding == Encoding::Gzip {
-            request = request.header(ACCEPT_ENCODING, "gzip");
-        }
-        let response = match timeout(time_limit, request.send()).await {
+        let request = || {
+            let request = transport.request(Method::GET, node, path).header(ACCEPT, NDJSON);
+            if encoding == Encoding::Gzip { request.header(ACCEPT_ENCODING, "gzip") } else { request }
+        };
+        let response = match timeout(time_limit, transport.open(request)).await {
             Ok(Ok(response)) => response,
             Ok(Err(error)) if tls_advice(&error).is_some() => {
                 return OpenResult::TlsMismatch(format!("{node}: {}", cause(&error)));

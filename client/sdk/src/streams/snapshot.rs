@@ -56,7 +56,7 @@ impl Client {
         let mut turn = fastrand::usize(..self.endpoints().len());
         let mut last_problem = None;
         loop {
-            let candidates = self.nodes().candidates();
+            let candidates = self.stream_candidates().await;
             let node = &candidates[turn % candidates.len()];
             let time_limit = self.options().attempt_timeout;
             let opened =

@@ -1,4 +1,4 @@
-//! Sends one request to one node and classifies the response. It never retries; the retry loop in `client` does.
+//! Sends one request to one node and classifies the response. The retry loop is in `client`.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,8 +6,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_api::routes::AvailabilityRoute;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, WireCall, header};
-use reqwest::Method;
 use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER};
+use reqwest::{Method, StatusCode};
+use tokio::time::Instant;
 
 use crate::transport::coalescer::{self, RequestCoalescer};
 use crate::transport::exchange::{RawResponse, TransportError, send};
@@ -94,7 +95,8 @@ pub enum Attempt {
     InvalidResponse(String),
 }
 
-/// Sends a request to one node and classifies the response, which must arrive within `timeout`.
+/// Sends a request to one node and classifies the response, which must arrive within `timeout`. If the node refuses the key and
+/// the key file has a new one, sends it once more.
 pub async fn attempt(
     transport: &Transport,
     coalescer: Option<&Arc<RequestCoalescer>>,
@@ -103,12 +105,22 @@ pub async fn attempt(
     timeout: Duration,
 ) -> Attempt {
     let node = &target.address;
-    let sent = match send_coalesced(transport, coalescer, target, call, timeout).await {
-        Some(sent) => sent,
-        None => send_direct(transport, target, call, timeout).await,
+    let started = Instant::now();
+    let mut has_new_key = Some(transport.watch_key());
+    let mut left = timeout;
+    let sent = loop {
+        let sent = match send_coalesced(transport, coalescer, target, call, left).await {
+            Some(sent) => sent,
+            None => send_direct(transport, target, call, left).await,
+        };
+        let is_refused = sent.as_ref().is_ok_and(|reply| reply.status == StatusCode::UNAUTHORIZED);
+        if !(is_refused && has_new_key.take().is_some_and(|check| check())) {
+            break sent;
+        }
+        left = timeout.saturating_sub(started.elapsed());
     };
     match sent {
-        Ok(reply) => classify_response(node, reply, transport.is_on_behalf()),
+        Ok(reply) => classify_response(node, reply, transport),
         Err(TransportError::NotSent(detail)) => {
             Attempt::NotAccepted { detail: format!("{node}: {detail}"), problem: None, wait: None }
         }
@@ -175,12 +187,12 @@ async fn send_direct(
     .await
 }
 
-fn classify_response(node: &str, reply: RawResponse, is_on_behalf: bool) -> Attempt {
+fn classify_response(node: &str, reply: RawResponse, transport: &Transport) -> Attempt {
     let RawResponse { status, headers, body } = reply;
     if status.as_u16() == 307 {
-        return redirect(node, &headers);
+        return redirect(node, &headers, transport);
     }
-    let leader = text(&headers, header::LEADER).map(str::to_owned);
+    let leader = text(&headers, header::LEADER).and_then(|leader| transport.accept_hint(leader));
     let is_replayed = text(&headers, header::IDEMPOTENCY_REPLAYED) == Some("true");
     let applied_seq = text(&headers, header::APPLIED_SEQ).and_then(|seq| seq.parse().ok());
     let wait = text(&headers, RETRY_AFTER.as_str()).and_then(|seconds| seconds.parse().ok());
@@ -191,7 +203,7 @@ fn classify_response(node: &str, reply: RawResponse, is_on_behalf: bool) -> Atte
     }
     match serde_json::from_slice::<Problem>(&answer.body) {
         // A proxy passes a rate limit error on to its caller. The caller must back off; the proxy must not wait on its behalf.
-        Ok(problem) if is_on_behalf && problem.code == ErrorCode::RateLimited => {
+        Ok(problem) if transport.is_on_behalf() && problem.code == ErrorCode::RateLimited => {
             Attempt::Refused { problem: Box::new(problem), answer }
         }
         Ok(problem) => classify_problem(node, problem, answer, wait.map(Duration::from_secs)),
@@ -208,11 +220,11 @@ fn rate_limit(headers: &HeaderMap) -> Option<RateLimit> {
     Some(RateLimit { policy: policy.clone(), left: left.clone() })
 }
 
-fn redirect(node: &str, headers: &HeaderMap) -> Attempt {
-    let target = text(headers, LOCATION.as_str())
-        .and_then(|url| url.strip_prefix("https://").or_else(|| url.strip_prefix("http://")))
-        .and_then(|rest| rest.split('/').next())
-        .and_then(|leader| crate::transport::nodes::address(leader).ok());
+fn redirect(node: &str, headers: &HeaderMap, transport: &Transport) -> Attempt {
+    let target = text(headers, LOCATION.as_str()).and_then(|url| {
+        let (scheme, rest) = url.split_once("://")?;
+        transport.accept_hint(&format!("{scheme}://{}", rest.split('/').next()?))
+    });
     match target {
         Some(leader) => Attempt::Redirect(leader),
         None => Attempt::InvalidResponse(format!("{node}: the redirect has no valid Location header")),

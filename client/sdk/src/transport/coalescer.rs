@@ -42,10 +42,10 @@ impl RequestCoalescer {
         call: WireCall,
         timeout: Duration,
     ) -> Option<Result<RawResponse, TransportError>> {
-        let lane = (node.to_owned(), transport.credential().cloned());
+        let lane = (node.to_owned(), transport.credential());
         let (answered, is_first) = self.0.queue(&lane, (call, Instant::now() + timeout));
         if is_first {
-            let (coalescer, transport) = (self.clone(), transport.within(None));
+            let (coalescer, transport) = (self.clone(), transport.for_queue(lane.1.clone()));
             tokio::spawn(async move { coalescer.drain(&transport, &lane).await });
         }
         match tokio::time::timeout(timeout, answered).await {

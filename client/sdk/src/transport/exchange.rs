@@ -74,9 +74,9 @@ pub fn tls_advice(error: &reqwest::Error) -> Option<&'static str> {
         rustls::Error::InvalidCertificate(_) => {
             Some("replace the server's certificate, or correct this clock")
         }
-        rustls::Error::InvalidMessage(_) => {
-            Some("this port does not use TLS; unset --ca (HOLDFAST_CA), or start the server with --tls")
-        }
+        rustls::Error::InvalidMessage(_) => Some(
+            "this port does not use TLS; unset --ca (HOLDFAST_CA) and leave out https://, or start the server with --tls",
+        ),
         _ => None,
     }
 }

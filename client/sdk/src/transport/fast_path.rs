@@ -54,15 +54,16 @@ impl FastPath {
     pub async fn send(
         self: &Arc<Self>,
         cluster: &Cluster,
+        target: Target,
         command: Command,
         timeout: Duration,
     ) -> FastPathResult {
-        let target = cluster.nodes.target();
-        let lane = (target.address, cluster.transport.credential().cloned());
+        let lane = (target.address, cluster.transport.credential());
         let (answered, is_first) = self.0.queue(&lane, (command, Instant::now() + timeout));
         if is_first {
             let path = self.clone();
-            let cluster = Cluster { transport: cluster.transport.within(None), ..cluster.clone() };
+            let cluster =
+                Cluster { transport: cluster.transport.for_queue(lane.1.clone()), ..cluster.clone() };
             tokio::spawn(async move { path.drain(&cluster, &lane, target.forwards).await });
         }
         match tokio::time::timeout(timeout, answered).await {

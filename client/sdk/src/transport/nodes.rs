@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use crate::Error;
+use crate::transport::endpoint::Endpoint;
 
 /// How long an unreachable node is left alone before it is probed again. A seed also gets requests again after this time.
 const UNREACHABLE_COOLDOWN: Duration = Duration::from_secs(2);
@@ -64,6 +65,7 @@ struct Health {
     /// When the last probe started.
     probed_at: Option<Instant>,
     is_probing: bool,
+    has_answered_probe: bool,
 }
 
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
@@ -82,22 +84,14 @@ impl Reach {
 }
 
 impl Nodes {
-    /// Parses `endpoints`, each `host:port`. An `http://` or `https://` prefix is accepted and ignored.
-    ///
-    /// # Errors
-    /// Fails if `endpoints` is empty or an endpoint is not a valid address.
-    pub fn new(endpoints: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, Error> {
-        let seeds =
-            endpoints.into_iter().map(|text| address(text.as_ref())).collect::<Result<Vec<_>, _>>()?;
-        if seeds.is_empty() {
-            return Err(Error::Invalid("no endpoint was given".to_owned()));
-        }
-        Ok(Self {
-            seeds,
+    /// `seeds` has at least one `host:port`.
+    pub fn new(seeds: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        Self {
+            seeds: seeds.into_iter().map(Into::into).collect(),
             state: Mutex::default(),
             term: AtomicU64::new(0),
             is_tracked: AtomicBool::new(false),
-        })
+        }
     }
 
     /// The configured endpoints.
@@ -133,9 +127,9 @@ impl Nodes {
             return;
         }
         state.mark_up(node);
-        if let Some(leader) = leader.and_then(|leader| address(leader).ok()) {
-            state.probe_if_new_leader(node, &leader);
-            state.follow(&self.seeds, leader, Some(node));
+        if let Some(leader) = leader {
+            state.probe_if_new_leader(node, leader);
+            state.follow(&self.seeds, leader.to_owned(), Some(node));
         }
     }
 
@@ -164,6 +158,47 @@ impl Nodes {
     /// Whether `node` belongs to a cluster that has been fenced.
     pub fn is_replaced(&self, node: &str) -> bool {
         self.state.lock().is_replaced(node)
+    }
+
+    /// The epochs that a node has reported as fenced.
+    pub fn replaced_epochs(&self) -> Vec<String> {
+        self.state.lock().replaced.iter().cloned().collect()
+    }
+
+    /// Whether a cluster has been fenced, and `node` has not said whether it belongs to it.
+    pub fn may_be_replaced(&self, node: &str) -> bool {
+        let state = self.state.lock();
+        !state.replaced.is_empty() && !state.health.get(node).is_some_and(|health| health.has_answered_probe)
+    }
+
+    /// Whether the cluster has a learner, or has replaced another cluster.
+    pub fn has_second_site(&self) -> bool {
+        let state = self.state.lock();
+        !state.replaced.is_empty() || !state.learners().is_empty()
+    }
+
+    /// Whether any node has ever responded.
+    pub fn has_connected(&self) -> bool {
+        self.state.lock().has_connected
+    }
+
+    /// Whether `node` is a voter that failed to respond a moment ago.
+    pub fn is_failed_voter(&self, node: &str) -> bool {
+        let state = self.state.lock();
+        let id = state.health.get(node).and_then(|health| health.node_id);
+        state.reach(node).is_cooling_down() && id.is_some_and(|id| !state.learners().contains(&id))
+    }
+
+    /// The time since a probe last reported the current term.
+    pub fn topology_age(&self) -> Duration {
+        self.state.lock().topology.as_ref().map_or(Duration::MAX, |(_, seen)| seen.elapsed())
+    }
+
+    /// Marks `node` as being probed, whether or not a probe is due.
+    pub fn begin_probe(&self, node: &str) {
+        let mut state = self.state.lock();
+        let health = state.health.entry(node.to_owned()).or_default();
+        (health.probed_at, health.is_probing) = (Some(Instant::now()), true);
     }
 
     /// The shortest interval between background probes of a node that responds.
@@ -245,6 +280,7 @@ impl Nodes {
     /// Records a probe's response. A node of an older release, or one without a cluster, sends no topology.
     pub fn probed(&self, node: &str, topology: Option<Topology>) {
         let mut state = self.state.lock();
+        state.health.entry(node.to_owned()).or_default().has_answered_probe = true;
         let Some(mut new) = topology else { return state.mark_up(node) };
         state.note_epoch(node, &new);
         if state.is_replaced(node) {
@@ -321,13 +357,17 @@ impl State {
         }
     }
 
+    fn learners(&self) -> &[u64] {
+        self.topology.as_ref().and_then(|(topology, _)| topology.learners.as_deref()).unwrap_or_default()
+    }
+
     fn members(&self) -> impl Iterator<Item = &(u64, String)> {
         self.topology.iter().flat_map(|(topology, _)| &topology.members)
     }
 
     /// The seeds, followed by the members that are not seeds.
     fn known(&self, seeds: &[String]) -> Vec<String> {
-        let members = self.members().filter_map(|(_, member)| address(member).ok());
+        let members = self.members().filter_map(|(_, member)| Some(Endpoint::parse(member)?.address));
         seeds.iter().cloned().chain(members.filter(|member| !seeds.contains(member))).collect()
     }
 
@@ -394,44 +434,9 @@ impl State {
     }
 }
 
-/// Normalizes an endpoint to `host:port`.
-///
-/// # Errors
-/// Fails if the host or the port is missing or invalid.
-pub fn address(text: &str) -> Result<String, Error> {
-    let plain = text.trim();
-    let plain = plain.strip_prefix("https://").or_else(|| plain.strip_prefix("http://")).unwrap_or(plain);
-    let plain = plain.strip_suffix('/').unwrap_or(plain);
-    let is_address = plain.rsplit_once(':').is_some_and(|(host, port)| {
-        let is_host = !host.is_empty() && !host.contains(|c: char| c.is_whitespace() || "/@?#".contains(c));
-        is_host && port.parse::<u16>().is_ok_and(|port| port > 0)
-    });
-    if is_address {
-        Ok(plain.to_owned())
-    } else {
-        Err(Error::Invalid(format!("an endpoint must be host:port, such as 127.0.0.1:8082, got {text:?}")))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn an_endpoint_is_host_and_port() {
-        for (text, read) in [
-            ("127.0.0.1:8082", "127.0.0.1:8082"),
-            (" http://stock.example:80/ ", "stock.example:80"),
-            ("https://stock.example:443", "stock.example:443"),
-            ("[::1]:8082", "[::1]:8082"),
-        ] {
-            assert_eq!(address(text).unwrap(), read);
-        }
-        for bad in ["", "127.0.0.1", ":8082", "host:0", "host:70000", "ftp://host:1", "a b:1", "host:1/path"]
-        {
-            assert!(address(bad).is_err(), "{bad:?}");
-        }
-    }
 
     fn next(nodes: &Nodes) -> (String, bool) {
         let Target { address, forwards } = nodes.target();
@@ -448,7 +453,7 @@ mod tests {
 
     #[test]
     fn requests_go_to_the_known_leader_and_round_robin_otherwise() {
-        let nodes = Nodes::new(["a:1", "b:2"]).unwrap();
+        let nodes = Nodes::new(["a:1", "b:2"]);
         assert_eq!([next(&nodes).0, next(&nodes).0, next(&nodes).0], ["a:1", "b:2", "a:1"]);
         nodes.redirected("a:1", "c:3".to_owned());
         nodes.failed("a:1");
@@ -459,7 +464,7 @@ mod tests {
 
     #[test]
     fn an_unreachable_leader_is_reached_by_forwarding_until_a_probe_gets_through() {
-        let nodes = Nodes::new(["a:1", "b:2"]).unwrap();
+        let nodes = Nodes::new(["a:1", "b:2"]);
         nodes.unreachable("n2:1");
         nodes.redirected("a:1", "n2:1".to_owned());
         assert_eq!(next(&nodes), ("a:1".to_owned(), true));
@@ -473,7 +478,7 @@ mod tests {
 
     #[test]
     fn a_failed_seed_is_retried_before_addresses_that_never_responded() {
-        let nodes = Nodes::new(["balancer:1"]).unwrap();
+        let nodes = Nodes::new(["balancer:1"]);
         nodes.probed("balancer:1", view(1, 1, 1, &[1, 2, 3]));
         nodes.unreachable("balancer:1");
         assert_eq!(nodes.candidates(), ["balancer:1"]);
@@ -481,7 +486,7 @@ mod tests {
 
     #[test]
     fn members_replace_seeds_but_a_stale_view_or_another_cluster_does_not() {
-        let nodes = Nodes::new(["n1:1"]).unwrap();
+        let nodes = Nodes::new(["n1:1"]);
         nodes.probed("n1:1", view(1, 1, 1, &[1, 4]));
         nodes.probed("n4:1", view(4, 2, 4, &[4, 5, 6]));
         nodes.probed("n1:1", view(1, 1, 1, &[1, 4]));
@@ -493,7 +498,7 @@ mod tests {
 
     #[test]
     fn a_request_fails_over_only_when_a_fresh_probe_names_another_leader() {
-        let (nodes, since) = (Nodes::new(["n1:1", "n2:1", "alias:1"]).unwrap(), Instant::now());
+        let (nodes, since) = (Nodes::new(["n1:1", "n2:1", "alias:1"]), Instant::now());
         nodes.probed("n1:1", view(1, 1, 1, &[1, 2]));
         nodes.probed("alias:1", view(1, 1, 1, &[1, 2]));
         assert!(!nodes.fail_over("n1:1", 1, since) && !nodes.fail_over("alias:1", 1, since), "a slow leader");
@@ -507,7 +512,7 @@ mod tests {
 
     #[test]
     fn a_fenced_cluster_gets_no_requests_even_while_its_successor_is_down() {
-        let nodes = Nodes::new(["n1:1", "n2:1"]).unwrap();
+        let nodes = Nodes::new(["n1:1", "n2:1"]);
         nodes.probed("n1:1", view(1, 9, 1, &[1, 2, 4]));
         nodes.served("n1:1", Some("n1:1"));
         let mut successor = view(4, 1, 4, &[4]).unwrap();
@@ -523,7 +528,7 @@ mod tests {
 
     #[test]
     fn a_long_probe_interval_applies_only_to_nodes_that_respond() {
-        let nodes = Nodes::new(["n1:1", "n2:1"]).unwrap();
+        let nodes = Nodes::new(["n1:1", "n2:1"]);
         let due = || nodes.begin_probes(Duration::ZERO, Duration::MAX, Duration::ZERO);
         assert_eq!(due(), ["n1:1", "n2:1"]);
         nodes.probed("n1:1", view(1, 1, 1, &[1, 2]));
@@ -532,7 +537,7 @@ mod tests {
 
     #[test]
     fn a_node_that_names_a_new_leader_is_probed_despite_a_long_interval() {
-        let nodes = Nodes::new(["n1:1", "n4:1"]).unwrap();
+        let nodes = Nodes::new(["n1:1", "n4:1"]);
         let due = || nodes.begin_probes(Duration::ZERO, Duration::MAX, Duration::ZERO);
         assert_eq!(due(), ["n1:1", "n4:1"]);
         nodes.probed("n1:1", view(1, 1, 1, &[1, 4]));
@@ -541,10 +546,5 @@ mod tests {
         assert_eq!(due(), [""; 0]);
         nodes.served("n4:1", Some("n4:1"));
         assert_eq!(due(), ["n4:1"]);
-    }
-
-    #[test]
-    fn an_empty_endpoint_list_is_rejected() {
-        assert!(matches!(Nodes::new(Vec::<String>::new()), Err(Error::Invalid(_))));
     }
 }

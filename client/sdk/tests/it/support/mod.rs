@@ -78,6 +78,15 @@ impl RecordedRequest {
 pub struct Node {
     pub address: String,
     seen: Arc<Mutex<Vec<RecordedRequest>>>,
+    probes: Arc<Mutex<Probes>>,
+}
+
+/// How a mock node responds to `GET /livez`, and how often it was asked.
+#[derive(Default)]
+struct Probes {
+    topology: Option<Value>,
+    delay: Duration,
+    count: usize,
 }
 
 impl Node {
@@ -102,15 +111,28 @@ impl Node {
     fn serve(listener: TcpListener, address: String, acts: impl IntoIterator<Item = Act>) -> Self {
         let acts = Arc::new(Mutex::new(acts.into_iter().collect::<VecDeque<_>>()));
         let seen = Arc::new(Mutex::new(Vec::new()));
+        let probes = Arc::<Mutex<Probes>>::default();
         tokio::spawn({
+            let probes = probes.clone();
             let seen = seen.clone();
             async move {
                 while let Ok((stream, _)) = listener.accept().await {
-                    tokio::spawn(connection(stream, acts.clone(), seen.clone()));
+                    tokio::spawn(connection(stream, acts.clone(), seen.clone(), probes.clone()));
                 }
             }
         });
-        Self { address, seen }
+        Self { address, seen, probes }
+    }
+
+    /// Responds to further probes with `topology`, after `delay`.
+    pub fn report(&self, topology: Value, delay: Duration) {
+        let mut probes = self.probes.lock().unwrap();
+        probes.topology = Some(topology);
+        probes.delay = delay;
+    }
+
+    pub fn probe_count(&self) -> usize {
+        self.probes.lock().unwrap().count
     }
 
     /// The requests received so far, in order.
@@ -123,12 +145,20 @@ async fn connection(
     mut stream: TcpStream,
     acts: Arc<Mutex<VecDeque<Act>>>,
     seen: Arc<Mutex<Vec<RecordedRequest>>>,
+    probes: Arc<Mutex<Probes>>,
 ) {
     let mut buffer = Vec::new();
     while let Some(request) = read_request(&mut stream, &mut buffer).await {
-        // The client sends liveness probes while a request is slow. They are not recorded and do not advance the script.
+        // Probes are not recorded and do not advance the script.
         if request.path == "/livez" {
-            let _ = stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n").await;
+            let (header, delay) = {
+                let mut probes = probes.lock().unwrap();
+                probes.count += 1;
+                (probes.topology.as_ref().map(|it| format!("holdfast-topology: {it}\r\n")), probes.delay)
+            };
+            tokio::time::sleep(delay).await;
+            let head = format!("HTTP/1.1 200 OK\r\n{}content-length: 0\r\n\r\n", header.unwrap_or_default());
+            let _ = stream.write_all(head.as_bytes()).await;
             continue;
         }
         seen.lock().unwrap().push(request);
