@@ -85,6 +85,11 @@ enum BackupCommand {
 }
 
 impl Backup {
+    /// Whether the command runs until it is stopped.
+    pub const fn is_schedule(&self) -> bool {
+        matches!(self.command, Some(BackupCommand::Schedule(_)))
+    }
+
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         match self.command {
             Some(BackupCommand::Verify { files }) => return verify(files, out).await,
@@ -152,11 +157,12 @@ async fn nodes(client: &Client, chosen: Option<&str>) -> Vec<String> {
     if let Some(node) = chosen {
         return vec![node.to_owned()];
     }
-    let mut asked = crate::cluster::members::discover(client).await;
-    asked.retain(|(_, status)| status.is_ok());
+    let mut asked = crate::cluster::members::discover_live(client).await;
+    if asked.iter().any(|(_, status)| status.is_ok()) {
+        asked.retain(|(_, status)| status.is_ok());
+    }
     asked.sort_by_key(|(_, status)| status.as_ref().is_ok_and(|status| status.role == "LEADER"));
-    let nodes: Vec<String> = asked.into_iter().map(|(node, _)| node).collect();
-    if nodes.is_empty() { client.endpoints().to_vec() } else { nodes }
+    asked.into_iter().map(|(node, _)| node).collect()
 }
 
 /// Tells `node` that its backup is stored, which resets the backup age in its metrics. A failure does not affect the backup.

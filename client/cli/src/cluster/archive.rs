@@ -7,7 +7,7 @@ use holdfast_sdk::api::{ArchiveRange, ArchiveStatus};
 use holdfast_sdk::{Client, Error};
 use serde_json::{Value, json};
 
-use crate::cluster::members::{check_access, discover};
+use crate::cluster::members::{check_access, discover_live};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::tables::table;
@@ -32,7 +32,7 @@ impl MemberArchive {
 
 /// Requests the status of every member's archive. Fails if no member reports one.
 async fn fetch(client: &Client) -> Result<Vec<MemberArchive>, Failure> {
-    let members = discover(client).await;
+    let members = discover_live(client).await;
     check_access(client, &members)?;
     let mut archives = join_all(members.into_iter().map(async |(endpoint, status)| match status {
         Ok(member) => {

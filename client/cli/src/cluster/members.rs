@@ -29,7 +29,18 @@ pub async fn statuses_of(client: &Client, endpoints: &[String]) -> Vec<NodeRespo
 /// A seed that is not a member is left out, unless it belongs to another cluster or to none. If no seed knows a cluster, returns
 /// the seeds.
 pub async fn discover(client: &Client) -> Vec<NodeResponse<Status>> {
-    let mut responses = statuses_of(client, client.endpoints()).await;
+    add_members(client, statuses_of(client, client.endpoints()).await).await
+}
+
+/// Like [`discover`], but without the nodes of a cluster that a standby has replaced. It is for commands that act on the nodes.
+pub async fn discover_live(client: &Client) -> Vec<NodeResponse<Status>> {
+    let mut seeds = statuses_of(client, client.endpoints()).await;
+    let replaced = client.replaced_epochs().await;
+    seeds.retain(|(_, status)| !status.as_ref().is_ok_and(|status| replaced.contains(&status.epoch)));
+    add_members(client, seeds).await
+}
+
+async fn add_members(client: &Client, mut responses: Vec<NodeResponse<Status>>) -> Vec<NodeResponse<Status>> {
     loop {
         let missing = unasked_members(&responses);
         if missing.is_empty() {

@@ -8,7 +8,7 @@ use holdfast_sdk::model::Setting;
 use indicatif::DecimalBytes;
 
 use crate::cluster::ledger_extent::{LedgerExtent, is_unreadable};
-use crate::cluster::members::discover;
+use crate::cluster::members::discover_live;
 use crate::cluster::setting_change::{Change, value_after};
 use crate::output::confirm::Loss;
 use crate::output::failure::Failure;
@@ -115,7 +115,7 @@ async fn archive_loss(
 
 /// The number of records in the archive of the first member that reports it.
 async fn archived_records(client: &Client) -> Option<u64> {
-    for (endpoint, _) in discover(client).await.into_iter().filter(|(_, status)| status.is_ok()) {
+    for (endpoint, _) in discover_live(client).await.into_iter().filter(|(_, status)| status.is_ok()) {
         if let Ok(archive) = client.archive_status_of(&endpoint).await {
             return Some((archive.last + 1).saturating_sub(archive.start));
         }

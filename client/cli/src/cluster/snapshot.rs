@@ -6,7 +6,7 @@ use holdfast_sdk::{Client, Error, Options};
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
-use crate::cluster::members::discover;
+use crate::cluster::members::discover_live;
 use crate::output::Output;
 use crate::output::failure::CliResult;
 use crate::output::tables::{numbers, table};
@@ -18,7 +18,9 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub async fn run(client: &Client, out: &Output, nodes: Vec<String>, options: Options) -> CliResult {
     let nodes = if nodes.is_empty() { default_nodes(client).await } else { nodes };
-    let patient = Client::new(client.endpoints(), Options { call_timeout: SNAPSHOT_TIMEOUT, ..options })?;
+    let scheme = if client.uses_tls() { "https" } else { "http" };
+    let urls = client.endpoints().iter().map(|endpoint| format!("{scheme}://{endpoint}"));
+    let patient = Client::new(urls, Options { call_timeout: SNAPSHOT_TIMEOUT, ..options })?;
     let mut taken: Vec<Value> = Vec::new();
     for node in &nodes {
         let applied = client.status_of(node).await?.applied_index;
@@ -40,7 +42,7 @@ pub async fn run(client: &Client, out: &Output, nodes: Vec<String>, options: Opt
 
 /// The members that are endpoints or reachable from here.
 async fn default_nodes(client: &Client) -> Vec<String> {
-    let mut members = discover(client).await;
+    let mut members = discover_live(client).await;
     members.retain(|(endpoint, status)| status.is_ok() || client.endpoints().contains(endpoint));
     members.into_iter().map(|(endpoint, _)| endpoint).collect()
 }

@@ -56,6 +56,11 @@ struct Acknowledged {
 
 impl Lag {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let sync = self.sync.as_ref().map(|address| client.of([address])).transpose()?;
+        if sync.as_ref().unwrap_or(client).uses_tls() {
+            let reason = "lag reads the feeds over plain HTTP; run it against a test cluster without TLS";
+            return Err(Failure::Check(reason.to_owned()));
+        }
         create_rows(client, ROWS).await?;
         let (mut readers, mut hook) = (JoinSet::new(), None);
         let measured = self.measure(client, &mut readers, &mut hook).await;

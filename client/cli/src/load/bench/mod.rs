@@ -156,8 +156,15 @@ fn check(seen: &Measurements) -> CliResult {
 
 /// Returns all node addresses, with the leader first.
 async fn leader_first(client: &Client) -> Result<Arc<[String]>, Failure> {
-    let leader = status_with_leader(client).await?.leader.map(|leader| leader.http);
-    let others = client.endpoints().iter().filter(|node| Some(*node) != leader.as_ref()).cloned();
+    let status = status_with_leader(client).await?;
+    let leader = status.leader.map(|leader| leader.http);
+    // A raw connection would fail over to the endpoints of a replaced site.
+    let mut others = if client.replaced_epochs().await.is_empty() {
+        client.endpoints().to_vec()
+    } else {
+        status.members.into_iter().map(|member| member.http).collect()
+    };
+    others.retain(|node| Some(node) != leader.as_ref());
     Ok(leader.clone().into_iter().chain(others).collect())
 }
 
