@@ -3,26 +3,25 @@
 
 use std::ffi::OsString;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Parser};
 use holdfast_api::DEFAULT_SILENT_AFTER_SECONDS;
 use holdfast_http::Cors;
 use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manual, wrong};
-use holdfast_process::{Process, read_text, settings};
+use holdfast_process::{Process, settings, survive_hangups};
 use holdfast_sdk::ApiKey;
 use holdfast_sdk::model::StoreId;
 use holdfast_service::settings::{api_key, ca_file, endpoints, http_address};
 use serde::Deserialize;
 
 use crate::hours::{OpeningHours, time_zone};
+use crate::till_keys::TillKeys;
 use crate::tills::config::{Source, load_sources};
 use crate::tills::write_back::WriteBack;
 
 const DEFAULT_ADDRESS: &str = "127.0.0.1:8084";
-/// The shortest key that a till may have. A shorter one could be guessed, because the agent does not limit attempts.
-const MIN_TILL_KEY_BYTES: usize = 16;
 
 /// The Holdfast store agent. It runs in one store, takes the tills' events and answers their stock look-ups, also while the link to
 /// the cluster is down, and delivers every event once the link is up.
@@ -59,7 +58,7 @@ settings! {
     [value_name = "DIR"] dir: PathBuf = "HOLDFAST_AGENT_DIR";
     /// Address to listen on for tills [default: 127.0.0.1:8084]
     [value_name = "ADDRESS"] http: String = "HOLDFAST_AGENT_HTTP";
-    /// Cluster nodes, as a comma-separated list of host:port [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
+    /// Cluster nodes, as a comma-separated list of host:port, or of https:// URLs for TLS [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
     [value_name = "ADDRESSES"] endpoints: String = "HOLDFAST_ENDPOINTS";
     /// File containing the CA certificates of the cluster. Setting it turns on TLS to the cluster
     [value_name = "FILE"] ca: PathBuf = "HOLDFAST_CA";
@@ -114,8 +113,7 @@ pub struct Config {
     pub(crate) endpoints: Vec<String>,
     pub(crate) ca: Option<PathBuf>,
     pub(crate) api_key: Option<ApiKey>,
-    /// Every key that a till may present. Without any, the agent does not authenticate.
-    pub(crate) till_keys: Vec<ApiKey>,
+    pub(crate) till_keys: TillKeys,
     pub(crate) tls: Option<PathBuf>,
     pub(crate) cors: Option<Cors>,
     pub(crate) sources: Vec<Source>,
@@ -139,6 +137,9 @@ impl Config {
 
     fn from_args(args: impl IntoIterator<Item = OsString>) -> Result<Self, ConfigError> {
         let (cli, matches) = parse_with_manual::<Cli>(args)?;
+        if !cli.preview && !cli.repair {
+            survive_hangups();
+        }
         let settings = cli.settings.with_file(&matches)?;
         let task = match (cli.preview, cli.repair) {
             (true, _) => Task::Preview { reads_catalog: settings.endpoints.is_some() },
@@ -154,8 +155,8 @@ impl Config {
         };
         let store = StoreId::new(store).map_err(|error| ConfigError(format!("store: {error}")))?;
         let api_key = api_key(settings.api_key_file.as_deref())?;
-        let mut till_keys = settings.till_key_file.as_deref().map_or(Ok(Vec::new()), till_keys)?;
-        till_keys.extend(api_key.clone());
+        let till_keys =
+            TillKeys::open(api_key.as_ref(), settings.till_key_file.as_deref()).map_err(ConfigError)?;
         let any = settings.insecure_listen_any || settings.tls.is_some();
         let http = http_address(settings.http.as_deref().unwrap_or(DEFAULT_ADDRESS), DEFAULT_ADDRESS, any)?;
         if !http.ip().is_loopback() && till_keys.is_empty() && !settings.insecure_listen_any {
@@ -198,19 +199,6 @@ impl Config {
             dir,
         })
     }
-}
-
-fn till_keys(path: &Path) -> Result<Vec<ApiKey>, ConfigError> {
-    let invalid = |why: String| ConfigError(format!("till_key_file: {}: {why}", path.display()));
-    let text = read_text(path).map_err(|error| invalid(error.to_string()))?;
-    let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
-    let keys: Vec<ApiKey> = lines.map(ApiKey::new).collect();
-    if keys.is_empty() || keys.iter().any(|key| key.len() < MIN_TILL_KEY_BYTES) {
-        return Err(invalid(format!(
-            "expected keys of at least {MIN_TILL_KEY_BYTES} characters, one per line; `openssl rand -hex 24` makes one"
-        )));
-    }
-    Ok(keys)
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@
 //! | `status` | what `GET /status` and `GET /metrics` report |
 //! | `app` | the state that the modules above share |
 //! | `config` | the settings |
+//! | `till_keys` | the keys that tills may present |
 //! | `tills` | reads rows from the tills' files and databases, and maps them to events |
 //! | `storage` | the outbox, and the view that is derived from it and from the feed |
 //!
@@ -31,6 +32,7 @@ mod status;
 mod storage;
 #[cfg(test)]
 mod tests;
+mod till_keys;
 mod tills;
 mod write_back;
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use holdfast_http::{Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
 use holdfast_process::{Outcome, ShutdownSignal, write_stdout};
 use holdfast_sdk::{Client, Options};
-use holdfast_service::certificates;
+use holdfast_service::{certificates, watch_api_key, watch_secret};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot, watch};
 use tokio::task::JoinSet;
@@ -63,6 +63,8 @@ async fn preview(config: &Config, reads_catalog: bool) -> Result<String, String>
 async fn serve_store(config: Config) -> Result<Outcome, String> {
     let _lock = DirectoryLock::take(&config.dir)?;
     let listener = listen(config.http)?;
+    watch_api_key(config.api_key.as_ref());
+    watch_secret("till keys", config.till_keys.file.as_ref());
     let tls = certificates(config.tls.as_deref())?;
     let mut shutdown = ShutdownSignal::new(config.process.stop_when_stdin_closes)
         .map_err(|error| format!("cannot install signal handlers: {error}"))?;

@@ -1,13 +1,23 @@
-//! Chooses the API key from the global flags and their environment variables.
+//! Chooses the API key from the global flags and their environment variables, and keeps a key file current.
 
+use std::io::{IsTerminal, stderr, stdin, stdout};
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
-use holdfast_sdk::ApiKey;
+use holdfast_process::print_stderr;
+use holdfast_sdk::{ApiKey, SecretFile};
+use serde_json::json;
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::time::{sleep, timeout};
 
+use crate::output::Output;
 use crate::output::failure::Failure;
+
+/// How often a command that is still running reads its key file.
+const RELOAD_INTERVAL: Duration = Duration::from_secs(2);
 
 // These do not use clap's `conflicts_with`, which also counts values from the environment.
 #[derive(Args)]
@@ -16,8 +26,8 @@ struct KeyFlags {
     /// arguments
     #[arg(long, global = true, env = "HOLDFAST_API_KEY", hide_env_values = true, value_name = "KEY")]
     api_key: Option<String>,
-    /// File containing the API key. Either flag overrides both variables, and HOLDFAST_API_KEY overrides
-    /// HOLDFAST_API_KEY_FILE
+    /// File containing the API key, which is reloaded when it changes. Either flag overrides both variables, and
+    /// HOLDFAST_API_KEY overrides HOLDFAST_API_KEY_FILE
     #[arg(long, global = true, env = "HOLDFAST_API_KEY_FILE", value_name = "FILE")]
     api_key_file: Option<PathBuf>,
 }
@@ -31,20 +41,57 @@ pub enum KeySource {
 }
 
 impl KeySource {
+    /// Whether SIGHUP can only be a request to reload: there is a key file, and no terminal that could hang up.
+    pub fn is_unattended_file(&self) -> bool {
+        matches!(self, Self::File(_))
+            && !(stdin().is_terminal() || stdout().is_terminal() || stderr().is_terminal())
+    }
+
+    /// Returns the key. A task reloads its file, if it has one, and with `is_daemon` also does so on SIGHUP.
+    pub fn follow(&self, out: &Output, is_daemon: bool) -> Result<Option<ApiKey>, Failure> {
+        let key = self.read()?;
+        if let Some(file) = key.as_ref().and_then(ApiKey::file) {
+            tokio::spawn(reload(file.clone(), *out, is_daemon));
+        }
+        Ok(key)
+    }
+
     /// Returns the key, reading its file if necessary.
     pub fn read(&self) -> Result<Option<ApiKey>, Failure> {
         match self {
             Self::None => Ok(None),
             Self::Key(key) => Ok(Some(key.clone())),
             Self::File(path) => {
-                let text = holdfast_process::read_text(path).map_err(|error| {
+                let key = ApiKey::from_file(path).map_err(|error| {
                     let fix =
                         "set --api-key-file or HOLDFAST_API_KEY_FILE to a readable file with the API key";
                     Failure::file(path, &format!("{error}; {fix}"))
                 })?;
-                Ok(Some(ApiKey::new(&text)))
+                Ok(Some(key))
             }
         }
+    }
+}
+
+/// Warns once for each reason why the file cannot be used. The daemons' watcher would log, and take SIGHUP from every command.
+async fn reload(file: SecretFile, out: Output, is_daemon: bool) {
+    let mut hangups = is_daemon.then(|| signal(SignalKind::hangup())).and_then(Result::ok);
+    let mut reported = None;
+    loop {
+        match &mut hangups {
+            Some(hangups) => _ = timeout(RELOAD_INTERVAL, hangups.recv()).await,
+            None => sleep(RELOAD_INTERVAL).await,
+        }
+        let failure = file.reload().err();
+        if let Some(reason) = failure.as_ref().filter(|_| failure != reported) {
+            let warning = format!("the new API key cannot be used, and the old one stays: {reason}");
+            if out.is_json() {
+                print_stderr(json!({"warning": warning}));
+            } else {
+                out.note(&format!("warning: {warning}"));
+            }
+        }
+        reported = failure;
     }
 }
 

@@ -95,7 +95,7 @@ pub struct OidcSettings {
 /// How to reach the cluster. There is no API key, because every request has its viewer's.
 #[derive(Debug, Clone)]
 pub struct Cluster {
-    /// The nodes, each as `host:port`.
+    /// The nodes, each as `host:port` or a URL. Jobs get them unchanged, so that `https://` applies to them too.
     pub endpoints: Vec<String>,
     /// The CA certificates that verify the nodes.
     pub ca: Option<PathBuf>,

@@ -9,8 +9,8 @@ use holdfast_http::{
 };
 use holdfast_process::{ShutdownSignal, log_to_stderr};
 use holdfast_sdk::Client;
-use holdfast_service::certificates;
 use holdfast_service::settings::http_address;
+use holdfast_service::{certificates, watch_secret};
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
@@ -33,6 +33,7 @@ pub async fn run(settings: Settings, cluster: Cluster, program: PathBuf) -> Resu
         http_address(&settings.http, "127.0.0.1:8086", is_any_allowed).map_err(|error| error.to_string())?;
     let tls = certificates(settings.tls.as_deref())?;
     let provider = Provider::new(&settings.oidc)?;
+    watch_secret("OIDC client secrets", provider.as_ref().and_then(|provider| provider.secret.as_ref()));
     let client = Client::new(&cluster.endpoints, cluster.options()).map_err(|error| error.to_string())?;
     client.track_membership();
     let mut shutdown = ShutdownSignal::new(settings.stop_when_stdin_closes)

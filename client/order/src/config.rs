@@ -50,7 +50,7 @@ settings! {
 
     /// Address for clients [default: 127.0.0.1:8081]
     [value_name = "ADDRESS"] http: String = "HOLDFAST_ORDER_HTTP";
-    /// Nodes of the cluster, host:port, separated by commas
+    /// Nodes of the cluster, as host:port or as https:// URLs for TLS, separated by commas
     /// [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
     [value_name = "ADDRESSES"] endpoints: String = "HOLDFAST_ENDPOINTS";
     /// File containing the CA certificates of the cluster. Setting it turns on TLS to the cluster

@@ -3,12 +3,13 @@
 use std::process::ExitCode;
 
 use holdfast_order::{Config, run};
-use holdfast_process::run_process;
+use holdfast_process::{run_process, survive_hangups};
 
 /// HTTP handling makes many small allocations, which mimalloc serves quickly.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
+    survive_hangups();
     run_process("holdfast-order", Config::from_env(), |config| &config.process, run)
 }

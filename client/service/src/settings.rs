@@ -3,8 +3,8 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use holdfast_process::read_pem;
 use holdfast_process::settings::{ConfigError, listen_address, wrong};
-use holdfast_process::{read_pem, read_text};
 use holdfast_sdk::ApiKey;
 
 /// Parses the `http` setting, the address to listen on. A non-loopback address is accepted only if `any` is true.
@@ -52,8 +52,8 @@ pub fn ca_file(name: &str, file: Option<&Path>) -> Result<Option<PathBuf>, Confi
 pub fn api_key(file: Option<&Path>) -> Result<Option<ApiKey>, ConfigError> {
     const FIX: &str = "set --api-key-file to a readable file with a secret from `holdfast key create`";
     let Some(path) = file else { return Ok(None) };
-    match read_text(path) {
-        Ok(text) if !text.trim().is_empty() => Ok(Some(ApiKey::new(&text))),
+    match ApiKey::from_file(path) {
+        Ok(key) if !key.is_empty() => Ok(Some(key)),
         Ok(_) => wrong(format!("api_key_file: {} is empty; {FIX}", path.display())),
         Err(error) => wrong(format!("api_key_file: cannot read {}: {error}; {FIX}", path.display())),
     }

@@ -44,7 +44,7 @@ settings! {
     [value_name = "DIR"] dir: PathBuf = "HOLDFAST_SYNC_DIR";
     /// Address to listen on for clients [default: 127.0.0.1:8083]
     [value_name = "ADDRESS"] http: String = "HOLDFAST_SYNC_HTTP";
-    /// Cluster nodes, as a comma-separated list of host:port [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
+    /// Cluster nodes, as a comma-separated list of host:port, or of https:// URLs for TLS [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
     [value_name = "ADDRESSES"] endpoints: String = "HOLDFAST_ENDPOINTS";
     /// File containing the CA certificates of the cluster. Setting it turns on TLS to the cluster
     [value_name = "FILE"] ca: PathBuf = "HOLDFAST_CA";

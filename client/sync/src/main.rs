@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use holdfast_process::run_process;
+use holdfast_process::{run_process, survive_hangups};
 use holdfast_sync::{Config, run};
 
 /// HTTP handling makes many small allocations, which mimalloc serves quickly.
@@ -10,5 +10,6 @@ use holdfast_sync::{Config, run};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
+    survive_hangups();
     run_process("holdfast-sync", Config::from_env(), |config| &config.process, run)
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
-use holdfast_service::certificates;
+use holdfast_service::{certificates, watch_api_key};
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::timeout;
@@ -40,6 +40,7 @@ pub async fn run(config: Config) -> Outcome {
         Ok(listener) => listener,
         Err(error) => return Outcome::CannotStart(error),
     };
+    watch_api_key(config.api_key.as_ref());
     let tls = match certificates(config.tls.as_deref()) {
         Ok(tls) => tls,
         Err(error) => return Outcome::CannotStart(error),

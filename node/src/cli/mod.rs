@@ -57,6 +57,7 @@ impl Parsed {
         if cli.command.is_some() {
             return Ok(Self { command: cli.command, config: None });
         }
+        holdfast_process::survive_hangups();
         Ok(Self { command: None, config: Some(Config::new(cli.settings.with_file(&matches)?)?) })
     }
 }

@@ -45,7 +45,8 @@ pub async fn has_version_8(app: &App, epoch: &Epoch) -> Result<bool, Problem> {
             // A follower may lag. A gateway that hides the route must not stop delivery.
             Ok(_) => has_response = true,
             Err(Error::Refused(problem))
-                if !problem.retryable && problem.code != ErrorCode::CursorOtherEpoch =>
+                if !problem.retryable
+                    && !matches!(problem.code, ErrorCode::CursorOtherEpoch | ErrorCode::Unauthenticated) =>
             {
                 has_response = true;
             }

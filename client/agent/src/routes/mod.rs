@@ -18,7 +18,6 @@ use holdfast_http::query::id;
 use holdfast_http::response::problem;
 use holdfast_http::with_problems;
 use holdfast_sdk::model::StoreId;
-use sha2::{Digest, Sha256};
 
 use crate::app::App;
 
@@ -49,10 +48,8 @@ async fn authenticate(State(app): State<App>, request: Request, next: Next) -> R
     let presented = header
         .and_then(|text| text.split_once(' '))
         .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
-    // Comparing hashes takes the same time however much of a key is right.
-    let presented = presented.map(|(_, key)| Sha256::digest(key.trim()));
     let keys = &app.config.till_keys;
-    if keys.is_empty() || keys.iter().any(|key| Some(Sha256::digest(key.as_bytes())) == presented) {
+    if keys.is_empty() || presented.is_some_and(|(_, key)| keys.contains(key)) {
         return next.run(request).await;
     }
     let detail =

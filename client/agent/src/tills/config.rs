@@ -9,6 +9,7 @@ use holdfast_files::FormatArgs;
 use holdfast_process::read_text;
 use serde::Deserialize;
 
+use super::database::password::Password;
 use super::database::{Server, command, mysql, postgres};
 use super::mapping::{Mapping, MappingSettings};
 use super::row::Quantities;
@@ -206,10 +207,8 @@ impl Table {
         self.database(server).map(Origin::Database)
     }
 
-    fn password(&self, dir: &Path) -> Result<Option<String>, String> {
-        let Some(path) = self.password_file.as_ref().map(|file| dir.join(file)) else { return Ok(None) };
-        let text = read_text(&path).map_err(|error| format!("password_file: {}: {error}", path.display()))?;
-        Ok(Some(text.trim_end_matches(['\r', '\n']).to_owned()))
+    fn password(&self, dir: &Path) -> Result<Option<Password>, String> {
+        self.password_file.as_ref().map(|file| Password::open(&dir.join(file))).transpose()
     }
 
     fn folder(&self, path: PathBuf) -> Result<Folder, String> {

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use axum::extract::{Request, State};
 use holdfast_http::response::{HandlerResult, json};
+use holdfast_process::SecretFile;
 use holdfast_sdk::api::{ErrorCode, Problem};
 use holdfast_sdk::model::Description;
 use openidconnect::core::{CoreAuthenticationFlow, CoreClient, CoreIdTokenClaims, CoreTokenResponse};
@@ -45,7 +46,7 @@ type Client = CoreClient<
 pub struct Provider {
     issuer: IssuerUrl,
     client_id: ClientId,
-    secret: Option<ClientSecret>,
+    pub secret: Option<SecretFile>,
     public_url: Url,
     http: reqwest::Client,
     discovered: Mutex<Option<(Instant, ProviderMetadataWithLogout)>>,
@@ -60,14 +61,11 @@ impl Provider {
         };
         let issuer = IssuerUrl::new(issuer.clone()).ok().filter(|issuer| is_confidential(issuer.url()));
         let issuer = issuer.ok_or("--oidc-issuer must be an https URL, or an http URL on loopback")?;
-        let secret =
-            settings.oidc_client_secret_file.as_deref().map(|path| match holdfast_process::read_text(path) {
-                Ok(text) if !text.trim().is_empty() => Ok(ClientSecret::new(text.trim().to_owned())),
-                Ok(_) => Err(format!("--oidc-client-secret-file: {} is empty", path.display())),
-                Err(error) => {
-                    Err(format!("--oidc-client-secret-file: cannot read {}: {error}", path.display()))
-                }
-            });
+        let secret = settings.oidc_client_secret_file.as_deref().map(|path| match SecretFile::open(path) {
+            Ok(file) if !file.text().trim().is_empty() => Ok(file),
+            Ok(_) => Err(format!("--oidc-client-secret-file: {} is empty", path.display())),
+            Err(error) => Err(format!("--oidc-client-secret-file: cannot read {}: {error}", path.display())),
+        });
         let tls = holdfast_tls::external_client_config(settings.oidc_ca.as_deref());
         let http = reqwest::Client::builder()
             .use_preconfigured_tls(tls.map_err(|error| format!("--oidc-ca: {error}"))?)
@@ -100,7 +98,7 @@ impl Provider {
         let client = CoreClient::from_provider_metadata(
             self.metadata(max_age).await?,
             self.client_id.clone(),
-            self.secret.clone(),
+            self.secret.as_ref().map(|file| ClientSecret::new(file.text().trim().to_owned())),
         );
         Ok(client.set_redirect_uri(RedirectUrl::from_url(redirect)))
     }

@@ -2,6 +2,7 @@
 
 pub mod command;
 pub mod mysql;
+pub mod password;
 pub mod postgres;
 mod sql;
 mod sqlite;

@@ -8,6 +8,7 @@ use mysql_async::prelude::Queryable;
 use mysql_async::{Column, Conn, Opts, OptsBuilder, Row, SslOpts};
 use serde_json::Value;
 
+use super::password::Password;
 use super::sql::{Dialect, IDLE_WRITE_SECONDS, QUERY_TIMEOUT, at_most_one, binary, is_key, number};
 use crate::tills::mapping::Fields;
 
@@ -21,17 +22,23 @@ const BINARY_CHARACTER_SET: u16 = 63;
 const UNKNOWN_VARIABLE: u16 = 1193;
 
 #[derive(Clone)]
-pub struct Settings(Opts);
+pub struct Settings {
+    options: Opts,
+    password: Option<Password>,
+}
 
 /// The library's own implementation prints the password.
 impl fmt::Debug for Settings {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.debug_struct("Settings").field("host", &self.0.ip_or_hostname()).finish_non_exhaustive()
+        formatter
+            .debug_struct("Settings")
+            .field("host", &self.options.ip_or_hostname())
+            .finish_non_exhaustive()
     }
 }
 
 impl Settings {
-    pub fn new(url: &str, password: Option<String>, ca: Option<PathBuf>) -> Result<Self, String> {
+    pub fn new(url: &str, password: Option<Password>, ca: Option<PathBuf>) -> Result<Self, String> {
         let url = url.strip_prefix("mariadb:").map_or_else(|| url.to_owned(), |rest| format!("mysql:{rest}"));
         // The library's message can quote a part of a password that is not percent-encoded.
         let options = Opts::from_url(&url).map_err(|_| {
@@ -45,13 +52,16 @@ impl Settings {
             }
             None => options.ssl_opts().map(|_| SslOpts::default()),
         };
-        let password = password.or_else(|| options.pass().map(str::to_owned));
-        let builder = OptsBuilder::from_opts(options).pass(password).ssl_opts(tls);
-        Ok(Self(builder.prefer_socket(false).client_found_rows(true).into()))
+        let builder = OptsBuilder::from_opts(options).ssl_opts(tls);
+        Ok(Self { options: builder.prefer_socket(false).client_found_rows(true).into(), password })
     }
 
     pub(super) async fn connect(&self) -> Result<Connection, String> {
-        let mut connection = Connection(Conn::new(self.0.clone()).await.map_err(describe)?);
+        let mut options = OptsBuilder::from_opts(self.options.clone());
+        if let Some(password) = &self.password {
+            options = options.pass(Some(password.current()));
+        }
+        let mut connection = Connection(Conn::new(options).await.map_err(describe)?);
         // Each product runs only the comment that has its own time limit. Lock timeouts are in whole seconds.
         let setup = format!(
             "SET NAMES utf8mb4; SET autocommit = 1, innodb_lock_wait_timeout = 1 \

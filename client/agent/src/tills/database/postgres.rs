@@ -10,6 +10,7 @@ use tokio_postgres::config::SslMode;
 use tokio_postgres::{Client, Config, NoTls, SimpleQueryMessage};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
+use super::password::Password;
 use super::sql::{Dialect, IDLE_WRITE_SECONDS, LOCK_TIMEOUT, QUERY_TIMEOUT, at_most_one, number};
 use crate::tills::mapping::Fields;
 
@@ -22,11 +23,12 @@ pub(super) const PERMISSION_WARNINGS: &str = "
 #[derive(Debug, Clone)]
 pub struct Settings {
     config: Config,
+    password: Option<Password>,
     ca: Option<PathBuf>,
 }
 
 impl Settings {
-    pub fn new(url: &str, password: Option<String>, ca: Option<PathBuf>) -> Result<Self, String> {
+    pub fn new(url: &str, password: Option<Password>, ca: Option<PathBuf>) -> Result<Self, String> {
         let invalid = |error| {
             format!("postgres must be a URL such as postgres://USER@HOST/DATABASE: {}", describe(&error))
         };
@@ -37,26 +39,27 @@ impl Settings {
         let modes = ["sslmode=verify-full", "sslmode='verify-full'", "sslmode=verify-ca"];
         let url = modes.iter().fold(url.to_owned(), |url, mode| url.replace(mode, "sslmode=require"));
         let mut config: Config = url.parse().map_err(invalid)?;
-        if let Some(password) = password {
-            config.password(password);
-        }
         // TLS without a check of the certificate would protect nothing, so it is used only where it is asked for.
         let uses_tls = ca.is_some() || config.get_ssl_mode() == SslMode::Require;
         config
             .ssl_mode(if uses_tls { SslMode::Require } else { SslMode::Disable })
             .application_name("holdfast-agent");
-        Ok(Self { config, ca })
+        Ok(Self { config, password, ca })
     }
 
     pub(super) async fn connect(&self) -> Result<Connection, String> {
-        if self.config.get_ssl_mode() == SslMode::Disable {
-            let (client, socket) = self.config.connect(NoTls).await.map_err(|error| describe(&error))?;
+        let mut config = self.config.clone();
+        if let Some(password) = &self.password {
+            config.password(password.current());
+        }
+        if config.get_ssl_mode() == SslMode::Disable {
+            let (client, socket) = config.connect(NoTls).await.map_err(|error| describe(&error))?;
             return Ok(Connection { client, task: tokio::spawn(socket) });
         }
         let tls = holdfast_tls::external_client_config(self.ca.as_deref())
             .map_err(|error| format!("ca: {error}"))?;
         let (client, socket) =
-            self.config.connect(MakeRustlsConnect::new(tls)).await.map_err(|error| describe(&error))?;
+            config.connect(MakeRustlsConnect::new(tls)).await.map_err(|error| describe(&error))?;
         Ok(Connection { client, task: tokio::spawn(socket) })
     }
 }
