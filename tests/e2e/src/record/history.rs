@@ -9,12 +9,13 @@ mod order_changes;
 mod shop_floor;
 mod supply;
 mod version_6_defects;
+mod version_8;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
 use holdfast_kit::{Http, eventually};
-use holdfast_model::{ARCHIVE_VERSION, SHOP_FLOOR_VERSION, UtcMillis};
+use holdfast_model::{ARCHIVE_VERSION, SHOP_FLOOR_VERSION, UtcMillis, VERSION_8};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -68,7 +69,15 @@ impl History {
                 ["/catalog", "/stocktakes", "/heartbeats", "/oversold", "/orders?status=READY_TO_PICK"];
             history.reads.extend(lists.map(str::to_owned));
         }
+        if history.has_version_8() {
+            let lists = ["/inventory", "/scale-labels", "/stocktakes?submitted=true"];
+            history.reads.extend(lists.map(str::to_owned));
+        }
         history
+    }
+
+    pub const fn has_version_8(&self) -> bool {
+        self.model_version >= VERSION_8
     }
 
     /// Whether the release has model version 7.
@@ -106,6 +115,9 @@ impl History {
         }
         if self.has_shop_floor() {
             self.order_changes().await;
+            if self.has_version_8() {
+                self.version_8().await;
+            }
             self.shop_floor().await;
         }
         if self.model_version == 6 {

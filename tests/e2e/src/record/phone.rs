@@ -5,6 +5,7 @@ use std::path::Path;
 use holdfast_kit::compat::delivered_state;
 use holdfast_kit::compat::phone::{STORAGE, export, wait_for_delivery};
 use holdfast_kit::{Browser, Http, eventually, scan_script};
+use holdfast_model::VERSION_8;
 use serde_json::json;
 
 use super::OFFLINE_CLOCK_MS;
@@ -32,7 +33,14 @@ pub(super) async fn record(bin: &Path, out: &Path) {
     );
     browser.run_in_every_page(&set_clock).await;
     browser.reload().await;
-    work_offline(&Page(&browser)).await;
+    let page = Page(&browser);
+    page.shows("#store-live", "Offline").await;
+    if model_version.as_u64() >= Some(VERSION_8.into()) {
+        page.click("#store-staff").await;
+        page.fill("staff", "José").await;
+        page.save().await;
+    }
+    work_offline(&page).await;
     std::fs::write(recording.dir().join(STORAGE), export(&browser).await).expect("the storage is written");
 
     recording.restart_node().await;
@@ -59,7 +67,6 @@ async fn open_store(node: &Http) {
 }
 
 async fn work_offline(page: &Page<'_>) {
-    page.shows("#store-live", "Offline").await;
     for (item, action, field, text) in [
         ("COUNTED", "count", "counted", "17"),
         ("WASTED", "waste", "qty", "2"),

@@ -93,7 +93,7 @@ fn balances_in(page: &Value) -> Value {
 pub async fn delivered_state(node: &Http) -> Value {
     let mut state = json!({"balances": balances(node).await});
     for (path, list, fields) in [
-        ("/movements?after=0", "movements", &["kind", "storeId", "itemId", "eventId", "actor"][..]),
+        ("/movements?after=0", "movements", &["kind", "storeId", "itemId", "eventId", "actor", "staff"][..]),
         ("/dead-letters", "deadLetters", &["deadLetterId"]),
         ("/stocktakes", "stocktakes", &["stocktakeId", "reference", "tallies"]),
     ] {

@@ -1,4 +1,4 @@
-//! This build's store view opens the copy that the one of release 0.3 has stored, and delivers its work exactly once.
+//! This build's store view opens the copy that a released one has stored, and delivers its work exactly once.
 
 use holdfast_kit::Browser;
 use holdfast_kit::compat::fixture::Fixture;
@@ -14,9 +14,28 @@ const COPY_SUMMARY: &str = "import('/dashboard/store-copy.js').then(({copy: {row
     arguments[0]([rows.size, lists.orders[0].reference, lists.transfers[0].reference].join()));";
 
 #[tokio::test]
-async fn an_upgraded_page_delivers_the_queue_of_a_phone() {
+async fn a_page_upgraded_from_0bb03c7_delivers_the_queue_of_a_phone() {
+    deliver_at_the_recorded_version("0bb03c7").await;
+}
+
+#[tokio::test]
+async fn a_page_upgraded_from_dc21c3a_delivers_the_queue_of_a_phone() {
+    deliver_at_the_recorded_version("dc21c3a").await;
+}
+
+#[tokio::test]
+async fn the_queue_of_a_phone_of_0bb03c7_is_delivered_whole_at_the_newest_model_version() {
+    deliver_at_the_newest_version("0bb03c7").await;
+}
+
+#[tokio::test]
+async fn the_queue_of_a_phone_of_dc21c3a_is_delivered_whole_at_the_newest_model_version() {
+    deliver_at_the_newest_version("dc21c3a").await;
+}
+
+async fn deliver_at_the_recorded_version(commit: &str) {
     let Some(browser) = Browser::start().await else { return };
-    let fixture = Fixture::unpack(&fixture_dir("0bb03c7/phone"));
+    let fixture = Fixture::unpack(&fixture_dir(commit).join("phone"));
     let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
     browser.run_in_every_page(HOLD_REQUESTS).await;
     phone::open(&browser, &cluster.nodes[0].http_address, fixture.dir()).await;
@@ -29,12 +48,11 @@ async fn an_upgraded_page_delivers_the_queue_of_a_phone() {
     cluster.audit().await;
 }
 
-#[tokio::test]
-async fn the_queue_of_a_phone_is_delivered_whole_at_model_version_8() {
+async fn deliver_at_the_newest_version(commit: &str) {
     let Some(browser) = Browser::start().await else { return };
-    let fixture = Fixture::unpack(&fixture_dir("0bb03c7/phone"));
+    let fixture = Fixture::unpack(&fixture_dir(commit).join("phone"));
     let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
-    node.post("/cluster/model-version", json!({"to": 8})).await.expect(200);
+    node.post("/cluster/model-version", json!({})).await.expect(200);
     phone::open(&browser, &cluster.nodes[0].http_address, fixture.dir()).await;
     phone::wait_for_delivery(&browser).await;
     let delivered = delivered_state(&node).await;

@@ -1,4 +1,4 @@
-//! This build's agent delivers the events that the one of release 0.3 has stored, exactly once.
+//! This build's agent delivers the events that a released one has stored, exactly once.
 
 use holdfast_kit::compat::fixture::Fixture;
 use holdfast_kit::compat::json::assert_contains;
@@ -8,8 +8,17 @@ use holdfast_kit::scenario::upgrade::{check_model_version, fixture_dir, start};
 use super::stored_data::{check_retries, raise_model_version};
 
 #[tokio::test]
-async fn an_upgraded_agent_delivers_its_pending_events_and_books_nothing_again() {
-    let fixture = Fixture::unpack(&fixture_dir("0bb03c7/agent"));
+async fn an_agent_upgraded_from_0bb03c7_delivers_its_pending_events_and_books_nothing_again() {
+    upgrade_agent("0bb03c7").await;
+}
+
+#[tokio::test]
+async fn an_agent_upgraded_from_dc21c3a_delivers_its_pending_events_and_books_nothing_again() {
+    upgrade_agent("dc21c3a").await;
+}
+
+async fn upgrade_agent(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit).join("agent"));
     let (dir, expected, cluster) = (fixture.dir(), &fixture.expected, fixture.prepare_cluster());
     assert_eq!(agent::preview(&current_bin(), dir), expected["preview"], "the sources' events have changed");
     let mut process = agent::with_sources(dir, &cluster);

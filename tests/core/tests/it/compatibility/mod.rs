@@ -20,6 +20,10 @@ mod sdk_program_6adace1;
 #[path = "../../../../fixtures/0bb03c7/sdk_program.rs"]
 mod sdk_program_0bb03c7;
 
+#[allow(deprecated)]
+#[path = "../../../../fixtures/dc21c3a/sdk_program.rs"]
+mod sdk_program_dc21c3a;
+
 use std::error::Error;
 use std::path::Path;
 
@@ -32,7 +36,7 @@ use holdfast_kit::{ADMIN_KEY, Cluster, WAIT_LIMIT};
 async fn the_public_interface_has_no_breaking_change_since_any_release() {
     let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts");
     let current = Surface::capture(&current_bin(), &scripts).await;
-    for release in ["42a3f96", "6adace1", "0bb03c7"] {
+    for release in ["42a3f96", "6adace1", "0bb03c7", "dc21c3a"] {
         let changes = current.breaking_changes(&Surface::read(&fixture_dir(release)));
         assert!(
             changes.is_empty(),
@@ -55,6 +59,11 @@ async fn a_program_written_against_the_sdk_of_6adace1_runs_unchanged() {
 #[tokio::test]
 async fn a_program_written_against_the_sdk_of_0bb03c7_runs_unchanged() {
     run_on_a_new_cluster(sdk_program_0bb03c7::run).await;
+}
+
+#[tokio::test]
+async fn a_program_written_against_the_sdk_of_dc21c3a_runs_unchanged() {
+    run_on_a_new_cluster(sdk_program_dc21c3a::run).await;
 }
 
 async fn run_on_a_new_cluster(program: impl AsyncFnOnce(Vec<String>, &str) -> Result<(), Box<dyn Error>>) {

@@ -40,6 +40,7 @@ releases! {
     written_by_42a3f96 = "42a3f96",
     written_by_6adace1 = "6adace1",
     written_by_0bb03c7 = "0bb03c7",
+    written_by_dc21c3a = "dc21c3a",
 }
 
 async fn data_directory(commit: &str) {

@@ -112,10 +112,7 @@ impl History {
             let stocktake = self.tallied_stocktake(scope).await;
             self.act(&self.row("TAKE-1"), "sale", json!({"qty": 1})).await;
             self.unkeyed(&format!("{stocktake}/post"), json!({"uncounted": uncounted})).await;
-            eventually("the stocktake is posted", || async {
-                (self.read(&stocktake).await["status"] == "POSTED").then_some(())
-            })
-            .await;
+            self.wait_until_posted(&stocktake).await;
         }
         let cancelled = self.tallied_stocktake(json!({})).await;
         self.unkeyed(&format!("{cancelled}/cancel"), json!({})).await;
@@ -127,8 +124,12 @@ impl History {
     async fn heartbeats(&mut self) {
         let silent = format!("/stores/{}/heartbeat", self.other_store());
         for (agent, age_minutes, backlog) in [("a", 60, 2), ("b", 0, 0), ("a", 60, 5)] {
-            let body = json!({"agentId": agent, "completeThrough": minutes_ago(age_minutes), "backlog": backlog,
+            let mut body = json!({"agentId": agent, "completeThrough": minutes_ago(age_minutes), "backlog": backlog,
                 "silentAfterSeconds": 600});
+            if self.has_version_8() {
+                body["checkpoint"] = json!("outbox 17");
+                body["warning"] = json!("the export has stopped");
+            }
             self.post(&silent, body).await;
         }
         self.hold(json!({"lines": [self.group_line("DATED", 1)], "liveOnly": true})).await;
@@ -219,8 +220,15 @@ impl History {
         stocktake
     }
 
+    pub(super) async fn wait_until_posted(&self, stocktake: &str) {
+        eventually("the stocktake is posted", || async {
+            (self.read(stocktake).await["status"] == "POSTED").then_some(())
+        })
+        .await;
+    }
+
     /// Prefixes a name that must be unique in the cluster with the current store.
-    fn own(&self, name: &str) -> String {
+    pub(super) fn own(&self, name: &str) -> String {
         format!("{}-{name}", self.store)
     }
 }
