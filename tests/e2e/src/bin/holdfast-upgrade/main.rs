@@ -85,7 +85,7 @@ async fn upgrade(released: &Path) -> String {
         deferred.expect_refusal(&leader).await;
     }
     let mut harmful_cancel = None;
-    if release.has_shop_floor() {
+    if release.strands_units() {
         step("an upgraded leader refuses the cancellation that would corrupt the released nodes");
         leader
             .post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 0}))

@@ -30,4 +30,9 @@ impl Release {
     pub const fn has_shop_floor(self) -> bool {
         self.model_version >= SHOP_FLOOR_VERSION
     }
+
+    /// Whether cancelling a transfer can book its units onto a removed row. That takes a reversal, and version 8 corrects it.
+    pub const fn strands_units(self) -> bool {
+        self.model_version == SHOP_FLOOR_VERSION
+    }
 }
