@@ -67,6 +67,8 @@ impl Inventory {
     /// The number of hold lines and payments in the hold or order that a command refers to. `made` counts, by hold or order id,
     /// those that earlier commands of the batch will create.
     fn referenced_lines(&self, command: &Command, made: &mut BTreeMap<Uuid, usize>) -> usize {
+        // The nil id stands for one that the node has yet to generate, so no two commands share it.
+        made.remove(&Uuid::nil());
         let properties = command.properties();
         let lines = properties.lines.unwrap_or_default().len() + command.sourced_lines().len();
         let lines = lines
@@ -118,7 +120,7 @@ impl Inventory {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Entry, ItemId, Line, Quantity, StoreId};
+    use crate::{Checkout, Entry, FulfillmentMode, Goods, ItemId, Line, OrderId, Quantity, StoreId};
 
     const LINES: usize = 1000;
 
@@ -132,6 +134,21 @@ mod tests {
 
     fn item(number: usize) -> ItemId {
         ItemId::new(format!("I{number}")).unwrap()
+    }
+
+    #[test]
+    fn orders_without_ids_need_as_much_memory_as_orders_with_ids() {
+        let estimate = |id_of: fn(u128) -> Uuid| {
+            let place = |number| {
+                let line = Line { store: store(), item: item(0), qty: Quantity::new(1).unwrap() };
+                let hold = HoldId::from_uuid(id_of(number));
+                let goods = Goods::Lines { hold, lines: vec![line.into()] };
+                let action = OrderAction::Checkout(Box::new(Checkout::new(goods, FulfillmentMode::Deferred)));
+                request(Command::Order { order: OrderId::from_uuid(id_of(number)), action })
+            };
+            Inventory::new().memory_bytes(&Vec::from_iter((1..=10_000).map(place)))
+        };
+        assert_eq!(estimate(|_| Uuid::nil()), estimate(Uuid::from_u128));
     }
 
     #[test]

@@ -9,6 +9,7 @@ pub mod enrolments;
 pub mod extreme_values;
 pub mod feed;
 pub mod feed_orders;
+pub mod generated_ids;
 pub mod heartbeats;
 pub mod json_bodies;
 pub mod late_facts;
