@@ -126,6 +126,7 @@ mod tests {
             "occurredAt": "2026-11-24T09:00:00.000Z", "receiptKind": "RETURN", "committed": 2, "blocked": 1, "lowStockAt": 5,
             "signals": ["LOW_STOCK"], "incoming": {"transferId": "T-1", "toStoreId": "S2", "qty": 3},
             "firstSeq": 1, "corrects": 1, "reasonCode": "STOCKTAKE", "runId": "RUN-1", "bookEntry": true, "counted": 5, "superseded": true,
+            "staff": "Ana", "preordered": 2, "signalBasis": "SHELF",
         });
         serde_json::from_value(value).unwrap()
     }

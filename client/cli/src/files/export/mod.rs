@@ -128,6 +128,11 @@ const RECORD: &[Column] = &[
     ("bookEntry", Flag),
     ("counted", Number),
     ("superseded", Flag),
+    ("staff", Text),
+    ("preordered", Number),
+    ("signalBasis", Text),
+    ("editId", Text),
+    ("storeIds", Json),
 ];
 
 /// The columns of one line of an open hold.
