@@ -6,6 +6,7 @@
 //! A module imports only from the modules listed below it:
 //!
 //! - `run` starts and stops a node; `cli` parses the command line.
+//! - `certificates` loads and reloads the TLS certificates.
 //! - `config` declares and validates the settings.
 //! - `http::routes` dispatches requests to their handlers.
 //! - `http` holds the handlers' shared state, the read and write paths, and forwarding.
@@ -16,6 +17,7 @@
 mod audit;
 mod auth;
 mod blocking;
+mod certificates;
 mod cli;
 mod config;
 mod dashboard;

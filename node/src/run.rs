@@ -1,12 +1,11 @@
 //! Starts a node, serves requests, and shuts down on a signal or when the replica stops. `main` calls it.
 
-use std::path::PathBuf;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use holdfast_http::{Limits, connections_within_reach, listen, serve, with_cors};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_replica::Replica;
-use holdfast_tls::{Tls, Use};
 use holdfast_trace::Tracer;
 use tokio::sync::oneshot;
 
@@ -41,7 +40,8 @@ pub async fn run(config: Config) -> Outcome {
     if let Some(tokens) = auth.tokens() {
         tokens.start();
     }
-    let (tls, peer_tls) = match certificates(&config) {
+    let started_replica = Arc::new(OnceLock::new());
+    let (tls, peer_tls) = match crate::certificates::open(&config, &started_replica) {
         Ok(opened) => opened,
         Err(error) => return Outcome::CannotStart(error),
     };
@@ -58,6 +58,7 @@ pub async fn run(config: Config) -> Outcome {
             Ok(replica) => replica,
             Err(error) => return Outcome::CannotStart(error.to_string()),
         };
+    started_replica.get_or_init(|| replica.clone());
     tracing::info!(
         node = config.replica.me.id,
         http = %config.http,
@@ -136,15 +137,4 @@ async fn watch_for_keys(app: App) {
         }
         tokio::time::sleep(API_KEY_POLL_INTERVAL).await;
     }
-}
-
-/// Loads the TLS certificates for clients and for peers, and spawns the tasks that reload them when they change.
-fn certificates(config: &Config) -> Result<(Option<Tls>, Option<Tls>), String> {
-    let open = |name: &str, dir: &Option<PathBuf>, purpose| {
-        let Some(dir) = dir else { return Ok(None) };
-        let tls = Tls::open(dir, purpose).map_err(|error| format!("{name}: {error}"))?;
-        tokio::spawn(tls.clone().watch_for_changes());
-        Ok::<_, String>(Some(tls))
-    };
-    Ok((open("tls", &config.tls, Use::Clients)?, open("peer_tls", &config.peer_tls, Use::Peers)?))
 }

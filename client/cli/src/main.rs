@@ -19,6 +19,7 @@ mod output;
 mod planning;
 mod retail;
 mod runs;
+mod setup;
 mod snapshot_retry;
 
 use std::path::PathBuf;
@@ -77,7 +78,8 @@ const EXIT_CODES: &str = "Exit codes:
     mut_subcommands = |command| row_args::with_both_usages(command, "holdfast")
 )]
 struct Cli {
-    /// Comma-separated client addresses of some of the cluster's nodes, as host:port. The other members are discovered
+    /// Comma-separated client addresses of some of the cluster's nodes, as host:port, or as https:// URLs for TLS. The other
+    /// members are discovered
     #[arg(
         long,
         global = true,
@@ -282,6 +284,8 @@ enum Command {
     /// Manage API keys and their roles, and enrol devices
     #[command(subcommand)]
     Key(key::KeyCommand),
+    /// Write the settings, certificates and keys of a secure cluster, add a host, or renew
+    Setup(setup::Setup),
     /// Generate TLS certificates
     #[command(subcommand)]
     Cert(cert::CertCommand),
@@ -293,6 +297,18 @@ enum Command {
     Manual(Manual),
 }
 
+impl Cli {
+    /// Whether SIGHUP reloads the command's files instead of ending it.
+    fn is_daemon(&self) -> bool {
+        match &self.command {
+            Command::Office(_) => true,
+            Command::Backup(backup) => backup.is_schedule(),
+            Command::Watch(_) => self.api_key.is_unattended_file(),
+            _ => false,
+        }
+    }
+}
+
 /// HTTP requests and responses cause many small allocations, which mimalloc handles well. Tests use a counting allocator instead.
 #[cfg(not(test))]
 #[global_allocator]
@@ -300,6 +316,9 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     let cli = holdfast_process::parse_args::<Cli>();
+    if cli.is_daemon() {
+        holdfast_process::survive_hangups();
+    }
     let out = Output::new(cli.output).reporting_progress(cli.reports_progress);
     let mut runtime = match &cli.command {
         Command::Bench(bench) if bench.runs_on_one_thread() => tokio::runtime::Builder::new_current_thread(),
@@ -323,6 +342,9 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     if let Command::Dev(command) = cli.command {
         return command.run(out).await;
     }
+    if let Command::Setup(command) = cli.command {
+        return command.run(out, cli.timeout).await;
+    }
     if let Command::Cert(command) = cli.command {
         return command.run(out);
     }
@@ -331,11 +353,11 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
             holdfast_office::Cluster { endpoints: cli.endpoints, ca: ca_file(cli.ca)?, timeout: cli.timeout };
         return holdfast_office::run(*settings, cluster, dev::current_exe()?).await.map_err(Failure::Usage);
     }
-    let uses_tls = cli.ca.is_some();
+    let is_daemon = cli.is_daemon();
     let options = Options {
         call_timeout: cli.timeout,
         ca: ca_file(cli.ca)?,
-        api_key: cli.api_key.read()?,
+        api_key: cli.api_key.follow(out, is_daemon)?,
         ..Options::default()
     };
     let client = Client::new(cli.endpoints, options.clone())?;
@@ -399,10 +421,10 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Lag(command) => command.run(&client, out).await,
         Command::Backup(command) => command.run(&client, out).await,
         Command::Restore(command) => command.run(out).await,
-        Command::Key(command) => command.run(&client, out, uses_tls).await,
+        Command::Key(command) => command.run(&client, out, client.uses_tls()).await,
         Command::Cert(command) => command.run(out),
         Command::Dev(command) => command.run(out).await,
-        Command::Office(_) => unreachable!("it was run above"),
+        Command::Office(_) | Command::Setup(_) => unreachable!("it was run above"),
         Command::Recover(command) => command.run(out).await,
         Command::Manual(manual) => {
             let written = manual.write(Cli::command());
@@ -434,145 +456,4 @@ fn ca_file(file: Option<PathBuf>) -> Result<Option<PathBuf>, Failure> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_command_definitions_are_consistent() {
-        Cli::command().debug_assert();
-    }
-
-    #[test]
-    fn valid_command_lines_parse_and_invalid_ones_fail() {
-        let cli =
-            Cli::try_parse_from(["holdfast", "reserve", "S1/A=2", "S2/B=1", "--ttl", "60", "-o", "json"])
-                .unwrap();
-        assert_eq!(cli.output, Format::Json);
-        assert!(matches!(cli.command, Command::Reserve(_)));
-        for bad in [
-            &["holdfast", "reserve"][..],
-            &["holdfast", "reserve", "S1/A=0"],
-            &["holdfast", "sku", "list"],
-            &["holdfast", "sku", "policy", "S1", "A"],
-            &["holdfast", "movements", "--at-seq", "3"],
-            &["holdfast", "order", "place"],
-            &["holdfast", "order", "list", "--status", "lost"],
-            &[
-                "holdfast",
-                "order",
-                "pay",
-                "O-01a20dc2-446b-724d-bce1-e99c8f060962",
-                "p1",
-                "--currency",
-                "EUR",
-            ],
-            &["holdfast", "watch", "--after", "x"],
-            &["holdfast", "watch", "--count", "0"],
-            &["holdfast", "replay", "x.csv", "--buyers", "0"],
-            &["holdfast", "replay", "x.csv", "--share", "-1"],
-            &["holdfast", "replay", "x.csv", "--release-percent", "101"],
-            &["holdfast", "bench", "--rate", "0"],
-            &["holdfast", "bench", "--hot", "--rows", "5"],
-            &["holdfast", "top", "--interval", "0"],
-            &["holdfast", "--timeout", "0", "status"],
-        ] {
-            assert!(Cli::try_parse_from(bad).is_err(), "{bad:?}");
-        }
-    }
-
-    #[test]
-    fn incomplete_or_contradictory_arguments_are_refused() {
-        let parses = |line: &str| {
-            let line = line.replace("ORDER", "O-01a20dc2-446b-724d-bce1-e99c8f060962");
-            let line = line.replace("HOLD", "H-01a20dc2-446b-724d-bce1-e99c8f060962");
-            let line = line.replace("STOCKTAKE", "ST-01a20dc2-446b-724d-bce1-e99c8f060962");
-            Cli::try_parse_from(["holdfast"].into_iter().chain(line.split(' '))).is_ok()
-        };
-        for (good, bad) in [
-            ("availability A --store S1", "availability A"),
-            ("availability A --group G", "availability A --group G --store S1"),
-            ("availability S1/A S2/B", "availability S1/A B"),
-            ("sku get S1/A", "sku get S1"),
-            ("sku adjust S1/A -2 --reason lost", "sku adjust S1/A --reason lost"),
-            ("sku create S1/A 0", "sku create S1/A -1"),
-            ("transfer ship S1/A S2 5", "transfer ship S1/A 5"),
-            ("transfer ship S1/A S2/A 5", "transfer ship S1/A S2/B 5"),
-            ("transfer expect S1/A 5 --supplier Acme", "transfer expect A 5 --supplier Acme"),
-            ("movements S1/A --at-seq 3", "movements --store S1 --at-seq 3"),
-            ("movements S1/A --reference r1", "movements S1/A --reference r1 --at-seq 3"),
-            ("hold list S1/A", "hold list S1/A --store S2"),
-            ("watch S1/A S2/B", "watch S1/A --item B"),
-            ("export rows S1/A", "export rows S1"),
-            ("extend HOLD 1h30m", "extend HOLD 1500ms"),
-            ("bench --seconds 2m", "bench --seconds 2d"),
-            ("top --interval 500ms", "top --interval 50ms"),
-            ("top --interval 0.5", "top --interval 2h"),
-            ("dead-letter delete --all --store S1", "dead-letter delete --store S1"),
-            ("subscription create S1 http://127.0.0.1/hook", "subscription create S1 hook"),
-            ("status --api-key K", "--api-key-file F status --api-key K"),
-            ("group set G S1", "group set G"),
-            ("catalog put A --pack C=12", "catalog put A --pack C"),
-            ("catalog put K --component A=2", "catalog put K --component A=0"),
-            ("catalog find mug", "catalog find"),
-            ("catalog find --code 1", "catalog find mug --code 1"),
-            ("hold lines HOLD --empty", "hold lines HOLD"),
-            ("hold lines HOLD S1/A=1 --force", "hold lines HOLD S1/A=1 --empty"),
-            ("reserve S1/A=1 --accept-until 2030-01-01T00:00:00Z", "reserve S1/A=1 --accept-until soon"),
-            ("order place S1/A=1 --metadata k=", "order place S1/A=1 --metadata k"),
-            ("order place S1/A=1 --force", "order place --from-hold HOLD --force"),
-            ("order pick ORDER S1/A=0", "order pick ORDER //G/A=1"),
-            ("order edit ORDER S1/A=1", "order edit ORDER S1/A=1 --amount-minor 5"),
-            (
-                "order cancel ORDER --no-refund",
-                "order cancel ORDER --no-refund --amount-minor 5 --currency EUR",
-            ),
-            ("order list --ready-for 3d", "order list --ready-for 3"),
-            ("sku policy S1/A --signal-basis SHELF", "sku policy S1/A --signal-basis floor"),
-            ("block create S1/A=1 --reason damaged", "block create S1/A=1"),
-            ("block write-off HOLD S1/A=1", "block write-off HOLD //G/A=1"),
-            ("order place --from-hold HOLD", "order place S1/A=1 --from-hold HOLD"),
-            ("order refund ORDER --refund-id r1", "order refund ORDER"),
-            ("order refund ORDER p1", "order refund ORDER p1 --refund-id r1"),
-            ("order cancel ORDER --amount-minor 5 --currency EUR", "order cancel ORDER --amount-minor 5"),
-            ("order return ORDER S1/A=1", "order return ORDER"),
-            ("transfer expect A S1 5 --supplier Acme", "transfer expect A S1 5"),
-            (
-                "transfer expect A S1 5 --expected-at 2030-01-01T00:00:00Z",
-                "transfer expect A S1 5 --expected-at soon",
-            ),
-            (
-                "transfer ship A S1 S2 5 --at-once",
-                "transfer ship A S1 S2 5 --at-once --expected-at 2030-01-01T00:00:00Z",
-            ),
-            ("sku policy S1 A --no-low-stock", "sku policy S1 A --no-low-stock --low-stock-at 1"),
-            ("sku list --store S1 --low-stock", "sku list --item A --low-stock"),
-            ("sku list --oversold", "sku list --oversold --prefix A"),
-            ("sku list --oversold --store S1", "sku list --oversold --low-stock"),
-            ("transfer list --overdue", "transfer list --overdue --status received"),
-            ("import a.csv --mode set --max-change 5% --yes", "import a.csv --mode set --max-change few"),
-            ("undo RUN-01a20dc2-446b-724d-bce1-e99c8f060962", "undo ORDER"),
-            ("order request-refund ORDER --amount-minor 5 --currency EUR", "order request-refund ORDER"),
-            ("order chargeback ORDER p1 --if-version 2", "order chargeback ORDER"),
-            (
-                "order refund ORDER --refund-id r1 --amount-minor 5 --currency EUR",
-                "order refund ORDER --refund-id r1 --amount-minor 5",
-            ),
-            ("stocktake open S1 --item A --item B", "stocktake open S1 --item A --prefix B"),
-            ("stocktake tally STOCKTAKE A 0", "stocktake tally STOCKTAKE A"),
-            ("stocktake tally STOCKTAKE A 1 --correct t", "stocktake tally STOCKTAKE --correct t"),
-            ("stocktake tally STOCKTAKE --withdraw t", "stocktake tally STOCKTAKE A 1 --withdraw t"),
-            ("stocktake tally STOCKTAKE --file a.csv", "stocktake tally STOCKTAKE A 1 --file a.csv"),
-            ("stocktake tally STOCKTAKE --file a.csv --replace", "stocktake tally STOCKTAKE A 1 --replace"),
-            ("stocktake post STOCKTAKE --uncounted KEEP", "stocktake post STOCKTAKE"),
-            ("key enrol p --store S1 --url https://a.example", "key enrol p --store S1 --url a.example"),
-            (
-                "key enrol p --store S1 --url http://[::1]:80/",
-                "key enrol p --store S1 --url http://a.example/b",
-            ),
-            ("watch --signal low-stock,OUT_OF_STOCK", "watch --signal SOLD"),
-        ] {
-            assert!(parses(good), "{good}");
-            assert!(!parses(bad), "{bad}");
-        }
-    }
-}
+mod tests;

@@ -212,7 +212,13 @@ async fn register_keys(directory: &Directory, timeout: Duration, out: &Output) -
         let mut key = NewKey::new(actor, vec![role]);
         key.secret_hash =
             Some(SecretHash::new(Sha256::digest(read_secret(&directory.key_file(name))?).into()).to_hex());
-        client.create_key(&key).await?;
+        client.create_key(&key).await.map_err(|error| match error.code() {
+            Some(holdfast_sdk::api::ErrorCode::ApiKeyExists) => Failure::Check(format!(
+                "the cluster has the key {name} with another secret or role; if you have rotated it, put its new secret into {}",
+                directory.key_file(name).display()
+            )),
+            _ => error.into(),
+        })?;
     }
     let names = SERVICE_KEYS.map(|(name, _)| name);
     if out.is_json() {
