@@ -21,9 +21,10 @@ mod version;
 pub use inventory::{
     Admission, Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Footprint, Frozen, FrozenCatalog,
     FrozenStore, History, HoldCursor, HoldFilter, Inventory, LetterGroupQuery, LetterGroupView, LineQuery,
-    LineScan, ListValidator, MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope,
-    Page, PairAvailability, Piece, PieceReader, Replay, RerouteSearches, RestoreError, ReversalQuery,
-    RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan, ScopeCheck, Stats, TransferFilter, Verdict, Violation,
+    LineScan, ListValidator, MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS, OrderQuery,
+    OrderSelection, OutOfScope, Page, PairAvailability, Piece, PieceReader, Replay, RerouteSearches,
+    RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan, ScopeCheck, Stats,
+    TransferFilter, Verdict, Violation,
 };
 pub use types::commands::action::Action;
 pub use types::commands::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
@@ -89,6 +90,7 @@ pub use types::values::ids::{
     IdError, ItemId, ItemName, OrderId, Owner, PaymentId, Place, Reason, Reference, RefundId, ReturnId,
     RunId, StocktakeId, StoreId, SubscriptionId, TallyId, TransferId,
 };
+pub use types::values::key_secret::{KeySecret, MAX_KEY_SECRETS, MAX_OVERLAP_MS};
 pub use types::values::metadata::{
     MAX_METADATA_ENTRIES, MAX_METADATA_KEY_BYTES, MAX_METADATA_VALUE_BYTES, Metadata, MetadataError,
 };
@@ -108,4 +110,5 @@ pub use types::values::unit::{
 };
 pub use version::{
     ARCHIVE_VERSION, FULFILLMENT_VERSION, MODEL_VERSION, SHOP_FLOOR_VERSION, UNICODE_IDS_VERSION, VERSION_8,
+    VERSION_9,
 };

@@ -2,7 +2,10 @@
 
 /// The highest model version that this release supports. Version 2 adds API keys, and version 4 Unicode ids. `Rules` has the changes
 /// to existing commands, and [`crate::Properties::model_version`] the version that adds each command.
-pub const MODEL_VERSION: u32 = 8;
+pub const MODEL_VERSION: u32 = 9;
+
+/// The first model version of release 0.5.
+pub const VERSION_9: u32 = 9;
 
 /// The first model version to which only an operator raises a cluster.
 pub const VERSION_8: u32 = 8;

@@ -1,12 +1,14 @@
 //! Parses the actions and the tagged options, and reads the fields that need model version 8 or later.
 
 use holdfast_model::{
-    Action, Command, Merge, MergeBalances, RunId, ScaleLabel, Seq, TaggedOptions, Unit, UtcMillis,
+    Action, ApiKeyAction, Command, Merge, MergeBalances, RoleName, RunId, ScaleLabel, Seq, TaggedOptions,
+    Unit, UtcMillis,
 };
 use uuid::Uuid;
 
 use super::args::{Args, Failure, number};
 use super::show::{self, Show};
+use super::stocktakes::hash;
 use super::{Shop, nothing, queries};
 
 /// The command that `name` stands for, or `None` if it is not a command of the model.
@@ -31,6 +33,27 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
         "scale_labels" => Action::SetScaleLabels {
             rules: std::iter::from_fn(|| args.more()).map(ScaleLabel::new).collect(),
         },
+        "create_key" | "revoke_key" => {
+            let key = args.word("a name")?.parse()?;
+            let action = if name == "create_key" {
+                ApiKeyAction::Create {
+                    secret: hash(args, "a secret")?,
+                    roles: RoleName::Stock.into(),
+                    stores: None,
+                }
+            } else {
+                ApiKeyAction::Revoke
+            };
+            return Ok(Some(Command::ApiKey { name: key, action }));
+        }
+        "rotate_key" => Action::RotateKey {
+            name: args.word("a name")?.parse()?,
+            secret: hash(args, "a secret")?,
+            overlap_ms: args.millis("an overlap")?,
+        },
+        "expire_secrets" => {
+            Action::ExpireSecrets { name: args.word("a name")?.parse()?, number: args.parse("number")? }
+        }
         "amend" => Action::AmendDelivery {
             transfer: args.transfer()?,
             qty: args.quantity()?,
@@ -82,6 +105,15 @@ impl Shop {
                 let records = self.live.run_records(run(args.number("a run")?));
                 records.map(|(first, last)| format!("from {} to {}", first.show(), last.show()))
             }
+            "key_of" => self.live.api_key_of_any_secret(&hash(args, "a secret")?).map(|(key, lifetime)| {
+                let now = self.live.now().to_utc(self.live.utc_offset_ms().unwrap_or_default());
+                let lifetime = lifetime.unwrap_or_default();
+                match lifetime.expires_at {
+                    None => key.name.to_string(),
+                    Some(at) if lifetime.is_expired(now) => format!("{}, expired at {}", key.name, at.0),
+                    Some(at) => format!("{}, until {}", key.name, at.0),
+                }
+            }),
             "pending" => Some(format!("pending lines {}", self.live.pending_match_lines())),
             "transfer_ref" => {
                 let transfer = self.live.transfer(args.transfer()?);

@@ -18,7 +18,7 @@ fn id(args: &mut Args) -> Result<StocktakeId, Failure> {
 }
 
 /// The hash that a number stands for in a script.
-fn hash(args: &mut Args, what: &str) -> Result<SecretHash, Failure> {
+pub fn hash(args: &mut Args, what: &str) -> Result<SecretHash, Failure> {
     Ok(SecretHash::new([args.number(what)?.try_into()?; 32]))
 }
 

@@ -135,6 +135,8 @@ kinds! {
     C::DeadLetter { action: LetterAction::Remove, .. } => (RemoveLetter, Registry, 1),
     C::ApiKey { action: ApiKeyAction::Create { .. }, .. } => (CreateApiKey, Registry, 1),
     C::ApiKey { action: ApiKeyAction::Revoke, .. } => (RevokeApiKey, Registry, 1),
+    C::Action(action) if matches!(**action, A::RotateKey { .. }) => (RotateKey, Registry, 2),
+    C::Action(action) if matches!(**action, A::ExpireSecrets { .. }) => (ExpireSecrets, Registry, 1),
     C::Enrolment { action, .. } if matches!(**action, EnrolmentAction::Create { .. } | EnrolmentAction::CreateWithRoles { .. }) => (Enrol, Registry, 1),
     C::Enrolment { action, .. } if matches!(**action, EnrolmentAction::Redeem { .. }) => (Redeem, Registry, 2),
 

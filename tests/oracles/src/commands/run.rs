@@ -32,10 +32,11 @@ impl Rules {
         Self { version, has_admission: true, is_raised: false, steps: 2 * PHASE_STEPS }
     }
 
-    /// Half of the seeds run the newest version, a quarter the one before, and a quarter cross from that to the newest.
+    /// Half of the seeds run the newest version, a quarter one of the two before, and a quarter cross from that to the newest.
     /// Seven seeds in eight are short, which tries more openings and gives failures that are easy to read.
     pub const fn of_seed(seed: u64) -> Self {
-        let long = Self::at(if seed % 4 < 2 { MODEL_VERSION } else { MODEL_VERSION - 1 });
+        let older = MODEL_VERSION - if seed % 64 < 32 { 1 } else { 2 };
+        let long = Self::at(if seed % 4 < 2 { MODEL_VERSION } else { older });
         Self {
             is_raised: seed % 4 == 3,
             steps: if seed % 32 < 4 { long.steps } else { long.steps / 8 },

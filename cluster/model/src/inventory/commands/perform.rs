@@ -229,6 +229,10 @@ impl Inventory {
                     }
                     Action::Merge(ref merge) => self.merge_item(step, by, merge, conditions.version),
                     Action::SetScaleLabels { ref rules } => self.set_scale_labels(rules),
+                    Action::RotateKey { ref name, secret, overlap_ms } => {
+                        self.rotate_key(name, secret, overlap_ms)
+                    }
+                    Action::ExpireSecrets { ref name, number } => self.expire_secrets(name, number),
                     Action::AmendDelivery { transfer, qty, expected_at } => {
                         let ix = subject.ok_or(Refusal::UnknownTransfer { transfer })?;
                         self.amend_delivery(step, by, ix, qty.get(), expected_at, conditions)

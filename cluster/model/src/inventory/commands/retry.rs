@@ -77,6 +77,10 @@ impl Inventory {
             (Op::Action(Action::Merge(merge), _), _) => {
                 (by_state(self.is_merged(merge), 0), OutcomeRef::Ticked)
             }
+            (Op::Action(Action::RotateKey { name, secret, .. }, _), _) => {
+                let is_reached = self.api_keys.get(name).is_some_and(|key| key.was_rotated_to(secret));
+                (by_state(is_reached, 0), OutcomeRef::Ticked)
+            }
             (Op::Action(action, _), Some(ix)) => self.earlier_action(ix, action),
             // The conflict was over before its notice arrived.
             (&Op::DeadLetter(id, LetterAction::Keep { .. }), None) => {
@@ -152,7 +156,10 @@ impl Inventory {
                 by_state(self.orders.get(ix).progress().charged_back.contains(payment), 0),
                 OutcomeRef::Order(ix),
             ),
-            Action::Merge(_) | Action::SetScaleLabels { .. } => (Ok(None), OutcomeRef::Ticked),
+            Action::Merge(_)
+            | Action::RotateKey { .. }
+            | Action::ExpireSecrets { .. }
+            | Action::SetScaleLabels { .. } => (Ok(None), OutcomeRef::Ticked),
             Action::AmendDelivery { qty, expected_at, .. } => {
                 let known = self.transfers.get(ix);
                 let is_reached = known.qty - known.excess() == qty.get()

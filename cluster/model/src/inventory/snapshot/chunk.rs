@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::inventory::dedup::DedupRecord;
-use crate::inventory::tables::api_keys::ApiKey;
+use crate::inventory::tables::api_keys::{ApiKey, TaggedKey};
 use crate::inventory::tables::archive_tail::ArchiveMarks;
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::Sums;
@@ -80,6 +80,7 @@ pub(super) enum Chunk {
     ScaleLabels(Vec<ScaleLabel>),
     RankingBuffers(Vec<(u32, u64)>),
     GroupStrategies(Vec<(GroupId, Strategy)>),
+    TaggedKeys(Vec<(Actor, TaggedKey)>),
 }
 
 #[derive(Serialize, Deserialize)]

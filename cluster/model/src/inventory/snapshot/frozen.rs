@@ -165,6 +165,8 @@ impl Frozen {
         let monitors =
             self.monitors.iter().filter_map(|(store, it)| Some((store.clone(), it.tagged.if_any()?.clone())));
         let buffers = self.extras.iter().map(|(row, extra)| (row, extra.ranking_buffer));
+        let keys =
+            self.api_keys.iter().filter_map(|key| Some((key.name.clone(), key.tagged.if_any()?.clone())));
         let strategies =
             self.groups.iter().filter_map(|(id, group)| Some((id.clone(), group.strategy.unless_default()?)));
         in_turn([
@@ -176,6 +178,7 @@ impl Frozen {
             batches(self.scale_labels.iter().cloned(), encoded_bytes, Chunk::ScaleLabels),
             batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::RankingBuffers),
             batches(strategies, encoded_bytes, Chunk::GroupStrategies),
+            batches(keys, encoded_bytes, Chunk::TaggedKeys),
         ])
     }
 

@@ -235,6 +235,11 @@ impl<T: LargeTables> Restorer<T> {
                     self.inventory.api_keys.remove(&name).ok_or_else(|| invalid("an API key's time"))?;
                 self.load_api_key(ApiKey { at_utc: Some(at_utc), ..key })
             }),
+            Chunk::TaggedKeys(keys) => keys.into_iter().try_for_each(|(name, tagged)| {
+                let key =
+                    self.inventory.api_keys.remove(&name).ok_or_else(|| invalid("an API key's secrets"))?;
+                self.load_api_key(ApiKey { tagged, ..key })
+            }),
             Chunk::RowPromises(rows) => rows.into_iter().try_for_each(|(row, (preordered, signal_basis))| {
                 self.load_extra(row, RowExtra { preordered, signal_basis, ..self.inventory.extras.get(row) })
             }),

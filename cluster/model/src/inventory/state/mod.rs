@@ -4,6 +4,7 @@
 
 mod aliases;
 mod allocation;
+mod api_keys;
 mod archive_lookup;
 mod archived;
 mod availability;

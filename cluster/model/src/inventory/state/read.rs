@@ -16,10 +16,9 @@ use crate::inventory::tables::rows;
 use crate::inventory::tables::transfers::Transfer;
 use crate::version::{ARCHIVE_VERSION, Rules};
 use crate::{
-    ApiKeyView, ClusterTime, Command, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind,
-    HoldView, ItemId, LetterStatus, Line, OrderId, OrderStatus, OrderView, Quantity, Reason, RowKey, RowView,
-    SecretHash, Seq, StoreId, SubscriptionId, SubscriptionView, TaggedItem, TransferDetail, TransferId,
-    TransferView, codec,
+    ClusterTime, Command, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind, HoldView, ItemId,
+    LetterStatus, Line, OrderId, OrderStatus, OrderView, Quantity, Reason, RowKey, RowView, Seq, StoreId,
+    SubscriptionId, SubscriptionView, TaggedItem, TransferDetail, TransferId, TransferView, codec,
 };
 
 /// The interval between ticks while records wait to be archived, in milliseconds. It paces the eviction of a large backlog.
@@ -245,39 +244,6 @@ impl Inventory {
             at: letter.at,
             at_utc: letter.at_utc.unwrap_or_else(|| letter.at.to_utc(self.clock.utc().1)),
         }
-    }
-
-    /// Looks up an API key by the hash of its secret.
-    #[must_use]
-    pub fn api_key(&self, secret: &SecretHash) -> Option<ApiKeyView> {
-        self.api_keys.of_secret(secret).map(|key| key.view(self.clock.utc().1))
-    }
-
-    /// All API keys, ordered by name.
-    #[must_use]
-    pub fn api_keys(&self) -> Vec<ApiKeyView> {
-        self.api_key_listing(false)()
-    }
-
-    /// The keys of the enrolments that are not yet redeemed, ordered by name.
-    #[must_use]
-    pub fn enrolments(&self) -> Vec<ApiKeyView> {
-        self.api_key_listing(true)()
-    }
-
-    /// Returns a function that lists the current keys by name, so that the caller can run it without holding the state's lock.
-    pub fn api_key_listing(&self, only_enrolments: bool) -> impl FnOnce() -> Vec<ApiKeyView> + Send + use<> {
-        let (keys, (_, offset_ms)) = (self.api_keys.frozen(), self.clock.utc());
-        move || {
-            let listed = keys.iter().filter(|key| !only_enrolments || key.secret.is_enrolment());
-            listed.map(|key| key.view(offset_ms)).collect()
-        }
-    }
-
-    /// Whether any API key exists.
-    #[must_use]
-    pub fn has_api_keys(&self) -> bool {
-        !self.api_keys.is_empty()
     }
 
     /// The number of paid orders that have committed units.

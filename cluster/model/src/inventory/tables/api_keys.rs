@@ -7,12 +7,14 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::digest::{self, DigestKind};
-use crate::{Actor, ApiKeyView, ClusterTime, Roles, SecretHash, StoreId, UtcMillis, codec};
+use crate::codec::tagged::tagged;
+use crate::{Actor, ApiKeyView, ClusterTime, KeySecret, Roles, SecretHash, StoreId, UtcMillis, codec};
 
 /// A stored API key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApiKey {
     pub name: Actor,
+    /// The newest secret.
     pub secret: SecretHash,
     pub roles: Roles,
     pub stores: Option<Vec<StoreId>>,
@@ -22,12 +24,42 @@ pub struct ApiKey {
     /// changes no digest.
     #[serde(skip)]
     pub at_utc: Option<UtcMillis>,
+    #[serde(skip)]
+    pub tagged: TaggedKey,
+}
+
+tagged! {
+    /// The fields of an API key from model version 9 on.
+    pub struct TaggedKey {
+        /// Every stored secret, ending with the newest. It is empty until the first rotation. Expired ones stay until their place
+        /// is needed, so that their holders can be told why they are refused.
+        1 => pub secrets: Vec<(SecretHash, KeySecret)>,
+    }
 }
 
 impl ApiKey {
     /// The key's contribution to the digest.
     pub fn digest(&self) -> u128 {
-        digest::hash(DigestKind::ApiKey, &codec::encode(self))
+        let bytes = match self.tagged.if_any() {
+            Some(tagged) => codec::encode(&(self, tagged)),
+            None => codec::encode(self),
+        };
+        digest::hash(DigestKind::ApiKey, &bytes)
+    }
+
+    /// Whether the key's latest rotation gave it `secret`.
+    pub fn was_rotated_to(&self, secret: &SecretHash) -> bool {
+        self.tagged.secrets.last().is_some_and(|(newest, _)| newest == secret)
+    }
+
+    /// The lifetimes of a rotated key's secrets, oldest first.
+    pub fn lifetimes(&self) -> Vec<KeySecret> {
+        self.tagged.secrets.iter().map(|(_, lifetime)| lifetime.clone()).collect()
+    }
+
+    fn hashes(&self) -> impl Iterator<Item = SecretHash> {
+        let old = self.tagged.secrets.iter().map(|(hash, _)| *hash).filter(|hash| *hash != self.secret);
+        old.chain([self.secret])
     }
 
     pub fn view(&self, utc_offset_ms: i64) -> ApiKeyView {
@@ -70,17 +102,19 @@ impl ApiKeys {
         self.by_secret.get(secret).map(Arc::as_ref)
     }
 
-    /// Adds a key. Its name and its secret must both be unused.
+    /// Adds a key. Its name and its secrets must be unused.
     pub fn insert(&mut self, key: ApiKey) {
         let key = Arc::new(key);
-        self.by_secret.insert(key.secret, Arc::clone(&key));
+        self.by_secret.extend(key.hashes().map(|hash| (hash, Arc::clone(&key))));
         Arc::make_mut(&mut self.by_name.0).insert(key.name.clone(), key);
     }
 
-    /// Removes a key, which frees both its name and its secret.
+    /// Removes a key, which frees both its name and its secrets.
     pub fn remove(&mut self, name: &Actor) -> Option<ApiKey> {
         let key = Arc::make_mut(&mut self.by_name.0).remove(name)?;
-        self.by_secret.remove(&key.secret);
+        for hash in key.hashes() {
+            self.by_secret.remove(&hash);
+        }
         Some(Arc::unwrap_or_clone(key))
     }
 
@@ -89,16 +123,17 @@ impl ApiKeys {
     }
 
     pub fn len(&self) -> u64 {
-        self.by_secret.len() as u64
+        self.by_name.0.len() as u64
     }
 
     pub fn is_empty(&self) -> bool {
         self.by_secret.is_empty()
     }
 
-    /// Whether both the key's name and its secret are unused.
+    /// Whether both the key's name and its secrets are unused.
     pub fn can_insert(&self, key: &ApiKey) -> bool {
-        !self.by_name.0.contains_key(&key.name) && !self.by_secret.contains_key(&key.secret)
+        !self.by_name.0.contains_key(&key.name)
+            && key.hashes().all(|hash| !self.by_secret.contains_key(&hash))
     }
 
     /// A copy of the API keys without the indexes, for a snapshot of the state.

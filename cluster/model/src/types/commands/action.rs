@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Amount, Command, Effect, Merge, OrderId, PaymentId, Properties, Quantity, Reason, RefundId, Role,
-    ScaleLabel, Target, TransferId, UtcMillis,
+    Actor, Amount, Command, Effect, Merge, OrderId, PaymentId, Properties, Quantity, Reason, RefundId, Role,
+    ScaleLabel, SecretHash, Target, TransferId, UtcMillis,
 };
 
 /// A command of model version 8 or later. It converts into a [`Command`].
@@ -48,6 +48,22 @@ pub enum Action {
         /// One rule for each prefix.
         rules: Vec<ScaleLabel>,
     },
+    /// Gives an API key a new secret. The key keeps its name, and with it its idempotency keys.
+    RotateKey {
+        /// The key.
+        name: Actor,
+        /// The hash of the new secret.
+        secret: SecretHash,
+        /// How much longer the old secrets stay valid at most. It is capped at [`crate::MAX_OVERLAP_MS`].
+        overlap_ms: u64,
+    },
+    /// Ends old secrets of an API key now. The newest always stays valid.
+    ExpireSecrets {
+        /// The key.
+        name: Actor,
+        /// The [`crate::KeySecret::number`] of the one to end. `None` ends all old ones.
+        number: Option<u64>,
+    },
 }
 
 impl From<Action> for Command {
@@ -70,6 +86,10 @@ impl Action {
             Self::SetScaleLabels { .. } => {
                 Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 8)
             }
+            Self::RotateKey { ref name, .. } | Self::ExpireSecrets { ref name, .. } => Properties {
+                batchable: false,
+                ..Properties::new(Role::Admin, Target::ApiKey(name), Effect::Updates, false, 9)
+            },
             Self::AmendDelivery { transfer, .. } => {
                 Properties::new(Role::Stock, Target::Transfer(transfer), Effect::Updates, false, 8)
             }
@@ -81,7 +101,11 @@ impl Action {
         match self {
             Self::Refund { payment, refund, .. } => (payment.as_ref(), Some(refund)),
             Self::Chargeback { payment, .. } => (Some(payment), None),
-            Self::AmendDelivery { .. } | Self::Merge(_) | Self::SetScaleLabels { .. } => (None, None),
+            Self::AmendDelivery { .. }
+            | Self::Merge(_)
+            | Self::RotateKey { .. }
+            | Self::ExpireSecrets { .. }
+            | Self::SetScaleLabels { .. } => (None, None),
         }
     }
 
@@ -90,6 +114,8 @@ impl Action {
         match self {
             Self::Refund { .. } | Self::Chargeback { .. } | Self::AmendDelivery { .. } => 2,
             Self::SetScaleLabels { .. } => crate::MAX_SCALE_LABELS as u64,
+            // The digest covers the key's stores.
+            Self::RotateKey { .. } | Self::ExpireSecrets { .. } => crate::MAX_KEY_STORES as u64 / 10,
             // No entry has room for two steps.
             Self::Merge(_) => crate::MAX_MERGED_RECORDS as u64 * 3,
         }

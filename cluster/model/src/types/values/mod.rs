@@ -6,6 +6,7 @@ pub mod caps;
 pub mod config;
 pub mod id_rules;
 pub mod ids;
+pub mod key_secret;
 pub mod metadata;
 pub mod order;
 pub mod quantity;

@@ -1,8 +1,8 @@
 //! A list whose validator holds is the same when it is read again.
 
 use holdfast_model::{
-    Inventory, ListValidator, MODEL_VERSION, OrderQuery, OrderSelection, OrderView, StoreId, TransferFilter,
-    TransferView,
+    Inventory, ListValidator, MODEL_VERSION, OrderQuery, OrderSelection, OrderView, SHOP_FLOOR_VERSION,
+    StoreId, TransferFilter, TransferView,
 };
 use holdfast_oracles::commands::{Rules, Run, parsed};
 use holdfast_oracles::sequence::STORES;
@@ -31,7 +31,7 @@ fn deliveries(state: &Inventory, store: &StoreId) -> (ListValidator, Vec<Transfe
 fn check<T: PartialEq + std::fmt::Debug>(list: fn(&Inventory, &StoreId) -> (ListValidator, Vec<T>)) {
     let (stores, mut unchanged, mut hits) = (STORES.map(parsed::<StoreId>), 0, 0);
     for seed in 0..SEEDS {
-        let version = MODEL_VERSION - u32::from(seed % 4 == 0);
+        let version = if seed % 4 == 0 { SHOP_FLOOR_VERSION } else { MODEL_VERSION };
         let mut run = Run::new(seed, Rules { steps: STEPS, ..Rules::at(version) });
         run.play().unwrap();
         let mut state = Inventory::new();

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::fmt::{Debug, Display};
 
 use holdfast_api::Cursor;
-use holdfast_model::{CatalogItem, Command, Entry, Inventory, ItemId, MODEL_VERSION, Record, StoreId};
+use holdfast_model::{
+    CatalogItem, Command, Entry, Inventory, ItemId, MODEL_VERSION, Record, SHOP_FLOOR_VERSION, StoreId,
+};
 use holdfast_oracles::commands::{Rules, Run, keyless, parsed};
 use holdfast_oracles::sequence::STORES;
 
@@ -144,7 +146,7 @@ fn a_restarted_node_sends_only_the_renamed_and_the_deleted_item() {
         state.apply(&Entry { stamp: state.now(), utc_offset_ms: Some(0), requests: vec![keyless(command)] });
     };
     let mut state = Inventory::new();
-    apply(&mut state, Command::RaiseModelVersion { to: MODEL_VERSION - 1 });
+    apply(&mut state, Command::RaiseModelVersion { to: SHOP_FLOOR_VERSION });
     (0..50).for_each(|number| apply(&mut state, put(number, "Mug")));
     apply(&mut state, Command::RaiseModelVersion { to: MODEL_VERSION });
     let mut device = Device::new("S1", "catalog", &state);

@@ -101,6 +101,7 @@ pub fn is_stored(reply: &Reply) -> bool {
             | Refusal::KeyReused
             | Refusal::KeyTableFull { .. }
             | Refusal::EventTableFull { .. }
+            | Refusal::ApiKeysFull { .. }
             | Refusal::SubscriptionsFull { .. }
             | Refusal::DeadLettersFull { .. }
             | Refusal::Catalog(_)

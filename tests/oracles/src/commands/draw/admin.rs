@@ -1,8 +1,9 @@
 //! Commands that move no stock: heartbeats, subscriptions, dead letters, API keys, enrolments and settings.
 
 use holdfast_model::{
-    ApiKeyAction, Command, ConfigChange, DeadLetterId, Direction, EnrolmentAction, Heartbeat, LetterAction,
-    LetterBody, Roles, SecretHash, Seq, Setting, Signal, SubscriptionAction, SubscriptionId, VERSION_8,
+    Action, Actor, ApiKeyAction, Command, ConfigChange, DeadLetterId, Direction, EnrolmentAction, Heartbeat,
+    LetterAction, LetterBody, Roles, SecretHash, Seq, Setting, Signal, SubscriptionAction, SubscriptionId,
+    VERSION_8,
 };
 use uuid::Uuid;
 
@@ -65,6 +66,22 @@ impl Draw<'_> {
         let action =
             ApiKeyAction::Create { secret: self.secret(), roles, stores: self.maybe(2, Self::stores) };
         self.api_key(action)
+    }
+
+    fn known_key(&mut self) -> Result<Actor, Kind> {
+        Ok(self.rng.choice(self.state.api_keys()).ok_or(Kind::CreateApiKey)?.name)
+    }
+
+    pub fn rotate_key(&mut self) -> Drawn {
+        let name = self.known_key()?;
+        let secret = self.maybe(4, Self::secret).unwrap_or_else(|| SecretHash::new([self.rng.u8(..32); 32]));
+        Ok(Action::RotateKey { name, secret, overlap_ms: self.one_of(&[0, 1000, 86_400_000, u64::MAX]) }
+            .into())
+    }
+
+    pub fn expire_secrets(&mut self) -> Drawn {
+        let name = self.known_key()?;
+        Ok(Action::ExpireSecrets { name, number: self.maybe(2, |draw| draw.number(3)) }.into())
     }
 
     pub fn enrol(&mut self) -> Command {

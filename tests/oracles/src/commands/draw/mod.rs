@@ -155,6 +155,8 @@ impl Draw<'_> {
             Kind::RemoveLetter => self.letter(LetterAction::Remove),
             Kind::CreateApiKey => self.create_api_key(),
             Kind::RevokeApiKey => self.api_key(ApiKeyAction::Revoke),
+            Kind::RotateKey => self.rotate_key()?,
+            Kind::ExpireSecrets => self.expire_secrets()?,
             Kind::Enrol => self.enrol(),
             Kind::Redeem => self.redeem()?,
             Kind::Tick => Command::Tick,

@@ -1,11 +1,11 @@
-//! Creates and revokes API keys, and enrols devices. These commands move no stock, so they write nothing to the ledger.
+//! Creates, rotates and revokes API keys, and enrols devices. These commands move no stock, so they write nothing to the ledger.
 
-use crate::inventory::commands::booking::success::{Decision, Success};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::api_keys::ApiKey;
+use crate::inventory::tables::api_keys::{ApiKey, TaggedKey};
 use crate::{
-    Actor, ApiKeyAction, ENROLMENT_TTL_MS, EnrolmentAction, MAX_KEY_STORES, Outcome, Refusal, RoleName,
-    Roles, SecretHash, StoreId,
+    Actor, ApiKeyAction, ENROLMENT_TTL_MS, EnrolmentAction, KeySecret, MAX_KEY_SECRETS, MAX_KEY_STORES,
+    MAX_OVERLAP_MS, Outcome, Refusal, RoleName, Roles, SecretHash, StoreId,
 };
 
 impl Inventory {
@@ -53,6 +53,58 @@ impl Inventory {
         self.create_api_key(name, secret, roles, stores.as_deref())
     }
 
+    pub(crate) fn rotate_key(&mut self, name: &Actor, secret: SecretHash, overlap_ms: u64) -> Decision {
+        let mut key = self.key_with_secret(name)?.clone();
+        if secret.is_enrolment() || self.api_keys.of_secret(&secret).is_some() {
+            return Err(Refusal::ApiKeyExists { name: name.clone() });
+        }
+        let (now, offset_ms) = self.clock.utc();
+        let created_at = key.view(offset_ms).at_utc;
+        let secrets = &mut key.tagged.secrets;
+        if secrets.is_empty() {
+            secrets.push((key.secret, KeySecret { number: 1, created_at, ..KeySecret::default() }));
+        }
+        let number = secrets.last().map_or(0, |(_, newest)| newest.number) + 1;
+        for (_, old) in secrets.iter_mut() {
+            old.expire(now, overlap_ms.min(MAX_OVERLAP_MS));
+        }
+        // Dropping a valid secret would lock its holder out.
+        if secrets.len() >= MAX_KEY_SECRETS {
+            let expired = secrets.iter().position(|(_, old)| old.is_expired(now));
+            secrets.remove(expired.ok_or(Refusal::ApiKeysFull { limit: MAX_KEY_SECRETS as u64 })?);
+        }
+        secrets.push((secret, KeySecret { number, created_at: now, ..KeySecret::default() }));
+        self.put_api_key(ApiKey { secret, ..key });
+        Ok(Success::applied(OutcomeRef::Ticked))
+    }
+
+    pub(crate) fn expire_secrets(&mut self, name: &Actor, number: Option<u64>) -> Decision {
+        let mut key = self.key_with_secret(name)?.clone();
+        let old = key.tagged.secrets.iter_mut().rev().skip(1).map(|(_, old)| old);
+        let chosen = Vec::from_iter(old.filter(|old| number.is_none_or(|number| old.number == number)));
+        if number.is_some() && chosen.is_empty() {
+            return Err(Refusal::UnknownApiKey { name: name.clone() });
+        }
+        for old in chosen {
+            old.expire(self.clock.utc().0, 0);
+        }
+        self.put_api_key(key);
+        Ok(Success::applied(OutcomeRef::Ticked))
+    }
+
+    /// The key of this name, unless it is an enrolment that has not been redeemed.
+    fn key_with_secret(&self, name: &Actor) -> Result<&ApiKey, Refusal> {
+        let key = self.api_keys.get(name).filter(|key| !key.secret.is_enrolment());
+        key.ok_or_else(|| Refusal::UnknownApiKey { name: name.clone() })
+    }
+
+    /// Stores a key in place of any other of its name.
+    fn put_api_key(&mut self, key: ApiKey) {
+        self.remove_api_key(&key.name);
+        self.sums.registry = self.sums.registry.wrapping_add(key.digest());
+        self.api_keys.insert(key);
+    }
+
     fn remove_api_key(&mut self, name: &Actor) -> Option<ApiKey> {
         let key = self.api_keys.remove(name)?;
         self.sums.registry = self.sums.registry.wrapping_sub(key.digest());
@@ -86,13 +138,20 @@ impl Inventory {
         }
         let stores = stores.map(<[StoreId]>::to_vec);
         let at_utc = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
-        let key = ApiKey { name: name.clone(), secret, roles, stores, at: self.clock.now, at_utc };
+        let key = ApiKey {
+            name: name.clone(),
+            secret,
+            roles,
+            stores,
+            at: self.clock.now,
+            at_utc,
+            tagged: TaggedKey::default(),
+        };
         // Two keys with the same secret would make the caller's identity ambiguous.
         if !self.api_keys.can_insert(&key) {
             return Err(Refusal::ApiKeyExists { name: name.clone() });
         }
-        self.sums.registry = self.sums.registry.wrapping_add(key.digest());
-        self.api_keys.insert(key);
+        self.put_api_key(key);
         Ok(Success::applied(Outcome::ApiKeyCreated(name.clone())))
     }
 }
