@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::named_rows::{as_performed, requested};
+use super::named_rows::{as_performed, requested, rows_named};
 use super::parts::{FirstLine, Id, Int, KEPT_LINES, Lines, Rest, RowPosition, Rows};
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{
@@ -488,7 +488,8 @@ impl Refused {
                 Refusal::WriteOffBelowZero { lines: line.find(state)?, omitted: line.rest.omitted() }
             }
             Self::ExceedsBlock(hold, available) => {
-                let row = row()?;
+                // During a merge, a transfer takes the item's id at its destination, which the source may not have yet.
+                let row = rows_named(command, state).into_iter().next()?;
                 let line = ShortLine { requested: requested(command, &row), row, available: available.get() };
                 Refusal::ExceedsHold { hold: hold.hold(), lines: vec![line], omitted: 0 }
             }
