@@ -21,7 +21,7 @@ mod version;
 pub use inventory::{
     Admission, Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Footprint, Frozen, FrozenCatalog,
     FrozenStore, History, HoldCursor, HoldFilter, Inventory, LetterGroupQuery, LetterGroupView, LineQuery,
-    LineScan, ListValidator, MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS, OrderQuery,
+    LineScan, ListValidator, MAX_CLOCK_STEP_MS, MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS, OrderQuery,
     OrderSelection, OutOfScope, Page, PairAvailability, Piece, PieceReader, Replay, RerouteSearches,
     RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan, ScopeCheck, Stats,
     TransferFilter, Verdict, Violation,

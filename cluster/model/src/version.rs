@@ -129,4 +129,6 @@ rules! {
     enrolments_have_roles: 8,
     /// Rerouting moves the unpicked lines of an order that is partly picked.
     reroutes_by_line: 8,
+    /// What a clock that was ahead has dated in the future does not hide later sales and counts.
+    clock_corrections: 9,
 }

@@ -3,7 +3,7 @@
 use holdfast_api::time::{self, rfc3339};
 use holdfast_api::{Epoch, ErrorCode, Heartbeat, MAX_SILENT_AFTER_SECONDS};
 use holdfast_sdk::Error;
-use holdfast_sdk::model::{Reference, UtcMillis};
+use holdfast_sdk::model::{MAX_CLOCK_STEP_MS, Reference, UtcMillis};
 use holdfast_service::letters;
 use tokio::time::Instant;
 
@@ -54,6 +54,7 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
     })?;
     let position = status.cluster.clone().ok_or("the cluster's response lacks its position")?;
     let now = time::parse(&position.now).ok_or("the cluster's response has an invalid time")?;
+    let was_ahead = app.clock.now_ms() - now.0 > MAX_CLOCK_STEP_MS;
     app.clock.synchronise(now.0, started.elapsed());
     let (epoch, seq) = (position.epoch.clone(), position.seq);
     app.link.lock().contact_at = Some(Instant::now());
@@ -66,6 +67,11 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
         gaps::detect_restore(app, &current, is_first_contact);
         let mut outbox = app.outbox.lock();
         let mut view = app.view.lock();
+        if (was_ahead || is_first_contact)
+            && let Err(error) = view.redate_future_counts(app.clock.now_ms())
+        {
+            app.report_view_error(&error);
+        }
         // A corrupt outbox cannot be sent again. The epoch stays as it is, so that it is sent after the repair.
         if view.state().delivery.epoch.as_ref() != Some(&epoch) && !outbox.is_corrupt() {
             let delivery = &view.state().delivery;

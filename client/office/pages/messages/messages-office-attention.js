@@ -250,6 +250,7 @@ export const causes = messages({
   unknown_transfer: { en: "Unknown transfer", es: "Transferencia desconocida", pt: "Transferência desconhecida" },
   refunded_and_charged_back: { en: "Refunded and charged back", es: "Reembolsado y con contracargo", pt: "Reembolsado e contestado" },
   refund_capped: { en: "A refund may be too small", es: "Un reembolso puede ser insuficiente", pt: "Um reembolso pode ser insuficiente" },
+  count_in_future: { en: "Counted with a wrong clock", es: "Contado con un reloj incorrecto", pt: "Contado com um relógio errado" },
   delivery_failed: { en: "The store did not accept a movement", es: "La tienda no aceptó un movimiento", pt: "A loja não aceitou um movimento" },
   row_changed: { en: "A till changed a sale", es: "Una caja modificó una venta", pt: "Um caixa alterou uma venda" },
   row_vanished: { en: "A till deleted a sale", es: "Una caja borró una venta", pt: "Um caixa apagou uma venda" },

@@ -53,6 +53,7 @@ macro_rules! tagged {
         impl $name {
             /// The fields, unless each has its default.
             #[must_use]
+            #[allow(dead_code, reason = "a record that is always stored does not need it")]
             pub fn if_any(&self) -> Option<&Self> {
                 (*self != Self::default()).then_some(self)
             }

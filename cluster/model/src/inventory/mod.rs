@@ -34,6 +34,7 @@ pub use state::{
     OrderSelection, OutOfScope, Page, PairAvailability, RerouteSearches, ReversalQuery, RowFilter, RowHead,
     Scan, ScopeCheck, Stats, TransferFilter,
 };
+pub use tables::clock::MAX_CLOCK_STEP_MS;
 
 use self::commands::{Step, Success};
 use self::dedup::{DedupRecord, StoredOutcome, event_fingerprint};
@@ -106,11 +107,12 @@ impl Inventory {
         take: &mut dyn FnMut(&mut Vec<Record>),
     ) -> Applied {
         let mut replies = Vec::with_capacity(if is_asked { entry.requests.len() } else { 0 });
-        let (before, _) = self.clock.utc();
+        let (before, old_offset_ms) = self.clock.utc();
         if let Some(offset) = entry.utc_offset_ms {
             self.clock.utc_offset_ms = Some(offset);
         }
         self.clock.now = self.clock.now.max(entry.stamp);
+        self.follow_clock_step(old_offset_ms);
         self.sweep_monitors(self.clock.utc().0.0.abs_diff(before.0));
         self.sweep_stocktakes();
         self.holds.advance_to(self.clock.now);

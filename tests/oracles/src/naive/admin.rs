@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     ClusterTime, Config, ConfigChange, HoldStatus, MODEL_VERSION, OrderStatus, Outcome, Refusal, Seq,
-    Setting, Stats, TransferStatus,
+    Setting, Stats, TransferStatus, VERSION_8,
 };
 
 use super::{Decision, Naive};
@@ -101,7 +101,8 @@ impl Naive {
             self.model_version = to;
             return Ok((Outcome::ModelVersion(to), None));
         }
-        Err(Refusal::ModelVersion { current: self.model_version, supported: MODEL_VERSION })
+        let supported = if to > MODEL_VERSION { MODEL_VERSION } else { self.model_version.max(VERSION_8) };
+        Err(Refusal::ModelVersion { current: self.model_version, supported })
     }
 }
 

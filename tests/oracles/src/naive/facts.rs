@@ -223,7 +223,7 @@ impl Naive {
                 naive.last_movement().tagged_mut().count = codec::decode(&fields).ok();
             }
             if moved_since.is_some() {
-                naive.row_mut(row).latest_count = Some(time);
+                naive.row_mut(row).latest_count = Some(naive.out_of_future(time, |_| naive.utc_now()));
             }
         })
     }
@@ -259,16 +259,30 @@ impl Naive {
             }
             _ => {}
         }
-        let committed_before =
-            history.iter().rfind(|movement| movement.seq <= past.read_at && movement.at_utc <= time);
-        let last_seen = as_of_seq.or(committed_before.map(|movement| movement.seq)).unwrap_or(Seq(0));
-        let is_after = |movement: &Movement| match stated_of_change(movement) {
-            Some(occurred_at) => occurred_at > time && by_seq_alone.is_none_or(|seq| movement.seq > seq),
-            None => movement.seq > last_seen,
-        };
         let sum = |keep: &dyn Fn(&Movement) -> bool| -> i128 {
             history.iter().filter(|movement| keep(movement)).map(|movement| units_moved(movement)).sum()
         };
+        let follows_count_under = |offset_ms: i64| {
+            let is_misdated = move |movement: &Movement| {
+                movement.seq <= past.read_at && self.is_misdated(movement, offset_ms, time)
+            };
+            let committed_before = history.iter().rfind(|movement| {
+                is_misdated(movement) || (movement.seq <= past.read_at && movement.at_utc <= time)
+            });
+            let last_seen = as_of_seq.or(committed_before.map(|movement| movement.seq)).unwrap_or(Seq(0));
+            move |movement: &Movement| match stated_of_change(movement) {
+                Some(_) if is_misdated(movement) => false,
+                Some(occurred_at) => occurred_at > time && by_seq_alone.is_none_or(|seq| movement.seq > seq),
+                None => movement.seq > last_seen,
+            }
+        };
+        let offsets = self.offsets_at(past.read_at);
+        let explains_lookup = |offset_ms: &&i64| {
+            let is_after = follows_count_under(**offset_ms);
+            let seen = sum(&|movement| movement.seq <= past.read_at && !is_after(movement));
+            i64::try_from(seen).is_ok_and(|seen| past.history == RowHistory::SeenByCount(seen))
+        };
+        let is_after = follows_count_under(*offsets.iter().find(explains_lookup).unwrap_or(&offsets[0]));
         // If the UTC clock has stepped back, the leader cannot tell which trimmed movements followed the count, so use the leader's
         // sum.
         if let RowHistory::SeenByCount(seen) = past.history

@@ -9,6 +9,7 @@
 
 mod admin;
 mod backorders;
+mod clock;
 mod details;
 mod facts;
 mod holds;
@@ -41,6 +42,8 @@ use transfers::Transfer;
 pub struct Naive {
     now: ClusterTime,
     utc_offset_ms: Option<i64>,
+    /// Every offset to UTC, with the last record before it took effect.
+    offsets: Vec<(Seq, i64)>,
     ledger: Vec<Record>,
     /// For each movement, whether its row was in stock afterwards.
     in_stock: BTreeMap<Seq, bool>,
@@ -84,6 +87,7 @@ impl Naive {
         Self {
             now: ClusterTime(0),
             utc_offset_ms: None,
+            offsets: Vec::new(),
             ledger: Vec::new(),
             in_stock: BTreeMap::new(),
             ledger_start: Seq(1),
@@ -106,8 +110,10 @@ impl Naive {
     pub fn apply(&mut self, entry: &Entry) -> Applied {
         let before = self.ledger.len();
         self.trimmed = None;
-        self.utc_offset_ms = entry.utc_offset_ms.or(self.utc_offset_ms);
         self.now = self.now.max(entry.stamp);
+        if let Some(offset_ms) = entry.utc_offset_ms {
+            self.set_offset(offset_ms);
+        }
         self.sweep();
         self.forget(entry.requests.len());
         let replies = entry.requests.iter().map(|request| self.decide(request)).collect();

@@ -14,6 +14,7 @@ pub struct Row {
     pub policy: Policy,
     pub retired: bool,
     pub latest_count: Option<CountTime>,
+    pub moved_count: Option<super::clock::MovedCount>,
     pub movements: Vec<(Seq, MovementKind, i128)>,
 }
 
@@ -148,7 +149,14 @@ impl Naive {
             return Err(Refusal::QuantityOutOfRange { row: Some(row.clone()) });
         }
         let (policy, movements) = (Policy::default(), Vec::new());
-        self.rows.push(Row { key: row.clone(), policy, retired: false, latest_count: None, movements });
+        self.rows.push(Row {
+            key: row.clone(),
+            policy,
+            retired: false,
+            latest_count: None,
+            moved_count: None,
+            movements,
+        });
         self.book(row, MovementKind::Created, opening.cast_signed(), Cause::Row, &attribution);
         Ok((self.row_outcome(row), None))
     }

@@ -2,7 +2,7 @@
 
 use holdfast_api::Movement;
 use holdfast_report::CountLog;
-use holdfast_sdk::model::UtcMillis;
+use holdfast_sdk::model::{MAX_CLOCK_STEP_MS, UtcMillis};
 use rusqlite::{OptionalExtension, params};
 use serde::{Deserialize, Serialize};
 
@@ -66,6 +66,12 @@ impl View {
         let sql =
             "INSERT INTO counts VALUES (?1, ?2) ON CONFLICT DO UPDATE SET occurred_ms = max(occurred_ms, ?2)";
         self.connection.prepare_cached(sql)?.execute(params![item, at_ms]).map(drop)
+    }
+
+    /// Dates the counts that a wrong clock has put into the future at `now_ms`, so that they do not absorb the next sales.
+    pub fn redate_future_counts(&self, now_ms: i64) -> rusqlite::Result<()> {
+        let sql = "UPDATE counts SET occurred_ms = ?1 WHERE occurred_ms > ?1 + ?2";
+        self.connection.execute(sql, [now_ms, MAX_CLOCK_STEP_MS]).map(drop)
     }
 
     /// When the item was last counted.

@@ -7,11 +7,12 @@
 use std::collections::BTreeMap;
 
 use super::Inventory;
+use crate::inventory::tables::clock::MAX_CLOCK_STEP_MS;
 use crate::inventory::tables::followed::Happening;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::{
-    ClusterTime, Command, CountLookup, CountTime, FactKind, ItemId, ItemRef, MovementKind, PastCount, Record,
-    RowHistory, Seq, StoreEventKind, StoreId, UtcMillis,
+    ClusterTime, Command, CountLookup, CountTime, FactKind, ItemId, ItemRef, Movement, MovementKind,
+    PastCount, Record, RowHistory, Seq, StoreEventKind, StoreId, UtcMillis,
 };
 
 /// The maximum number of a row's movements that the leader reads from the ledger to place one past stock count in the row's
@@ -31,6 +32,7 @@ pub struct CountQuery {
     /// An upper bound on the commit time of every record that was trimmed from the ledger.
     trimmed_at: UtcMillis,
     clock: (UtcMillis, i64),
+    corrects_clock: bool,
     row: Option<RowState>,
 }
 
@@ -104,6 +106,7 @@ impl Inventory {
             ledger_start: self.clock.ledger_start,
             trimmed_at: self.timeline.trimmed_at().unwrap_or(clock.0),
             clock,
+            corrects_clock: self.rules().clock_corrections,
             row,
         }
     }
@@ -195,6 +198,13 @@ impl CountQuery {
         Ok((record.at(), at_utc))
     }
 
+    /// If a clock that was ahead has dated `movement`, the latest time at which it can really have been committed, and so occurred.
+    fn corrected_commit_time(&self, movement: &Movement) -> Option<UtcMillis> {
+        let latest = movement.at.to_utc(self.clock.1);
+        (self.corrects_clock && movement.at_utc.0.saturating_sub(latest.0) > MAX_CLOCK_STEP_MS)
+            .then_some(latest)
+    }
+
     /// Sums the row's stock changes that a count taken at `time` already includes. It reads the row's movements from the newest
     /// backwards, and stops once no older one can have occurred after `time`.
     fn walk<E>(
@@ -247,7 +257,9 @@ impl CountQuery {
                 }
                 break;
             }
-            if self.as_of_seq.is_none() && movement.at_utc <= time {
+            let is_misdated = self.corrected_commit_time(&movement).is_some_and(|at| at <= time);
+            let is_committed_before = is_misdated || movement.at_utc <= time;
+            if self.as_of_seq.is_none() && is_committed_before {
                 unstated_are_after = false;
             }
             let stated = movement.fact().filter(|fact| fact.occurred_at.is_some());
@@ -255,14 +267,14 @@ impl CountQuery {
             let is_after = match (stated, movement.reversal()) {
                 (Some(fact), _) => {
                     newest_stated = fact.newest_before;
-                    fact.occurred_at > Some(time)
+                    !is_misdated && fact.occurred_at > Some(time)
                 }
                 (None, Some(reversal)) => {
                     *reversals.entry(reversal.of).or_default() += i128::from(movement.goods_moved());
                     false
                 }
                 (None, None)
-                    if self.seq_is_last_seen && movement.at_utc <= time && !movement.is_sale_on_books() =>
+                    if self.seq_is_last_seen && is_committed_before && !movement.is_sale_on_books() =>
                 {
                     false
                 }

@@ -79,6 +79,17 @@ impl Inventory {
             as u64
     }
 
+    /// The kinds of records for late reports that have filled 99 % of their limit within the event window, each with the age of its
+    /// oldest record in milliseconds. New records displace the oldest of their kind.
+    #[must_use]
+    pub fn shortened_windows(&self) -> Vec<(&'static str, u64)> {
+        let full =
+            Class::ALL.into_iter().filter(|&class| self.recent.weight(class) >= class.limit() / 100 * 99);
+        let ages =
+            full.filter_map(|class| Some((class.name(), self.clock.now.since(self.recent.oldest(class)?.0))));
+        ages.filter(|&(_, age_ms)| age_ms < self.config.event_window_ms).collect()
+    }
+
     /// Estimates the memory of pending matches, voids, superseded catalog entries and runs, in bytes. They have limits of their own
     /// and are never archived, so [`Self::recent_history_bytes`] leaves them out.
     #[must_use]
@@ -94,6 +105,7 @@ impl Inventory {
                 | Class::Documents
                 | Class::Runs
                 | Class::Carts
+                | Class::Redated
                 | Class::References => (170, 50),
             };
             self.recent.count(class) * record + self.recent.weight(class) * line

@@ -6,6 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::{ClusterTime, Seq, UtcMillis};
 
+/// The most that UTC steps back between two leaders whose clocks agree. A larger step shows that a clock was wrong.
+pub const MAX_CLOCK_STEP_MS: i64 = 5000;
+
 /// The cluster time and the state's counters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Clock {

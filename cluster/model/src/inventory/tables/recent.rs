@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
+use crate::codec::tagged::tagged;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::inventory::tables::catalog::Components;
@@ -45,10 +46,12 @@ pub enum Class {
     References,
     /// The returns of orders, which somebody else may yet report.
     Returns,
+    /// The counts that have followed a step back of the clock, which may yet prove to be the mistake.
+    Redated,
 }
 
 impl Class {
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Pending,
         Self::Unannounced,
         Self::Followed,
@@ -60,14 +63,33 @@ impl Class {
         Self::Carts,
         Self::References,
         Self::Returns,
+        Self::Redated,
     ];
+
+    /// The records' name for an operator.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Pending => "events that wait for their document",
+            Self::Unannounced => "receipts without a delivery",
+            Self::Followed => "voids and settled events",
+            Self::Prepaid => "hand-overs",
+            Self::Catalog => "earlier barcodes and kits",
+            Self::Marks => "superseded counts and pre-order lines",
+            Self::Documents => "times of payments and shipments",
+            Self::Runs => "imports and stocktakes that can be undone",
+            Self::Carts => "kits in carts",
+            Self::References => "references of archived orders",
+            Self::Returns => "returns of orders",
+            Self::Redated => "counts that a clock correction has moved",
+        }
+    }
 
     /// The most lines or entries. An event takes about 1.4 KB plus 0.5 KB per line, and an entry of another class about 200 bytes.
     pub const fn limit(self) -> u64 {
         match self {
             Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid | Self::Returns => 50_000,
             Self::Catalog | Self::Carts | Self::References => 500_000,
-            Self::Marks | Self::Documents | Self::Runs => 100_000,
+            Self::Marks | Self::Documents | Self::Runs | Self::Redated => 100_000,
         }
     }
 }
@@ -101,6 +123,17 @@ pub enum Memo {
     /// The archived orders with a [`Topic::OrderReference`].
     Orders(Vec<OrderId>),
     Merge(Box<MergedRow>),
+    Redated(Box<RedatedCount>),
+}
+
+tagged! {
+    /// A row's latest count before and after the clock stepped back.
+    pub struct RedatedCount {
+        /// The row's slot.
+        1 => pub row: u32,
+        2 => pub original: Option<CountTime>,
+        3 => pub moved: Option<CountTime>,
+    }
 }
 
 /// What late reports need to know about a row that a merge has removed.
@@ -142,6 +175,8 @@ pub enum Topic<'a> {
     Unannounced(&'a StoreId, &'a ItemId),
     /// One store's part of the shop's return with this order event.
     Return(Seq, &'a StoreId),
+    /// The latest count of the row in this slot.
+    Redated(u32),
 }
 
 impl Topic<'_> {
@@ -173,6 +208,7 @@ impl Recent {
             Memo::Blocked(transfers) => (Class::Documents, transfers.len()),
             Memo::Cart(kits) => (Class::Carts, kits.iter().map(|(_, parts)| parts.len()).sum()),
             Memo::Orders(orders) => (Class::References, orders.len()),
+            Memo::Redated(_) => (Class::Redated, 1),
             Memo::Run(..) => (Class::Runs, 1),
         };
         (
@@ -309,6 +345,14 @@ impl RecentTable {
 
     pub fn count(&self, class: Class) -> u64 {
         self.by_age[class as usize].len() as u64
+    }
+
+    /// Each redated count, with the time at which it was moved.
+    pub fn redated_counts(&self) -> impl Iterator<Item = (ClusterTime, &RedatedCount)> {
+        self.by_age[Class::Redated as usize].iter().filter_map(|&(at, id)| match self.get(id)? {
+            Memo::Redated(count) => Some((at, &**count)),
+            _ => None,
+        })
     }
 
     pub fn oldest(&self, class: Class) -> Option<(ClusterTime, u128)> {

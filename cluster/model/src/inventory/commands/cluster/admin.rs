@@ -3,7 +3,7 @@
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::state::Inventory;
-use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION};
+use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION, VERSION_8};
 use crate::{Config, ConfigChange, Outcome, Refusal, Seq, Setting};
 
 impl Inventory {
@@ -38,7 +38,11 @@ impl Inventory {
 
     pub(crate) fn raise_model_version(&mut self, step: &mut Step, by: Attribution<'_>, to: u32) -> Decision {
         let current = self.clock.model_version;
-        if to < current || to > MODEL_VERSION {
+        if to < current {
+            // A refusal can be stored under a key, so this one must not depend on the release that replays it. That of 0.4 said 8.
+            return Err(Refusal::ModelVersion { current, supported: current.max(VERSION_8) });
+        }
+        if to > MODEL_VERSION {
             return Err(Refusal::ModelVersion { current, supported: MODEL_VERSION });
         }
         let (old, new) = (self.rules(), Rules::for_version(to));
@@ -51,6 +55,9 @@ impl Inventory {
             self.restore_stranded_units(step, by);
             self.dissolve_kit_rows(step, by);
             self.review_older_refunds(step, by);
+        }
+        if new.clock_corrections && !old.clock_corrections {
+            self.repair_future_counts(step);
         }
         Ok(Success::applied(Outcome::ModelVersion(to)))
     }

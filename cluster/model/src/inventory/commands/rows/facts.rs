@@ -327,6 +327,7 @@ impl Inventory {
 
     /// Follows the booking or the withdrawal of a count. If the latest stays the same, a look-up that is in flight learns of it by a mark.
     pub(crate) fn set_latest_count(&mut self, ix: u32, time: Option<CountTime>) {
+        let time = time.map(|time| self.not_in_future(time));
         if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
             self.set_mark(&Topic::IdleCount(self.rows.get(ix).number.get()));
         }

@@ -2,6 +2,7 @@
 
 pub mod arrival_order;
 pub mod facts;
+pub mod future_counts;
 pub mod lifecycle;
 pub mod repair;
 pub mod stock;
