@@ -24,6 +24,7 @@ mod restore;
 mod source;
 mod staging;
 mod state;
+mod time_search;
 
 use std::io;
 

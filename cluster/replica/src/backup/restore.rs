@@ -99,7 +99,11 @@ pub fn restore(
         api_keys,
         stocktakes: state.inventory.stocktakes(None).cloned().collect(),
         trimmed_archived_records,
-        warnings: stranded_units_warning(&frozen).into_iter().map(str::to_owned).collect(),
+        warnings: stranded_units_warning(&frozen)
+            .into_iter()
+            .map(str::to_owned)
+            .chain(state.clock_warning)
+            .collect(),
     })
 }
 

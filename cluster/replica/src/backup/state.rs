@@ -15,6 +15,7 @@ use super::head::Point;
 use super::invalid_backup;
 use super::partial_entry::apply_prefix;
 use super::record::{self, Item};
+use super::time_search::{LogTime, TimeSearch};
 use crate::storage::ledger::Ledger;
 use crate::storage::snapshot::check_loadable;
 use crate::types::{catch_panic, stranded_units_warning};
@@ -72,6 +73,8 @@ pub(super) struct RebuiltState {
     pub inventory: Inventory,
     /// The index of the last applied log entry. If the restore target lies inside that entry, only some of its commands were applied.
     pub index: u64,
+    /// Says that a wrong clock has put the target in doubt.
+    pub clock_warning: Option<String>,
     /// A checksum of the replayed ledger records after `checksum_after`. It is compared with the ledger stored in the backups.
     checksum: crc32fast::Hasher,
     checksum_after: Seq,
@@ -112,6 +115,11 @@ impl Chain {
     /// # Errors
     /// Fails if the chain does not cover the target, or if its contents do not match its headers.
     pub(super) fn rebuild(&self, target: Target) -> io::Result<RebuiltState> {
+        if let Target::Time(at) = target
+            && let Some(state) = self.rebuild_across_clock_step(at)?
+        {
+            return Ok(state);
+        }
         let (start, mut state) = self.begin(target)?;
         let (is_late, is_over): (StopBefore, StopAfter) = match target {
             Target::End => (&|_, _| false, &|_| false),
@@ -146,6 +154,69 @@ impl Chain {
             (_, Some(_)) => Ok(state),
             (_, None) => self.check_reached(start, target, &state).map(|()| state),
         }
+    }
+
+    /// Rebuilds the state at `at` if UTC has stepped back around that time. Fails unless a clock reached it exactly once.
+    fn rebuild_across_clock_step(&self, at: UtcMillis) -> io::Result<Option<RebuiltState>> {
+        let mut crossings = Vec::new();
+        let mut step_back = None;
+        for start in (0..self.files.len()).rev().filter(|&start| self.files[start].state.is_some()) {
+            let search = self.search_time(start, at)?;
+            step_back = search.step_back().map(|step| (start, step)).or(step_back);
+            crossings.extend(search.crossings().into_iter().map(|index| (start, index)));
+            if !crossings.is_empty() {
+                break;
+            }
+        }
+        let Some((step_start, (step_index, step_ms))) = step_back else { return Ok(None) };
+        crossings.dedup();
+        let record_before = |start, index| self.state_before(start, index).map(|it| it.inventory.last_seq());
+        let step_seq = record_before(step_start, step_index)?;
+        let cause =
+            format!("the cluster's clock stepped back by {} s after record {step_seq}", step_ms / 1000);
+        match crossings[..] {
+            [] => Err(invalid_target(format!(
+                "{cause}, and does not show that time in these backups, which end at record {}: choose a record with --seq",
+                self.end().seq
+            ))),
+            [(start, index)] => {
+                let warning = format!(
+                    "{cause}, so some records have wrong times: check that the restored record is the one that you want"
+                );
+                Ok(Some(RebuiltState { clock_warning: Some(warning), ..self.state_before(start, index)? }))
+            }
+            [(start, first), .., (_, last)] => Err(invalid_target(format!(
+                "{cause}, and showed that time both at record {} and at record {}: choose one with --seq",
+                record_before(start, first)?,
+                record_before(start, last)?
+            ))),
+        }
+    }
+
+    /// Searches the log between the snapshot in the chain's file number `start` and the next snapshot, without applying it.
+    fn search_time(&self, start: usize, at: UtcMillis) -> io::Result<TimeSearch> {
+        let RebuiltState { inventory, index, .. } = self.load(start)?;
+        let mut now = inventory.now();
+        let mut offset_ms = inventory.utc_offset_ms();
+        let mut search = TimeSearch::new(at);
+        let mut push = |index, now, offset_ms| {
+            if let Some(offset_ms) = offset_ms {
+                search.push(LogTime { index, now, offset_ms });
+            }
+        };
+        push(index, now, offset_ms);
+        let continuations = self.files[start + 1..].iter().take_while(|file| file.state.is_none());
+        for file in iter::once(&self.files[start]).chain(continuations) {
+            let (_, mut reader) = record::open(&file.path)?;
+            while let Some(Item::Entry { index, bytes }) = reader.next()? {
+                // A blank entry has no time. One that cannot be decoded matters only if the replay reaches it.
+                let Ok(entry) = codec::decode_fast::<Entry>(&bytes) else { continue };
+                now = now.max(entry.stamp);
+                offset_ms = entry.utc_offset_ms.or(offset_ms);
+                push(index, now, offset_ms);
+            }
+        }
+        Ok(search)
     }
 
     /// Rebuilds the state just before the entry `index`, from the snapshot in the chain's file number `start`.
@@ -226,6 +297,7 @@ impl Chain {
         Ok(RebuiltState {
             inventory,
             index,
+            clock_warning: None,
             checksum: crc32fast::Hasher::new(),
             checksum_after,
             archive_checksum,
