@@ -65,11 +65,17 @@ pub enum Bug {
     AuditExpectsFinalRefund,
     /// Planted bug: a time outside the years that RFC 3339 allows is accepted, and written in a form that no client can parse.
     TimeBeyondYear9999,
+    /// Planted bug: a vote takes four serial fsyncs, and elections neither wait for them nor back off, as in release 0.4.
+    ElectionOutrunsDisk,
+    /// Planted bug: a leader uses its own wall clock although a majority disagrees with it, as in release 0.4.
+    OwnClockTrusted,
 }
 
 impl Bug {
     /// The planted bugs that the cluster simulation must find. The shelf oracle must find the others.
-    pub const ALL: [Self; 20] = [
+    pub const ALL: [Self; 22] = [
+        Self::ElectionOutrunsDisk,
+        Self::OwnClockTrusted,
         Self::AcknowledgedBeforeSync,
         Self::DuplicateKeyApplied,
         Self::ConfirmedAfterExpiry,

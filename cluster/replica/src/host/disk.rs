@@ -58,6 +58,15 @@ pub trait Disk: Clone + Send + Sync + 'static {
     /// Returns any I/O error. After an error it is unknown which changes are durable.
     fn sync_dir(&self) -> io::Result<()>;
 
+    /// Fsyncs two files, concurrently where that is possible.
+    ///
+    /// # Errors
+    /// See [`DiskFile::sync`].
+    fn sync_both(&self, first: &mut Self::File, second: &mut Self::File) -> io::Result<()> {
+        first.sync()?;
+        second.sync()
+    }
+
     /// Creates a lane: a queue whose jobs run in order, off the async executor.
     fn lane(&self) -> Self::Lane;
 
@@ -127,11 +136,30 @@ pub fn read_whole<D: Disk>(disk: &D, name: &str) -> io::Result<Vec<u8>> {
 /// # Errors
 /// Returns any I/O error. The file is never left partly written.
 pub fn replace<D: Disk>(disk: &D, name: &str, bytes: &[u8]) -> io::Result<()> {
-    let temporary = format!("{name}.partial");
-    let mut file = disk.create(&temporary)?;
-    file.append(bytes)?;
+    let (temporary, mut file) = write_temporary(disk, name, bytes)?;
     file.sync()?;
     drop(file);
     disk.rename(&temporary, name)?;
     disk.sync_dir()
+}
+
+/// Like [`replace`] for two copies, in the time of one. A crash may leave one old and one new copy.
+///
+/// # Errors
+/// Returns any I/O error. Neither file is ever left partly written.
+pub fn replace_both<D: Disk>(disk: &D, names: [&str; 2], bytes: &[u8]) -> io::Result<()> {
+    let (first_temporary, mut first) = write_temporary(disk, names[0], bytes)?;
+    let (second_temporary, mut second) = write_temporary(disk, names[1], bytes)?;
+    disk.sync_both(&mut first, &mut second)?;
+    drop((first, second));
+    disk.rename(&first_temporary, names[0])?;
+    disk.rename(&second_temporary, names[1])?;
+    disk.sync_dir()
+}
+
+fn write_temporary<D: Disk>(disk: &D, name: &str, bytes: &[u8]) -> io::Result<(String, D::File)> {
+    let temporary = format!("{name}.partial");
+    let mut file = disk.create(&temporary)?;
+    file.append(bytes)?;
+    Ok((temporary, file))
 }

@@ -115,6 +115,15 @@ impl Disk for FileDisk {
         dir.sync_all().map_err(with_context("sync", &self.dir))
     }
 
+    fn sync_both(&self, first: &mut OpenFile, second: &mut OpenFile) -> io::Result<()> {
+        let concurrent = std::thread::scope(|scope| {
+            let other = std::thread::Builder::new().spawn_scoped(scope, || second.sync()).ok()?;
+            Some(first.sync().and(other.join().expect("an fsync does not panic")))
+        });
+        // The process may be at its limit of threads.
+        concurrent.unwrap_or_else(|| first.sync().and_then(|()| second.sync()))
+    }
+
     fn lane(&self) -> FileLane {
         let (jobs, queue) = channel::<Job>();
         let work = move || {

@@ -46,6 +46,8 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         Bug::SnapshotForgetsKeys => &["agreement"],
         Bug::WallClockInApply => &["agreement", "time"],
         Bug::WallClockInStamp => &["time"],
+        Bug::ElectionOutrunsDisk => &["liveness"],
+        Bug::OwnClockTrusted => &["utc"],
         Bug::FeedBeyondCommitted => &["feed"],
         Bug::TimeBeyondYear9999 | Bug::AuditExpectsFinalRefund => &["invariants"],
     }
@@ -59,6 +61,7 @@ fn last_catching_seed(bug: Bug) -> u64 {
         | Bug::WallClockInStamp
         | Bug::DeferredSoldAtPayment
         | Bug::ReturnedTwice => 3,
+        Bug::ElectionOutrunsDisk => 6,
         Bug::VoteNotDurable => 8,
         Bug::RefusedForAHoldThatIsOver | Bug::PurgedBeyondOlderSnapshot => 9,
         Bug::ArchiveGapIgnored => 10,

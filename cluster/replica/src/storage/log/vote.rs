@@ -4,19 +4,23 @@
 use std::io;
 
 use super::record::{self, Kind, RecordError};
-use crate::host::disk::{Disk, read_whole, replace};
+use crate::host::disk::{Disk, read_whole, replace, replace_both};
 use crate::types::VoteRecord;
 
-/// The names of the two files that each store a copy of the vote, in write order. A vote is granted only once both are durable.
+/// The names of the two files that each store a copy of the vote. A vote is granted only once both are durable.
 pub const FILES: [&str; 2] = ["vote-a", "vote-b"];
 
-/// Writes both copies of a vote durably.
+/// Writes both copies of a vote durably, in the time of two fsyncs.
 ///
 /// # Errors
 /// Returns any I/O error.
 pub fn save<D: Disk>(disk: &D, vote: VoteRecord) -> io::Result<()> {
     let bytes = encode(vote);
-    FILES.iter().try_for_each(|name| replace(disk, name, &bytes))
+    #[cfg(feature = "planted-bugs")]
+    if holdfast_model::planted::is(holdfast_model::planted::Bug::ElectionOutrunsDisk) {
+        return FILES.iter().try_for_each(|name| replace(disk, name, &bytes));
+    }
+    replace_both(disk, FILES, &bytes)
 }
 
 /// Loads the most recent vote, or `None` if none was ever saved. A copy that is corrupt, or stale after a crash, is repaired
@@ -44,6 +48,8 @@ pub fn load<D: Disk>(disk: &D) -> io::Result<Option<VoteRecord>> {
         }
         replace(disk, name, &encode(newest))?;
     }
+    // The previous process may have been killed between its renames and their fsync.
+    disk.sync_dir()?;
     Ok(Some(newest))
 }
 
