@@ -34,8 +34,8 @@ pub use storage::applied_state::ApplyObserver;
 pub use storage::ledger::store_index::{Author, LedgerScan, ScanOrder};
 pub use storage::meters::Meters;
 pub use types::{
-    AdminError, ArchiveError, ArchiveStatus, LedgerError, Member, MemberStatus, NodeId, Options, ReadError,
-    Role, StartError, Status, SubmitError, Submitted, Timing,
+    AdminError, ArchiveError, ArchiveStatus, ClockVerdict, LedgerError, Member, MemberStatus, NodeId,
+    Options, PeerHealth, ReadError, Role, StartError, Status, SubmitError, Submitted, Timing,
 };
 
 /// Log filter directives that quieten openraft and sled. This crate logs whatever an operator needs to act on.

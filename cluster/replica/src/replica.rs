@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use holdfast_metrics::Histogram;
-use holdfast_model::{ClusterTime, Inventory, Movement, Record, Request, Seq};
+use holdfast_model::{ClusterTime, Inventory, Movement, Record, Request, Seq, UtcMillis};
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, ServerState};
 
@@ -19,7 +19,8 @@ use crate::storage::ledger::Reader;
 use crate::storage::ledger::store_index::{Author, LedgerScan};
 use crate::storage::meters::Meters;
 use crate::types::{
-    AdminError, LedgerError, Member, MemberStatus, NodeId, ReadError, Role, Status, SubmitError, Submitted,
+    AdminError, ClockVerdict, LedgerError, Member, MemberStatus, NodeId, PeerHealth, ReadError, Role, Status,
+    SubmitError, Submitted,
 };
 
 /// A handle to this member's replica of the store. Cheap to clone.
@@ -170,6 +171,32 @@ impl<H: Host> Replica<H> {
     /// The current cluster time on this member's clock.
     pub fn cluster_time(&self) -> ClusterTime {
         self.0.clock.now()
+    }
+
+    /// The current time: this machine's, unless the other voters' clocks show that it is wrong. It may be called inside [`Self::read`].
+    pub fn utc_now(&self) -> UtcMillis {
+        self.0.monitor.utc_now()
+    }
+
+    /// Waits until a member that has just started has compared its clock with the others', for at most a second. Call it before
+    /// giving [`Self::utc_now`] to a device that sets its own clock by it.
+    pub async fn compare_clocks(&self) {
+        self.0.monitor.compare_clocks().await;
+    }
+
+    /// How this machine's clock compares with the voters'.
+    pub fn clock_verdict(&self) -> ClockVerdict {
+        self.0.monitor.clock_verdict()
+    }
+
+    /// The links to the other members, and their clocks.
+    pub fn peer_health(&self) -> Vec<PeerHealth> {
+        self.0.monitor.peers()
+    }
+
+    /// Tells the other members the Unix time of this member's last backup, and returns that of the last one from any member.
+    pub fn share_last_backup(&self, seconds: u64) -> u64 {
+        self.0.monitor.last_backup_seconds.fetch_max(seconds, Ordering::Relaxed).max(seconds)
     }
 
     /// Reports this member's Raft state, storage sizes and view of the membership.

@@ -15,13 +15,15 @@ use crate::host::{Host, Random, WallClock, detach};
 use crate::membership::{bootstrap, handover};
 use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
+use crate::raft::peer_monitor::PeerMonitor;
 use crate::raft::peer_service::{self, Service};
 use crate::raft::proposal_queue::{MAX_ENTRY_BYTES, Queue};
 use crate::raft::proposer::Proposer;
 use crate::raft::read_index::ReadRounds;
 use crate::raft::state_machine::Machine;
 use crate::raft::{
-    RaftNode, archive_indexer, clock_sync, compaction, consistency_check, gap_repair, retention,
+    RaftNode, archive_indexer, clock_sync, compaction, consistency_check, election_backoff, gap_repair,
+    retention,
 };
 use crate::replica::Replica;
 use crate::storage::Files;
@@ -56,7 +58,7 @@ pub struct Parts<H: Host> {
     pub network: H::Network,
     /// The source of UTC time, used to timestamp movements.
     pub wall: WallClock,
-    /// The generator of random IDs for the cluster and the data directory.
+    /// The source of the IDs of the cluster and the data directory, and of jitter.
     pub random: Random,
     /// A test hook that observes applied entries. `None` in production.
     pub observer: Option<Arc<dyn ApplyObserver>>,
@@ -115,7 +117,9 @@ impl<H: Host> Replica<H> {
         if recovered.suspect {
             raft.runtime_config().elect(false);
         }
+        let vote_writes = log.vote_writes();
         raft.run();
+        let monitor = Arc::new(PeerMonitor::new(peers.clone(), state.clone(), clock.clone(), parts.wall));
         let reads = Arc::new(ReadRounds::new(options.read_lease, peers.clone()));
         let service = Service::new(peer_service::Inner {
             raft: raft.clone(),
@@ -125,6 +129,7 @@ impl<H: Host> Replica<H> {
             misdirected_sender: Mutex::default(),
             state: state.clone(),
             clock: clock.clone(),
+            monitor: monitor.clone(),
             reads: reads.clone(),
             snapshots: snapshots.clone(),
             disk: disk.clone(),
@@ -139,14 +144,30 @@ impl<H: Host> Replica<H> {
             queue: queue.clone(),
             state: state.clone(),
             clock: clock.clone(),
-            wall: parts.wall,
+            monitor: monitor.clone(),
             lookups: ArchiveLookups::new(state.clone(), disk.clone()),
             max_entry_commands: options.max_entry_commands,
             inflight: InflightLimiter::new(options.max_entries_in_flight, MAX_ENTRY_BYTES),
         };
         let files = Files { disk, identity, snapshots, log };
-        let replica =
-            Self(Arc::new(RaftNode { raft, peers, service, state, queue, clock, reads, stop, files }));
+        let replica = Self(Arc::new(RaftNode {
+            raft,
+            peers,
+            monitor,
+            service,
+            state,
+            queue,
+            clock,
+            reads,
+            stop,
+            files,
+        }));
+        detach::<H>(election_backoff::run(
+            replica.0.clone(),
+            vote_writes,
+            suspect.clone(),
+            parts.random.clone(),
+        ));
         replica.spawn_tasks(options, proposer, suspect, parts.random);
         Ok(replica)
     }
@@ -165,7 +186,9 @@ impl<H: Host> Replica<H> {
         detach::<H>(gap_repair::run(node.clone(), BlockLogKind::Ledger));
         detach::<H>(gap_repair::run(node.clone(), BlockLogKind::Archive));
         detach::<H>(archive_indexer::run(node.clone()));
+        detach::<H>(node.monitor.clone().run(node.stop.clone()));
         detach::<H>(handover::run(node.clone()));
+        detach::<H>(handover::watch_clock(node.clone()));
         detach::<H>(retention::run(node.clone()));
         detach::<H>(compaction::migrate_ledger(node.clone()));
         detach::<H>(clock_sync::run(node.clone()));

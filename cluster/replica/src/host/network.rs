@@ -17,6 +17,9 @@ pub enum Channel {
     Control = 2,
     /// The channel for snapshots and ledger blocks.
     Bulk = 3,
+    /// The channel for members' reports, which measure the link and so must not queue behind heartbeats. Its connections announce
+    /// themselves as [`Self::Control`], which every release accepts.
+    Report = 4,
 }
 
 /// The most requests in flight to one peer on [`Channel::Entries`].

@@ -51,7 +51,7 @@ const PREAMBLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The timeout for reading each `READ_STEP_BYTES` of a frame, once the frame's length has arrived.
 const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The most concurrent inbound connections. Each peer needs up to six, and sometimes another that is about to close.
+/// The most concurrent inbound connections. Each peer needs up to eight, and sometimes another that is about to close.
 pub const MAX_CONNECTIONS: usize = 128;
 
 /// How long an inbound connection beyond `MAX_CONNECTIONS` waits for another one to close. The wait absorbs a burst at start-up:
@@ -75,6 +75,9 @@ struct ConnectionSlot {
 }
 
 type SharedSlot = Arc<tokio::sync::Mutex<ConnectionSlot>>;
+
+/// One value for each peer address and channel.
+type ByChannel<T> = Arc<Mutex<BTreeMap<(String, Channel), T>>>;
 
 type Reader = Box<dyn AsyncRead + Send + Unpin>;
 type Writer = Box<dyn AsyncWrite + Send + Unpin>;
@@ -125,8 +128,8 @@ pub type AddressOverrides = BTreeMap<String, String>;
 #[derive(Clone)]
 pub struct TcpNetwork {
     dialer: Arc<Dialer>,
-    connections: Arc<Mutex<BTreeMap<(String, Channel), SharedSlot>>>,
-    control_pools: Arc<Mutex<BTreeMap<String, Arc<ControlPool>>>>,
+    connections: ByChannel<SharedSlot>,
+    control_pools: ByChannel<Arc<ControlPool>>,
 }
 
 /// Logs failed TLS handshakes, with a rate limit.
@@ -150,9 +153,9 @@ impl TcpNetwork {
         Self { dialer, connections: Arc::default(), control_pools: Arc::default() }
     }
 
-    fn control_pool(&self, address: &str) -> Arc<ControlPool> {
+    fn control_pool(&self, address: &str, channel: Channel) -> Arc<ControlPool> {
         let new = || Arc::new(ControlPool::new(self.dialer.clone(), address.to_owned()));
-        self.control_pools.lock().entry(address.to_owned()).or_insert_with(new).clone()
+        self.control_pools.lock().entry((address.to_owned(), channel)).or_insert_with(new).clone()
     }
 
     /// Takes the slot's connection if it is intact and uses the current certificates, and otherwise waits for a new one.
@@ -214,8 +217,8 @@ impl Network for TcpNetwork {
         time_limit: Duration,
     ) -> io::Result<Bytes> {
         match channel {
-            Channel::Control => {
-                timeout(time_limit, self.control_pool(address).call(request, time_limit)).await?
+            Channel::Control | Channel::Report => {
+                timeout(time_limit, self.control_pool(address, channel).call(request, time_limit)).await?
             }
             Channel::Entries | Channel::Bulk => {
                 timeout(time_limit, self.exchange(address, channel, request)).await?

@@ -1,8 +1,9 @@
-//! A background task that transfers leadership away from a member that cannot accept every write.
+//! Background tasks that transfer leadership away from a member that cannot accept every write, or whose clock is wrong.
 //!
 //! Raft elects a leader by its log alone, so it can elect a member that is low on disk space, or one that needs hours to fetch and
 //! index a large archive. Leadership moves only to a member with a lesser [`Impediment`], so it never circulates.
 
+use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,7 +13,8 @@ use openraft::AsyncRuntime;
 use super::change;
 use crate::host::Host;
 use crate::raft::RaftNode;
-use crate::types::{Impediment, NodeId};
+use crate::raft::clock_majority::TOLERANCE_MS;
+use crate::types::{ClockVerdict, Impediment, NodeId};
 
 /// How often the leader checks itself.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -23,6 +25,11 @@ const FAILED_CHECKS: u32 = 4;
 
 /// The timeout for one leadership transfer.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How often the leader checks its clock, and the pause after a transfer for that reason. It already uses the majority's time, so a
+/// transfer that keeps failing must not keep interrupting writes.
+const CLOCK_POLL_INTERVAL: Duration = Duration::from_secs(1);
+const CLOCK_RETRY_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Hands over whenever this member leads and another voter can accept more writes.
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
@@ -41,14 +48,35 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
             Impediment::ShuttingDown => false,
         };
         if is_due {
-            hand_over(&node, impediment).await;
+            hand_over(&node, better_voters(&node, impediment).await, impediment).await;
         }
     }
 }
 
-async fn hand_over<H: Host>(node: &RaftNode<H>, impediment: Impediment) {
-    for to in better_voters(node, impediment).await {
-        tracing::info!(to, "transferring leadership, because this member {impediment}");
+/// Hands over whenever this member leads with a wrong clock, and a voter with the majority's time can accept every write.
+pub async fn watch_clock<H: Host>(node: Arc<RaftNode<H>>) {
+    while node.stop.reason().is_none() {
+        H::Runtime::sleep(CLOCK_POLL_INTERVAL).await;
+        if !node.raft.is_leader() {
+            continue;
+        }
+        let ClockVerdict::Outvoted { ahead_ms } = node.monitor.clock_verdict() else { continue };
+        let agrees = |theirs: i64| theirs.saturating_add(ahead_ms).unsigned_abs() <= TOLERANCE_MS;
+        let peers = node.monitor.peers();
+        // Low disk space is the least impediment, so these voters have none.
+        let mut voters = better_voters(&node, Impediment::LowDiskSpace).await;
+        voters
+            .retain(|id| peers.iter().any(|it| it.member.id == *id && it.clock_ahead_ms.is_some_and(agrees)));
+        if !voters.is_empty() {
+            hand_over(&node, voters, "has a wrong clock").await;
+            H::Runtime::sleep(CLOCK_RETRY_INTERVAL).await;
+        }
+    }
+}
+
+async fn hand_over<H: Host>(node: &RaftNode<H>, voters: Vec<NodeId>, reason: impl Display) {
+    for to in voters {
+        tracing::info!(to, "transferring leadership, because this member {reason}");
         match H::Runtime::timeout(TRANSFER_TIMEOUT, change::transfer(node, Some(to))).await {
             _ if !node.raft.is_leader() => return,
             Ok(Ok(())) => return,

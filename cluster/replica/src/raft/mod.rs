@@ -3,12 +3,15 @@
 mod admission;
 pub mod archive_indexer;
 pub mod archive_lookup;
+pub mod clock_majority;
 pub mod clock_sync;
 pub mod cluster_clock;
 pub mod compaction;
 pub mod consistency_check;
+pub mod election_backoff;
 pub mod gap_repair;
 mod node;
+pub mod peer_monitor;
 pub mod peer_service;
 pub mod proposal_queue;
 pub mod proposer;

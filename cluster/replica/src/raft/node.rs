@@ -9,6 +9,7 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, Raft};
 
 use super::cluster_clock::Clock;
+use super::peer_monitor::PeerMonitor;
 use super::peer_service::Service;
 use super::proposal_queue::{ProposalResult, Queue, Ticket};
 use super::read_index::ReadRounds;
@@ -25,6 +26,7 @@ pub const LEADER_POLL: Duration = Duration::from_millis(10);
 pub struct RaftNode<H: Host> {
     pub raft: Raft<Types<H>, Machine<H>>,
     pub peers: Peers<H>,
+    pub monitor: Arc<PeerMonitor<H>>,
     pub service: Service<H>,
     pub state: Arc<State>,
     pub queue: Arc<Queue>,

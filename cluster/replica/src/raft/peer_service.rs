@@ -16,6 +16,7 @@ use parking_lot::Mutex;
 use crate::host::Host;
 use crate::host::disk::Disk;
 use crate::raft::cluster_clock::Clock;
+use crate::raft::peer_monitor::PeerMonitor;
 use crate::raft::read_index::ReadRounds;
 use crate::raft::state_machine::{Machine, snapshot_of};
 use crate::storage::applied_state::State;
@@ -55,6 +56,7 @@ pub struct Inner<H: Host> {
     pub misdirected_sender: Mutex<Option<String>>,
     pub state: Arc<State>,
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
+    pub monitor: Arc<PeerMonitor<H>>,
     /// Supplies the read index for followers' linearizable reads.
     pub reads: Arc<ReadRounds<H>>,
     pub snapshots: Arc<Snapshots<H::Disk>>,
@@ -135,6 +137,7 @@ impl<H: Host> Service<H> {
             PeerRequest::Digest { index } => Ok(PeerResponse::Digest(self.0.state.digest_at(index))),
             PeerRequest::ModelVersion => Ok(PeerResponse::ModelVersion(MODEL_VERSION)),
             PeerRequest::ClusterTime => Ok(PeerResponse::ClusterTime(self.0.clock.reading())),
+            PeerRequest::Report => Ok(PeerResponse::Report(self.0.monitor.report())),
             PeerRequest::LedgerGap => Ok(PeerResponse::LedgerGap(self.0.state.ledger.gap())),
         }
     }

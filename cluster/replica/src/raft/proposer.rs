@@ -5,7 +5,7 @@
 //! bounds the work of each entry.
 //!
 //! On an idle cluster the proposer appends empty entries (ticks) to advance cluster time: when a hold is due or many are about to
-//! be, and once a second while any hold has a deadline.
+//! be, once a second while any hold has a deadline, and when a clock has been set back.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -13,8 +13,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, ArchiveLookup, ClusterTime, Command, ConfigChange, Entry, Footprint, MODEL_VERSION, Refusal,
-    Reply, Request, Setting, codec,
+    Applied, ArchiveLookup, ClusterTime, Command, ConfigChange, Entry, Footprint, MAX_CLOCK_STEP_MS,
+    MODEL_VERSION, Refusal, Reply, Request, Setting, codec,
 };
 use openraft::alias::{InstantOf, OneshotReceiverOf};
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -25,10 +25,11 @@ use openraft::{AsyncRuntime, Raft};
 use parking_lot::Mutex;
 use tokio::sync::OwnedSemaphorePermit;
 
-use crate::host::{Host, WallClock, detach};
+use crate::host::{Host, detach};
 use crate::raft::admission::EntryAdmission;
 use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
+use crate::raft::peer_monitor::PeerMonitor;
 use crate::raft::proposal_queue::{ProposalResult, Queue, QueuedCommands};
 use crate::raft::state_machine::Machine;
 use crate::storage::applied_state::State;
@@ -37,7 +38,7 @@ use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::peer_client::Peers;
 use crate::types::{Proposal, Types};
 
-/// How far the UTC time derived from cluster time may drift from the leader's wall clock before an entry corrects the offset.
+/// How far the UTC time derived from cluster time may drift from the leader's time before an entry corrects the offset.
 const UTC_TOLERANCE_MS: u64 = 1000;
 
 /// The longest interval between log entries while any hold (reservation) has an expiry deadline, in milliseconds. A restarted
@@ -74,8 +75,8 @@ pub struct Proposer<H: Host> {
     pub queue: Arc<Queue>,
     pub state: Arc<State>,
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
-    /// The wall clock, used to maintain the offset from cluster time to UTC.
-    pub wall: WallClock,
+    /// The source of UTC, used to maintain its offset from cluster time.
+    pub monitor: Arc<PeerMonitor<H>>,
     pub lookups: ArchiveLookups<H>,
     /// The maximum number of commands in one entry. A single caller's batch may exceed it.
     pub max_entry_commands: usize,
@@ -122,6 +123,7 @@ impl<H: Host> Proposer<H> {
             let needed = proposer.inflight.needed(callers.iter().map(QueuedCommands::bytes).sum());
             permit.merge(proposer.inflight.take(needed - 1).await);
             proposer.wait_for_current_term().await;
+            proposer.monitor.compare_clocks().await;
             proposer.initialize_new_cluster().await;
             let lookup = proposer.lookups.run(&mut callers).await;
             // The term may have changed meanwhile.
@@ -235,8 +237,14 @@ impl<H: Host> Proposer<H> {
         }
     }
 
+    /// Whether a clock that was ahead has been corrected since the last entry. The state must learn that before a count is looked up.
+    fn is_logged_time_ahead(&self) -> bool {
+        let offset_ms = self.state.look(|at| at.inventory.utc_offset_ms()).unwrap_or_default();
+        self.clock.now().to_utc(offset_ms).0.saturating_sub(self.monitor.utc_now().0) > MAX_CLOCK_STEP_MS
+    }
+
     fn next_tick(&self) -> Option<ClusterTime> {
-        if self.is_new_cluster() {
+        if self.is_new_cluster() || (self.raft.is_leader() && self.is_logged_time_ahead()) {
             return Some(ClusterTime(0));
         }
         self.state
@@ -378,7 +386,7 @@ impl<H: Host> Proposer<H> {
     /// is replaced if it is unset, has drifted by more than `UTC_TOLERANCE_MS`, or would make a command's past `occurred_at` time
     /// appear to be in the future.
     fn new_utc_offset(&self, stamp: ClusterTime, requests: &[Request]) -> Option<i64> {
-        let wall = (self.wall)();
+        let wall = self.monitor.utc_now();
         let offset = wall.0.saturating_sub_unsigned(stamp.0);
         let known = self.state.look(|at| at.inventory.utc_offset_ms());
         let misdates_a_fact = |known: i64| {
@@ -398,7 +406,7 @@ impl<H: Host> Proposer<H> {
     /// that clock jumps.
     fn stamp_by_wall(&self) -> Option<ClusterTime> {
         let offset = self.state.look(|at| at.inventory.utc_offset_ms())?;
-        let since = u64::try_from((self.wall)().0 - offset).unwrap_or(0);
+        let since = u64::try_from((self.monitor.wall)().0 - offset).unwrap_or(0);
         holdfast_model::planted::is(holdfast_model::planted::Bug::WallClockInStamp)
             .then_some(ClusterTime(since))
     }

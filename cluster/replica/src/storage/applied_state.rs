@@ -264,6 +264,11 @@ impl State {
             && self.archive.indexed() >= self.archive_bounds().covered
     }
 
+    /// The term of the last applied entry, or 0 if there is none.
+    pub fn applied_term(&self) -> u64 {
+        self.look(|at| at.last.map_or(0, |last| last.term))
+    }
+
     /// The most severe reason for which this member would refuse writes as the leader, if there is one.
     pub fn impediment(&self) -> Option<Impediment> {
         if self.is_shutting_down.load(Ordering::Relaxed) {

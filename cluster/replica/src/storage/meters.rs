@@ -95,6 +95,7 @@ impl Meters {
             Channel::Entries => "entries",
             Channel::Control => "control",
             Channel::Bulk => "bulk",
+            Channel::Report => "report",
         };
         let calls = self.round_trips.lock();
         calls.iter().map(|((peer, channel), times)| (*peer, name(*channel), times.clone())).collect()

@@ -25,7 +25,7 @@ use crate::types::{Blob, LogIdRecord, MembershipRecord, PayloadRecord, Peer, Typ
 /// The target size of one append message. A single larger entry is sent on its own.
 const APPEND_BYTES: usize = 4 << 20;
 
-/// The append timeout doubles after each consecutive timeout, at most this many times. It must grow, or nothing would ever commit
+/// The append timeout doubles after each timeout, at most this many times. It must grow, or nothing would ever commit
 /// over a slow disk or network. It must be capped, so that a partitioned peer is retried soon after it returns.
 const MAX_DOUBLINGS: u32 = 3;
 
@@ -41,8 +41,8 @@ pub struct AppendPipeline<H: Host> {
     pub channel: Channel,
     /// The base timeout for one request.
     pub timeout: Duration,
-    /// How many requests in a row have timed out, capped at `MAX_DOUBLINGS`.
-    pub consecutive_timeouts: Arc<AtomicU32>,
+    /// How many times the timeout has doubled. A timeout raises it, and a fast response lowers it.
+    pub doublings: Arc<AtomicU32>,
 }
 
 /// An append request that is ready to send.
@@ -79,8 +79,9 @@ impl<H: Host> AppendPipeline<H> {
         let _permit = limiter.take(needed).await;
         // The peer responds in order, so the timeout grows with the requests in flight ahead of this one.
         let ahead = limiter.taken().saturating_sub(needed);
-        let consecutive_timeouts = self.consecutive_timeouts.load(Ordering::Relaxed);
-        let timeout = self.timeout.saturating_mul((1 << consecutive_timeouts) * (1 + ahead));
+        let doublings = self.doublings.load(Ordering::Relaxed);
+        let timeout = self.timeout.saturating_mul((1 << doublings) * (1 + ahead));
+        let has_entries = !append.entries.is_empty();
         let sent = InstantOf::<Types<H>>::now();
         let answer = self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), timeout).await;
         if let Ok(PeerResponse::Append(answer)) = &answer {
@@ -88,12 +89,15 @@ impl<H: Host> AppendPipeline<H> {
             self.peers.followers().note(self.to.member.id, sent, follows);
         }
         match &answer {
-            Ok(_) => self.consecutive_timeouts.store(0, Ordering::Relaxed),
-            Err(CallError::Io(error)) if error.kind() == io::ErrorKind::TimedOut => {
-                self.consecutive_timeouts
-                    .store(MAX_DOUBLINGS.min(consecutive_timeouts + 1), Ordering::Relaxed);
+            Ok(_) if self.channel == Channel::Control => self.doublings.store(0, Ordering::Relaxed),
+            // A disk that needed a longer timeout needs it for the next entries too.
+            Ok(_) if has_entries && sent.elapsed() < timeout / 4 => {
+                self.doublings.store(doublings.saturating_sub(1), Ordering::Relaxed);
             }
-            Err(_) => {}
+            Err(CallError::Io(error)) if error.kind() == io::ErrorKind::TimedOut => {
+                self.doublings.store(MAX_DOUBLINGS.min(doublings + 1), Ordering::Relaxed);
+            }
+            Ok(_) | Err(_) => {}
         }
         let outcome = match (answer, prev) {
             (Ok(PeerResponse::Append(AppendResponse::Success)), _) => Ok(Ok(last)),

@@ -5,7 +5,7 @@
 //! upgrade, so new variants must be added at the end of [`PeerRequest`] and [`PeerResponse`]. A member responds to an unknown
 //! request with [`Refused::Invalid`].
 
-use holdfast_model::{ClusterTime, Seq, codec};
+use holdfast_model::{ClusterTime, Seq, UtcMillis, codec};
 use serde::Serialize;
 
 use crate::storage::applied_state::State;
@@ -105,6 +105,8 @@ pub enum PeerRequest {
     Impediment,
     /// Says that the sender's cluster has replaced this one. A member of it stops for good.
     Fence(ClusterId),
+    /// Requests the peer's wall clock, and what the health checks need to know of it.
+    Report,
 }
 
 /// One of a member's two block logs.
@@ -226,6 +228,19 @@ pub enum PeerResponse {
     ArchiveHealth(ArchiveHealth),
     /// The response to [`PeerRequest::Impediment`].
     Impediment(Option<Impediment>),
+    /// The response to [`PeerRequest::Report`].
+    Report(PeerReport),
+}
+
+/// What a member tells the others about itself every second.
+#[derive(Debug, Clone, Copy, Serialize, serde::Deserialize)]
+pub struct PeerReport {
+    /// The reading of its own wall clock, without any correction.
+    pub wall: UtcMillis,
+    /// The highest model version that it supports.
+    pub model_version: u32,
+    /// The Unix time of the last completed backup that it knows of, or 0.
+    pub last_backup_seconds: u64,
 }
 
 /// A peer's identity and cluster, in response to a probe.

@@ -33,13 +33,17 @@ use crate::transport::commit_notice;
 use crate::transport::follower_acks::FollowerAcks;
 use crate::transport::heartbeat::Heartbeats;
 use crate::transport::message::{
-    ArchiveHealth, BlockLogKind, Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused,
+    ArchiveHealth, BlockLogKind, Envelope, PeerReport, PeerRequest, PeerResponse, ProbeResponse, Refused,
     VoteRequestRecord,
 };
 use crate::types::{Blob, ClusterId, Impediment, LogIdRecord, Member, NodeId, Peer, Stop, Types, VoteRecord};
 
 /// The timeout for the last part of a snapshot, which includes the time for the peer to load and install the whole file.
 const INSTALL_TIMEOUT: Duration = Duration::from_secs(600);
+
+/// The least time that a voter gets to respond, which includes making its vote durable. openraft counts a response that arrives after
+/// its own time limit.
+const MIN_VOTE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The RPC client for all other members. Cheap to clone.
 pub struct Peers<H: Host>(Arc<Inner<H>>);
@@ -154,6 +158,17 @@ impl<H: Host> Peers<H> {
         match self.call_peer(peer, Channel::Control, PeerRequest::ClusterTime, timeout).await {
             Ok(PeerResponse::ClusterTime(reading)) => Some(reading),
             _ => None,
+        }
+    }
+
+    /// Requests a member's report, which a release before 0.5 does not have. Unlike other calls, a refusal never stops this member.
+    pub async fn report(&self, peer: &Peer, timeout: Duration) -> Result<Option<PeerReport>, CallError> {
+        let Member { id, peer: address, .. } = &peer.member;
+        match self.call(address, *id, peer.incarnation, Channel::Report, PeerRequest::Report, timeout).await {
+            Ok(PeerResponse::Report(report)) => Ok(Some(report)),
+            Ok(_) => Err(CallError::InvalidResponse),
+            Err(CallError::Refused(Refused::Invalid(_))) => Ok(None),
+            Err(error) => Err(error),
         }
     }
 
@@ -314,20 +329,26 @@ pub struct Link<H: Host> {
     peers: Peers<H>,
     to: Peer,
     channel: Channel,
-    /// How many append requests in a row have timed out. See [`AppendPipeline::consecutive_timeouts`].
-    consecutive_timeouts: Arc<AtomicU32>,
+    /// See [`AppendPipeline::doublings`].
+    doublings: Arc<AtomicU32>,
     heartbeats: Heartbeats<H>,
 }
 
 impl<H: Host> Link<H> {
     fn new(peers: &Peers<H>, to: &Peer, channel: Channel) -> Self {
         let (peers, to) = (peers.clone(), to.clone());
-        Self { peers, to, channel, consecutive_timeouts: Arc::default(), heartbeats: Heartbeats::default() }
+        Self { peers, to, channel, doublings: Arc::default(), heartbeats: Heartbeats::default() }
     }
 
-    /// Sends a vote or a leadership transfer. It gets all the time that openraft allows, which a distant peer needs.
+    /// Sends a vote or a leadership transfer. It gets at least the time that openraft allows, which a distant peer needs.
     async fn ask(&self, ask: PeerRequest, option: &RPCOption) -> Result<PeerResponse, RPCError<Types<H>>> {
-        let answer = self.peers.call_peer(&self.to, Channel::Control, ask, option.hard_ttl()).await;
+        let waits_for_disk = matches!(ask, PeerRequest::Vote(_));
+        #[cfg(feature = "planted-bugs")]
+        let waits_for_disk =
+            waits_for_disk && !holdfast_model::planted::is(holdfast_model::planted::Bug::ElectionOutrunsDisk);
+        let timeout =
+            if waits_for_disk { option.hard_ttl().max(MIN_VOTE_TIMEOUT) } else { option.hard_ttl() };
+        let answer = self.peers.call_peer(&self.to, Channel::Control, ask, timeout).await;
         answer.map_err(|error| unreachable(&error).into())
     }
 }
@@ -374,9 +395,8 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         S: Stream<Item = AppendEntriesRequest<Types<H>>> + OptionalSend + Unpin + 'static,
     {
         let timeout = self.peers.0.append_timeout;
-        let (peers, to, consecutive_timeouts) =
-            (self.peers.clone(), self.to.clone(), self.consecutive_timeouts.clone());
-        let pipeline = AppendPipeline { peers, to, channel: self.channel, timeout, consecutive_timeouts };
+        let (peers, to, doublings) = (self.peers.clone(), self.to.clone(), self.doublings.clone());
+        let pipeline = AppendPipeline { peers, to, channel: self.channel, timeout, doublings };
         if self.channel == Channel::Control {
             let (heartbeats, time_limit) = (&self.heartbeats, option.soft_ttl());
             let outcomes = input.then(move |request| heartbeats.send(pipeline.clone(), request, time_limit));

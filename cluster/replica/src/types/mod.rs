@@ -4,6 +4,7 @@ mod blob;
 mod error;
 mod model_faults;
 mod options;
+mod peer_health;
 mod records;
 mod status;
 mod stop;
@@ -12,6 +13,7 @@ pub use self::blob::Blob;
 pub use self::error::{AdminError, ArchiveError, LedgerError, ReadError, StartError, SubmitError, Submitted};
 pub(crate) use self::model_faults::{catch_panic, crashing_entry, stranded_units_warning};
 pub use self::options::{Member, NodeId, Options, Timing};
+pub use self::peer_health::{ClockVerdict, PeerHealth};
 pub use self::records::{
     CachedEntry, Cause, ClusterId, LogIdRecord, MAX_MEMBERS, MembershipRecord, PayloadRecord, Peer, Proposal,
     Types, VoteRecord, is_heavy,

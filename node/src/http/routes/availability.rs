@@ -6,7 +6,6 @@ use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Problem};
 use holdfast_http::response::{HandlerResult, JSON, with_body};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Inventory, ItemId, StoreId};
-use holdfast_replica::wall_clock;
 use tokio::time::timeout;
 
 use crate::auth::Principal;
@@ -33,7 +32,7 @@ async fn availability(State(app): State<App>, principal: Principal, request: Req
     let buffered = BufferedRequest::read(&app, request, MAX_QUERY_BYTES).await?;
     let params = parse_query(&buffered.parts.uri, &[])?;
     let query: AvailabilityQuery = buffered.json()?;
-    let (due, live_only) = (query.accepted_times(wall_clock())?, query.live_only);
+    let (due, live_only) = (query.accepted_times(app.replica().utc_now())?, query.live_only);
     await_consistency(&app, &params).await?;
     // The turn comes before the read, so that large reads neither follow each other under the lock nor wait with their results.
     let mut turn = None;

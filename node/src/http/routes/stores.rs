@@ -10,7 +10,6 @@ use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, Liveness, StoreId};
-use holdfast_replica::wall_clock;
 
 use crate::auth::Principal;
 use crate::http::App;
@@ -68,7 +67,8 @@ async fn status(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> 
         status.warning = inventory.store_warning(&store).cloned();
         (status, inventory.last_seq(), inventory.catalog_digest())
     });
-    status.cluster = Some(ClusterPosition::new(wall_clock(), epoch, seq.0, catalog));
+    app.replica().compare_clocks().await;
+    status.cluster = Some(ClusterPosition::new(app.replica().utc_now(), epoch, seq.0, catalog));
     Ok(json(200, &status))
 }
 

@@ -9,7 +9,7 @@ use holdfast_model::{
     ReversalQuery, Seq, StoreId,
 };
 use holdfast_replica::storage::ledger::Reader;
-use holdfast_replica::{LedgerError, Replica, SubmitError, Submitted, wall_clock};
+use holdfast_replica::{LedgerError, Replica, SubmitError, Submitted};
 use parking_lot::MutexGuard;
 use tokio::time::{Instant, timeout_at};
 
@@ -194,7 +194,7 @@ pub enum Interrupted {
 /// Reads the ledger for a stock count that was taken as of an earlier time or sequence number. Stores the result in `command`, in
 /// the form that the cluster's model version (the version of the state machine's rules) requires.
 fn attach(replica: &Replica, command: &mut Command, turn: &mut Turn<'_>) -> Result<(), Problem> {
-    let Some(query) = replica.read(|inventory| inventory.count_query(command, wall_clock())) else {
+    let Some(query) = replica.read(|inventory| inventory.count_query(command, replica.utc_now())) else {
         if let Command::Count { store, item, as_of: Some(basis), .. } = command {
             *basis = version_2_basis(replica, store, item, basis.seq)?;
         }

@@ -18,20 +18,24 @@ mod writer;
 
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
+use futures_util::FutureExt;
 use holdfast_metrics::Histogram;
 use openraft::OptionalSend;
 use openraft::alias::{EntryOf, LogIdOf, VoteOf};
 use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
 use parking_lot::Mutex;
+use tokio::sync::watch;
+use tokio::task::unconstrained;
 
 pub use self::memory::Limits;
 use self::memory::{InMemoryLog, Waiter};
 pub use self::recovery::Damage;
 use self::recovery::SUSPECT_FILE;
 use self::writer::Writer;
-use crate::host::Host;
 use crate::host::disk::{Disk, Lane};
+use crate::host::{Host, Moment};
 use crate::types::{LogIdRecord, Types, VoteRecord};
 
 const PREFIX: &str = "log-";
@@ -48,6 +52,13 @@ fn segment_number(name: &str) -> Option<u64> {
     is_number.then(|| digits.parse().ok()).flatten()
 }
 
+/// The progress of the latest write of the vote.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum VoteWrite {
+    InFlight,
+    Durable { term: u64, took: Duration },
+}
+
 /// A cheaply cloneable handle to one member's Raft log.
 pub struct Log<H: Host>(Arc<Inner<H>>);
 
@@ -57,6 +68,7 @@ struct Inner<H: Host> {
     lane: <H::Disk as Disk>::Lane,
     damage: Option<Damage>,
     syncs: Arc<Histogram>,
+    vote_writes: watch::Sender<VoteWrite>,
 }
 
 /// The log state that is shared with the background writer, which runs on the disk's serial job queue.
@@ -92,7 +104,13 @@ impl<H: Host> Log<H> {
         let writer = Writer::new(disk.clone(), last.transpose()?, syncs.clone());
         let shared = Arc::new(Shared { memory: Mutex::new(memory), writer: Mutex::new(writer) });
         let lane = disk.lane();
-        Ok(Self(Arc::new(Inner { shared, disk, lane, damage, syncs })))
+        let vote_writes = watch::Sender::new(VoteWrite::Durable { term: 0, took: Duration::ZERO });
+        Ok(Self(Arc::new(Inner { shared, disk, lane, damage, syncs, vote_writes })))
+    }
+
+    /// Subscribes to the writes of the vote from now on.
+    pub(crate) fn vote_writes(&self) -> watch::Receiver<VoteWrite> {
+        self.0.vote_writes.subscribe()
     }
 
     /// Returns the ID of the last entry removed by log compaction.
@@ -216,7 +234,10 @@ impl<H: Host> RaftLogStorage<Types<H>> for Log<H> {
 
     async fn save_vote(&mut self, vote: &VoteOf<Types<H>>) -> Result<(), io::Error> {
         let vote = VoteRecord::of::<H>(vote);
+        let began = Moment::<H>::now();
+        self.0.vote_writes.send_replace(VoteWrite::InFlight);
         self.change_durably(|memory| memory.save_vote(vote)).await?;
+        self.0.vote_writes.send_replace(VoteWrite::Durable { term: vote.term, took: began.elapsed() });
         self.memory().lock().vote = Some(vote);
         Ok(())
     }
@@ -254,6 +275,8 @@ impl<H: Host> RaftLogStorage<Types<H>> for Log<H> {
 
     async fn purge(&mut self, upto: LogIdOf<Types<H>>) -> Result<(), io::Error> {
         let upto = LogIdRecord::of::<H>(&upto);
-        self.change_durably(|memory| memory.purge(upto)).await
+        // openraft sends no heartbeat until this returns, so waiting for a slow disk would cost an election. A purge that is lost in
+        // a crash is repeated, and a later disk error fails the next operation.
+        unconstrained(self.change_durably(|memory| memory.purge(upto))).now_or_never().unwrap_or(Ok(()))
     }
 }

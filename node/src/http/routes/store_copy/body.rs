@@ -10,7 +10,7 @@ use axum::body::{Body, Bytes};
 use futures_util::{Stream, StreamExt, stream};
 use holdfast_api::time::rfc3339;
 use holdfast_api::{Problem, StoreChanges};
-use holdfast_replica::wall_clock;
+use holdfast_model::UtcMillis;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -38,6 +38,7 @@ pub fn encoded(line: &StoreChanges) -> Bytes {
 pub fn of_lines(
     first: StoreChanges,
     lines: impl Stream<Item = Result<Line, Problem>> + Send + 'static,
+    now: impl Fn() -> UtcMillis + Send + 'static,
 ) -> Body {
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {
@@ -53,16 +54,16 @@ pub fn of_lines(
         }
     });
     let greeting = stream::iter([encoded(&first)]);
-    let rest = stream::unfold(Some((receiver, Box::new(first))), |state| async {
-        let (mut receiver, mut head) = state?;
+    let rest = stream::unfold(Some((receiver, Box::new(first), now)), |state| async {
+        let (mut receiver, mut head, now) = state?;
         let patience = if head.current { CURRENT_PATIENCE } else { HEARTBEAT_INTERVAL };
         let Ok(line) = timeout(patience, receiver.recv()).await else {
             // The stream's own position may already be past records that have not been sent.
-            (head.now, head.current) = (rfc3339(wall_clock()), false);
-            return Some((encoded(&head), Some((receiver, head))));
+            (head.now, head.current) = (rfc3339(now()), false);
+            return Some((encoded(&head), Some((receiver, head, now))));
         };
         Some(match line? {
-            Ok(Line { bytes, head }) => (bytes, Some((receiver, head))),
+            Ok(Line { bytes, head }) => (bytes, Some((receiver, head, now))),
             Err(problem) => (Format::Lines.last(&problem), None),
         })
     });
@@ -98,8 +99,11 @@ mod tests {
             sleep(WAIT).await;
             line
         });
-        let response =
-            Response::builder().header("content-type", NDJSON).body(of_lines(*line("a", true).head, late));
+        let response = Response::builder().header("content-type", NDJSON).body(of_lines(
+            *line("a", true).head,
+            late,
+            || UtcMillis(0),
+        ));
         let chunks = gzip::compress(response.unwrap()).await.into_body().into_data_stream();
         // Short lines are stored in the gzip member as they are.
         let chunks: Vec<_> =
@@ -116,7 +120,7 @@ mod tests {
             counter.fetch_add(1, Ordering::Relaxed);
             Ok(line("b", true))
         });
-        let _body = of_lines(*line("a", true).head, lines);
+        let _body = of_lines(*line("a", true).head, lines, || UtcMillis(0));
         sleep(WAIT).await;
         assert_eq!(built.load(Ordering::Relaxed), 1);
     }
@@ -124,8 +128,11 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_disconnect_ends_a_waiting_stream() {
         let (sender, mut receiver) = mpsc::channel(1);
-        let body =
-            of_lines(*line("a", true).head, stream::poll_fn(move |context| receiver.poll_recv(context)));
+        let body = of_lines(
+            *line("a", true).head,
+            stream::poll_fn(move |context| receiver.poll_recv(context)),
+            || UtcMillis(0),
+        );
         sleep(WAIT).await;
         drop(body);
         sleep(WAIT).await;

@@ -46,6 +46,7 @@ pub async fn open(app: App, principal: Principal, uri: &Uri, headers: HeaderMap)
         // The device's records can be newer than its cursor, and a lagging node would replace them with older ones.
         app.replica().read_barrier(app.request_timeout()).await.map_err(|error| of_read_error(&error))?;
     }
+    app.replica().compare_clocks().await;
     let version = app.replica().read(Inventory::model_version);
     if version < VERSION_8 {
         let detail = format!(

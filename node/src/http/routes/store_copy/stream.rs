@@ -10,7 +10,6 @@ use futures_util::stream;
 use holdfast_api::time::rfc3339;
 use holdfast_api::{CopyPart, Problem, Row, StoreChanges};
 use holdfast_model::{Record, Seq};
-use holdfast_replica::wall_clock;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -88,13 +87,14 @@ impl CopyStream {
 
     pub fn into_body(self) -> Body {
         let first = self.head();
+        let replica = self.app.replica().clone();
         let lines = stream::try_unfold(self, |mut stream| async {
             let line = stream.next().await?;
             // The credential may have been revoked while the stream waited for its turn.
             stream.authenticate().await?;
             Ok(Some((line, stream)))
         });
-        body::of_lines(first, lines)
+        body::of_lines(first, lines, move || replica.utc_now())
     }
 
     async fn next(&mut self) -> Result<Line, Problem> {
@@ -234,7 +234,7 @@ impl CopyStream {
     fn head(&self) -> StoreChanges {
         let (Copier { selection, position, .. }, replica) = (&self.copier, self.app.replica());
         let mut line =
-            StoreChanges::new(position.cursor.clone(), position.token(selection), rfc3339(wall_clock()));
+            StoreChanges::new(position.cursor.clone(), position.token(selection), rfc3339(replica.utc_now()));
         (line.loading, line.current) = (position.load.is_some(), self.is_current);
         line.total_rows = line
             .loading
