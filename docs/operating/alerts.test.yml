@@ -195,6 +195,44 @@ tests:
             exp_annotations:
               summary: "Node n1 is down: Prometheus cannot scrape it."
               runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastHealthFailure
+    interval: 1m
+    input_series:
+      - series: 'holdfast_health_findings{job="holdfast-node",instance="n1",code="clock_offset",level="failure"}'
+        values: '0x20 1x20'
+      - series: 'holdfast_health_findings{job="holdfast-node",instance="n1",code="disk_space_low",level="failure"}'
+        values: '1x40'
+    alert_rule_test:
+      - alertname: HoldfastHealthFailure
+        eval_time: 19m
+      - alertname: HoldfastHealthFailure
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              code: clock_offset
+            exp_annotations:
+              summary: "The health check clock_offset fails: run holdfast doctor."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastHealthWarning
+    interval: 1m
+    input_series:
+      - series: 'holdfast_health_findings{job="holdfast-node",instance="n1",code="certificate_rejected",level="warning"}'
+        values: '0x20 1x20'
+      - series: 'holdfast_health_findings{job="holdfast-node",instance="n1",code="backup_overdue",level="warning"}'
+        values: '1x40'
+    alert_rule_test:
+      - alertname: HoldfastHealthWarning
+        eval_time: 19m
+      - alertname: HoldfastHealthWarning
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              code: certificate_rejected
+            exp_annotations:
+              summary: "The health check certificate_rejected warns: run holdfast doctor."
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastNoLeader
     interval: 1m
     input_series:

@@ -11,6 +11,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} is down: Prometheus cannot scrape it."
           runbook: docs/operating/monitoring.md#alerts
+      # A leader without a quorum exports 0.
       - alert: HoldfastNoLeader
         expr: sum(holdfast_leader) == 0
         for: 30s
@@ -18,6 +19,25 @@ groups:
           severity: page
         annotations:
           summary: "The cluster has no leader: writes and linearizable reads fail."
+          runbook: docs/operating/monitoring.md#alerts
+      # These two leave out the checks that have an alert of their own.
+      - alert: HoldfastHealthFailure
+        expr: max by (code) (holdfast_health_findings{level="failure",code!~"disk_space_low|snapshot_failed|archive_lost"}) > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "The health check {{ $labels.code }} fails: run holdfast doctor."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastHealthWarning
+        expr: >-
+          max by (code) (holdfast_health_findings{level="warning",
+          code!~"backup_overdue|certificate_expiring|disk_filling|memory_high|repeated_elections|store_silent|store_warning|duplicate_agents"}) > 0
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The health check {{ $labels.code }} warns: run holdfast doctor."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastRestarted
         expr: resets(process_cpu_seconds_total{job="holdfast-node"}[10m]) > 0

@@ -10,6 +10,7 @@
 //! - `config` declares and validates the settings.
 //! - `http::routes` dispatches requests to their handlers.
 //! - `http` holds the handlers' shared state, the read and write paths, and forwarding.
+//! - `health` runs the health checks.
 //! - `auth` authenticates and authorizes; `feed` streams the ledger; `dashboard` serves the web page; `storage` watches
 //!   disk space; `last_backup` remembers when a backup was last completed.
 //! - `errors` and `blocking` are helpers.
@@ -23,6 +24,7 @@ mod config;
 mod dashboard;
 mod errors;
 pub mod feed;
+mod health;
 mod http;
 mod last_backup;
 mod memory_limit;

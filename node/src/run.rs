@@ -79,6 +79,8 @@ pub async fn run(config: Config) -> Outcome {
     tokio::spawn(watch_for_keys(service.clone()));
     tokio::spawn(crate::http::post_stocktakes(service.clone()));
     tokio::spawn(service.storage().clone().watch(replica.clone(), config.quota));
+    let checked = service.clone();
+    tokio::spawn(async move { checked.health().watch(config.replica.dir, config.replica.timing).await });
     let (stop, stopped) = oneshot::channel::<()>();
     let limits = Limits {
         connections,

@@ -129,6 +129,10 @@ enum Command {
     Office(Box<holdfast_office::Settings>),
     /// Show each node's role, term, applied index, replication lag and storage sizes
     Status,
+    /// Check the health of the cluster, its nodes and its stores, and give a remedy for each finding
+    ///
+    /// Exits with 1 on a failure, and with 0 if there are only warnings. After a site failover, list both sites in --endpoints.
+    Doctor,
     /// Show a live view of nodes, silent stores, expiring holds, refusals, webhooks, dead letters and movements
     ///
     /// Refreshes until interrupted. If standard output is not a terminal, prints once and exits.
@@ -385,6 +389,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     };
     match cli.command {
         Command::Status => status::status(&client, out).await,
+        Command::Doctor => cluster::doctor::doctor(&client, out).await,
         Command::Top(command) => command.run(&client, out).await,
         Command::Sku(command) => command.run(&client, out).await,
         Command::Availability(command) => command.run(&client, out).await,

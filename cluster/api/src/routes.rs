@@ -7,8 +7,8 @@
 pub use crate::batch::routes::BatchRoute;
 pub use crate::catalog::routes::CatalogRoute;
 pub use crate::cluster::routes::{
-    ArchiveRoute, ClusterRoute, DashboardRoute, DocumentRoute, EnrolmentRoute, HealthRoute, KeyRoute,
-    OverviewRoute, SettingsRoute,
+    ArchiveRoute, ClusterRoute, DashboardRoute, DiagnosisRoute, DocumentRoute, EnrolmentRoute, HealthRoute,
+    KeyRoute, OverviewRoute, SettingsRoute,
 };
 pub use crate::holds::routes::{BlockRoute, HoldRoute, RowHoldRoute};
 pub use crate::ledger::routes::{
@@ -53,6 +53,7 @@ pub const NODE: &[Access] = routes_of![
     ClusterRoute,
     ArchiveRoute,
     OverviewRoute,
+    DiagnosisRoute,
     KeyRoute,
     EnrolmentRoute,
     TicketCheckRoute,

@@ -81,8 +81,15 @@ impl Histogram {
             .collect()
     }
 
+    /// The number of values.
+    #[must_use]
+    pub fn count(&self) -> u64 {
+        self.counts.iter().map(|count| count.load(Ordering::Relaxed)).sum()
+    }
+
     /// The sum of all values.
-    pub(crate) fn sum(&self) -> u64 {
+    #[must_use]
+    pub fn sum(&self) -> u64 {
         self.sum.load(Ordering::Relaxed)
     }
 }

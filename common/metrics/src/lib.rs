@@ -9,7 +9,7 @@ mod process;
 mod text;
 
 pub use histogram::{Histogram, SIZES, TIMES};
-pub use process::process;
+pub use process::{process, resident_bytes};
 pub use text::{CONTENT_TYPE, Family, Text};
 
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -33,6 +33,12 @@ pub fn process(out: &mut Text) {
     }
 }
 
+/// This process's resident memory, if `/proc` tells it.
+#[must_use]
+pub fn resident_bytes() -> Option<u64> {
+    field(&fs::read_to_string("/proc/self/status").ok()?, "VmRSS:").map(|kib| kib << 10)
+}
+
 /// Parses the first number that follows the field `name` in the text of a `/proc` file.
 fn field(text: &str, name: &str) -> Option<u64> {
     let rest = text.lines().find_map(|line| line.strip_prefix(name))?;

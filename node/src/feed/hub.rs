@@ -212,7 +212,7 @@ impl<H: Host> Feed<H> {
         }
     }
 
-    pub(super) fn is_isolated(&self) -> bool {
+    pub(crate) fn is_isolated(&self) -> bool {
         self.0.is_isolated.load(Ordering::Acquire)
     }
 

@@ -167,6 +167,7 @@ impl Forwarder {
         path: &str,
         credentials: Option<&HeaderValue>,
         max_bytes: usize,
+        time_limit: Duration,
     ) -> Result<QueryResponse, String> {
         let address = self.address_overrides.get(address).map_or(address, String::as_str);
         let mut request = Request::get(format!("{}://{address}{path}", self.scheme()));
@@ -183,7 +184,7 @@ impl Forwarder {
             let content_type = if status < 400 { "application/json" } else { PROBLEM_JSON };
             Ok(QueryResponse { status, content_type, body })
         };
-        timeout(QUERY_TIMEOUT, answer).await.unwrap_or_else(|_| Err("does not answer in time".to_owned()))
+        timeout(time_limit, answer).await.unwrap_or_else(|_| Err("does not answer in time".to_owned()))
     }
 
     /// Forwards a request to the leader. `left` is the time remaining until the request's deadline, and is used as the timeout.

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use holdfast_api::{ErrorCode, Problem};
+use holdfast_api::{ErrorCode, HealthCheck, Problem};
 use holdfast_metrics::{Text, process};
 use holdfast_model::{Inventory, Stats};
 use holdfast_replica::{Role, Status};
@@ -20,6 +20,7 @@ pub fn text(app: &App) -> String {
     let (stats, awaiting_fulfillment) =
         app.replica().read(|inventory| (inventory.stats(), inventory.orders_awaiting_fulfillment()));
     consensus(&mut out, app, &status);
+    health(&mut out, app);
     commands(&mut out, app, &status);
     times(&mut out, app);
     sizes(&mut out, &status);
@@ -40,10 +41,20 @@ fn consensus(out: &mut Text, app: &App, status: &Status) {
     let cluster = status.cluster_id.as_deref().unwrap_or_default();
     out.gauges("holdfast_node_info", "The node ID, cluster ID and release, as labels.")
         .value(&[("node", &id), ("cluster", cluster), ("version", version)], 1);
+    let has_quorum = app.health().has_quorum() && status.leader.is_some();
+    out.gauge("holdfast_quorum", "Whether this node has recent contact with a quorum.", u8::from(has_quorum));
     let leads = status.role == Role::Leader;
-    out.gauge("holdfast_leader", "Whether this node is the leader.", u8::from(leads));
+    out.gauge(
+        "holdfast_leader",
+        "Whether this node is the leader and has a quorum.",
+        u8::from(leads && has_quorum),
+    );
     let knows = u8::from(status.leader.is_some());
-    out.gauge("holdfast_leader_known", "Whether this node knows of a leader.", knows);
+    out.gauge(
+        "holdfast_leader_known",
+        "Whether this node knows of a leader, which may have lost its quorum.",
+        knows,
+    );
     out.gauge("holdfast_term", "The current Raft term.", status.term);
     let model_version = app.replica().read(Inventory::model_version);
     out.gauge("holdfast_model_version", "The version of the state machine's rules.", model_version);
@@ -78,6 +89,23 @@ fn consensus(out: &mut Text, app: &App, status: &Status) {
     for member in status.members.iter().filter(|member| leads && member.member.id != status.me.id) {
         let behind = status.last_log_index.saturating_sub(member.matched_index.unwrap_or_default());
         lag.value(&[("peer", &member.member.id.to_string())], behind);
+    }
+}
+
+fn health(out: &mut Text, app: &App) {
+    let about =
+        "How far this node's clock is ahead of the time that it uses. 0 while it agrees with a majority.";
+    out.gauge(
+        "holdfast_clock_offset_seconds",
+        about,
+        app.replica().clock_verdict().ahead_ms() as f64 / 1000.0,
+    );
+    let findings = app.health().report(app.health().has_quorum()).findings;
+    let mut family =
+        out.gauges("holdfast_health_findings", "Findings of this node's health checks, by code and level.");
+    for check in HealthCheck::ALL {
+        let count = findings.iter().filter(|finding| finding.code == check.code()).count();
+        family.value(&[("code", check.code()), ("level", check.level().label())], count);
     }
 }
 

@@ -8,7 +8,7 @@ use clap::Args;
 use comfy_table::Table;
 use futures_util::future::join_all;
 use holdfast_sdk::Client;
-use holdfast_sdk::api::{Audit, Status};
+use holdfast_sdk::api::{Audit, HealthReport, Status};
 use serde_json::{Value, json};
 
 use crate::cluster::members::{NodeResponse, check_access, discover, fetch_statuses, statuses_of};
@@ -118,6 +118,13 @@ async fn converge(
     loop {
         let responses = fetch().await;
         check_access(client, &responses)?;
+        let running = responses.iter().filter_map(|(_, status)| status.as_ref().ok());
+        if let Some(finding) = HealthReport::check_epochs(running.map(|it| (it.node_id, it.epoch.as_str()))) {
+            return Err(Failure::Check(format!(
+                "{} Their digests cannot be compared: run `holdfast doctor`.",
+                finding.message
+            )));
+        }
         let statuses: Vec<_> = responses.into_iter().filter_map(|(_, status)| status.ok()).collect();
         let applied: Vec<u64> = statuses.iter().map(|status| status.applied_index).collect();
         let are_even = applied.windows(2).all(|pair| pair[0] == pair[1]);

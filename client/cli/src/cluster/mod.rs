@@ -5,6 +5,7 @@ pub mod archive;
 pub mod audit;
 pub mod cert;
 pub mod compare;
+pub mod doctor;
 pub mod enrolment;
 pub mod key;
 pub mod ledger;

@@ -1,14 +1,12 @@
 //! `holdfast status`: shows the state of each node. Other subcommands use it to find the leader.
 
-use std::time::Duration;
-
 use comfy_table::Table;
-use futures_util::future::join_all;
-use holdfast_sdk::api::{MemberState, Status};
-use holdfast_sdk::{Client, Error, Relay};
+use holdfast_sdk::api::{HealthCheck, HealthFinding, MemberState, Status};
+use holdfast_sdk::{Client, Error};
 use serde_json::{Value, json};
 
-use crate::cluster::members::{NodeResponse, check_access, discover, fetch_statuses};
+use crate::cluster::doctor::{Diagnosis, diagnose};
+use crate::cluster::members::{NodeResponse, check_access, discover_live, fetch_statuses};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::tables::table;
@@ -16,12 +14,9 @@ use crate::output::tables::table;
 /// The number of digest digits shown, which is enough to see that two digests differ.
 const DIGEST_DIGITS: usize = 12;
 
-/// The time limit for a node's metrics, so that a slow node does not hold up the report.
-const METRICS_TIMEOUT: Duration = Duration::from_secs(1);
-
 /// Returns the status of the most up-to-date node that reports a current leader.
 pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
-    let nodes = discover(client).await;
+    let nodes = discover_live(client).await;
     check_access(client, &nodes)?;
     let mut last = Error::Unavailable { detail: "no leader is known".to_owned(), problem: None };
     let statuses = nodes.into_iter().filter_map(|(_, status)| status.map_err(|error| last = error).ok());
@@ -29,60 +24,34 @@ pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
     newest.ok_or_else(|| last.into())
 }
 
-/// Prints each node's status. Fails if a node does not respond or has stopped, or if there is no leader.
+/// Prints each node's status, and warns of failed health checks. Fails only if a node does not respond or has stopped, or if there is no leader.
 pub async fn status(client: &Client, out: &Output) -> CliResult {
     let nodes = fetch_statuses(client).await;
     if !out.is_json() {
         check_access(client, &nodes)?;
     }
-    let conditions =
-        join_all(nodes.iter().map(async |node| conditions(client, node).await.unwrap_or_default())).await;
-    let values = nodes.iter().zip(&conditions).map(|((endpoint, status), conditions)| match status {
+    let Diagnosis { report, gauges, .. } = diagnose(client, &nodes).await;
+    let values = nodes.iter().zip(&gauges).map(|((endpoint, status), gauges)| match status {
         Ok(status) => json!({
             "endpoint": endpoint,
             "status": status,
-            "storageLow": conditions.storage_low,
-            "snapshotCheckFailed": conditions.snapshot_check_failed,
+            "storageLow": gauges.storage_low,
+            "snapshotCheckFailed": gauges.snapshot_check_failed,
         }),
         Err(error) => json!({"endpoint": endpoint, "error": error.to_string()}),
     });
-    let value = json!({"leader": leader(&nodes), "nodes": values.collect::<Vec<Value>>()});
-    out.print(&value, |_| status_table(&nodes))?;
-    for ((endpoint, status), conditions) in nodes.iter().zip(conditions) {
-        let Ok(Status { node_id, .. }) = status else { continue };
-        if conditions.snapshot_check_failed == Some(true) {
-            out.line(&format!(
-                "Node {node_id} ({endpoint}) wrote a snapshot that failed its check. Its log grows until one passes: run \
-                 `holdfast cluster snapshot {endpoint}` to try again and see the cause."
-            ))?;
-        }
-        if conditions.storage_low == Some(true) {
-            out.line(&format!(
-                "Node {node_id} ({endpoint}) is low on disk space. As the leader, it refuses new rows, holds and orders."
-            ))?;
-        }
+    let findings = Vec::from_iter(report.findings.into_iter().filter(|finding| !finding.is_reminder()));
+    let value =
+        json!({"leader": leader(&nodes), "nodes": values.collect::<Vec<Value>>(), "findings": findings});
+    out.print(&value, |_| status_table(&nodes, &findings))?;
+    for finding in &findings {
+        out.line(&format!("Warning: {}", finding.message))?;
+    }
+    if !findings.is_empty() {
+        out.line("Run `holdfast doctor` for the remedies.")?;
     }
     check_access(client, &nodes)?;
     check(nodes)
-}
-
-/// The conditions that a node reports in its metrics. Each is `None` if it is unknown.
-#[derive(Default)]
-struct Conditions {
-    storage_low: Option<bool>,
-    snapshot_check_failed: Option<bool>,
-}
-
-/// Returns `None` if the node's metrics cannot be read from here.
-async fn conditions(client: &Client, (endpoint, status): &NodeResponse<Status>) -> Option<Conditions> {
-    status.as_ref().ok()?;
-    let metrics = client.of([endpoint]).ok()?.relay(&Relay::get("/metrics", METRICS_TIMEOUT)).await.ok()?;
-    let text = str::from_utf8(&metrics.body).ok()?;
-    let flag = |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).map(|value| value != "0");
-    Some(Conditions {
-        storage_low: flag("holdfast_storage_low "),
-        snapshot_check_failed: flag("holdfast_snapshot_check_failed "),
-    })
 }
 
 /// Returns the leader reported by the node with the highest term, because a partitioned node may still report an old leader.
@@ -111,15 +80,23 @@ fn check(nodes: Vec<NodeResponse<Status>>) -> CliResult {
     if faults.is_empty() { Ok(()) } else { Err(Failure::Check(faults.join("; "))) }
 }
 
-fn status_table(nodes: &[NodeResponse<Status>]) -> Table {
+fn status_table(nodes: &[NodeResponse<Status>], findings: &[HealthFinding]) -> Table {
     let mut table = table(&[
         "node", "address", "role", "term", "applied", "seq", "lag", "log", "snapshot", "ledger", "digest",
     ]);
-    let last = nodes.iter().filter_map(|(_, status)| Some(status.as_ref().ok()?.last_log_index)).max();
     for (endpoint, status) in nodes {
         let Ok(status) = status else {
             table.add_row(vec!["?".to_owned(), endpoint.clone(), "no response".to_owned()]);
             continue;
+        };
+        let no_quorum = HealthCheck::NoQuorum.of_node(status.node_id, endpoint, "");
+        let lag = if findings.iter().any(|finding| finding.is_same_fault(&no_quorum)) {
+            "no quorum".to_owned()
+        } else {
+            let others = nodes.iter().filter_map(|(_, other)| other.as_ref().ok());
+            let last =
+                others.filter(|other| other.epoch == status.epoch).map(|other| other.last_log_index).max();
+            last.unwrap_or_default().saturating_sub(status.applied_index).to_string()
         };
         table.add_row(vec![
             status.node_id.to_string(),
@@ -128,7 +105,7 @@ fn status_table(nodes: &[NodeResponse<Status>]) -> Table {
             status.term.to_string(),
             status.applied_index.to_string(),
             status.applied_seq.to_string(),
-            last.unwrap_or_default().saturating_sub(status.applied_index).to_string(),
+            lag,
             bytes(status.log_size_bytes),
             bytes(status.snapshot_size_bytes),
             bytes(status.ledger_size_bytes),

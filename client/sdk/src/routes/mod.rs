@@ -6,6 +6,7 @@ pub mod batch;
 pub mod catalog;
 pub mod cluster;
 pub mod enrolments;
+pub mod health;
 pub mod holds;
 pub mod ids;
 pub mod orders;

@@ -3,6 +3,8 @@
 mod archive;
 mod audit;
 mod enrolments;
+mod health;
+mod health_checks;
 mod keys;
 mod overview;
 mod requests;
@@ -14,6 +16,8 @@ mod topology;
 pub use archive::*;
 pub use audit::*;
 pub use enrolments::*;
+pub use health::*;
+pub use health_checks::*;
 pub use keys::*;
 pub use overview::*;
 pub use requests::*;

@@ -34,6 +34,10 @@ families! {
         Refusals: ("GET", "/refusals", READ, AllStores),
         Stores: ("GET", "/stores", READ, AllStores),
     }
+    /// The route that runs the health checks.
+    DiagnosisRoute {
+        Health: ("GET", "/cluster/health", READ, AllStores),
+    }
     /// Routes for API keys and the caller's identity.
     KeyRoute {
         WhoAmI: ("GET", "/whoami", ANY_ROLE, NoStore),
@@ -70,13 +74,13 @@ pub(crate) mod openapi {
     use serde_json::{Map, Value, json};
 
     use super::{
-        ArchiveRoute, ClusterRoute, DashboardRoute, DocumentRoute, EnrolmentRoute, HealthRoute, KeyRoute,
-        OverviewRoute, SettingsRoute,
+        ArchiveRoute, ClusterRoute, DashboardRoute, DiagnosisRoute, DocumentRoute, EnrolmentRoute,
+        HealthRoute, KeyRoute, OverviewRoute, SettingsRoute,
     };
     use crate::cluster::{
         AddMember, ArchiveRange, ArchiveStatus, Audit, AuditLine, EnrolledDevice, EnrolmentCode,
-        EnrolmentList, KeyList, MadeApiKey, NewEnrolment, NewKey, Nodes, RaiseModelVersion, Redemption,
-        Refusals, Status, TransferLeadership, TrimLedger,
+        EnrolmentList, HealthReport, KeyList, MadeApiKey, NewEnrolment, NewKey, Nodes, RaiseModelVersion,
+        Redemption, Refusals, Status, TransferLeadership, TrimLedger,
     };
     use crate::openapi::codes::LEDGER;
     use crate::openapi::{Document, LedgerStart, Live, Ready, SnapshotTaken};
@@ -223,6 +227,15 @@ pub(crate) mod openapi {
                     .refuses(&[Code::Malformed, Code::NoSync, Code::SyncUnavailable, Code::ViewRebuilding]),
             };
         }
+        document
+            .operation(
+                DiagnosisRoute::Health,
+                "health",
+                "Run the health checks of the cluster, its nodes and its stores",
+            )
+            .query::<bool>("local", "Leaves out the findings of the other members.")
+            .answers::<HealthReport>(200, "The findings. A healthy cluster has none.")
+            .refuses(&[Code::Malformed]);
         document.tag("Dashboard");
         for &route in DashboardRoute::ALL {
             match route {

@@ -24,6 +24,7 @@ use self::problems::Problems;
 use self::reference_cache::ReferenceCache;
 use crate::auth::Auth;
 use crate::feed::{Feed, FeedOptions};
+use crate::health::{Health, Measurements};
 use crate::http::forward::Forwarder;
 use crate::last_backup::LastBackup;
 use crate::report::LedgerSummary;
@@ -56,6 +57,7 @@ struct Inner {
     lookups: LookupLimiter,
     dead_letter_shares: DeadLetterShares,
     storage: Storage,
+    measurements: Measurements,
     is_draining: AtomicBool,
     problems: Problems,
     load_limits: Option<LoadLimits>,
@@ -103,6 +105,7 @@ impl App {
             lookups: LookupLimiter::default(),
             dead_letter_shares: DeadLetterShares::default(),
             storage: Storage::default(),
+            measurements: Measurements::default(),
             is_draining,
             problems,
             load_limits: None,
@@ -248,6 +251,11 @@ impl App {
     /// The shared flag that is set while disk space is low.
     pub(crate) fn storage(&self) -> &Storage {
         &self.0.storage
+    }
+
+    pub(crate) fn health(&self) -> Health<'_> {
+        let Inner { replica, feed, storage, last_backup, measurements, .. } = &*self.0;
+        Health { replica, feed, storage, last_backup, measurements }
     }
 
     /// When a backup from this node was last completed.

@@ -4,6 +4,7 @@ mod archive;
 mod audit;
 mod backup;
 mod cluster;
+mod diagnosis;
 mod health;
 mod member_address;
 mod metrics;
@@ -19,5 +20,6 @@ pub fn routes() -> Routes<App> {
         .merge(cluster::routes())
         .merge(archive::routes())
         .merge(nodes::routes())
+        .merge(diagnosis::routes())
         .merge(health::routes())
 }

@@ -43,7 +43,10 @@ async fn member_state(app: &App, member: &MemberStatus, credentials: Option<&Hea
     let said = if at.id == app.replica().me().id {
         Ok(status_body(app))
     } else {
-        let looked = app.forwarder().get_json(&at.http, "/cluster", credentials, MAX_RESPONSE_BYTES).await;
+        let looked = app
+            .forwarder()
+            .get_json(&at.http, "/cluster", credentials, MAX_RESPONSE_BYTES, QUERY_TIMEOUT)
+            .await;
         looked.and_then(|looked| {
             serde_json::from_slice::<Status>(&looked.body).map_err(|_| "sent an invalid response".to_owned())
         })
@@ -74,7 +77,10 @@ async fn stores(State(app): State<App>, headers: HeaderMap, uri: Uri) -> Handler
     let Some(service) = app.sync() else {
         return Err(Problem::new(ErrorCode::NoSync, "this node was started without --sync-address").into());
     };
-    match app.forwarder().get_json(service, path(&uri), headers.get(AUTHORIZATION), MAX_RESPONSE_BYTES).await
+    match app
+        .forwarder()
+        .get_json(service, path(&uri), headers.get(AUTHORIZATION), MAX_RESPONSE_BYTES, QUERY_TIMEOUT)
+        .await
     {
         Ok(QueryResponse { status, content_type, body }) => Ok(with_body(status, content_type, body.into())),
         Err(error) => {

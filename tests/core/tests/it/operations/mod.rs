@@ -1,3 +1,4 @@
-//! Backup and restore.
+//! Backup, restore and the health checks.
 
 mod backup;
+mod health;

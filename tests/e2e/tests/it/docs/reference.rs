@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use holdfast_api::ErrorCode;
+use holdfast_api::{ErrorCode, HealthCheck};
 use holdfast_kit::{Agent, Cluster, Http, OrderService, Sync, binary};
 use holdfast_model::Setting;
 use serde_json::json;
@@ -294,4 +294,20 @@ async fn metrics_page_is_current() {
         blocks.push(metrics_table(&processes).await);
     }
     check_page("metrics.md", "Metrics", &blocks);
+}
+
+#[test]
+fn the_health_check_reference_is_current() {
+    let introduction = "`holdfast doctor` and `GET /cluster/health` run these checks. \
+                        [Monitoring](../operating/monitoring.md#health-checks) says where else their findings appear.";
+    let rows = HealthCheck::ALL.iter().map(|check| {
+        [
+            code(check.code()),
+            check.level().label().to_owned(),
+            check.condition().to_owned(),
+            check.remedy().to_owned(),
+        ]
+    });
+    let blocks = [introduction.to_owned(), table(["code", "level", "condition", "remedy"], rows)];
+    check_page("health-checks.md", "Health checks", &blocks);
 }

@@ -1,0 +1,174 @@
+//! `holdfast doctor`: collects the nodes' health checks, and adds those that need a view from outside. `status` shows them too.
+
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use holdfast_sdk::api::{HealthCheck, HealthFinding, HealthLevel, HealthReport, Status};
+use holdfast_sdk::{Client, Error, Relay};
+use tokio::time::timeout;
+
+use crate::cluster::members::{NodeResponse, check_access, fetch_statuses};
+use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
+
+/// The time limit for a node's report. The node waits two seconds for the other members'.
+const REPORT_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The time limit for a node's metrics, so that a slow node does not hold up the report.
+const METRICS_TIMEOUT: Duration = Duration::from_secs(1);
+
+pub async fn doctor(client: &Client, out: &Output) -> CliResult {
+    let nodes = fetch_statuses(client).await;
+    check_access(client, &nodes)?;
+    let Diagnosis { mut report, refusal, .. } = diagnose(client, &nodes).await;
+    if let Some(refusal) = refusal.filter(|_| report.nodes.is_empty()) {
+        return Err(refusal.into());
+    }
+    let missing = Vec::from_iter(nodes.iter().filter_map(|node| missing_report(&report, &nodes, node)));
+    report.add(missing);
+    if out.is_json() {
+        out.json(&report)?;
+    }
+    print_findings(&report.findings, out)?;
+    let count = |level| report.findings.iter().filter(|finding| finding.level == level).count();
+    match (count(HealthLevel::Failure), count(HealthLevel::Warning)) {
+        (0, 0) => out.line(&format!("All checks passed on {}.", counted(report.nodes.len(), "node"))),
+        (0, warnings) => out.line(&format!("No failures, and {}.", counted(warnings, "warning"))),
+        (failures, warnings) => Err(Failure::Check(format!(
+            "{} and {}",
+            counted(failures, "failure"),
+            counted(warnings, "warning")
+        ))),
+    }
+}
+
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+fn print_findings(findings: &[HealthFinding], out: &Output) -> CliResult {
+    for group in findings.chunk_by(|one, next| one.code == next.code) {
+        out.line(&format!("{}: {}", group[0].level.label().to_uppercase(), group[0].code))?;
+        for finding in group {
+            out.line(&format!("  {}", finding.message))?;
+        }
+        out.line(&format!("  Remedy: {}", group[0].remedy))?;
+        out.line("")?;
+    }
+    Ok(())
+}
+
+/// What the responding nodes say about their health.
+pub struct Diagnosis {
+    pub report: HealthReport,
+    /// One for each node.
+    pub gauges: Vec<Gauges>,
+    /// The error of a node that did not let this caller see its report.
+    refusal: Option<Error>,
+}
+
+/// Asks every node, because each may reach members that the others and this machine do not.
+pub async fn diagnose(client: &Client, nodes: &[NodeResponse<Status>]) -> Diagnosis {
+    let responding = || nodes.iter().filter_map(|(endpoint, status)| Some((endpoint, status.as_ref().ok()?)));
+    let (responses, gauges) = tokio::join!(
+        join_all(responding().map(|(endpoint, _)| timeout(REPORT_TIMEOUT, client.health_of(endpoint)))),
+        join_all(nodes.iter().map(async |node| Gauges::read(client, node).await.unwrap_or_default())),
+    );
+    let mut reports = Vec::new();
+    let mut refusal = None;
+    // An older release may refuse the route that it lacks.
+    let has_route = gauges.iter().any(|gauges| gauges.quorum.is_some());
+    for response in responses.into_iter().flatten() {
+        match response {
+            Ok(report) => reports.push(report),
+            Err(error @ Error::Refused(_)) if has_route => refusal = Some(error),
+            Err(_) => {}
+        }
+    }
+    let mut report = HealthReport::merge(&reports);
+    report.add(HealthReport::check_epochs(responding().map(|(_, it)| (it.node_id, it.epoch.as_str()))));
+    if let Some(finding) = report.findings.iter_mut().find(|it| it.code == HealthCheck::TwoEpochs.code()) {
+        let replaced = client.replaced_epochs().await;
+        let live = replaced.iter().filter(|epoch| responding().any(|(_, status)| status.epoch == **epoch));
+        finding.message.extend(live.map(|epoch| format!(" Epoch {epoch} has been replaced.")));
+    }
+    for ((endpoint, status), gauges) in nodes.iter().zip(&gauges) {
+        if let Some(status) = status.as_ref().ok().filter(|status| !has_reported(&report, status)) {
+            report.add(gauges.findings(status.node_id, endpoint));
+        }
+    }
+    Diagnosis { report, gauges, refusal }
+}
+
+fn has_reported(report: &HealthReport, status: &Status) -> bool {
+    report.nodes.iter().any(|node| node.id == status.node_id && node.epoch == status.epoch)
+}
+
+/// The finding for a node whose checks are not in the report.
+fn missing_report(
+    report: &HealthReport,
+    nodes: &[NodeResponse<Status>],
+    (endpoint, status): &NodeResponse<Status>,
+) -> Option<HealthFinding> {
+    let cause = match status {
+        Ok(status) if has_reported(report, status) => return None,
+        Ok(status) => {
+            return Some(HealthCheck::NodeUnchecked.of_node(
+                status.node_id,
+                endpoint,
+                "did not run its health checks",
+            ));
+        }
+        Err(Error::Unavailable { detail, .. }) => detail.clone(),
+        Err(error) => error.to_string(),
+    };
+    let mut members = nodes.iter().filter_map(|(_, status)| status.as_ref().ok()).flat_map(|it| &it.members);
+    let check = HealthCheck::NodeUnreachable;
+    Some(match members.find(|member| member.http == *endpoint) {
+        Some(member) => check.of_node(member.id, endpoint, format_args!("does not respond: {cause}")),
+        None => check.finding(
+            format_args!("node {endpoint}"),
+            format_args!("No node responds at {endpoint}: {cause}."),
+        ),
+    })
+}
+
+/// The conditions that a node shows in its public metrics. They stand in for the report of an older release, or one that the caller
+/// may not read. Each is `None` if it is unknown.
+#[derive(Default)]
+pub struct Gauges {
+    pub storage_low: Option<bool>,
+    pub snapshot_check_failed: Option<bool>,
+    quorum: Option<bool>,
+}
+
+impl Gauges {
+    /// Returns `None` if the node's metrics cannot be read from here.
+    async fn read(client: &Client, (endpoint, status): &NodeResponse<Status>) -> Option<Self> {
+        status.as_ref().ok()?;
+        let metrics =
+            client.of([endpoint]).ok()?.relay(&Relay::get("/metrics", METRICS_TIMEOUT)).await.ok()?;
+        let text = str::from_utf8(&metrics.body).ok()?;
+        let flag =
+            |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).map(|value| value != "0");
+        Some(Self {
+            storage_low: flag("holdfast_storage_low "),
+            snapshot_check_failed: flag("holdfast_snapshot_check_failed "),
+            quorum: flag("holdfast_quorum "),
+        })
+    }
+
+    fn findings(&self, id: u64, endpoint: &str) -> Vec<HealthFinding> {
+        let conditions = [
+            (self.quorum == Some(false), HealthCheck::NoQuorum, "has no contact with a quorum"),
+            (self.storage_low == Some(true), HealthCheck::DiskSpaceLow, "is low on disk space"),
+            (
+                self.snapshot_check_failed == Some(true),
+                HealthCheck::SnapshotFailed,
+                "wrote a snapshot that failed its check",
+            ),
+        ];
+        let failed = conditions.into_iter().filter(|(has_failed, ..)| *has_failed);
+        failed.map(|(_, check, predicate)| check.of_node(id, endpoint, predicate)).collect()
+    }
+}

@@ -1,0 +1,170 @@
+//! The table of health checks. `holdfast doctor`, `holdfast status`, the metrics, the log and the dashboard all report from it.
+
+use serde::{Deserialize, Serialize};
+
+/// How serious a finding is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+#[non_exhaustive]
+pub enum HealthLevel {
+    /// Nothing was found.
+    Ok,
+    /// The cluster works, and something needs attention.
+    Warning,
+    /// A part of the cluster does not work.
+    Failure,
+}
+
+impl HealthLevel {
+    /// The level in lower case, for text and metric labels.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Ok => "ok",
+            Self::Warning => "warning",
+            Self::Failure => "failure",
+        }
+    }
+}
+
+macro_rules! checks {
+    ($($name:ident: $code:literal, $level:ident, $condition:literal, $remedy:literal;)*) => {
+        /// A health check, named after the fault that it finds.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        #[non_exhaustive]
+        pub enum HealthCheck {
+            $(#[doc = $condition] $name,)*
+        }
+
+        impl HealthCheck {
+            /// Every check.
+            pub const ALL: &[Self] = &[$(Self::$name),*];
+
+            /// The stable code of the check.
+            #[must_use]
+            pub const fn code(self) -> &'static str {
+                match self { $(Self::$name => $code,)* }
+            }
+
+            /// The level of its findings.
+            #[must_use]
+            pub const fn level(self) -> HealthLevel {
+                match self { $(Self::$name => HealthLevel::$level,)* }
+            }
+
+            /// The condition under which it has a finding.
+            #[must_use]
+            pub const fn condition(self) -> &'static str {
+                match self { $(Self::$name => $condition,)* }
+            }
+
+            /// What an operator should do about a finding.
+            #[must_use]
+            pub const fn remedy(self) -> &'static str {
+                match self { $(Self::$name => $remedy,)* }
+            }
+        }
+    };
+}
+
+checks! {
+    NoQuorum: "no_quorum", Failure,
+        "A node cannot confirm with a quorum that it is current.",
+        "Start the stopped members, and restore the network between the peer addresses. If a majority is lost for good, `holdfast recover` prints the procedure.";
+    TwoEpochs: "two_epochs", Failure,
+        "Nodes of two epochs are running, as after a failover or a restore.",
+        "Stop the nodes of the replaced cluster, and take them out of DNS, load balancers and lists of endpoints. The other cluster never gets their writes.";
+    NodeUnreachable: "node_unreachable", Failure,
+        "A member does not respond to `holdfast doctor`.",
+        "Start the node; the end of its log says why it stopped. If it is gone for good, remove it with `holdfast cluster remove`.";
+    NodeStopped: "node_stopped", Failure,
+        "A node has stopped by itself.",
+        "Remove the cause, and restart the node.";
+    PeerUnreachable: "peer_unreachable", Failure,
+        "A member has not responded at its peer address for 3 seconds.",
+        "Check that the member is running, then the firewall, DNS and the peer certificates on both hosts.";
+    ClockOffset: "clock_offset", Failure,
+        "A node's clock is more than 2 seconds from that of a majority of the voters.",
+        "Correct the host's clock, and run NTP on it. Meanwhile the node dates stock by the majority's time, but may reject valid tokens and certificates.";
+    ClocksDisagree: "clocks_disagree", Failure,
+        "The voters' clocks differ, and no majority agrees within 2 seconds.",
+        "Correct the clocks, and run NTP on every host. The cluster keeps selling; afterwards, recount the rows that were counted meanwhile.";
+    FsyncStalled: "fsync_stalled", Failure,
+        "An fsync in a node's data directory has not returned for 3 seconds.",
+        "Check the disk or volume and the kernel's log. Writes stop if a majority of the disks stall.";
+    DiskSpaceLow: "disk_space_low", Failure,
+        "A node has reached `--min-free-mib` or `--max-data-mib`.",
+        "Free or add disk space, or trim the history with `holdfast ledger trim`.";
+    SnapshotFailed: "snapshot_failed", Failure,
+        "A node's last snapshot would not load.",
+        "Run `holdfast cluster snapshot` with the node's address, to try again and see the cause.";
+    ArchiveLost: "archive_lost", Failure,
+        "No member has some archived records.",
+        "Start a member that has them, or restore a backup. `holdfast cluster archive` shows what is missing.";
+    CertificateInvalid: "certificate_invalid", Failure,
+        "A certificate in use has expired, or was faulty when the node started.",
+        "Replace the certificate. The node loads it without a restart.";
+    CertificateRejected: "certificate_rejected", Warning,
+        "A renewed certificate is faulty, so the node keeps the previous one.",
+        "Install a correct certificate, or put the previous files back, before the node restarts.";
+    CertificateExpiring: "certificate_expiring", Warning,
+        "A certificate or CA in use expires within 30 days.",
+        "Renew the certificate, or remove a retired CA from its file. The node loads it without a restart.";
+    SlowFsync: "slow_fsync", Warning,
+        "A node's fsyncs took more than 25 ms in most of the last 5 seconds.",
+        "Find what else writes to that disk, or move the data directory to a faster one. A write waits for one fsync, and a failover for about ten.";
+    SlowLink: "slow_link", Warning,
+        "Each of the last 5 round trips between two voters took more than two thirds of `--election-min-ms`.",
+        "Check the network and the load of both hosts. If they are far apart, raise `--election-min-ms` and `--election-max-ms` on every node.";
+    RepeatedElections: "repeated_elections", Warning,
+        "A node has seen more than 4 elections in 5 minutes.",
+        "Look for restarts, a slow disk, a slow link or CPU starvation. Longer `--election-min-ms` and `--election-max-ms` tolerate more.";
+    MemberLagging: "member_lagging", Warning,
+        "A member lacks log entries that the leader has had for 10 seconds.",
+        "Wait if `holdfast status` shows it catching up. Otherwise check its disk, its link and its log.";
+    DiskFilling: "disk_filling", Warning,
+        "Less than 5 % of a node's disk is left before it refuses new data.",
+        "Enlarge the disk, or bound the history with the setting `ledgerRetentionMs` or `ledgerRetentionBytes`.";
+    MemoryHigh: "memory_high", Warning,
+        "A node uses more than 80 % of the memory of its machine or cgroup.",
+        "Add memory, or lower the setting `recentHistoryBytes`. All members hold the same state, so they reach the limit together.";
+    RecordsForgotten: "records_forgotten", Warning,
+        "A table for late reports is full, so its records are forgotten before `eventWindowMs` ends.",
+        "A report that is later than that is not matched with its record. Keep the stores' backlogs shorter, and recount the items of a store that was offline for longer.";
+    StoreSilent: "store_silent", Warning,
+        "A store's events are overdue.",
+        "Check the store's agent and its link. If the store has closed, run `holdfast store unmonitor`.";
+    StoreBacklog: "store_backlog", Warning,
+        "A store has undelivered events that are more than a minute old.",
+        "Wait if `holdfast store status` shows the backlog falling. Otherwise read `GET /status` on the store's agent.";
+    StoreWarning: "store_warning", Warning,
+        "A store's agent reports a problem.",
+        "`GET /status` on the store's agent lists each problem in full.";
+    DuplicateAgents: "duplicate_agents", Warning,
+        "Several agents send heartbeats for one store.",
+        "Stop all but one. `holdfast store status` with the store's id names their hosts.";
+    BackupOverdue: "backup_overdue", Warning,
+        "No member knows of a completed backup in the last 26 hours.",
+        "Take a backup with `holdfast backup`, and schedule them. If they are scheduled, read the scheduler's standard error.";
+    ModelVersionRaisable: "model_version_raisable", Warning,
+        "Every member supports a newer model version than the cluster uses.",
+        "Once you no longer need to roll back, run `holdfast cluster raise-model-version`. Its `--dry-run` shows what changes.";
+    NodeUnchecked: "node_unchecked", Warning,
+        "A member responds, but did not run its checks.",
+        "Upgrade the node if its release is older than 0.5. Otherwise check its load and its log.";
+}
+
+impl HealthCheck {
+    /// The check with this code, if this release has it.
+    #[must_use]
+    pub fn from_code(code: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|check| check.code() == code)
+    }
+
+    /// Whether a finding is a reminder of routine work instead of a fault. One node that knows the work to be done settles it.
+    #[must_use]
+    pub const fn is_reminder(self) -> bool {
+        matches!(self, Self::BackupOverdue | Self::ModelVersionRaisable)
+    }
+}

@@ -1,0 +1,122 @@
+//! The checks of the cluster as a whole and of the other members, as this node sees them.
+
+use std::time::Duration;
+
+use holdfast_api::{HealthCheck, HealthFinding};
+use holdfast_model::{Inventory, MODEL_VERSION};
+use holdfast_replica::{ClockVerdict, Member, PeerHealth, Role, Status};
+
+use super::{Health, duration_text, offset_text, raft_history};
+
+const SUBJECT: &str = "cluster";
+
+/// A restart of a small node takes less.
+const MAX_OUTAGE: Duration = Duration::from_secs(3);
+/// A rolling restart of three nodes causes up to three elections.
+const MAX_ELECTIONS: usize = 4;
+/// Twice the default request timeout, so no write could wait for such a member.
+const MAX_LAG: Duration = Duration::from_secs(10);
+/// A daily backup, with two hours to complete.
+const MAX_BACKUP_AGE_MS: u64 = 26 * 3_600_000;
+
+pub fn check(health: Health<'_>, status: &Status) -> Vec<HealthFinding> {
+    let Some(cluster_id) = &status.cluster_id else { return Vec::new() };
+    let peers = health.replica.peer_health();
+    let mut findings = Vec::from_iter(peers.iter().filter_map(|peer| link(health, status, peer)));
+    findings.extend(lagging_members(health, status, &peers));
+    findings.extend(clocks(health, status, &peers));
+    findings.extend(elections(health));
+    findings.extend(backup(health, cluster_id));
+    findings.extend(model_version(health, &peers));
+    findings.extend(health.replica.archive_status().lost.map(|(first, last)| {
+        HealthCheck::ArchiveLost
+            .finding(SUBJECT, format_args!("No member has the archived records {first} to {last}."))
+    }));
+    findings.extend(health.replica.read(Inventory::shortened_windows).into_iter().map(
+        |(records, age_ms)| {
+            let age = duration_text(age_ms);
+            HealthCheck::RecordsForgotten.finding(
+                SUBJECT,
+                format_args!("The table of {records} is full, and reaches back only {age}."),
+            )
+        },
+    ));
+    findings
+}
+
+fn link(health: Health<'_>, status: &Status, peer: &PeerHealth) -> Option<HealthFinding> {
+    let me = status.me.id;
+    let Member { id, peer: address, .. } = &peer.member;
+    let subject = format!("link {}-{}", me.min(*id), me.max(*id));
+    if let Some((length, error)) = &peer.outage {
+        let message = format!("Node {me} cannot reach node {id} at {address}: {error}.");
+        return (*length >= MAX_OUTAGE).then(|| HealthCheck::PeerUnreachable.finding(subject, message));
+    }
+    // A learner may be far away, because nothing waits for it.
+    let round_trip = peer.round_trip.filter(|_| peer.is_voter && status.role != Role::Learner)?;
+    let limit = (*health.measurements.max_round_trip.lock())?;
+    let message =
+        format!("A round trip from node {me} to node {id} takes {} ms or more.", round_trip.as_millis());
+    (round_trip > limit).then(|| HealthCheck::SlowLink.finding(subject, message))
+}
+
+/// Leaves out the members that are unreachable, which explains their lag.
+fn lagging_members(health: Health<'_>, status: &Status, peers: &[PeerHealth]) -> Vec<HealthFinding> {
+    let due = health.measurements.raft.lock().log_index_before(MAX_LAG, status.term);
+    let Some(due) = due.filter(|_| status.role == Role::Leader) else { return Vec::new() };
+    let lag = |peer: &PeerHealth| {
+        let progress = status.members.iter().find(|it| it.member.id == peer.member.id)?;
+        let matched = progress.matched_index.unwrap_or_default();
+        let predicate =
+            format!("lags the leader by {} log entries", status.last_log_index.saturating_sub(matched));
+        (matched < due)
+            .then(|| HealthCheck::MemberLagging.of_node(peer.member.id, &peer.member.http, predicate))
+    };
+    peers.iter().filter(|peer| peer.outage.is_none()).filter_map(lag).collect()
+}
+
+fn clocks(health: Health<'_>, status: &Status, peers: &[PeerHealth]) -> Option<HealthFinding> {
+    let ClockVerdict::Disputed { .. } = health.replica.clock_verdict() else { return None };
+    let offset = |peer: &PeerHealth| {
+        Some(format!(
+            "node {} is {} node {}",
+            peer.member.id,
+            offset_text(peer.clock_ahead_ms?),
+            status.me.id
+        ))
+    };
+    let offsets = Vec::from_iter(peers.iter().filter(|peer| peer.is_voter).filter_map(offset)).join(", and ");
+    Some(
+        HealthCheck::ClocksDisagree
+            .finding(SUBJECT, format_args!("No majority of the clocks agrees: {offsets}.")),
+    )
+}
+
+fn elections(health: Health<'_>) -> Option<HealthFinding> {
+    let elections = health.measurements.raft.lock().elections();
+    let message = format!(
+        "There were {elections} elections in the last {} minutes.",
+        raft_history::WINDOW.as_secs() / 60
+    );
+    (elections > MAX_ELECTIONS).then(|| HealthCheck::RepeatedElections.finding(SUBJECT, message))
+}
+
+fn backup(health: Health<'_>, cluster_id: &str) -> Option<HealthFinding> {
+    let seconds = health.replica.share_last_backup(health.last_backup.unix_seconds(cluster_id));
+    if seconds == 0 {
+        return Some(HealthCheck::BackupOverdue.finding(SUBJECT, "No member knows of a completed backup."));
+    }
+    let age_ms = health.replica.utc_now().0.unsigned_abs().saturating_sub(seconds.saturating_mul(1000));
+    let message = format!("The last completed backup is {} old.", duration_text(age_ms));
+    (age_ms > MAX_BACKUP_AGE_MS).then(|| HealthCheck::BackupOverdue.finding(SUBJECT, message))
+}
+
+fn model_version(health: Health<'_>, peers: &[PeerHealth]) -> Option<HealthFinding> {
+    // A new cluster's first entry sets both its clock and its model version.
+    let current =
+        health.replica.read(|inventory| inventory.utc_offset_ms().map(|_| inventory.model_version()))?;
+    let supported =
+        peers.iter().try_fold(MODEL_VERSION, |least, peer| Some(least.min(peer.model_version?)))?;
+    let message = format!("The cluster uses model version {current}, and every member supports {supported}.");
+    (current < supported).then(|| HealthCheck::ModelVersionRaisable.finding(SUBJECT, message))
+}

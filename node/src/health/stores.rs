@@ -1,0 +1,78 @@
+//! The checks of the stores that send heartbeats.
+
+use holdfast_api::time::rfc3339;
+use holdfast_api::{HealthCheck, HealthFinding};
+use holdfast_model::{Inventory, Liveness, StoreId};
+
+use super::duration_text;
+
+/// The most stores that one check names. A fault of the network can hit all of them.
+const MAX_LISTED_STORES: usize = 20;
+
+/// Events wait for seconds in ordinary trade.
+const MAX_BACKLOG_AGE_MS: u64 = 60_000;
+
+pub fn check(inventory: &Inventory) -> Vec<HealthFinding> {
+    let silent = each_store(
+        inventory,
+        HealthCheck::StoreSilent,
+        |_, it| it.silent_since,
+        |since| {
+            format!(
+                "has been silent since {}, so it may have less stock than the cluster shows",
+                rfc3339(since)
+            )
+        },
+    );
+    let behind = each_store(
+        inventory,
+        HealthCheck::StoreBacklog,
+        |_, it| backlog(it),
+        |(events, age_ms)| {
+            format!("has a backlog of {events} events, and is {} behind", duration_text(age_ms))
+        },
+    );
+    let warned = each_store(
+        inventory,
+        HealthCheck::StoreWarning,
+        |store, _| inventory.store_warning(store),
+        |warning| format!("reports: {warning}"),
+    );
+    let duplicated = each_store(
+        inventory,
+        HealthCheck::DuplicateAgents,
+        |_, it| it.alternated_at,
+        |_| "has more than one running agent".to_owned(),
+    );
+    [silent, behind, warned, duplicated].concat()
+}
+
+/// The number of undelivered events and their age, if that is too high.
+fn backlog(liveness: &Liveness) -> Option<(u64, u64)> {
+    let age_ms = liveness.heard_at.0.abs_diff(liveness.complete_through.0);
+    (liveness.backlog > 0 && age_ms > MAX_BACKLOG_AGE_MS).then_some((liveness.backlog, age_ms))
+}
+
+fn each_store<T>(
+    inventory: &Inventory,
+    check: HealthCheck,
+    fault: impl Fn(&StoreId, &Liveness) -> Option<T>,
+    predicate: impl Fn(T) -> String,
+) -> Vec<HealthFinding> {
+    let mut faults =
+        inventory.monitored_stores(None).filter_map(|(store, it)| Some((store, fault(store, it)?)));
+    let mut findings = Vec::new();
+    for (store, fault) in faults.by_ref().take(MAX_LISTED_STORES) {
+        findings.push(
+            check.finding(format_args!("store {store}"), format_args!("Store {store} {}.", predicate(fault))),
+        );
+    }
+    let more = faults.count();
+    if more > 0 {
+        findings.push(check.finding(
+            "stores",
+            format_args!("The same holds for {more} more, which `holdfast store status` lists."),
+        ));
+    }
+    findings
+}
