@@ -4,6 +4,7 @@ import { leadButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, bytes, count, failure, fill, h, note, number, s, short } from "./dom.js";
 import { openList } from "./operator-attention.js";
+import { hasFailure, lacksQuorum } from "./operator-health.js";
 
 /** Between two looks at the members, in milliseconds. */
 const EVERY_MS = 1000;
@@ -74,8 +75,10 @@ function judge(nodes, told, leader, differ) {
   const running = told.filter((node) => !node.status.stopped).length;
   if (differ) health("bad", "Members differ: their digests are not equal");
   else if (!leader) health("bad", nodes.length === 0 ? "No cluster yet" : "No leader: nothing can be changed");
+  else if (lacksQuorum(leader.id)) health("bad", "No quorum: nothing can be changed");
   else if (stopped) health("warn", `Node ${stopped.id} has stopped by itself`);
   else if (running < nodes.length) health("warn", `${running} of ${nodes.length} nodes answer`);
+  else if (hasFailure()) health("warn", `A health check fails, node ${leader.id} leads`);
   else health("good", `All ${nodes.length === 1 ? "is" : `${nodes.length} nodes are`} well, node ${leader.id} leads`);
 }
 

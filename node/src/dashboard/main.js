@@ -6,6 +6,7 @@ import { closeFeed, startFeed } from "./feed.js";
 import { forgotten, isRevoked, key } from "./key.js";
 import { startLists } from "./lists.js";
 import { text } from "./messages-session.js";
+import { startHealth } from "./operator-health.js";
 import { startHeartbeats } from "./operator-heartbeats.js";
 import { startLookup } from "./operator-lookup.js";
 import { startRow } from "./row.js";
@@ -54,6 +55,7 @@ function startClusterView(known) {
   startRow();
   startLookup();
   startLists();
+  startHealth();
   startHeartbeats();
   startCluster((seq) => {
     if (hasFeed) return;

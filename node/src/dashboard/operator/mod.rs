@@ -7,6 +7,7 @@ files! {
     "operator-bars.js": JS,
     "operator-devices.js": JS,
     "operator-enrolment.js": JS,
+    "operator-health.js": JS,
     "operator-heartbeats.js": JS,
     "operator-lookup.js": JS,
     "operator-movements.js": JS,
