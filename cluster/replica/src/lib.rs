@@ -27,6 +27,7 @@ pub use host::tcp::AddressOverrides;
 pub use host::{Host, Moment, ProductionHost, Random, wall_clock};
 pub use membership::discovery::SEED_ID;
 pub use membership::force_new_cluster::ReplayOptions;
+pub use membership::versions::SupportedVersions;
 pub use open::{automatic_node_id, force_new_cluster};
 pub use replica::Replica;
 pub use start::Parts;

@@ -14,6 +14,7 @@ use crate::backup::{Backup, BackupError};
 use crate::host::disk::Disk as _;
 use crate::host::{Host, ProductionHost};
 use crate::membership::change;
+use crate::membership::versions::{SupportedVersions, supported_versions};
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::storage::ledger::Reader;
 use crate::storage::ledger::store_index::{Author, LedgerScan};
@@ -333,6 +334,11 @@ impl<H: Host> Replica<H> {
     /// See [`AdminError`]. [`AdminError::ModelVersion`] names the members that do not support the version or did not respond.
     pub async fn raise_model_version(&self, to: Option<u32>, timeout: Duration) -> Result<(), AdminError> {
         self.within(timeout, change::raise_model_version(&self.0, to)).await
+    }
+
+    /// Asks every member which model versions it supports.
+    pub async fn supported_versions(&self) -> SupportedVersions {
+        supported_versions(&self.0).await
     }
 
     /// Takes a snapshot now and returns its log index.

@@ -11,7 +11,7 @@ use serde_json::json;
 use crate::cluster::audit::{Agreement, agree};
 use crate::cluster::settings::ConfigCommand;
 use crate::cluster::status::status_with_leader;
-use crate::cluster::{archive, snapshot};
+use crate::cluster::{archive, raise_plan, snapshot};
 use crate::duration;
 use crate::output::Output;
 use crate::output::failure::CliResult;
@@ -55,6 +55,9 @@ pub enum ClusterCommand {
     RaiseModelVersion {
         /// Target model version. Defaults to the highest that the leader supports
         to: Option<u32>,
+        /// Change nothing: show which members support the version and what it changes. Exits with 1 if the raise would be refused
+        #[arg(long)]
+        dry_run: bool,
     },
     /// Take a snapshot now, on all nodes or the given ones
     ///
@@ -95,7 +98,8 @@ impl ClusterCommand {
             Self::Promote { id } => client.promote(id).await?,
             Self::Remove { id } => client.remove_member(id).await?,
             Self::TransferLeader { to } => client.transfer_leadership(to).await?,
-            Self::RaiseModelVersion { to } => {
+            Self::RaiseModelVersion { to, dry_run: true } => return raise_plan::run(client, out, to).await,
+            Self::RaiseModelVersion { to, dry_run: false } => {
                 let status = client.raise_model_version(to).await?;
                 return out.print(&status, |status| {
                     one_row(&["model version"], vec![status.model_version.to_string()])

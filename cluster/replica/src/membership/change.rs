@@ -1,7 +1,7 @@
 //! Membership changes, leadership transfer and model version upgrades, behind the admin methods of `Replica`. All of them must
 //! run on the leader.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use holdfast_model::{Command, Inventory, MODEL_VERSION, Request};
@@ -9,6 +9,7 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
 use openraft::{AsyncRuntime, ChangeMembers, Instant as _};
 
+use super::versions::supported_versions;
 use crate::host::{Host, Moment};
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::transport::PROBE_TIMEOUT;
@@ -252,11 +253,9 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
         if to == current {
             return Ok(());
         }
-        if to < current {
-            let why = format!("the model version is {current} and cannot be lowered");
-            return Err(AdminError::ModelVersion(why));
+        if let Some(reason) = supported_versions(node).await.refusal(current, to) {
+            return Err(AdminError::ModelVersion(reason));
         }
-        check_all_support(node, to).await?;
         let request = Request { command: Command::RaiseModelVersion { to }, key: None, actor: None };
         match node.submit(&mut vec![request], PROBE_TIMEOUT).await {
             Ok(_) => continue,
@@ -268,29 +267,6 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
         }
         H::Runtime::sleep(POLL_INTERVAL).await;
     }
-}
-
-/// Checks that every member supports version `version` of the state machine's rules. A member that does not would diverge or stop.
-async fn check_all_support<H: Host>(node: &RaftNode<H>, version: u32) -> Result<(), AdminError> {
-    let peers = &node.peers;
-    let knows = |known: u32| format!("supports model versions up to {known}");
-    let mut without = BTreeMap::new();
-    if MODEL_VERSION < version {
-        without.insert(peers.me().member.id, knows(MODEL_VERSION));
-    }
-    for peer in peers.others() {
-        let told = match peers.model_version(&peer, PROBE_TIMEOUT).await {
-            Ok(known) if known >= version => continue,
-            Ok(known) => knows(known),
-            Err(error) => format!("did not report its model version: {error}"),
-        };
-        without.insert(peer.member.id, told);
-    }
-    if without.is_empty() {
-        return Ok(());
-    }
-    let without: Vec<String> = without.iter().map(|(id, told)| format!("member {id} {told}")).collect();
-    Err(AdminError::ModelVersion(without.join("; ")))
 }
 
 /// The other voters, the most up-to-date first.

@@ -7,3 +7,4 @@ pub mod discovery;
 pub mod fencing;
 pub mod force_new_cluster;
 pub mod handover;
+pub mod versions;

@@ -1,0 +1,103 @@
+//! The route and the response that preview a raise of the model version.
+
+use holdfast_model::MODEL_VERSION;
+
+use crate::wire::macros::open_responses;
+use crate::wire::route::{ADMIN, families};
+
+/// What each model version changes, from version 2 on. The length makes a new version fail to compile without its summary.
+const SUMMARIES: [&str; MODEL_VERSION as usize - 1] = [
+    "The cluster can store API keys.",
+    "Sales, receipts and counts take effect in the order in which they occurred.",
+    "Stores, items, events and payments can have Unicode ids.",
+    "Adds deferred fulfillment, returns, sourcing, blocks, expected deliveries and atomic batches.",
+    "Ended records are archived instead of forgotten. The raise needs disk space for a second copy of the ledger.",
+    "Adds reversals, the catalog, stocktakes and heartbeats. Blocked units cannot be sold, and orders queue for incoming goods.",
+    "Adds limited roles, merges, requested refunds and chargebacks. Store events are matched with their orders and deliveries. \
+     The raise restores stranded units, and withdraws the refunds of payments that were charged back.",
+    "An API key can be rotated, with an expiry for its old secrets. A count or sale that a wrong clock dated in the future no \
+     longer hides later sales and counts.",
+];
+
+families! {
+    /// The route that previews a raise of the model version.
+    ModelVersionRoute {
+        Plan: ("GET", "/cluster/model-version", ADMIN, AllStores),
+    }
+}
+
+open_responses! {
+    /// What a raise of the model version would do.
+    RaisePlan {
+        /// The version in force.
+        current: u32,
+        /// The version after the raise.
+        target: u32,
+        /// Every member, ordered by id.
+        members: Vec<MemberVersion>,
+        /// The versions that the raise would put in force.
+        changes: Vec<VersionChange>,
+        /// Whether the version would rise, which cannot be undone.
+        irreversible: bool,
+        /// Why the raise would be refused, or null if it would succeed.
+        refusal: Option<String>,
+    }
+
+    /// The model versions that a member supports.
+    MemberVersion {
+        /// The member's id.
+        id: u64,
+        /// The highest version that it supports, or null if it did not respond.
+        highest: Option<u32>,
+        /// Whether it is known to support the target.
+        supports_target: bool,
+        /// Why it did not respond, or null if it did.
+        error: Option<String>,
+    }
+
+    /// What one model version changes.
+    VersionChange {
+        /// The model version.
+        version: u32,
+        /// Its main changes. The changelog lists all of them.
+        summary: String,
+    }
+}
+
+impl RaisePlan {
+    /// Plans a raise. `reports` has each member's id with its highest version, or with the reason why that is unknown.
+    #[must_use]
+    pub fn new(
+        current: u32,
+        target: u32,
+        reports: impl IntoIterator<Item = (u64, Result<u32, String>)>,
+        refusal: Option<String>,
+    ) -> Self {
+        let members = reports.into_iter().map(|(id, report)| {
+            let highest = report.as_ref().ok().copied();
+            MemberVersion { id, highest, supports_target: highest >= Some(target), error: report.err() }
+        });
+        let changes = (2..)
+            .zip(SUMMARIES)
+            .filter(|&(version, _)| current < version && version <= target)
+            .map(|(version, summary)| VersionChange { version, summary: summary.to_owned() });
+        Self {
+            current,
+            target,
+            members: members.collect(),
+            changes: changes.collect(),
+            irreversible: current < target,
+            refusal,
+        }
+    }
+}
+
+#[cfg(feature = "openapi")]
+pub fn describe(document: &mut crate::openapi::Document) {
+    document.tag("Cluster");
+    document
+        .operation(ModelVersionRoute::Plan, "planModelVersion", "Preview a raise of the model version")
+        .query::<u32>("to", "The new version. Defaults to the highest that the leader supports.")
+        .looks()
+        .answers::<RaisePlan>(200, "What the raise would do.");
+}
