@@ -11,13 +11,12 @@ use std::time::Duration;
 
 use clap::Args;
 use holdfast_http::{Cors, MAX_CONNECTIONS};
-use holdfast_model::SecretHash;
 use holdfast_process::settings::{ConfigError, in_range, listen_address, wrong};
-use holdfast_process::{Process, read_text, settings};
+use holdfast_process::{Process, settings};
 use holdfast_replica::{AddressOverrides, LIBRARY_LOG_DIRECTIVES, Member, Options, Timing};
 use serde::Deserialize;
 
-use crate::auth::{AuthSettings, ClaimSettings, KeySource, TokenSettings, jwks_url};
+use crate::auth::{AdminKeys, AuthSettings, ClaimSettings, KeySource, TokenSettings, jwks_url};
 use crate::feed::FeedOptions;
 use crate::storage::Quota;
 
@@ -63,7 +62,8 @@ settings! {
     /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on mutual TLS between members: each must present a
     /// certificate signed by that CA
     [value_name = "DIR"] peer_tls: PathBuf = "HOLDFAST_PEER_TLS";
-    /// File containing the admin API key. Setting it turns on authentication. Use the same key on every node
+    /// File containing the admin API key. Setting it turns on authentication. Use the same key on every node. The file is
+    /// reloaded when it changes, and can have one key per line during a rotation
     [value_name = "FILE"] admin_key_file: PathBuf = "HOLDFAST_ADMIN_KEY_FILE";
     /// File containing the token issuer's keys as a JWK set. Setting it turns on authentication and lets callers present a JWT.
     /// Use the same keys on every node. The file is reloaded when it changes
@@ -321,8 +321,9 @@ fn process(settings: &Settings, id: u64, dir: &Path) -> Result<Process, ConfigEr
 fn auth(settings: &Settings) -> Result<AuthSettings, ConfigError> {
     let rate_limit =
         settings.rate_limit.map(|limit| in_range("rate_limit", limit, 1, 1_000_000)).transpose()?;
-    let admin_key = settings.admin_key_file.as_deref().map(admin_key).transpose()?;
-    Ok(AuthSettings { admin_key, tokens: tokens(settings)?, rate_limit })
+    let admin_keys = settings.admin_key_file.as_deref().map(AdminKeys::open).transpose();
+    let admin_keys = admin_keys.map_err(|reason| ConfigError(format!("admin_key_file: {reason}")))?;
+    Ok(AuthSettings { admin_keys, tokens: tokens(settings)?, rate_limit })
 }
 
 fn tokens(settings: &Settings) -> Result<Option<TokenSettings>, ConfigError> {
@@ -380,16 +381,6 @@ fn claims(settings: &Settings) -> Result<Option<ClaimSettings>, ConfigError> {
         ));
     }
     Ok((claims != defaults).then_some(claims))
-}
-
-fn admin_key(path: &Path) -> Result<SecretHash, ConfigError> {
-    let named = |what: String| ConfigError(format!("admin_key_file: {}: {what}", path.display()));
-    let text = read_text(path).map_err(|error| {
-        named(format!(
-            "{error}; set --admin-key-file to a readable file with a key of at least 32 characters"
-        ))
-    })?;
-    crate::auth::admin_key(&text).map_err(named)
 }
 
 fn timing(heartbeat: Option<u64>, min: Option<u64>, max: Option<u64>) -> Result<Timing, ConfigError> {

@@ -81,6 +81,8 @@ export interface components {
       name: Actor;
       /** The roles among `read`, `sell`, `stock` and `admin`. */
       roles: Role[];
+      /** The key's secrets, oldest first. Absent if it has never been rotated, and so has one that does not expire. */
+      secrets?: ListedSecret[];
       /** The stores that the key is restricted to, or null for all stores. */
       stores: StoreId[] | null;
     };
@@ -277,6 +279,13 @@ export interface components {
       next: number | null;
       /** True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight. */
       weightRequired?: boolean;
+    };
+    /** A node that has run its health checks. */
+    CheckedNode: {
+      /** The epoch of its cluster. Empty if it has none yet. */
+      epoch: string;
+      /** The node's id. */
+      id: number;
     };
     /** Closes a transfer whose remaining units will not arrive. */
     Close: {
@@ -662,6 +671,30 @@ export interface components {
       /** The store that the message was addressed to or came from. */
       storeId: StoreId;
     };
+    /** A fault that a health check has found. */
+    HealthFinding: {
+      /** The stable code of the check, such as `no_quorum`. Later releases add codes. */
+      code: string;
+      /** How serious the fault is. */
+      level: HealthLevel;
+      /** What is wrong. */
+      message: string;
+      /** What to do about it. */
+      remedy: string;
+      /** What has the fault, such as `cluster`, `node 2`, `link 1-2` or `store S1`. */
+      subject: string;
+    };
+    /** How serious a finding is. - `OK`: Nothing was found. - `WARNING`: The cluster works, and something needs attention. - `FAILURE`: A part of the cluster does not work. */
+    HealthLevel: "OK" | "WARNING" | "FAILURE";
+    /** The result of the health checks. */
+    HealthReport: {
+      /** The findings, failures first. */
+      findings: HealthFinding[];
+      /** The level of the most serious finding. */
+      level: HealthLevel;
+      /** The nodes whose findings are included. */
+      nodes: CheckedNode[];
+    };
     /** Says that a store has delivered all of its events up to some time. */
     Heartbeat: {
       /** An id of the sending process, by which the cluster notices two agents for one store. */
@@ -787,6 +820,22 @@ export interface components {
       /** The total in the new lines. */
       requested: number;
     };
+    /** Gives an API key a new secret. It needs model version 9. */
+    KeyRotation: {
+      /** How long the old secrets stay valid, unless they expire sooner. Defaults to a day, and 0 ends them at once. */
+      overlapSeconds?: number | null;
+      /** The hex-encoded SHA-256 of a secret that the client generated. If absent, the node generates a secret and returns it once. A request with an idempotency key needs it. */
+      secretHash?: string | null;
+    };
+    /** An API key's secrets after a change. */
+    KeySecrets: {
+      /** The key's name. */
+      name: Actor;
+      /** The new secret, if the node generated it. It is never returned again. */
+      secret?: string | null;
+      /** The key's secrets, oldest first. It is empty if the key has never been rotated. */
+      secrets: ListedSecret[];
+    };
     /** A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart. */
     LedgerRecord: Movement | OrderEvent;
     /** The start of the retained ledger. */
@@ -833,6 +882,17 @@ export interface components {
     };
     /** What posting did with an item. - `BOOKED`: Its count is in the ledger. - `SUPERSEDED`: Its row has a later count, which stands. - `FAILED`: The ledger no longer reaches back to its count, or it has become a kit. Count it again. */
     LineResult: "BOOKED" | "SUPERSEDED" | "FAILED";
+    /** The lifetime of one of an API key's secrets. */
+    ListedSecret: {
+      /** When the key got the secret, in RFC 3339. */
+      createdAt: string;
+      /** Whether the secret no longer authenticates. */
+      expired: boolean;
+      /** When the secret stops authenticating, in RFC 3339. Null for the newest. */
+      expiresAt: string | null;
+      /** 1 for the key's first secret, and one more for each rotation. */
+      number: number;
+    };
     /** The liveness response. */
     Live: {
       /** Always true: a process that can respond is alive. */
@@ -857,6 +917,17 @@ export interface components {
       peer: string;
       /** Whether the member counts towards the quorum. */
       voter: boolean;
+    };
+    /** The model versions that a member supports. */
+    MemberVersion: {
+      /** Why it did not respond, or null if it did. */
+      error: string | null;
+      /** The highest version that it supports, or null if it did not respond. */
+      highest: number | null;
+      /** The member's id. */
+      id: number;
+      /** Whether it is known to support the target. */
+      supportsTarget: boolean;
     };
     /** What a store with rows of both items has after a merge: their sum, or the target's balance. */
     MergeBalances: "ADD" | "KEEP";
@@ -1600,6 +1671,21 @@ export interface components {
       /** The new version. Defaults to the highest that the leader supports. */
       to?: number | null;
     };
+    /** What a raise of the model version would do. */
+    RaisePlan: {
+      /** The versions that the raise would put in force. */
+      changes: VersionChange[];
+      /** The version in force. */
+      current: number;
+      /** Whether the version would rise, which cannot be undone. */
+      irreversible: boolean;
+      /** Every member, ordered by id. */
+      members: MemberVersion[];
+      /** Why the raise would be refused, or null if it would succeed. */
+      refusal: string | null;
+      /** The version after the raise. */
+      target: number;
+    };
     /** The readiness response. */
     Ready: {
       /** The result of each check by name. Present only with `verbose`. */
@@ -1980,6 +2066,10 @@ export interface components {
       };
       "GET /cluster": { response: Status; };
       "POST /cluster/backup/stored": { response: unknown; };
+      "GET /cluster/health": {
+        query?: { local?: boolean; };
+        response: HealthReport;
+      };
       "POST /cluster/leader": { body?: TransferLeadership; response: Status; };
       "POST /cluster/members": { body: AddMember; response: Status; };
       "DELETE /cluster/members/{id}": {
@@ -1989,6 +2079,10 @@ export interface components {
       "POST /cluster/members/{id}/promote": {
         path: { id: number; };
         response: Status;
+      };
+      "GET /cluster/model-version": {
+        query?: { to?: number; consistency?: Consistency; };
+        response: RaisePlan;
       };
       "POST /cluster/model-version": { body?: RaiseModelVersion; response: Status; };
       "GET /cluster/nodes": { response: Nodes; };
@@ -2032,7 +2126,7 @@ export interface components {
       "POST /enrolments": { body: NewEnrolment; response: EnrolmentCode; };
       "POST /enrolments/redeem": { body: Redemption; response: EnrolledDevice; };
       "GET /feed/ticket": {
-        query: { ticket: string; };
+        query: { ticket: string; openStream?: boolean; };
         response: WhoAmI;
       };
       "POST /feed/tickets": { body?: NewFeedTicket; response: FeedTicket; };
@@ -2179,6 +2273,16 @@ export interface components {
       "DELETE /keys/{name}": {
         path: { name: Actor; };
         response: MadeApiKey;
+      };
+      "POST /keys/{name}/expire": {
+        path: { name: Actor; };
+        body?: SecretExpiry;
+        response: KeySecrets;
+      };
+      "POST /keys/{name}/rotate": {
+        path: { name: Actor; };
+        body?: KeyRotation;
+        response: KeySecrets;
       };
       "POST /ledger/trim": { body: TrimLedger; response: LedgerStart; };
       "GET /livez": { response: Live; };
@@ -2603,6 +2707,11 @@ export interface components {
     };
     /** The webhook signing secret: a prefix and the base64 of 24 to 64 bytes. */
     Secret: string;
+    /** Ends old secrets of an API key now. It needs model version 9. */
+    SecretExpiry: {
+      /** The number of the secret to end. Defaults to all but the newest. */
+      number?: number | null;
+    };
     /** A line that asks for more than there is. */
     ShortLine: {
       /** The quantity that the line could have had. */
@@ -3192,6 +3301,13 @@ export interface components {
       /** The store. */
       storeId: StoreId;
     };
+    /** What one model version changes. */
+    VersionChange: {
+      /** Its main changes. The changelog lists all of them. */
+      summary: string;
+      /** The model version. */
+      version: number;
+    };
     /** A violation of an invariant, found by an audit. */
     Violation: {
       /** Where and how the invariant is violated. */
@@ -3218,7 +3334,7 @@ export interface components {
     WebhookUrl: string;
     /** The caller's authenticated identity. */
     WhoAmI: {
-      /** Milliseconds until the caller's token expires. Absent for an API key, which does not expire. */
+      /** Milliseconds until the caller's token or secret expires. Absent for an API key's newest secret, which does not. */
       expiresInMs?: number | null;
       /** The roles among `browse`, `till` and `floor`. Absent if there are none. */
       limitedRoles?: RoleName[];
@@ -3260,6 +3376,7 @@ export type CatalogEntry = components['schemas']['CatalogEntry'];
 export type CatalogItem = components['schemas']['CatalogItem'];
 export type CatalogItemRef = components['schemas']['CatalogItemRef'];
 export type CatalogPage = components['schemas']['CatalogPage'];
+export type CheckedNode = components['schemas']['CheckedNode'];
 export type Close = components['schemas']['Close'];
 export type ClusterPosition = components['schemas']['ClusterPosition'];
 export type Code = components['schemas']['Code'];
@@ -3311,6 +3428,9 @@ export type GroupPage = components['schemas']['GroupPage'];
 export type GroupRef = components['schemas']['GroupRef'];
 export type GroupStores = components['schemas']['GroupStores'];
 export type GroupedLetter = components['schemas']['GroupedLetter'];
+export type HealthFinding = components['schemas']['HealthFinding'];
+export type HealthLevel = components['schemas']['HealthLevel'];
+export type HealthReport = components['schemas']['HealthReport'];
 export type Heartbeat = components['schemas']['Heartbeat'];
 export type Hold = components['schemas']['Hold'];
 export type HoldId = components['schemas']['HoldId'];
@@ -3323,15 +3443,19 @@ export type ItemId = components['schemas']['ItemId'];
 export type ItemMerge = components['schemas']['ItemMerge'];
 export type ItemName = components['schemas']['ItemName'];
 export type ItemTotal = components['schemas']['ItemTotal'];
+export type KeyRotation = components['schemas']['KeyRotation'];
+export type KeySecrets = components['schemas']['KeySecrets'];
 export type LedgerRecord = components['schemas']['LedgerRecord'];
 export type LedgerStart = components['schemas']['LedgerStart'];
 export type Letter = components['schemas']['Letter'];
 export type LetterPage = components['schemas']['LetterPage'];
 export type LineBody = components['schemas']['LineBody'];
 export type LineResult = components['schemas']['LineResult'];
+export type ListedSecret = components['schemas']['ListedSecret'];
 export type Live = components['schemas']['Live'];
 export type MadeApiKey = components['schemas']['MadeApiKey'];
 export type MemberState = components['schemas']['MemberState'];
+export type MemberVersion = components['schemas']['MemberVersion'];
 export type MergeBalances = components['schemas']['MergeBalances'];
 export type Metadata = components['schemas']['Metadata'];
 export type Movement = components['schemas']['Movement'];
@@ -3380,6 +3504,7 @@ export type Policy = components['schemas']['Policy'];
 export type Problem = components['schemas']['Problem'];
 export type Quantity = components['schemas']['Quantity'];
 export type RaiseModelVersion = components['schemas']['RaiseModelVersion'];
+export type RaisePlan = components['schemas']['RaisePlan'];
 export type Ready = components['schemas']['Ready'];
 export type ReadyStore = components['schemas']['ReadyStore'];
 export type Reason = components['schemas']['Reason'];
@@ -3424,6 +3549,7 @@ export type Sale = components['schemas']['Sale'];
 export type ScaleLabel = components['schemas']['ScaleLabel'];
 export type ScaleLabels = components['schemas']['ScaleLabels'];
 export type Secret = components['schemas']['Secret'];
+export type SecretExpiry = components['schemas']['SecretExpiry'];
 export type ShortLine = components['schemas']['ShortLine'];
 export type SignalBasis = components['schemas']['SignalBasis'];
 export type Silence = components['schemas']['Silence'];
@@ -3470,6 +3596,7 @@ export type TrimLedger = components['schemas']['TrimLedger'];
 export type Uncounted = components['schemas']['Uncounted'];
 export type Unit = components['schemas']['Unit'];
 export type UnknownPair = components['schemas']['UnknownPair'];
+export type VersionChange = components['schemas']['VersionChange'];
 export type Violation = components['schemas']['Violation'];
 export type Wanted = components['schemas']['Wanted'];
 export type WebhookEvent = components['schemas']['WebhookEvent'];

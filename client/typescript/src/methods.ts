@@ -403,6 +403,19 @@ export class Methods extends BaseClient {
     return this.write("DELETE /keys/{name}", { path: { name } }, "key", options);
   }
 
+  /**
+   * Gives an API key a new secret, and its old ones an expiry. Generate and store the secret first, and send its
+   * SHA-256 as `secretHash`.
+   */
+  rotateKey(name: string, body: api.KeyRotation, options?: WriteOptions): Promise<api.KeySecrets> {
+    return this.write("POST /keys/{name}/rotate", { path: { name }, body }, "key", options);
+  }
+
+  /** Ends an API key's old secrets now, or only the one with `number`. The newest stays valid. */
+  expireSecrets(name: string, body: api.SecretExpiry = {}, options?: WriteOptions): Promise<api.KeySecrets> {
+    return this.write("POST /keys/{name}/expire", { path: { name }, body }, "key", options);
+  }
+
   /** Returns the name, roles and stores of this client's API key. */
   whoAmI(options?: CallOptions): Promise<api.WhoAmI> {
     return this.read("GET /whoami", {}, options);

@@ -42,7 +42,9 @@ pub fn node() -> Document {
     describe_settings(&mut document);
     describe_cluster(&mut document);
     cluster::routes::openapi::describe_archive(&mut document);
+    cluster::model_version::describe(&mut document);
     describe_keys(&mut document);
+    cluster::rotation::describe(&mut document);
     cluster::routes::openapi::describe_enrolments(&mut document);
     describe_tickets(&mut document);
     ledger::routes::openapi::describe_ticket_check(&mut document);

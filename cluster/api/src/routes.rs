@@ -6,6 +6,8 @@
 
 pub use crate::batch::routes::BatchRoute;
 pub use crate::catalog::routes::CatalogRoute;
+pub use crate::cluster::model_version::ModelVersionRoute;
+pub use crate::cluster::rotation::SecretRoute;
 pub use crate::cluster::routes::{
     ArchiveRoute, ClusterRoute, DashboardRoute, DiagnosisRoute, DocumentRoute, EnrolmentRoute, HealthRoute,
     KeyRoute, OverviewRoute, SettingsRoute,
@@ -54,7 +56,9 @@ pub const NODE: &[Access] = routes_of![
     ArchiveRoute,
     OverviewRoute,
     DiagnosisRoute,
+    ModelVersionRoute,
     KeyRoute,
+    SecretRoute,
     EnrolmentRoute,
     TicketCheckRoute,
     DashboardRoute,

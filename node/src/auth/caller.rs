@@ -6,10 +6,13 @@ use std::time::SystemTime;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
-use holdfast_api::Identity;
 use holdfast_api::access::Judged;
-use holdfast_model::{Actor, ApiKeyView, Role, RoleName, Roles, SecretHash, StoreId};
+use holdfast_api::time::rfc3339;
+use holdfast_api::{Identity, Problem};
+use holdfast_model::{Actor, ApiKeyView, KeySecret, Role, RoleName, Roles, SecretHash, StoreId, UtcMillis};
 use serde::{Deserialize, Serialize};
+
+use super::unauthenticated;
 
 /// The actor name of requests that use the key in `--admin-key-file`.
 pub const ADMINISTRATOR: &str = "administrator";
@@ -20,8 +23,8 @@ pub type Fingerprint = [u8; 32];
 /// What a caller authenticated with. A feed ticket records it, and is valid only as long as it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Credential {
-    /// The key in `--admin-key-file`.
-    AdminKey,
+    /// The key in `--admin-key-file` that has this hash. A ticket leaves the hash out, because it is sealed with that key.
+    AdminKey(#[serde(skip)] Option<SecretHash>),
     /// The API key whose secret has this hash.
     ApiKey(SecretHash),
     /// A JWT that was signed with this key.
@@ -37,7 +40,7 @@ pub struct Caller {
     pub roles: Roles,
     /// The stores that the caller may access, or `None` for all.
     pub stores: Option<Arc<[StoreId]>>,
-    /// When the caller's ticket or JWT (including the leeway) expires, in Unix milliseconds. API keys do not expire.
+    /// When the caller's ticket, replaced secret or JWT (including the leeway) expires, in Unix milliseconds.
     pub until_ms: Option<u64>,
     /// What the caller authenticated with.
     pub credential: Credential,
@@ -49,17 +52,38 @@ impl Caller {
     /// # Panics
     /// Never: the name and the role are valid constants.
     #[must_use]
-    pub fn administrator() -> Self {
+    pub fn administrator(secret: SecretHash) -> Self {
         let name = Actor::new(ADMINISTRATOR).expect("a name");
         let roles = Roles::of(&[Role::Admin]).expect("a role");
-        Self { name, roles, stores: None, until_ms: None, credential: Credential::AdminKey }
+        Self { name, roles, stores: None, until_ms: None, credential: Credential::AdminKey(Some(secret)) }
     }
 
     /// Returns the caller that presented the API key whose secret has the hash `secret`.
-    #[must_use]
-    pub fn of_api_key(key: ApiKeyView, secret: SecretHash) -> Self {
-        let (stores, credential) = (key.stores.map(Into::into), Credential::ApiKey(secret));
-        Self { name: key.name, roles: key.roles, stores, until_ms: None, credential }
+    ///
+    /// # Errors
+    /// Fails if that secret has expired at `now`, the cluster's time.
+    pub fn of_api_key(
+        key: ApiKeyView,
+        secret: SecretHash,
+        lifetime: Option<KeySecret>,
+        now: UtcMillis,
+    ) -> Result<Self, Problem> {
+        let lifetime = lifetime.unwrap_or_default();
+        if let Some(at) = lifetime.expires_at.filter(|_| lifetime.is_expired(now)) {
+            return Err(unauthenticated(&format!(
+                "secret {} of the API key {} expired at {}, because the key was rotated: use its newest secret",
+                lifetime.number,
+                key.name,
+                rfc3339(at)
+            )));
+        }
+        Ok(Self {
+            name: key.name,
+            roles: key.roles,
+            stores: key.stores.map(Into::into),
+            until_ms: lifetime.expires_at.map(|at| now_ms().saturating_add(at.0.abs_diff(now.0))),
+            credential: Credential::ApiKey(secret),
+        })
     }
 
     /// Whether the caller changes stock only by a limited role.

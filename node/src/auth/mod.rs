@@ -5,10 +5,13 @@
 //! A request that is forwarded to the leader carries its credentials, and the leader authorizes, rate-limits and audits it
 //! itself. This module never logs a secret: an API key is hashed before it is compared or looked up.
 
+mod admin_keys;
 mod audited;
 mod caller;
+mod changes;
 mod commands;
 mod jwt;
+mod refusals;
 mod stores;
 mod ticket;
 mod visibility;
@@ -20,30 +23,30 @@ use axum::extract::{Query, Request};
 use axum::http::HeaderMap;
 use axum::http::StatusCode;
 use axum::http::header::AUTHORIZATION;
+use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_api::access::{self, Need, Scope};
 use holdfast_api::ticket::{FeedTicket, NewFeedTicket, find as find_ticket};
 use holdfast_api::{ErrorCode, Problem, header};
 use holdfast_http::{RateLimitStatus, RateLimiter};
-use holdfast_model::{Actor, ApiKeyView, Inventory, SecretHash};
+use holdfast_model::{Actor, Inventory, SecretHash};
 use holdfast_replica::Replica;
 use sha2::{Digest, Sha256};
 
+pub use self::admin_keys::AdminKeys;
 pub use self::audited::{Audited, AuditedByLeader, SecretReadLog};
 use self::caller::Credential;
 pub use self::caller::{ADMINISTRATOR, Caller, Principal};
 pub use self::commands::{check_commands, needs_admin};
 pub use self::jwt::{ClaimSettings, KeySource, TokenSettings, Tokens, jwks_url};
-use self::ticket::{TicketKey, revoked};
+use self::refusals::RefusalLog;
+use self::ticket::{Ticket, TicketKey, revoked};
 pub use self::visibility::restrict_replies;
 
 use crate::errors::of_read_error;
 
 /// The scheme prefix of the `Authorization` header (RFC 6750).
 const BEARER: &str = "Bearer ";
-
-/// The minimum length of the admin API key, in bytes: 128 bits as hexadecimal digits.
-const MIN_ADMIN_KEY_BYTES: usize = 32;
 
 /// The timeout of the linearizable read that checks whether an unknown API key was created recently.
 const KEY_LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
@@ -53,22 +56,20 @@ const UNKNOWN_KEYS_PER_SECOND: u32 = 100;
 
 /// Authenticates, authorizes and rate-limits the callers of one node.
 pub struct Auth {
-    /// The hash of the key in `--admin-key-file`. Unlike other API keys, it is not part of the replicated state.
-    admin: Option<SecretHash>,
+    admin: Option<AdminKeys>,
     tokens: Option<Tokens>,
-    /// The key that seals feed tickets. It is derived from the admin key, so there is none without that.
-    ticket_key: Option<TicketKey>,
     rate_limiter: Option<RateLimiter>,
     unknown: RateLimiter,
     looks: SecretReadLog,
+    refusals: RefusalLog,
     is_on: AtomicBool,
 }
 
 /// A node's authentication settings.
 #[derive(Debug, Clone, Default)]
 pub struct AuthSettings {
-    /// The SHA-256 hash of the admin API key, or `None` if no admin key is configured.
-    pub admin_key: Option<SecretHash>,
+    /// The keys in `--admin-key-file`, if it is set.
+    pub admin_keys: Option<AdminKeys>,
     /// How JWTs are validated, or `None` to accept no JWTs.
     pub tokens: Option<TokenSettings>,
     /// The rate limit for each caller, in requests per second, or `None` for no limit.
@@ -82,18 +83,28 @@ pub struct RateLimitCharge {
 }
 
 impl Auth {
-    /// Loads the JWT keys, if any. Authentication is on if an admin key or JWT settings are given.
+    /// Loads the JWT keys and starts to watch the admin key file. Authentication is on if an admin key or JWT settings are given.
     ///
     /// # Errors
     /// Returns a message if the JWK set file or its CA file is unusable.
     pub fn open(settings: AuthSettings) -> Result<Self, String> {
-        let AuthSettings { admin_key: admin, tokens, rate_limit } = settings;
+        let AuthSettings { admin_keys: admin, tokens, rate_limit } = settings;
         let tokens = tokens.map(Tokens::open).transpose()?;
+        if let Some(keys) = admin.clone() {
+            tokio::spawn(keys.watch_for_changes());
+        }
         let is_on = AtomicBool::new(admin.is_some() || tokens.is_some());
         let (rate_limiter, unknown) =
             (rate_limit.map(RateLimiter::new), RateLimiter::new(UNKNOWN_KEYS_PER_SECOND));
-        let ticket_key = admin.map(TicketKey::new);
-        Ok(Self { admin, tokens, ticket_key, rate_limiter, unknown, looks: SecretReadLog::default(), is_on })
+        Ok(Self {
+            admin,
+            tokens,
+            rate_limiter,
+            unknown,
+            looks: SecretReadLog::default(),
+            refusals: RefusalLog::default(),
+            is_on,
+        })
     }
 
     /// The JWT validator, if JWTs are accepted.
@@ -106,6 +117,11 @@ impl Auth {
     #[must_use]
     pub fn secret_reads(&self) -> &SecretReadLog {
         &self.looks
+    }
+
+    /// Writes `problem` to the audit log if it refuses the request's credentials or a permission.
+    pub fn log_refusal(&self, parts: &Parts, problem: &Problem) {
+        self.refusals.write(&parts.method, &parts.uri, Principal::of(parts), problem);
     }
 
     /// Whether authentication is required.
@@ -138,7 +154,10 @@ impl Auth {
         };
         let caller = match authenticated {
             Ok(caller) => caller,
-            Err(refused) => return (Err(refused), None),
+            Err(refused) => {
+                self.refusals.write(request.method(), request.uri(), None, &refused);
+                return (Err(refused), None);
+            }
         };
         let counted = self.rate_limiter.as_ref().map(|rate_limiter| {
             let left = rate_limiter.count(caller.name.as_str());
@@ -152,7 +171,9 @@ impl Auth {
             _ => Ok(Query(Vec::new())),
         };
         let judged = caller.judged().may(access, store, &pairs.map_or(Vec::new(), |pairs| pairs.0));
-        if judged.is_ok() {
+        if let Err(refused) = &judged {
+            self.refusals.write(request.method(), request.uri(), Some(&caller), refused);
+        } else {
             request.extensions_mut().insert(caller);
         }
         (judged, counted)
@@ -181,31 +202,54 @@ impl Auth {
             return tokens.caller(shown).await;
         }
         let secret = hash(shown);
-        if self.admin == Some(secret) {
-            return Ok(Caller::administrator());
+        if self.is_admin_key(&secret) {
+            return Ok(Caller::administrator(secret));
         }
         let caller = self.api_key(replica, secret).await?;
-        caller.ok_or_else(|| unauthenticated("the credentials are unknown or no longer valid"))
+        caller.ok_or_else(unknown_credentials)
+    }
+
+    fn is_admin_key(&self, secret: &SecretHash) -> bool {
+        self.admin.as_ref().is_some_and(|keys| keys.contains(secret))
+    }
+
+    /// Checks the key with which `caller` opened a stream, or requested the stream's ticket. A stream outlives a JWT or a ticket,
+    /// because those last only minutes.
+    ///
+    /// # Errors
+    /// Fails if the key has been revoked or the secret has expired.
+    pub fn check_stream(&self, replica: &Replica, caller: &Caller) -> Result<(), Problem> {
+        match caller.credential {
+            Credential::Token(_) => Ok(()),
+            Credential::AdminKey(Some(secret)) if self.is_admin_key(&secret) => Ok(()),
+            Credential::AdminKey(_) => Err(unknown_credentials()),
+            Credential::ApiKey(secret) => {
+                let found = replica.read(|inventory| inventory.api_key_of_any_secret(&secret));
+                let (key, lifetime) =
+                    found.filter(|(key, _)| key.name == caller.name).ok_or_else(unknown_credentials)?;
+                Caller::of_api_key(key, secret, lifetime, replica.utc_now()).map(drop)
+            }
+        }
     }
 
     /// Looks up an API key by the hash of its secret.
     ///
     /// # Errors
-    /// Fails if an unknown key cannot be checked with the cluster.
+    /// Fails if the secret has expired, or if an unknown key cannot be checked with the cluster.
     async fn api_key(&self, replica: &Replica, secret: SecretHash) -> Result<Option<Caller>, Problem> {
-        let key = self.find_key(replica, |inventory| inventory.api_key(&secret)).await?;
-        Ok(key.map(|key| Caller::of_api_key(key, secret)))
+        let key = self.find_key(replica, |inventory| inventory.api_key_of_any_secret(&secret)).await?;
+        key.map(|(key, lifetime)| Caller::of_api_key(key, secret, lifetime, replica.utc_now())).transpose()
     }
 
     /// Looks up an API key or an enrolment with `look`, for a client that is not authenticated yet.
     ///
     /// # Errors
     /// Fails if an unknown key cannot be checked with the cluster.
-    pub async fn find_key(
+    pub async fn find_key<T>(
         &self,
         replica: &Replica,
-        look: impl Fn(&Inventory) -> Option<ApiKeyView>,
-    ) -> Result<Option<ApiKeyView>, Problem> {
+        look: impl Fn(&Inventory) -> Option<T>,
+    ) -> Result<Option<T>, Problem> {
         if let Some(key) = replica.read(&look) {
             return Ok(Some(key));
         }
@@ -228,8 +272,12 @@ impl Auth {
         caller: Option<&Caller>,
         wanted: NewFeedTicket,
     ) -> Result<FeedTicket, Problem> {
-        let detail = match (caller, &self.ticket_key) {
-            (Some(caller), Some(key)) => return key.issue(caller, wanted),
+        let detail = match (caller, &self.admin) {
+            (Some(caller), Some(keys)) => {
+                let key =
+                    if let Credential::AdminKey(Some(own)) = caller.credential { own } else { keys.first() };
+                return TicketKey::new(key).issue(caller, wanted);
+            }
             (None, _) => "authentication is off, so the feeds need no ticket",
             (Some(_), None) => {
                 "tickets are sealed with the admin key: start every node with the same --admin-key-file"
@@ -244,16 +292,31 @@ impl Auth {
     /// Fails if the ticket is invalid or has expired, or if the credential that requested it is no longer valid or cannot be
     /// checked.
     pub async fn ticket_holder(&self, replica: &Replica, text: &str) -> Result<Caller, Problem> {
-        let Some(ticket_key) = &self.ticket_key else {
+        self.holder_of(replica, self.open_ticket(text)?.unexpired()?).await
+    }
+
+    /// Checks the ticket of a stream that the sync service has open. The ticket itself may have expired.
+    ///
+    /// # Errors
+    /// Otherwise as for [`Self::ticket_holder`].
+    pub async fn check_stream_ticket(&self, replica: &Replica, text: &str) -> Result<(), Problem> {
+        self.holder_of(replica, self.open_ticket(text)?).await.map(drop)
+    }
+
+    fn open_ticket(&self, text: &str) -> Result<Ticket, Problem> {
+        let Some(keys) = &self.admin else {
             return Err(unauthenticated(
                 "this node was started without --admin-key-file, so it accepts no tickets",
             ));
         };
-        let ticket = ticket_key.open(text)?;
+        Ticket::open(text, &keys.all())
+    }
+
+    async fn holder_of(&self, replica: &Replica, ticket: Ticket) -> Result<Caller, Problem> {
         let credential = ticket.credential;
         let api_key = match credential {
             // The ticket would not have opened under another admin key.
-            Credential::AdminKey => None,
+            Credential::AdminKey(_) => None,
             Credential::ApiKey(secret) => Some(self.api_key(replica, secret).await?.ok_or_else(revoked)?),
             Credential::Token(signing_key) => {
                 let tokens = self.tokens.as_ref().ok_or_else(revoked)?;
@@ -273,18 +336,6 @@ pub fn hash(key: &str) -> SecretHash {
     SecretHash::new(Sha256::digest(key.as_bytes()).into())
 }
 
-/// Validates and hashes the contents of the admin key file.
-///
-/// # Errors
-/// Returns a message if the key is short enough to be guessed, or is not printable ASCII.
-pub fn admin_key(text: &str) -> Result<SecretHash, String> {
-    let key = text.trim();
-    if key.len() < MIN_ADMIN_KEY_BYTES || !key.bytes().all(|byte| byte.is_ascii_graphic()) {
-        return Err(format!("a key must have at least {MIN_ADMIN_KEY_BYTES} printable ASCII characters"));
-    }
-    Ok(hash(key))
-}
-
 fn bearer(headers: &HeaderMap) -> Result<&str, Problem> {
     let mut values = headers.get_all(AUTHORIZATION).iter();
     let (Some(value), None) = (values.next(), values.next()) else {
@@ -296,6 +347,10 @@ fn bearer(headers: &HeaderMap) -> Result<&str, Problem> {
         .filter(|text| text.get(..BEARER.len()).is_some_and(|scheme| scheme.eq_ignore_ascii_case(BEARER)));
     text.map(|text| text[BEARER.len()..].trim())
         .ok_or_else(|| unauthenticated("the Authorization header must have the form Bearer KEY"))
+}
+
+fn unknown_credentials() -> Problem {
+    unauthenticated("the credentials are unknown or no longer valid")
 }
 
 fn unauthenticated(detail: &str) -> Problem {
@@ -313,7 +368,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_forwarded_request_is_charged_locally_only_if_the_leader_rate_limited_it() {
         let auth = Auth::open(AuthSettings { rate_limit: Some(1), ..AuthSettings::default() }).unwrap();
-        let (rate_limiter, caller) = (auth.rate_limiter.as_ref().unwrap(), Caller::administrator().name);
+        let (rate_limiter, caller) =
+            (auth.rate_limiter.as_ref().unwrap(), Caller::administrator(hash("key")).name);
         let respond = |status, left: Option<&'static str>| {
             let counted =
                 RateLimitCharge { caller: caller.clone(), left: rate_limiter.count(caller.as_str()) };

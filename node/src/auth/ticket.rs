@@ -44,12 +44,39 @@ pub struct Ticket {
 }
 
 impl Ticket {
+    /// Opens a ticket. It checks neither its expiry nor its credential.
+    ///
+    /// # Errors
+    /// Fails if the ticket was not sealed with one of `admin_keys`.
+    pub fn open(text: &str, admin_keys: &[SecretHash]) -> Result<Self, Problem> {
+        let opened = admin_keys.iter().find_map(|&key| Some((TicketKey::new(key).unseal(text)?, key)));
+        let (mut ticket, key) = opened.ok_or_else(|| {
+            unauthenticated("the ticket is invalid, or was issued by a node with another admin key")
+        })?;
+        if let Credential::AdminKey(secret) = &mut ticket.credential {
+            *secret = Some(key);
+        }
+        Ok(ticket)
+    }
+
+    /// Returns the ticket if it can still open a stream.
+    ///
+    /// # Errors
+    /// Fails if it has expired.
+    pub fn unexpired(self) -> Result<Self, Problem> {
+        if self.until_ms <= now_ms() {
+            return Err(unauthenticated("the ticket has expired: request another with POST /feed/tickets"));
+        }
+        Ok(self)
+    }
+
     /// The caller that this ticket authenticates. `key` is the current state of its API key, if it was requested with one.
     ///
     /// # Errors
     /// Fails if the key's secret now belongs to a key with another name or a smaller scope.
     pub fn into_caller(self, key: Option<Caller>) -> Result<Caller, Problem> {
         let mut stores: Option<Arc<[StoreId]>> = self.stores.map(Into::into);
+        let until_ms = self.until_ms.min(key.as_ref().and_then(|key| key.until_ms).unwrap_or(u64::MAX));
         if let Some(key) = key {
             let is_in_scope = |store: &StoreId| key.judged().needs_store(store).is_ok();
             if key.name != self.name || !stores.as_deref().unwrap_or_default().iter().all(is_in_scope) {
@@ -58,13 +85,7 @@ impl Ticket {
             stores = stores.or(key.stores);
         }
         let roles = Roles::of(&[Role::Read]).expect("the list has a role");
-        Ok(Caller {
-            name: self.name,
-            roles,
-            stores,
-            until_ms: Some(self.until_ms),
-            credential: self.credential,
-        })
+        Ok(Caller { name: self.name, roles, stores, until_ms: Some(until_ms), credential: self.credential })
     }
 }
 
@@ -119,20 +140,6 @@ impl TicketKey {
         Ok(FeedTicket::new(ticket, until_ms.saturating_sub(now)))
     }
 
-    /// Opens a ticket. It does not check the ticket's credential.
-    ///
-    /// # Errors
-    /// Fails if the ticket was not sealed with this key, or has expired.
-    pub fn open(&self, text: &str) -> Result<Ticket, Problem> {
-        let invalid =
-            || unauthenticated("the ticket is invalid, or was issued by a node with another admin key");
-        let ticket = self.unseal(text).ok_or_else(invalid)?;
-        if ticket.until_ms <= now_ms() {
-            return Err(unauthenticated("the ticket has expired: request another with POST /feed/tickets"));
-        }
-        Ok(ticket)
-    }
-
     fn seal(&self, ticket: &Ticket) -> String {
         let mut nonce = [0; NONCE_LEN];
         SystemRandom::new().fill(&mut nonce).expect("the system provides random bytes");
@@ -158,25 +165,33 @@ mod tests {
     use crate::auth::hash;
 
     #[test]
+    fn an_admin_key_keeps_the_encoding_that_older_nodes_read() {
+        let credential = Caller::administrator(hash("one")).credential;
+        assert_eq!(serde_json::to_string(&credential).unwrap(), r#""AdminKey""#);
+    }
+
+    #[test]
     fn a_ticket_opens_only_unchanged_and_with_its_key() {
         let key = TicketKey::new(hash("one"));
-        let text = key.issue(&Caller::administrator(), NewFeedTicket::default()).unwrap().ticket;
-        let holder = key.open(&text).unwrap().into_caller(None).unwrap();
+        let text = key.issue(&Caller::administrator(hash("one")), NewFeedTicket::default()).unwrap().ticket;
+        let open = |text: &str| Ticket::open(text, &[hash("other"), hash("one")]);
+        let holder = open(&text).unwrap().into_caller(None).unwrap();
         assert_eq!((holder.name.as_str(), holder.roles.list()), ("administrator", vec![Role::Read]));
-        assert!(TicketKey::new(hash("other")).open(&text).is_err());
+        assert!(Ticket::open(&text, &[hash("other")]).is_err());
         for at in 0..text.len() {
             let mut changed = text.clone();
             changed.replace_range(at..=at, if text.as_bytes()[at] == b'A' { "B" } else { "A" });
-            assert!(key.open(&changed).is_err() && key.open(&text[..at]).is_err(), "{at}");
+            assert!(open(&changed).is_err() && open(&text[..at]).is_err(), "{at}");
         }
     }
 
     #[test]
     fn a_ticket_does_not_outlive_its_token() {
         let key = TicketKey::new(hash("one"));
-        let caller = Caller { until_ms: Some(now_ms() - 1), ..Caller::administrator() };
+        let caller = Caller { until_ms: Some(now_ms() - 1), ..Caller::administrator(hash("one")) };
         let issued = key.issue(&caller, NewFeedTicket::default()).unwrap();
         assert_eq!(issued.expires_in_ms, 0);
-        assert!(key.open(&issued.ticket).is_err_and(|refused| refused.detail.contains("expired")));
+        let ticket = Ticket::open(&issued.ticket, &[hash("one")]).unwrap();
+        assert!(ticket.unexpired().is_err_and(|refused| refused.detail.contains("expired")));
     }
 }

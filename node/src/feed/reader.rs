@@ -61,11 +61,15 @@ impl<H: Host> Reader<H> {
         Self { wish: Arc::new(wish), seat, after, patience, is_greeted: false, is_over: false, _room: room }
     }
 
-    /// Converts the stream into a response body.
-    pub fn into_body(self) -> Body {
-        Body::from_stream(stream::unfold(self, |mut reader| async move {
-            let chunk = reader.next().await?;
-            Some((Ok::<_, Infallible>(chunk), reader))
+    /// Converts the stream into a response body, which ends with the error of `check_access` once that fails.
+    pub fn into_body(self, check_access: impl FnMut() -> Result<(), Problem> + Send + 'static) -> Body {
+        Body::from_stream(stream::unfold((self, check_access), |(mut reader, mut check_access)| async move {
+            let mut chunk = reader.next().await?;
+            if let Err(problem) = check_access() {
+                reader.is_over = true;
+                chunk = reader.wish.format.last(&problem);
+            }
+            Some((Ok::<_, Infallible>(chunk), (reader, check_access)))
         }))
     }
 

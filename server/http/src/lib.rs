@@ -42,7 +42,7 @@ pub use limits::{
     BODIES_BYTES, DEFAULT_CONNECTIONS, Limits, MAX_CONNECTIONS, MAX_HEAD_BYTES, RESPONSES_BYTES,
     STALL_TIMEOUT,
 };
-pub use listener::{listen, serve};
+pub use listener::{client_address, listen, serve};
 pub use memory_budget::{BodyError, MemoryBudget, MemoryPermit};
 pub use rate_limit::{RateLimitStatus, RateLimiter};
 pub use routes::{Endpoint, Routes, endpoint};

@@ -27,6 +27,17 @@ use crate::response_budget::charge_response;
 use crate::tls_handshake::accept_tls;
 use crate::write_timeout::WriteTimeout;
 
+tokio::task_local! {
+    // A request extension would cost every request an allocation.
+    static CLIENT_ADDRESS: SocketAddr;
+}
+
+/// The remote address of the connection that the current task serves.
+#[must_use]
+pub fn client_address() -> Option<SocketAddr> {
+    CLIENT_ADDRESS.try_with(|address| *address).ok()
+}
+
 /// Binds a listener for client connections.
 ///
 /// # Errors
@@ -67,9 +78,9 @@ pub async fn serve<S>(
     let pauses = PauseDetector::start(&share);
     tokio::pin!(stop);
     loop {
-        let stream = tokio::select! {
+        let (stream, client) = tokio::select! {
             () = &mut stop => break,
-            stream = accept(&listener) => stream,
+            accepted = accept(&listener) => accepted,
         };
         let Ok(permit) = slots.clone().try_acquire_owned() else {
             load_shedder.reject(stream, tls.is_some());
@@ -100,19 +111,19 @@ pub async fn serve<S>(
             }
         };
         let Some(tls) = tls.clone() else {
-            share.spawn(async move {
+            share.spawn(CLIENT_ADDRESS.scope(client, async move {
                 serve_connection(stream, stops, limits.http1_fast_path, answer).await;
                 drop(permit);
-            });
+            }));
             continue;
         };
-        share.spawn(async move {
+        share.spawn(CLIENT_ADDRESS.scope(client, async move {
             // The connection is dropped if the TLS handshake fails or times out.
             if let Ok(Ok(Some(stream))) = timeout(IDLE_LIMIT, accept_tls(&tls, stream)).await {
                 serve_connection(stream, stops, limits.http1_fast_path, answer).await;
             }
             drop(permit);
-        });
+        }));
     }
     drop((listener, stops));
     // Sending fails only if no connection is left.
@@ -121,10 +132,10 @@ pub async fn serve<S>(
 }
 
 /// Accepts the next connection. After an error such as running out of descriptors, it pauses so that open connections can end.
-async fn accept(listener: &TcpListener) -> TcpStream {
+async fn accept(listener: &TcpListener) -> (TcpStream, SocketAddr) {
     loop {
         match listener.accept().await {
-            Ok((stream, _)) => return stream,
+            Ok(accepted) => return accepted,
             // The client disconnected before it was accepted.
             Err(error) if is_connection_error(&error) => {}
             Err(error) => {

@@ -1,21 +1,23 @@
-//! `holdfast key`: creates, lists and revokes API keys.
+//! `holdfast key`: creates, lists, rotates and revokes API keys.
 
 #![allow(rustdoc::bare_urls, reason = "the doc comments are the help text, which has no links")]
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use clap::Subcommand;
-use holdfast_sdk::Client;
-use holdfast_sdk::api::{ListedKey, NewKey};
+use holdfast_sdk::api::{KeyRotation, ListedKey, ListedSecret, NewKey, SecretExpiry};
 use holdfast_sdk::model::{Actor, Role, RoleName, SecretHash, StoreId};
+use holdfast_sdk::{Client, Error};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
 use crate::cluster::enrolment::{self, EnrolArgs};
+use crate::duration;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::table;
+use crate::output::tables::{one_row, table};
 
 /// The prefix of generated secrets, which makes a leaked secret recognisable.
 const SECRET_PREFIX: &str = "hfk_";
@@ -43,6 +45,30 @@ pub enum KeyCommand {
         #[arg(long, value_name = "FILE")]
         secret_file: Option<PathBuf>,
     },
+    /// Give an API key a new secret and print it. The old one stays valid for a while
+    ///
+    /// The key keeps its name, roles and stores, so a request that is retried with the new secret takes effect once.
+    /// Needs model version 9.
+    ///
+    /// Example: holdfast key rotate till-4 --overlap 7d
+    Rotate {
+        /// Name of the key
+        name: Actor,
+        /// How long the old secrets stay valid, such as 2h or 7d. 0 ends them at once. A bare number is in seconds
+        #[arg(long, default_value = "24h", value_name = "DURATION", value_parser = duration::wait)]
+        overlap: Duration,
+        /// Use the secret in this file instead of generating one. The secret is not printed, and the command becomes idempotent
+        #[arg(long, value_name = "FILE")]
+        secret_file: Option<PathBuf>,
+    },
+    /// End the old secrets of a rotated API key now. The newest stays valid
+    Expire {
+        /// Name of the key
+        name: Actor,
+        /// End only the secret with this number, which key list shows
+        #[arg(long)]
+        number: Option<u64>,
+    },
     /// Enrol a store's phone or scanner: print a link and its QR code
     ///
     /// The device that opens the link gets an API key for that store. The link works once, for 15 minutes.
@@ -52,7 +78,7 @@ pub enum KeyCommand {
     Enrol(EnrolArgs),
     /// List the enrolments that no device has used yet
     Enrolments,
-    /// List all API keys, without their secrets
+    /// List all API keys, and when their old secrets expire
     List,
     /// Revoke an API key, so that it can no longer authenticate requests
     Revoke {
@@ -80,6 +106,17 @@ impl KeyCommand {
                     (false, true) => out.line(&format!("API key {name} is registered with the given secret")),
                     (false, false) => out.line(&secret),
                 }
+            }
+            Self::Rotate { name, overlap, secret_file } => {
+                rotate(client, out, &name, overlap, secret_file.as_deref()).await
+            }
+            Self::Expire { name, number } => {
+                let mut expiry = SecretExpiry::new();
+                expiry.number = number;
+                let key = client.expire_secrets(&name, &expiry).await?;
+                out.print(&key, |key| {
+                    one_row(&["name", "secrets"], vec![name.to_string(), valid_secrets(&key.secrets)])
+                })
             }
             Self::List => out.print(&client.keys().await?, |list| listing(&list.keys)),
             Self::Revoke { name } => {
@@ -114,21 +151,69 @@ async fn create(
     stores: Vec<StoreId>,
     secret: &str,
 ) -> CliResult {
-    let hash = SecretHash::new(Sha256::digest(secret.as_bytes()).into()).to_hex();
     let stores = (!stores.is_empty()).then_some(stores);
     let mut key = NewKey::new(name.clone(), roles);
-    (key.stores, key.secret_hash) = (stores, Some(hash));
+    (key.stores, key.secret_hash) = (stores, Some(hash(secret)));
     client.create_key(&key).await?;
     Ok(())
 }
 
+async fn rotate(
+    client: &Client,
+    out: &Output,
+    name: &Actor,
+    overlap: Duration,
+    file: Option<&Path>,
+) -> CliResult {
+    let secret = file.map_or_else(|| Ok(random_secret()), read_secret)?;
+    let mut rotation = KeyRotation::new();
+    rotation.secret_hash = Some(hash(&secret));
+    rotation.overlap_seconds = Some(overlap.as_secs() + u64::from(overlap.subsec_nanos() > 0));
+    let mut key = match client.rotate_key(name, &rotation).await {
+        Ok(key) => key,
+        // The old secret may be expiring already, so the new one must not be lost.
+        Err(error @ (Error::OutcomeUnknown(_) | Error::Protocol(_))) if file.is_none() => {
+            if out.is_json() {
+                out.json(&json!({"name": name, "secret": secret}))?;
+            }
+            out.line(&secret)?;
+            out.note("the key may have this secret now: put it in a file, and run the command again with --secret-file");
+            return Err(error.into());
+        }
+        Err(error) => return Err(error.into()),
+    };
+    key.secret = file.is_none().then_some(secret);
+    if out.is_json() {
+        return out.json(&key);
+    }
+    out.line(&key.secret.unwrap_or_else(|| format!("API key {name} has the given secret")))?;
+    out.note(&format!("valid secrets of {name}: {}", valid_secrets(&key.secrets)));
+    Ok(())
+}
+
+fn hash(secret: &str) -> String {
+    SecretHash::new(Sha256::digest(secret.as_bytes()).into()).to_hex()
+}
+
+/// Lists a key's valid secrets by number, with their expiries.
+fn valid_secrets(secrets: &[ListedSecret]) -> String {
+    if secrets.is_empty() {
+        return "#1".to_owned();
+    }
+    let shown = secrets.iter().filter(|secret| !secret.expired).map(|secret| match &secret.expires_at {
+        Some(at) => format!("#{} until {at}", secret.number),
+        None => format!("#{}", secret.number),
+    });
+    shown.collect::<Vec<_>>().join(", ")
+}
+
 /// Generates a secret with 244 random bits.
-fn random_secret() -> String {
+pub fn random_secret() -> String {
     format!("{SECRET_PREFIX}{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple())
 }
 
 /// Reads a secret from a file, trimming whitespace in the same way as the clients that use the file.
-fn read_secret(path: &Path) -> Result<String, Failure> {
+pub fn read_secret(path: &Path) -> Result<String, Failure> {
     let text = holdfast_process::read_text(path).map_err(|error| Failure::file(path, &error))?;
     let secret = text.trim();
     if secret.len() < MIN_SECRET_BYTES || !secret.bytes().all(|byte| byte.is_ascii_graphic()) {
@@ -142,7 +227,7 @@ fn read_secret(path: &Path) -> Result<String, Failure> {
 }
 
 fn listing(keys: &[ListedKey]) -> comfy_table::Table {
-    let mut shown = table(&["name", "roles", "stores", "made"]);
+    let mut shown = table(&["name", "roles", "stores", "made", "secrets"]);
     for key in keys {
         let stores = stores(key.stores.as_deref());
         shown.add_row(vec![
@@ -150,6 +235,7 @@ fn listing(keys: &[ListedKey]) -> comfy_table::Table {
             roles(&key.roles, &key.limited_roles),
             stores,
             key.at.clone(),
+            valid_secrets(&key.secrets),
         ]);
     }
     shown

@@ -11,6 +11,7 @@ pub mod key;
 pub mod ledger;
 pub mod ledger_extent;
 pub mod members;
+mod raise_plan;
 pub mod setting_change;
 pub mod setting_loss;
 pub mod settings;

@@ -90,6 +90,16 @@ class BatchResult(TypedDict):
     """One outcome for each command, in order."""
 
 
+@final
+class CheckedNode(TypedDict):
+    """A node that has run its health checks."""
+
+    epoch: str
+    """The epoch of its cluster. Empty if it has none yet."""
+    id: int
+    """The node's id."""
+
+
 Code: TypeAlias = str
 """A barcode or other code. A GTIN is also found inside a GS1 element string or Digital Link."""
 
@@ -511,6 +521,16 @@ class GroupRef(TypedDict):
     """The group's id."""
 
 
+HealthLevel: TypeAlias = Literal["OK", "WARNING", "FAILURE"]
+"""
+How serious a finding is.
+
+- `OK`: Nothing was found.
+- `WARNING`: The cluster works, and something needs attention.
+- `FAILURE`: A part of the cluster does not work.
+"""
+
+
 HoldId: TypeAlias = str
 """A hold."""
 
@@ -582,6 +602,19 @@ class ItemTotal(TypedDict):
 
 
 @final
+class KeyRotation(TypedDict):
+    """Gives an API key a new secret. It needs model version 9."""
+
+    overlapSeconds: NotRequired[int | None]
+    """How long the old secrets stay valid, unless they expire sooner. Defaults to a day, and 0 ends them at once."""
+    secretHash: NotRequired[str | None]
+    """
+    The hex-encoded SHA-256 of a secret that the client generated. If absent, the node generates a secret and returns it
+    once. A request with an idempotency key needs it.
+    """
+
+
+@final
 class LedgerStart(TypedDict):
     """The start of the retained ledger."""
 
@@ -597,6 +630,20 @@ What posting did with an item.
 - `SUPERSEDED`: Its row has a later count, which stands.
 - `FAILED`: The ledger no longer reaches back to its count, or it has become a kit. Count it again.
 """
+
+
+@final
+class ListedSecret(TypedDict):
+    """The lifetime of one of an API key's secrets."""
+
+    createdAt: str
+    """When the key got the secret, in RFC 3339."""
+    expired: bool
+    """Whether the secret no longer authenticates."""
+    expiresAt: str | None
+    """When the secret stops authenticating, in RFC 3339. Null for the newest."""
+    number: int
+    """1 for the key's first secret, and one more for each rotation."""
 
 
 @final
@@ -631,6 +678,20 @@ class MemberState(TypedDict):
     """The `host:port` for Raft traffic from peers."""
     voter: bool
     """Whether the member counts towards the quorum."""
+
+
+@final
+class MemberVersion(TypedDict):
+    """The model versions that a member supports."""
+
+    error: str | None
+    """Why it did not respond, or null if it did."""
+    highest: int | None
+    """The highest version that it supports, or null if it did not respond."""
+    id: int
+    """The member's id."""
+    supportsTarget: bool
+    """Whether it is known to support the target."""
 
 
 MergeBalances: TypeAlias = Literal["ADD", "KEEP"]
@@ -1210,6 +1271,14 @@ Secret: TypeAlias = str
 
 
 @final
+class SecretExpiry(TypedDict):
+    """Ends old secrets of an API key now. It needs model version 9."""
+
+    number: NotRequired[int | None]
+    """The number of the secret to end. Defaults to all but the newest."""
+
+
+@final
 class ShortLine(TypedDict):
     """A line that asks for more than there is."""
 
@@ -1585,6 +1654,16 @@ class UnknownPair(TypedDict):
 
 
 @final
+class VersionChange(TypedDict):
+    """What one model version changes."""
+
+    summary: str
+    """Its main changes. The changelog lists all of them."""
+    version: int
+    """The model version."""
+
+
+@final
 class Violation(TypedDict):
     """A violation of an invariant, found by an audit."""
 
@@ -1606,7 +1685,7 @@ class WhoAmI(TypedDict):
     """The caller's authenticated identity."""
 
     expiresInMs: NotRequired[int | None]
-    """Milliseconds until the caller's token expires. Absent for an API key, which does not expire."""
+    """Milliseconds until the caller's token or secret expires. Absent for an API key's newest secret, which does not."""
     limitedRoles: NotRequired[list[RoleName]]
     """The roles among `browse`, `till` and `floor`. Empty if there are none."""
     name: Actor | None
@@ -1647,6 +1726,8 @@ class ApiKey(TypedDict):
     """The key's name, which is recorded as the actor of every command sent with it."""
     roles: list[Role]
     """The roles among `read`, `sell`, `stock` and `admin`."""
+    secrets: NotRequired[list[ListedSecret]]
+    """The key's secrets, oldest first. Absent if it has never been rotated, and so has one that does not expire."""
     stores: list[StoreId] | None
     """The stores that the key is restricted to, or null for all stores."""
 
@@ -2588,6 +2669,34 @@ class GroupedLetter(TypedDict):
 
 
 @final
+class HealthFinding(TypedDict):
+    """A fault that a health check has found."""
+
+    code: str
+    """The stable code of the check, such as `no_quorum`. Later releases add codes."""
+    level: HealthLevel
+    """How serious the fault is."""
+    message: str
+    """What is wrong."""
+    remedy: str
+    """What to do about it."""
+    subject: str
+    """What has the fault, such as `cluster`, `node 2`, `link 1-2` or `store S1`."""
+
+
+@final
+class HealthReport(TypedDict):
+    """The result of the health checks."""
+
+    findings: list[HealthFinding]
+    """The findings, failures first."""
+    level: HealthLevel
+    """The level of the most serious finding."""
+    nodes: list[CheckedNode]
+    """The nodes whose findings are included."""
+
+
+@final
 class Heartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
@@ -2664,6 +2773,18 @@ class ItemMerge(TypedDict):
     """If set, the request is refused with `version_conflict` unless the merged item's entry has this `version`, or with 0 does not exist."""
     into: ItemId
     """The item that takes over its stock, open claims, incoming goods and codes. It need not exist."""
+
+
+@final
+class KeySecrets(TypedDict):
+    """An API key's secrets after a change."""
+
+    name: Actor
+    """The key's name."""
+    secret: NotRequired[str | None]
+    """The new secret, if the node generated it. It is never returned again."""
+    secrets: list[ListedSecret]
+    """The key's secrets, oldest first. It is empty if the key has never been rotated."""
 
 
 @final
@@ -3208,6 +3329,24 @@ class Problem(TypedDict):
     """The problem type: `urn:holdfast:problem:` followed by the code."""
     windowMs: NotRequired[int]
     """How long store events are deduplicated."""
+
+
+@final
+class RaisePlan(TypedDict):
+    """What a raise of the model version would do."""
+
+    changes: list[VersionChange]
+    """The versions that the raise would put in force."""
+    current: int
+    """The version in force."""
+    irreversible: bool
+    """Whether the version would rise, which cannot be undone."""
+    members: list[MemberVersion]
+    """Every member, ordered by id."""
+    refusal: str | None
+    """Why the raise would be refused, or null if it would succeed."""
+    target: int
+    """The version after the raise."""
 
 
 @final

@@ -1,9 +1,9 @@
 //! Cluster administration, settings and API keys.
 
-use holdfast_api::routes::{ClusterRoute, KeyRoute, SettingsRoute};
+use holdfast_api::routes::{ClusterRoute, KeyRoute, ModelVersionRoute, SecretRoute, SettingsRoute};
 use holdfast_api::{
-    ACCEPT_DATA_LOSS, AddMember, Audit, Identity, KeyList, MadeApiKey, NewKey, RaiseModelVersion, Settings,
-    Status, TransferLeadership, TrimLedger,
+    ACCEPT_DATA_LOSS, AddMember, Audit, Identity, KeyList, KeyRotation, KeySecrets, MadeApiKey, NewKey,
+    RaiseModelVersion, RaisePlan, SecretExpiry, Settings, Status, TransferLeadership, TrimLedger,
 };
 use holdfast_model::Actor;
 use reqwest::Method;
@@ -46,6 +46,19 @@ impl Client {
     pub async fn create_key(&self, key: &NewKey) -> Result<MadeApiKey, Error> {
         let idempotency = if key.secret_hash.is_some() { Idempotency::Inherent } else { Idempotency::Never };
         self.change(at(KeyRoute::Create, &[]), idempotency, key).await
+    }
+
+    /// Gives an API key a new secret, and its old ones an expiry. As with [`Self::create_key`], send the hash of a secret that you
+    /// have stored: without one, the request is not retried once it may have been applied.
+    pub async fn rotate_key(&self, name: &Actor, rotation: &KeyRotation) -> Result<KeySecrets, Error> {
+        let idempotency =
+            if rotation.secret_hash.is_some() { Idempotency::Keyed } else { Idempotency::Never };
+        self.change(at(SecretRoute::Rotate, &[name]), idempotency, rotation).await
+    }
+
+    /// Ends old secrets of an API key now. The newest stays valid.
+    pub async fn expire_secrets(&self, name: &Actor, expiry: &SecretExpiry) -> Result<KeySecrets, Error> {
+        self.change(at(SecretRoute::Expire, &[name]), Idempotency::Keyed, expiry).await
     }
 
     /// Lists all API keys.
@@ -108,6 +121,13 @@ impl Client {
     pub async fn transfer_leadership(&self, to: Option<u64>) -> Result<Status, Error> {
         self.change(at(ClusterRoute::TransferLeadership, &[]), Idempotency::Never, &TransferLeadership { to })
             .await
+    }
+
+    /// Asks one node what [`Self::raise_model_version`] would do, without retries. It changes nothing. A node of release 0.4 or
+    /// earlier refuses it.
+    pub async fn raise_plan_of(&self, endpoint: &str, to: Option<u32>) -> Result<RaisePlan, Error> {
+        let query = to.map(|to| format!("?to={to}")).unwrap_or_default();
+        self.call_once(endpoint, &Call::get(&(path(ModelVersionRoute::Plan, &[]) + &query))).await
     }
 
     /// Raises the cluster's model version (the version of the state machine's rules) to `to`. If `to` is `None`, raises it to the

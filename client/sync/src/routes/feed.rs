@@ -6,12 +6,12 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{Path, Query, State};
+use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, Uri};
 use axum::response::IntoResponse;
 use axum::response::sse::{Event, Sse};
 use futures_util::stream;
-use holdfast_api::{Cursor, ErrorCode, Problem, parse_signals, signal_names};
+use holdfast_api::{Cursor, ErrorCode, Identity, Problem, parse_signals, signal_names};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_sdk::model::{ItemId, StoreId};
@@ -20,6 +20,7 @@ use serde_json::json;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::{Instant, sleep_until};
 
+use super::feed_access;
 use crate::app::App;
 use crate::body::ResetBody;
 use crate::view::{Entries, Generation, Mark, ResetReason, ViewError};
@@ -40,13 +41,19 @@ const UNBUFFERED: (&str, &str) = ("x-accel-buffering", "no");
 pub async fn feed(
     State(app): State<App>,
     Path(store): Path<String>,
+    caller: Option<Extension<Identity>>,
     headers: HeaderMap,
     uri: Uri,
 ) -> HandlerResult {
     let reader = Reader::new(app, &store, &headers, &uri)?;
-    let events = stream::unfold(reader, |mut reader| async move {
-        let event = reader.next().await?;
-        Some((Ok::<_, Infallible>(event), reader))
+    let refusal = feed_access::refusal(reader.app.client.clone(), caller.map(|it| it.0), headers, uri);
+    let events = stream::unfold((reader, Box::pin(refusal)), |(mut reader, mut refusal)| async move {
+        let is_open = !matches!(reader.place, StreamPosition::Over);
+        let event = tokio::select! {
+            problem = &mut refusal, if is_open => reader.end(&problem),
+            event = reader.next() => event,
+        };
+        Some((Ok::<_, Infallible>(event?), (reader, refusal)))
     });
     Ok(([UNBUFFERED], Sse::new(events)).into_response())
 }

@@ -5,6 +5,7 @@ mod catalog;
 mod dead_letters;
 mod events;
 mod feed;
+mod feed_access;
 mod health;
 mod heartbeats;
 mod openapi;

@@ -1,9 +1,13 @@
 //! Request and response bodies for API keys and the caller's identity. Responses list limited roles in a field of their own, because
 //! released clients cannot parse them in `roles`.
 
-use holdfast_model::{Actor, ApiKeyAction, ApiKeyView, Command, Role, RoleName, Roles, SecretHash, StoreId};
+use holdfast_model::{
+    Actor, ApiKeyAction, ApiKeyView, Command, KeySecret, Role, RoleName, Roles, SecretHash, StoreId,
+    UtcMillis,
+};
 use serde::{Deserialize, Serialize};
 
+use super::rotation::ListedSecret;
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::time::rfc3339;
 
@@ -46,6 +50,9 @@ open_responses! {
         stores: Option<Vec<StoreId>>,
         /// The creation time in RFC 3339.
         at: String,
+        /// The key's secrets, oldest first. Absent if it has never been rotated, and so has one that does not expire.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        secrets: Vec<ListedSecret>,
     }
 
     /// All API keys.
@@ -67,7 +74,7 @@ open_responses! {
         limited_roles: Vec<RoleName>,
         /// The stores that the caller is restricted to, or null for all stores.
         stores: Option<Vec<StoreId>>,
-        /// Milliseconds until the caller's token expires. Absent for an API key, which does not expire.
+        /// Milliseconds until the caller's token or secret expires. Absent for an API key's newest secret, which does not.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         expires_in_ms: Option<u64>,
     }
@@ -115,16 +122,32 @@ pub(crate) fn key_command(
     Ok(Command::ApiKey { name, action: ApiKeyAction::Create { secret, roles, stores } })
 }
 
-impl From<Vec<ApiKeyView>> for KeyList {
-    fn from(views: Vec<ApiKeyView>) -> Self {
-        let listed = |view: ApiKeyView| ListedKey {
+impl ListedKey {
+    fn new(view: ApiKeyView, secrets: Vec<ListedSecret>) -> Self {
+        Self {
             name: view.name,
             roles: view.roles.list(),
             limited_roles: view.roles.limited(),
             stores: view.stores,
             at: rfc3339(view.at_utc),
-        };
-        Self { keys: views.into_iter().map(listed).collect() }
+            secrets,
+        }
+    }
+}
+
+impl From<Vec<ApiKeyView>> for KeyList {
+    fn from(views: Vec<ApiKeyView>) -> Self {
+        Self { keys: views.into_iter().map(|view| ListedKey::new(view, Vec::new())).collect() }
+    }
+}
+
+impl KeyList {
+    /// Lists keys with the state of their secrets at `now`.
+    #[must_use]
+    pub fn with_secrets(keys: Vec<(ApiKeyView, Vec<KeySecret>)>, now: UtcMillis) -> Self {
+        let keys =
+            keys.into_iter().map(|(view, secrets)| ListedKey::new(view, ListedSecret::all(&secrets, now)));
+        Self { keys: keys.collect() }
     }
 }
 

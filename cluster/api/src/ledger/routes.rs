@@ -232,6 +232,10 @@ pub(crate) mod openapi {
                 "name": ticket::PARAMETER, "in": "query", "required": true,
                 "description": "The ticket to check.", "schema": {"type": "string"},
             }))
+            .query::<bool>(
+                ticket::OPEN_STREAM,
+                "Checks only that the credentials which requested the ticket are still valid. The response then names nobody.",
+            )
             .answers::<Identity>(200, "The ticket's principal, scope and remaining lifetime.")
             .refuses(&[Code::Unauthenticated, Code::RateLimited, Code::NoLeader, Code::Stopped]);
     }

@@ -8,6 +8,9 @@ use crate::routes::{Access, FeedRoute, ViewRoute};
 /// The query parameter that carries a ticket.
 pub const PARAMETER: &str = "ticket";
 
+/// The query parameter with which a service checks the ticket of an open stream, which outlives the ticket but not its API key.
+pub const OPEN_STREAM: &str = "openStream";
+
 /// The lifetime of a ticket if the request sets none, in seconds. It covers the reconnects after a failover or a restart.
 pub const DEFAULT_TTL_SECONDS: u64 = 300;
 

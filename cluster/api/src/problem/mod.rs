@@ -510,7 +510,7 @@ impl From<&Refusal> for Problem {
     }
 }
 
-/// Explains a `model_version` refusal. A node does not raise the version itself for Unicode ids, or to version 8.
+/// Explains a `model_version` refusal. A node does not raise the version itself for Unicode ids, or to version 8 or later.
 fn model_version_detail(current: u32, supported: u32) -> String {
     let needed = holdfast_model::UNICODE_IDS_VERSION;
     if current < needed && needed == supported {
@@ -518,7 +518,7 @@ fn model_version_detail(current: u32, supported: u32) -> String {
             "at model version {current}, an id is limited to 64 ASCII letters, digits and any of - _ . : ~ @ + = , and other ids \
              need version {needed}: upgrade every node and client, then run `holdfast cluster raise-model-version`"
         )
-    } else if current < supported && supported == holdfast_model::VERSION_8 {
+    } else if current < supported && supported >= holdfast_model::VERSION_8 {
         format!(
             "this request needs the rules of model version {supported}, and the cluster is at {current}: upgrade every node, then \
              run `holdfast cluster raise-model-version`"

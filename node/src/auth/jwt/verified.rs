@@ -61,7 +61,11 @@ mod tests {
     fn valid_between(at_ms: u64, until_ms: u64) -> Verified {
         let material = DecodingKey::from_secret(b"unused").unwrap();
         let key = Arc::new(Key { id: None, algorithm: Algorithm::HS256, material, fingerprint: [0; 32] });
-        Verified { caller: Caller { until_ms: Some(until_ms), ..Caller::administrator() }, key, at_ms }
+        Verified {
+            caller: Caller { until_ms: Some(until_ms), ..Caller::administrator(hash("key")) },
+            key,
+            at_ms,
+        }
     }
 
     #[test]

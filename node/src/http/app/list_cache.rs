@@ -162,7 +162,10 @@ mod tests {
     }
 
     fn request(uri: &str, store: Option<&str>, encoding: &str) -> Parts {
-        let caller = Caller { stores: store.map(|store| [parsed(store)].into()), ..Caller::administrator() };
+        let caller = Caller {
+            stores: store.map(|store| [parsed(store)].into()),
+            ..Caller::administrator(crate::auth::hash("key"))
+        };
         Request::get(uri)
             .header("accept-encoding", encoding)
             .extension(caller)

@@ -1,6 +1,7 @@
 //! `GET /feed` streams the change feed, and `GET /snapshot` streams a state to start from.
 
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use axum::body::Body;
 use axum::extract::State;
@@ -22,6 +23,9 @@ use crate::http::read_path::{await_consistency, parse_query};
 
 /// Tells reverse proxies not to buffer the stream.
 const UNBUFFERED: HeaderName = HeaderName::from_static("x-accel-buffering");
+
+/// How often a busy feed checks its caller's key. A check for every chunk would contend for the state's lock.
+const KEY_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The routes that stream the change feed and state snapshots.
 pub fn routes() -> Routes<App> {
@@ -52,10 +56,23 @@ async fn feed(State(app): State<App>, principal: Principal, uri: Uri, headers: H
     if asked.filter.needs_order_stores() {
         check_events_have_stores(&app).await?;
     }
+    let check_access = access_check(app.clone(), principal.clone());
     let filter = Arc::new(Filter { scope: principal.0.and_then(|caller| caller.stores), ..asked.filter });
     let seat = app.feed().join(filter.clone(), after);
     let reader = Reader::new(SubscribeOptions { filter, format, epoch }, seat, after, room);
-    Ok(stream(format.content_type(), reader.into_body()))
+    Ok(stream(format.content_type(), reader.into_body(check_access)))
+}
+
+/// Returns the check that ends a feed whose key has been revoked or whose secret has expired.
+fn access_check(app: App, Principal(caller): Principal) -> impl FnMut() -> Result<(), Problem> {
+    let mut checked_at = Instant::now();
+    move || match &caller {
+        Some(caller) if checked_at.elapsed() >= KEY_CHECK_INTERVAL => {
+            checked_at = Instant::now();
+            app.auth().check_stream(app.replica(), caller)
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Refuses a subscription to a store's order events while the cluster does not record their stores, because it would stay silent.

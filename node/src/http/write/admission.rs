@@ -63,7 +63,8 @@ async fn authorize(
     submission: &Submission,
 ) -> Result<Refusals, Problem> {
     let Some(caller) = Principal::of(&buffered.parts) else { return Ok(Vec::new()) };
-    check_commands(app.replica(), caller, &submission.requests, app.request_timeout()).await
+    let checked = check_commands(app.replica(), caller, &submission.requests, app.request_timeout()).await;
+    checked.inspect_err(|refused| app.auth().log_refusal(&buffered.parts, refused))
 }
 
 async fn check_version_gate(

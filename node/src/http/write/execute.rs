@@ -13,7 +13,7 @@ use super::proposal::Proposal;
 use super::request::BufferedRequest;
 use super::withheld::Withheld;
 use super::{admission, preorder_advice};
-use crate::auth::{Audited, Principal, needs_admin, restrict_replies};
+use crate::auth::{Audited, Principal, restrict_replies};
 use crate::http::App;
 use crate::http::reply::{EndedHolds, of_reply_with};
 
@@ -32,8 +32,8 @@ pub async fn execute(
     .await
 }
 
-/// Executes commands in order and builds the response with `answer`. Requests with admin-only commands are written to the
-/// audit log.
+/// Executes commands in order and builds the response with `answer`. Administrative, catalog and group commands are written
+/// to the audit log.
 pub async fn execute_all(
     app: &App,
     buffered: &BufferedRequest,
@@ -51,10 +51,14 @@ pub async fn execute_all_async<F: Future<Output = Response>>(
     submission: Submission,
     answer: impl FnOnce(Submitted, EndedHolds) -> F,
 ) -> Response {
-    let is_audited = submission.requests.iter().any(|request| needs_admin(&request.command));
-    let audited = is_audited.then(|| Audited::new(&buffered.parts));
+    let mut audited = Audited::of_commands(&buffered.parts, &submission.requests, app.replica());
     let response = match admit_and_commit(app, buffered, submission).await {
-        Ok((submitted, ended)) => answer(submitted, ended).await,
+        Ok((submitted, ended)) => {
+            if let Some(audited) = &mut audited {
+                audited.note_replies(&submitted.replies);
+            }
+            answer(submitted, ended).await
+        }
         Err(response) => response,
     };
     if let Some(audited) = audited {

@@ -686,6 +686,23 @@ class Methods(Base):
         call = write("DELETE", route("/keys/{}", name), None, idempotency_key)
         return self._send(types.MadeApiKey, call)
 
+    def rotate_key(
+        self, name: str, body: types.KeyRotation, *, idempotency_key: Id | None = None
+    ) -> types.KeySecrets:
+        """Gives an API key a new secret, and its old ones an expiry.
+
+        Generate and store the secret first, and send its SHA-256 as `secretHash`.
+        """
+        call = write("POST", route("/keys/{}/rotate", name), body, idempotency_key)
+        return self._send(types.KeySecrets, call)
+
+    def expire_secrets(
+        self, name: str, body: types.SecretExpiry | None = None, *, idempotency_key: Id | None = None
+    ) -> types.KeySecrets:
+        """Ends an API key's old secrets now, or only the one with `number`. The newest stays valid."""
+        call = write("POST", route("/keys/{}/expire", name), body, idempotency_key)
+        return self._send(types.KeySecrets, call)
+
     def who_am_i(self) -> types.WhoAmI:
         """Returns the name, roles and stores of this client's API key."""
         call = Call("GET", "/whoami")

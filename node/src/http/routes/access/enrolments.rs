@@ -10,7 +10,6 @@ use holdfast_api::{
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Actor, ApiKeyView, Command, EnrolmentAction, Inventory, Refusal, RoleName, StoreId};
-use holdfast_replica::wall_clock;
 use uuid::Uuid;
 
 use super::keys::{SECRET_PREFIX, check_authentication_is_on, list_keys};
@@ -56,18 +55,23 @@ async fn create(State(app): State<App>, request: Request) -> HandlerResult {
         Some(_) => return Err(malformed("role must be floor, stock, till or browse").into()),
     };
     let name = body.name.clone();
-    let created = json(201, &EnrolmentCode::new(body, code, wall_clock()));
+    let created = json(201, &EnrolmentCode::new(body, code, app.replica().utc_now()));
     Ok(enrol(&app, &buffered, name, action, created).await)
 }
 
 async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
-    list_keys(&app, &uri, true, |keys| {
-        let enrolments = keys.into_iter().filter_map(|key| {
-            let store = store_of(&key)?;
-            Some(Enrolment::new(key.name, store, key.at_utc, wall_clock()))
-        });
-        EnrolmentList::new(enrolments.collect())
-    })
+    list_keys(
+        &app,
+        &uri,
+        |inventory| inventory.api_key_listing(true),
+        |keys: Vec<ApiKeyView>, now| {
+            let enrolments = keys.into_iter().filter_map(|key| {
+                let store = store_of(&key)?;
+                Some(Enrolment::new(key.name, store, key.at_utc, now))
+            });
+            EnrolmentList::new(enrolments.collect())
+        },
+    )
     .await
 }
 
@@ -85,9 +89,11 @@ async fn redeem(State(app): State<App>, request: Request) -> HandlerResult {
     let look = |inventory: &Inventory| {
         inventory.api_key(&code.of_enrolment()).or_else(|| inventory.api_key(&secret))
     };
-    let key = app.auth().find_key(app.replica(), look).await?;
+    let log = |refused: &Problem| app.auth().log_refusal(&buffered.parts, refused);
+    let key = app.auth().find_key(app.replica(), look).await.inspect_err(log)?;
     let found = key.and_then(|key| Some((store_of(&key)?, key.name, key.roles)));
-    let (store, name, roles) = found.ok_or_else(|| Problem::from(&Refusal::InvalidEnrolment))?;
+    let (store, name, roles) =
+        found.ok_or_else(|| Problem::from(&Refusal::InvalidEnrolment)).inspect_err(log)?;
     let mut device = EnrolledDevice::new(name.clone(), store);
     device.limited_roles = roles.limited();
     let redeemed = json(200, &device);

@@ -7,7 +7,7 @@ use holdfast_api::{ErrorCode, KeyList, MadeApiKey, NewKey, Problem, Retire, head
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Actor, ApiKeyAction, ApiKeyView, Command};
+use holdfast_model::{Actor, ApiKeyAction, Command, Inventory, SecretHash, UtcMillis};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -37,36 +37,27 @@ async fn who_am_i(asker: Principal, uri: Uri) -> HandlerResult {
 }
 
 async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
-    list_keys(&app, &uri, false, KeyList::from).await
+    list_keys(&app, &uri, Inventory::api_key_listing_with_secrets, KeyList::with_secrets).await
 }
 
 /// Responds with the `body` of all keys or enrolments. These lists have no pages, so they are built without the lock.
-pub async fn list_keys<B: Serialize + 'static>(
+pub async fn list_keys<K: 'static, L: FnOnce() -> K + Send + 'static, B: Serialize + 'static>(
     app: &App,
     uri: &Uri,
-    only_enrolments: bool,
-    body: fn(Vec<ApiKeyView>) -> B,
+    listing: fn(&Inventory) -> L,
+    body: fn(K, UtcMillis) -> B,
 ) -> HandlerResult {
     await_consistency(app, &parse_query(uri, &[])?).await?;
-    let (count, list) = app
-        .replica()
-        .read(|inventory| (inventory.api_key_count(), inventory.api_key_listing(only_enrolments)));
-    page_response(app, usize::try_from(count).unwrap_or(usize::MAX), move || body(list())).await
+    let (count, list) = app.replica().read(|inventory| (inventory.api_key_count(), listing(inventory)));
+    let now = app.replica().utc_now();
+    page_response(app, usize::try_from(count).unwrap_or(usize::MAX), move || body(list(), now)).await
 }
 
 async fn create(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     check_authentication_is_on(&app)?;
     let body: NewKey = buffered.json()?;
-    if body.secret_hash.is_none() && buffered.parts.headers.contains_key(header::IDEMPOTENCY_KEY) {
-        let detail = "a retry would generate a different secret: with an Idempotency-Key, send secretHash";
-        return Err(malformed(detail).into());
-    }
-    let generated = body.secret_hash.is_none().then(random_secret);
-    let secret = match (&generated, &body.secret_hash) {
-        (Some(generated), _) => hash(generated),
-        (None, hash) => id(hash.as_deref().unwrap_or_default())?,
-    };
+    let (secret, generated) = new_secret(&buffered, body.secret_hash.as_deref())?;
     let made = MadeApiKey { name: body.name.clone(), secret: generated };
     let command = body.into_command(secret).map_err(malformed)?;
     let request = keyed(command, "keys", &buffered.parts)?;
@@ -90,6 +81,23 @@ async fn revoke(State(app): State<App>, Path(name): Path<String>, request: Reque
 pub fn check_authentication_is_on(app: &App) -> Result<(), Problem> {
     let detail = "this node was started without --admin-key-file, so authentication is off";
     if app.auth().is_on() { Ok(()) } else { Err(Problem::new(ErrorCode::SecurityOff, detail)) }
+}
+
+/// Returns the hash that the request has `sent`, or else the hash of a generated secret together with that secret.
+pub fn new_secret(
+    buffered: &BufferedRequest,
+    sent: Option<&str>,
+) -> Result<(SecretHash, Option<String>), Problem> {
+    if let Some(sent) = sent {
+        return Ok((id(sent)?, None));
+    }
+    if buffered.parts.headers.contains_key(header::IDEMPOTENCY_KEY) {
+        return Err(malformed(
+            "a retry would generate a different secret: with an Idempotency-Key, send secretHash",
+        ));
+    }
+    let secret = random_secret();
+    Ok((hash(&secret), Some(secret)))
 }
 
 /// Generates an API key secret that contains 244 random bits.

@@ -1,7 +1,8 @@
-//! The routes that issue and revoke credentials.
+//! The routes that issue, rotate and revoke credentials.
 
 mod enrolments;
 mod keys;
+mod rotation;
 mod tickets;
 
 use holdfast_http::Routes;
@@ -9,5 +10,5 @@ use holdfast_http::Routes;
 use crate::http::App;
 
 pub fn routes() -> Routes<App> {
-    keys::routes().merge(enrolments::routes()).merge(tickets::routes())
+    keys::routes().merge(rotation::routes()).merge(enrolments::routes()).merge(tickets::routes())
 }

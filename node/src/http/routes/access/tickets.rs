@@ -1,13 +1,16 @@
 //! Handlers that issue and check feed tickets. The sync service relays the first, and authenticates tickets with the second.
 
 use axum::extract::{Request, State};
+use axum::http::HeaderValue;
 use axum::http::header::CACHE_CONTROL;
-use axum::http::{HeaderValue, Uri};
+use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_api::routes::{TicketCheckRoute, TicketRoute};
 use holdfast_api::ticket::{self, NewFeedTicket};
+use holdfast_api::{Identity, Problem};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
+use holdfast_model::RoleName;
 
 use crate::auth::Principal;
 use crate::http::App;
@@ -27,14 +30,21 @@ async fn issue(State(app): State<App>, request: Request) -> HandlerResult {
     Ok(uncached(json(200, &issued)))
 }
 
-async fn check(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &[ticket::PARAMETER])?;
+async fn check(State(app): State<App>, parts: Parts) -> HandlerResult {
+    let params = parse_query(&parts.uri, &[ticket::PARAMETER, ticket::OPEN_STREAM])?;
     let text = params.text(ticket::PARAMETER).ok_or_else(|| malformed("the ticket parameter is missing"))?;
-    let holder = match app.auth().is_on() {
-        true => Some(app.auth().ticket_holder(app.replica(), text).await?),
-        false => None,
+    let is_open_stream = params.boolean(ticket::OPEN_STREAM)?;
+    let log = |refused: &Problem| app.auth().log_refusal(&parts, refused);
+    let identity = if !app.auth().is_on() {
+        Principal(None).describe()
+    } else if is_open_stream {
+        app.auth().check_stream_ticket(app.replica(), text).await.inspect_err(log)?;
+        // An expired ticket from a proxy's log must not reveal whose it was.
+        Identity::new(None, RoleName::Read.into(), Some(Vec::new()), None)
+    } else {
+        Principal(Some(app.auth().ticket_holder(app.replica(), text).await.inspect_err(log)?)).describe()
     };
-    Ok(uncached(json(200, &Principal(holder).describe())))
+    Ok(uncached(json(200, &identity)))
 }
 
 fn uncached(mut response: Response) -> Response {

@@ -8,6 +8,7 @@ mod diagnosis;
 mod health;
 mod member_address;
 mod metrics;
+mod model_version;
 mod nodes;
 mod settings;
 
@@ -19,6 +20,7 @@ pub fn routes() -> Routes<App> {
     settings::routes()
         .merge(cluster::routes())
         .merge(archive::routes())
+        .merge(model_version::routes())
         .merge(nodes::routes())
         .merge(diagnosis::routes())
         .merge(health::routes())

@@ -1,9 +1,11 @@
 //! Authentication, authorization, TLS and CORS.
 
+pub mod audit_log;
 pub mod authorization;
 pub mod cors;
 pub mod identity_providers;
 pub mod keycloak;
 pub mod limited_roles;
+pub mod rotation;
 pub mod store_keys;
 pub mod tls;

@@ -804,6 +804,36 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("DELETE", Call.path("/keys/{name}", name), null, idempotencyKey), MadeApiKey::new);
   }
 
+  /** Give an API key a new secret: <code>POST /keys/{name}/rotate</code>. */
+  public CompletableFuture<KeySecrets> rotateKey(String name) {
+    return rotateKey(name, null);
+  }
+
+  /** Give an API key a new secret: <code>POST /keys/{name}/rotate</code>. */
+  public CompletableFuture<KeySecrets> rotateKey(String name, KeyRotation body) {
+    return rotateKey(name, body, null);
+  }
+
+  /** Give an API key a new secret: <code>POST /keys/{name}/rotate</code>. */
+  public CompletableFuture<KeySecrets> rotateKey(String name, KeyRotation body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/keys/{name}/rotate", name), body, idempotencyKey), KeySecrets::new);
+  }
+
+  /** End old secrets of an API key now: <code>POST /keys/{name}/expire</code>. */
+  public CompletableFuture<KeySecrets> expireSecrets(String name) {
+    return expireSecrets(name, null);
+  }
+
+  /** End old secrets of an API key now: <code>POST /keys/{name}/expire</code>. */
+  public CompletableFuture<KeySecrets> expireSecrets(String name, SecretExpiry body) {
+    return expireSecrets(name, body, null);
+  }
+
+  /** End old secrets of an API key now: <code>POST /keys/{name}/expire</code>. */
+  public CompletableFuture<KeySecrets> expireSecrets(String name, SecretExpiry body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/keys/{name}/expire", name), body, idempotencyKey), KeySecrets::new);
+  }
+
   /** Get the authenticated caller: <code>GET /whoami</code>. */
   public CompletableFuture<WhoAmI> whoAmI() {
     return caller.send(() -> Call.read("/whoami"), WhoAmI::new);

@@ -15,7 +15,8 @@ public final class WhoAmI extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static WhoAmI fromPlain(Map<String, Object> fields) { return new WhoAmI(Json.tree(fields)); }
 
-  /** Milliseconds until the caller's token expires. Absent for an API key, which does not expire. May be null. */
+  /** Milliseconds until the caller's token or secret expires. Absent for an API key's newest secret, which does not. May be
+   * null. */
   public Long expiresInMs() { return read("expiresInMs", JsonNode::asLong); }
 
   /** The roles among <code>browse</code>, <code>till</code> and <code>floor</code>. Absent if there are none. */
