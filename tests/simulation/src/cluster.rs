@@ -17,6 +17,7 @@ use parking_lot::Mutex;
 
 use crate::archive_index::IndexDisk;
 use crate::block_store::{BlockDisk, SimStore, StoreKind};
+use crate::conditions::{self, Conditions};
 use crate::coverage::Fault;
 use crate::disk::{DiskFaults, Machine, SimDisk};
 use crate::executor;
@@ -62,6 +63,7 @@ struct Slot {
     id: NodeId,
     /// Whether the member is in the initial membership, rather than having joined later.
     is_initial_member: bool,
+    conditions: Conditions,
     machine: Machine,
     ledger: BlockDisk,
     archive: BlockDisk,
@@ -119,28 +121,33 @@ fn wall_clock(world: World, offset_ms: Arc<AtomicI64>) -> impl Fn() -> UtcMillis
         if jump.abs() >= HOUR_MS {
             world.fault(if jump > 0 { Fault::ClockJumpedAhead } else { Fault::ClockJumpedBack });
         }
-        let millis = i64::try_from(sim_nanos() / 1_000_000).unwrap_or(i64::MAX);
-        UtcMillis(START_UNIX_MS + millis + offset)
+        UtcMillis(true_time().0 + offset)
     }
+}
+
+/// The reading of a wall clock that is right.
+pub fn true_time() -> UtcMillis {
+    UtcMillis(START_UNIX_MS.saturating_add_unsigned(sim_nanos() / 1_000_000))
 }
 
 impl Cluster {
     /// Creates the machines without starting any process.
     pub fn new(world: World, oracle: Oracle, net: Net, sizes: Sizes) -> Self {
-        let slot = |id| Slot {
+        let slot = |(id, conditions): (NodeId, Conditions)| Slot {
             id,
+            conditions,
             is_initial_member: true,
             machine: Machine::default(),
             ledger: BlockDisk::new(StoreKind::Ledger),
             archive: BlockDisk::new(StoreKind::Archive),
             index: IndexDisk::default(),
-            wall_offset_ms: Arc::default(),
+            wall_offset_ms: Arc::new(AtomicI64::new(conditions.clock_error_ms)),
             drift_ppm: 0,
             running: None,
             stop_reason: None,
             role: "Waiting".to_owned(),
         };
-        let slots = Mutex::new((1..=sizes.members).map(slot).collect());
+        let slots = Mutex::new((1..).zip(conditions::draw(&world, sizes.members)).map(slot).collect());
         let (processes, ids) = (AtomicU64::new(1), AtomicU64::new(sizes.members + 1));
         Self(Arc::new(Inner { world, oracle, net, sizes, slots, processes, ids }))
     }
@@ -212,6 +219,7 @@ impl Cluster {
                 world.fault(Fault::ClockDrifts);
             }
             slot.running = Some(RunningMember { process: process.clone(), replica: None, feed: None });
+            self.0.net.set_latency(slot.id, slot.conditions.link);
             let parts = self.parts(slot, &process);
             (self.options(slot, &ids), parts, process)
         };
@@ -258,7 +266,7 @@ impl Cluster {
             Arc::new(SimStore { disk: disk.clone(), process: process.clone(), world: world.clone() })
         };
         Parts {
-            disk: SimDisk::new(slot.machine.clone(), process.clone(), world.clone()),
+            disk: SimDisk::new(slot.machine.clone(), slot.conditions.fsync, process.clone(), world.clone()),
             ledger: store(&slot.ledger),
             archive: store(&slot.archive),
             archive_index: Arc::new(slot.index.open(process.clone(), world.clone())),
@@ -394,6 +402,16 @@ impl Cluster {
     /// Sets the drift of a machine's monotonic clock. It applies from the next process start.
     pub fn set_drift(&self, place: usize, ppm: i64) {
         self.0.slots.lock()[place].drift_ppm = ppm;
+    }
+
+    /// A machine's lasting conditions.
+    pub fn conditions(&self, place: usize) -> Conditions {
+        self.0.slots.lock()[place].conditions
+    }
+
+    /// The error of a machine's wall clock, including its jumps.
+    pub fn clock_error_ms(&self, place: usize) -> i64 {
+        self.0.slots.lock()[place].wall_offset_ms.load(Ordering::Relaxed)
     }
 
     /// Moves a machine's wall clock.

@@ -405,8 +405,13 @@ impl Coverage {
             .chain(&DESK_COMMANDS)
             .flat_map(|name| ["accepted", "refused"].map(|verdict| format!("{name} {verdict}")))
             .filter(|verdict| !self.verdicts.contains_key(verdict));
-        let counts =
-            CLUSTERS.iter().chain(&SITUATIONS).chain(&desk::SITUATIONS).chain(&ARCHIVE).chain(&RETRIES);
+        let counts = CLUSTERS
+            .iter()
+            .chain(&crate::conditions::LASTING)
+            .chain(&SITUATIONS)
+            .chain(&desk::SITUATIONS)
+            .chain(&ARCHIVE)
+            .chain(&RETRIES);
         let counts = counts.chain(&[NOT_ADMITTED]).filter(|kind| !self.counts.contains_key(**kind));
         let names = roles.chain(refusals).chain(feed).chain(counts).map(ToString::to_string);
         faults.map(|fault| format!("{fault:?}")).chain(names).chain(commands).chain(verdicts).collect()

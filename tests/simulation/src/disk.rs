@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 use holdfast_replica::host::disk::{Disk, DiskFile, Job, Lane};
 use openraft_rt::AsyncRuntime;
@@ -10,6 +11,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use crate::coverage::Fault;
+use crate::executor;
 use crate::memory_disk::{Crash, MemoryDisk, MemoryFile};
 use crate::process::Process;
 use crate::runtime::Simulated;
@@ -58,14 +60,30 @@ impl Machine {
 #[derive(Clone)]
 pub struct SimDisk {
     machine: Machine,
+    /// The lasting latency of each fsync.
+    fsync: Duration,
+    cost: Arc<Mutex<JobCost>>,
     process: Arc<Process>,
     world: World,
 }
 
+/// What the running job has done. A job cannot sleep, so its fsyncs are charged when it ends.
+#[derive(Default)]
+struct JobCost {
+    serial_fsyncs: u32,
+    has_renamed: bool,
+}
+
 impl SimDisk {
     /// Creates the handle through which `process` accesses the disk of `machine`.
-    pub fn new(machine: Machine, process: Arc<Process>, world: World) -> Self {
-        Self { machine, process, world }
+    pub fn new(machine: Machine, fsync: Duration, process: Arc<Process>, world: World) -> Self {
+        Self { machine, fsync, cost: Arc::default(), process, world }
+    }
+
+    fn with_cost<T>(&self, job: impl FnOnce() -> T) -> (T, JobCost) {
+        *self.cost.lock() = JobCost::default();
+        let result = job();
+        (result, std::mem::take(&mut *self.cost.lock()))
     }
 
     fn check(&self) -> io::Result<()> {
@@ -119,7 +137,7 @@ impl SimDisk {
         }
     }
 
-    fn pause(&self) -> std::time::Duration {
+    fn pause(&self) -> Duration {
         let is_stalled = self.machine.injected.lock().is_stalled;
         if is_stalled {
             self.world.fault(Fault::SyncStalled);
@@ -173,12 +191,20 @@ impl Disk for SimDisk {
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         self.change("rename to", to)?;
+        self.cost.lock().has_renamed = true;
         self.machine.files.rename(from, to)
     }
 
     fn sync_dir(&self) -> io::Result<()> {
         self.change("sync", "the directory")?;
+        self.cost.lock().serial_fsyncs += 1;
         self.machine.files.sync_dir()
+    }
+
+    fn sync_both(&self, first: &mut SimFile, second: &mut SimFile) -> io::Result<()> {
+        first.sync()?;
+        self.cost.lock().serial_fsyncs -= 1;
+        second.sync()
     }
 
     fn lane(&self) -> SimLane {
@@ -189,7 +215,9 @@ impl Disk for SimDisk {
 
     async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         World::sleep(self.pause()).await;
-        work()
+        let (result, cost) = self.with_cost(work);
+        World::sleep(self.fsync * cost.serial_fsyncs).await;
+        result
     }
 }
 
@@ -206,6 +234,7 @@ impl DiskFile for SimFile {
 
     fn sync(&mut self) -> io::Result<()> {
         self.disk.change("sync", &self.name)?;
+        self.disk.cost.lock().serial_fsyncs += 1;
         let synced = self.file.sync();
         if synced.is_err() {
             self.disk.world.fault(Fault::SyncFailed);
@@ -253,8 +282,16 @@ async fn work(queue: Arc<Queue>, disk: SimDisk) {
         let next = queue.jobs.lock().pop_front();
         match next {
             Some(job) => {
-                World::sleep(disk.pause()).await;
-                job();
+                // The first fsync is charged in advance, so that a crash meanwhile loses the job's writes.
+                World::sleep(disk.pause() + disk.fsync).await;
+                let mut rest = Duration::ZERO;
+                executor::delay_woken(|| {
+                    let ((), cost) = disk.with_cost(job);
+                    rest = disk.fsync * cost.serial_fsyncs.saturating_sub(1);
+                    // Consensus blocks on a vote, which replaces files, but goes on during an append.
+                    if cost.has_renamed { rest } else { Duration::ZERO }
+                });
+                World::sleep(rest).await;
             }
             None if *queue.is_closed.lock() => return,
             None => queue.arrived.notified().await,

@@ -172,6 +172,20 @@ pub fn spawn<T: Send + 'static>(future: impl Future<Output = T> + Send + 'static
     JoinHandle(receiver)
 }
 
+/// Runs `work`, and holds back the tasks that it wakes for the time that it returns, as if it had blocked that long.
+pub fn delay_woken(work: impl FnOnce() -> Duration) {
+    let queued = with(|executor| executor.run_queue.len());
+    let delay = work();
+    if !delay.is_zero() {
+        // They still count as queued, so nothing else wakes them meanwhile.
+        let woken = with(|executor| executor.run_queue.split_off(queued));
+        drop(spawn(async move {
+            sleep(delay).await;
+            with(|executor| executor.run_queue.extend(woken));
+        }));
+    }
+}
+
 /// The future of [`sleep`].
 pub struct Sleep {
     deadline_nanos: u64,

@@ -8,6 +8,7 @@ mod archive_index;
 mod block_store;
 mod client;
 mod cluster;
+mod conditions;
 mod consumer;
 mod coverage;
 mod disk;
@@ -15,6 +16,7 @@ mod every_command;
 mod executor;
 mod feed_text;
 mod host;
+mod liveness;
 mod log_file;
 mod many;
 #[path = "../../replica/tests/it/memory_disk.rs"]

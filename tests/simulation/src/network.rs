@@ -59,6 +59,8 @@ struct State {
     listeners: BTreeMap<String, Listener>,
     cut: BTreeSet<(NodeId, NodeId)>,
     slow: BTreeSet<(NodeId, NodeId)>,
+    /// The lasting delay of each member's messages.
+    latencies: BTreeMap<NodeId, Duration>,
     /// Whether bulk messages, which carry snapshot parts and ledger blocks, are dropped more often than others.
     are_snapshots_cut: bool,
     /// For each link, the arrival time of the last log entries in flight, in nanoseconds.
@@ -94,6 +96,7 @@ impl Net {
             listeners: BTreeMap::new(),
             cut: BTreeSet::new(),
             slow: BTreeSet::new(),
+            latencies: BTreeMap::new(),
             are_snapshots_cut: false,
             entries_arrive: BTreeMap::new(),
             sent_snapshots: BTreeMap::new(),
@@ -121,6 +124,15 @@ impl Net {
     /// Sets the rates of loss, duplication and delay.
     pub fn set_quality(&self, quality: LinkQuality) {
         self.0.state.lock().quality = quality;
+    }
+
+    /// Delays every message to or from a member, for good.
+    pub fn set_latency(&self, member: NodeId, latency: Duration) {
+        self.0.state.lock().latencies.insert(member, latency);
+    }
+
+    fn latency(&self, member: NodeId) -> Duration {
+        self.0.state.lock().latencies.get(&member).copied().unwrap_or_default()
     }
 
     /// Cuts a link in one direction.
@@ -169,7 +181,7 @@ impl Net {
             (state.quality, state.slow.contains(&(from, to)), state.cut.contains(&(from, to)))
         };
         let (least, most) = quality.delay_micros;
-        let mut delay = world.micros(least, most);
+        let mut delay = world.micros(least, most) + self.latency(from) + self.latency(to);
         if world.chance(quality.late) {
             world.fault(Fault::MessageReordered);
             delay += world.micros(2_000, 150_000);

@@ -1,4 +1,5 @@
 //! Runs one seed: a phase of fault injection, after which the healed cluster must converge and accept writes within a time limit.
+//! It ends with a failover. The lasting `conditions` hold throughout.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -13,6 +14,7 @@ use crate::cluster::{Cluster, Sizes, TIMING};
 use crate::consumer;
 use crate::coverage::{CLUSTERS, Coverage};
 use crate::executor;
+use crate::liveness;
 use crate::nemesis::{Nemesis, operate};
 use crate::network::Net;
 use crate::oracle::Oracle;
@@ -147,6 +149,9 @@ async fn simulate(seed: u64, world: World) -> Duration {
             } else {
                 world.report("liveness", "the archive is not trimmed");
             }
+        }
+        if world.finding().is_none() {
+            liveness::check_failover(&context).await;
         }
     }
     context.cluster.shut_down();
