@@ -24,7 +24,7 @@ install_tools_of() {
     e2e) $system curl ip mariadbd postgres; quietly $tool moto; quietly $tool promtool ;;
     browser) $system chromedriver; quietly $tool axe ;;
     brokers) $system kcat nats-server rabbitmq-server ;;
-    chaos) $system ip ;;
+    chaos) $system ip libfaketime ;;
     sdks) $system curl javac mvn; for language in typescript python java; do quietly "scripts/sdk-$language" install; done ;;
     openapi) $system curl javac mvn; quietly scripts/generators install ;;
     install) $system curl ;;

@@ -52,6 +52,7 @@ pub use security::issuer::Issuer;
 pub use security::sign_in_provider::SignInProvider;
 pub use skip::{Requirement, skip};
 pub use stream::{Stream, seqs};
+pub use system::fake_clock::FakeClock;
 pub use system::namespace::Namespace;
 pub use system::process::{Process, Signal, peak_resident_bytes, resident_bytes, stdout_of};
 pub use system::small_disk::SmallDisk;

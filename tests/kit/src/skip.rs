@@ -26,6 +26,8 @@ pub enum Requirement {
     S3Mock,
     /// Prometheus's checker, which `scripts/lib/tool promtool` installs.
     Promtool,
+    /// libfaketime, which gives one process a wrong clock.
+    Faketime,
     /// Permission to mount a FUSE file system.
     Fuse,
     /// Permission to mount a tmpfs in a mount namespace.
@@ -51,6 +53,7 @@ impl Requirement {
             Self::Promtool => {
                 ("promtool", "put promtool on the PATH, or run scripts/lib/tool promtool on Debian")
             }
+            Self::Faketime => ("libfaketime", "apt-get install libfaketime"),
             Self::Fuse => ("fuse", "run as root on a machine with /dev/fuse"),
             Self::MountNamespace => ("mount-namespace", "run as root, with permission to mount"),
             Self::NetworkNamespace => ("network-namespace", "run as root, with iproute2 installed"),

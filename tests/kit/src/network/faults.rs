@@ -3,7 +3,7 @@
 //!
 //! Bytes blocked by a cut are delivered when it heals, as TCP retransmission would do, unless the connection was reset.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::time::Duration;
 
@@ -11,6 +11,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until};
 
 use super::proxy::{Proxy, connect};
 
@@ -31,6 +32,11 @@ pub enum LinkState {
     Slow {
         /// The longest delay, in milliseconds.
         max_ms: u64,
+    },
+    /// The link delivers everything a fixed time later, at full throughput.
+    Delayed {
+        /// The one-way latency.
+        latency: Duration,
     },
     /// The link resets connections at random.
     Lossy {
@@ -125,11 +131,27 @@ async fn relay(near: TcpStream, server: String, mut there: LinkWatch, back: Link
 
 async fn pipe(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, mut link_state: LinkWatch) -> io::Result<()> {
     let mut chunk = vec![0; CHUNK_BYTES];
+    let mut delayed: VecDeque<(Instant, Vec<u8>)> = VecDeque::new();
     loop {
+        let next_due = delayed.front().map_or_else(Instant::now, |(due, _)| *due);
         let length = tokio::select! {
+            () = sleep_until(next_due), if !delayed.is_empty() => {
+                let (_, bytes) = delayed.pop_front().expect("a chunk is due");
+                to.write_all(&bytes).await?;
+                continue;
+            }
             read = from.read(&mut chunk) => read?,
             () = broken(&mut link_state) => return Err(io::ErrorKind::ConnectionReset.into()),
         };
+        let state = *link_state.borrow();
+        if let (LinkState::Delayed { latency }, 1..) = (state, length) {
+            delayed.push_back((Instant::now() + latency, chunk[..length].to_vec()));
+            continue;
+        }
+        for (due, bytes) in delayed.drain(..) {
+            sleep_until(due).await;
+            to.write_all(&bytes).await?;
+        }
         pass(&mut link_state).await?;
         if length == 0 {
             return to.shutdown().await;
@@ -151,7 +173,7 @@ async fn pass(link_state: &mut LinkWatch) -> io::Result<()> {
     loop {
         let now = *link_state.borrow_and_update();
         match now {
-            LinkState::Clear => return Ok(()),
+            LinkState::Clear | LinkState::Delayed { .. } => return Ok(()),
             LinkState::Cut { breaks: true } => return Err(io::ErrorKind::ConnectionReset.into()),
             LinkState::Cut { breaks: false } => {
                 link_state.changed().await.map_err(|_| io::ErrorKind::ConnectionReset)?;
@@ -214,6 +236,23 @@ mod tests {
             stream.read_exact(&mut back).await.unwrap();
             assert_eq!(&back, b"during");
         }
+    }
+
+    #[tokio::test]
+    async fn a_delayed_link_takes_its_latency_and_keeps_the_order_when_it_heals() {
+        let (links, mut stream) = connected().await;
+        let latency = Duration::from_millis(40);
+        links.set(0, 1, LinkState::Delayed { latency });
+        let sent = Instant::now();
+        assert!(echoes(&mut stream, b"slow").await);
+        assert!(sent.elapsed() >= latency);
+        stream.write_all(b"one").await.unwrap();
+        tokio::time::sleep(latency / 4).await;
+        links.clear();
+        stream.write_all(b"two").await.unwrap();
+        let mut back = [0; 6];
+        stream.read_exact(&mut back).await.unwrap();
+        assert_eq!(&back, b"onetwo");
     }
 
     #[tokio::test]
