@@ -10,6 +10,7 @@ use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::round::Plan;
 use crate::web::ApiClient;
 use crate::wire::Request;
 
@@ -29,12 +30,16 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
 /// The pause between two attempts.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
+/// The budget for a round. Slow disks let too few records end to exceed any but the smallest.
+pub fn recent_history_bytes(plan: &Plan) -> u64 {
+    if plan.conditions.is_some() { 0 } else { RECENT_HISTORY_BYTES[(plan.seed % 3) as usize] }
+}
+
 /// Sets a tiny `recentHistoryBytes`, so that ended records move from memory to the archive almost at once.
 ///
 /// # Errors
 /// Fails if no node accepts the setting within `time_limit`.
-pub async fn shrink_recent_history(api: &ApiClient, seed: u64, time_limit: Duration) -> Result<(), String> {
-    let bytes = RECENT_HISTORY_BYTES[(seed % 3) as usize];
+pub async fn shrink_recent_history(api: &ApiClient, bytes: u64, time_limit: Duration) -> Result<(), String> {
     let body = Some(json!({"recentHistoryBytes": bytes}));
     let request = Request { method: Method::PUT, path: "/config".to_owned(), key: None, body };
     let deadline = Instant::now() + time_limit;

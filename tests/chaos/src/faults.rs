@@ -1,6 +1,7 @@
 //! The nemesis, which injects faults while the clients run. It injects one after another, and heals each after a while.
 
 mod damage;
+mod degraded;
 mod isolated;
 mod made;
 mod power;
@@ -11,10 +12,12 @@ use std::time::Duration;
 
 use clap::ValueEnum;
 use holdfast_kit::LinkState;
+use holdfast_sdk::api::HealthCheck;
 use reqwest::Method;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
+use crate::doctor::{self, Cause};
 use crate::history::History;
 use crate::probes::Progress;
 use crate::site::{Environment, MEMBERS, ON_SMALL_DISK, State, TestCluster, pairs};
@@ -72,6 +75,10 @@ pub enum Fault {
     AgentKill,
     /// A store agent is killed and loses its unsynced writes.
     AgentPowerLoss,
+    /// Slow disks, slow links and a wrong clock last for a whole round, in which leaders are killed.
+    Degraded,
+    /// Each lasting fault in turn, once per run, until `holdfast doctor` names it.
+    Diagnosis,
 }
 
 impl Fault {
@@ -80,6 +87,7 @@ impl Fault {
     pub const fn required_environment(self) -> Option<Environment> {
         match self {
             Self::Partition => Some(Environment::Namespaces),
+            Self::Degraded | Self::Diagnosis => Some(Environment::Degraded),
             Self::DiskFull => Some(Environment::SmallDisk),
             Self::PowerLoss
             | Self::FsyncFails
@@ -98,7 +106,10 @@ impl Fault {
     pub fn fits(self, environment: Environment) -> bool {
         let is_link_fault = matches!(self, Self::Cut | Self::OneWay | Self::Delay | Self::Drop);
         let has_links = environment != Environment::Namespaces;
-        self.required_environment().map_or(has_links || !is_link_fault, |only| only == environment)
+        match self.required_environment() {
+            Some(only) => only == environment,
+            None => environment != Environment::Degraded && (has_links || !is_link_fault),
+        }
     }
 
     /// Whether this fault hits the store agents. Those faults run concurrently with the cluster's, and not through the nemesis.
@@ -186,6 +197,9 @@ impl<'a> Nemesis<'a> {
     /// # Errors
     /// Fails if a node reacts incorrectly to a fault.
     pub async fn inject_faults(&mut self, length: Duration) -> Result<(), String> {
+        if self.faults.contains(&Fault::Degraded) {
+            return self.run_degraded(length).await;
+        }
         for fault in self.faults.clone() {
             if fault.is_isolated() && self.run.times(fault) == 0 {
                 self.inject(fault).await?;
@@ -265,6 +279,7 @@ impl<'a> Nemesis<'a> {
             Fault::FsyncLies => self.lie_about_fsync().await?,
             Fault::FsyncStalls => self.stall_fsync().await?,
             Fault::Damage => self.damage().await?,
+            Fault::Degraded | Fault::Diagnosis => unreachable!("{fault} has its clusters to itself"),
             Fault::AgentCut | Fault::AgentKill | Fault::AgentPowerLoss => {
                 unreachable!("the nemesis has only the cluster's faults")
             }
@@ -372,6 +387,7 @@ impl<'a> Nemesis<'a> {
         let code = self.cluster.await_exit(node, TIME_LIMIT).await?;
         let output = self.cluster.output(node);
         let is_logged = output[log_offset..].contains("No space left on device");
+        doctor::await_causes(&self.cluster, &[Cause::of_node(HealthCheck::NodeUnreachable, node)]).await?;
         self.cluster.fill_disk(false).await?;
         self.cluster.start_node(node);
         if code != 1 || !is_logged {

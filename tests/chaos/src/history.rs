@@ -14,8 +14,10 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
+use holdfast_kit::scenario::store::now_ms;
 use serde::{Deserialize, Serialize};
 
+use crate::conditions::Conditions;
 use crate::deferred::Attempt;
 use crate::op::{Op, OpResponse};
 
@@ -58,6 +60,13 @@ pub enum Event {
         format: u32,
         /// The seed of the round's fault schedule.
         seed: u64,
+    },
+    /// The nodes run under these conditions for the whole round.
+    Conditions {
+        /// The harness's wall clock when the history began.
+        began_unix_ms: i64,
+        /// The conditions of each node.
+        nodes: Conditions,
     },
     /// A request is about to be sent.
     Call {
@@ -169,6 +178,12 @@ impl History {
     /// Records that a fault was injected or healed.
     pub fn fault(&self, what: &str) {
         self.write(&Event::Fault { at: self.now(), what: what.to_owned() });
+    }
+
+    /// Records the round's conditions, and the true time against which the ledger's is checked.
+    pub fn conditions(&self, nodes: Conditions) {
+        let began_unix_ms = now_ms().saturating_sub_unsigned(self.now() / 1_000_000);
+        self.write(&Event::Conditions { began_unix_ms, nodes });
     }
 
     /// Appends one event.

@@ -5,16 +5,19 @@
 //! cluster and its network, and `faults` and `damage` inject the faults. `check` sees only the history and the ledger, so it can be
 //! rerun on the files of a failed round. `probes` adds light traffic through the SDK, the order service and the sync service, and
 //! `deferred` adds deferred orders, blocks and store-scoped clients. `agents` adds store agents, with tills and faults of their own.
+//! `conditions` draws the slow disks, slow links and wrong clocks of a whole round, and `doctor` checks that faults are diagnosed.
 
 mod agents;
 mod archive;
 mod auth;
 pub mod check;
 mod clients;
+mod conditions;
 pub mod consumer;
 mod damage;
 pub mod deferred;
 pub mod disk;
+mod doctor;
 mod faults;
 pub mod history;
 mod kills;
@@ -30,6 +33,8 @@ pub mod wire;
 mod write;
 
 pub use check::CountsByKind;
+pub use conditions::{Conditions, NodeConditions};
+pub use doctor::drills::diagnose;
 pub use faults::{Fault, FaultCounts};
 pub use round::{HISTORY, LEDGER, Outcome, Plan, recheck, run};
 pub use site::Environment;

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Parser, Subcommand, ValueEnum};
-use holdfast_chaos::{Environment, Fault, Load, Outcome, Plan, Tally, recheck, run};
+use holdfast_chaos::{Conditions, Environment, Fault, Load, Outcome, Plan, Tally, diagnose, recheck, run};
 use tempfile::TempDir;
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -47,18 +47,24 @@ struct Run {
     /// Faults to inject, separated by commas
     #[arg(long, default_value = MIXED, value_delimiter = ',', value_parser = classes())]
     fault: Vec<String>,
-    /// Seconds of fault injection per round; each round starts a new cluster
+    /// Seconds of fault injection per round, and a third of that in a degraded round; each round starts a new cluster
     #[arg(long, default_value_t = 45, value_parser = clap::value_parser!(u64).range(1..))]
     round_seconds: u64,
-    /// Number of concurrent clients
+    /// Number of concurrent clients, and a quarter of that in a degraded round
     #[arg(long, default_value_t = 64, value_parser = clap::value_parser!(u32).range(1..))]
     clients: u32,
-    /// Target operations per second across all clients
+    /// Target operations per second across all clients, and a tenth of that in a degraded round
     #[arg(long, default_value_t = 1500, value_parser = clap::value_parser!(u32).range(1..))]
     rate: u32,
     /// Instead of --minutes, kill the leader this many times in one round and measure each write outage
     #[arg(long)]
     kills: Option<u32>,
+    /// With --kills, run the nodes on FUSE disks whose every fsync takes this many milliseconds
+    #[arg(long, value_name = "MS", requires = "kills", value_parser = clap::value_parser!(u64).range(..=MAX_FSYNC_MS))]
+    fsync_ms: Option<u64>,
+    /// Run the holdfast-node in this directory, such as that of a release. The other programs are those of this build
+    #[arg(long, value_name = "DIR", value_parser = node_directory)]
+    nodes_from: Option<PathBuf>,
     /// Seed of the fault schedule; each round adds 1
     #[arg(long)]
     seed: Option<u64>,
@@ -66,6 +72,51 @@ struct Run {
     #[arg(long)]
     keep: Option<PathBuf>,
 }
+
+impl Run {
+    /// The plan of a round that injects those of `faults` that fit its environment.
+    fn plan(&self, faults: &[Fault], environment: Environment, seed: u64) -> Plan {
+        let plan = Plan {
+            faults: faults.iter().filter(|fault| fault.fits(environment)).copied().collect(),
+            environment,
+            conditions: None,
+            nodes_from: self.nodes_from.clone(),
+            length: Duration::from_secs(self.round_seconds),
+            seed,
+            clients: self.clients,
+            rate: self.rate,
+            kills: self.kills,
+        };
+        if environment == Environment::Degraded {
+            // Many short rounds try more draws than a few long ones. With the full load, CPU time would limit the nodes before latency does.
+            return Plan {
+                conditions: Some(Conditions::draw(seed)),
+                length: plan.length / 3,
+                clients: plan.clients.div_ceil(4),
+                rate: plan.rate.div_ceil(10),
+                ..plan
+            };
+        }
+        match self.fsync_ms.map(Conditions::with_fsync_ms) {
+            None => plan,
+            conditions => Plan { environment: Environment::LossyDisks, conditions, ..plan },
+        }
+    }
+
+    fn round_directory(&self) -> Result<TempDir, String> {
+        let base = self.keep.clone().unwrap_or_else(env::temp_dir);
+        let dir = tempfile::Builder::new().prefix("holdfast-chaos-").tempdir_in(base);
+        dir.map_err(|error| format!("cannot create the round's directory: {error}"))
+    }
+}
+
+fn node_directory(text: &str) -> Result<PathBuf, &'static str> {
+    let dir = PathBuf::from(text);
+    if dir.join("holdfast-node").is_file() { Ok(dir) } else { Err("it has no holdfast-node") }
+}
+
+/// On slower disks the workload's requests would time out even with a leader.
+const MAX_FSYNC_MS: u64 = 500;
 
 /// The number of errors or violations per failed round that the final summary repeats.
 const FINDINGS_AT_THE_END: usize = 5;
@@ -167,23 +218,15 @@ fn soak(args: &Run) -> Result<ExitCode, String> {
     let seed = args.seed.unwrap_or_else(|| fastrand::u64(..1 << 32));
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(|error| error.to_string())?;
-    let minutes = |rounds: usize| rounds as f64 * args.round_seconds as f64 / 60.0;
-    let is_over = |rounds| args.kills.is_some() || minutes(rounds) >= args.minutes;
+    let wants_diagnosis = faults.contains(&Fault::Diagnosis);
+    faults.retain(|&fault| fault != Fault::Diagnosis);
+    let is_over = |spent: Duration| args.kills.is_some() || spent.as_secs_f64() / 60.0 >= args.minutes;
+    let mut spent = Duration::ZERO;
     let (mut used, mut failed, mut tally, mut is_interrupted) =
         (Vec::new(), Vec::new(), Tally::default(), false);
-    while let Some(environment) = next_environment(&faults, &used, is_over(used.len())) {
-        let plan = Plan {
-            faults: faults.iter().filter(|fault| fault.fits(environment)).copied().collect(),
-            environment,
-            length: Duration::from_secs(args.round_seconds),
-            seed: seed + used.len() as u64,
-            clients: args.clients,
-            rate: args.rate,
-            kills: args.kills,
-        };
-        let base = args.keep.clone().unwrap_or_else(env::temp_dir);
-        let dir = tempfile::Builder::new().prefix("holdfast-chaos-").tempdir_in(base);
-        let dir = dir.map_err(|error| format!("cannot create the round's directory: {error}"))?;
+    while let Some(environment) = next_environment(&faults, &used, is_over(spent)) {
+        let plan = args.plan(&faults, environment, seed + used.len() as u64);
+        let dir = args.round_directory()?;
         let round = runtime.block_on(unless_interrupted(run(dir.path(), &plan, &mut tally.injected)));
         let Some(done) = round? else {
             is_interrupted = true;
@@ -191,16 +234,47 @@ fn soak(args: &Run) -> Result<ExitCode, String> {
             break;
         };
         let Some(done) = done.transpose() else {
+            if args.fsync_ms.is_some() {
+                return Err("--fsync-ms needs root and /dev/fuse".into());
+            }
             // The environment is unavailable on this machine, so skip the faults that need it.
             faults.retain(|fault| fault.required_environment() != Some(environment));
             continue;
         };
         used.push(environment);
-        print!("round {}, seed {}, {environment:?}: ", used.len(), plan.seed);
+        spent += plan.length;
+        let conditions = plan.conditions.map(|conditions| format!(" ({conditions})")).unwrap_or_default();
+        print!("round {}, seed {}, {:?}{conditions}: ", used.len(), plan.seed, plan.environment);
         let findings = findings(done, &mut tally);
         if !findings.is_empty() {
             println!("  failed; its files are kept in {}", dir.keep().display());
             failed.push((used.len(), findings));
+        }
+    }
+    let mut rounds = used.len();
+    if wants_diagnosis && !is_interrupted {
+        let dir = args.round_directory()?;
+        let drills = diagnose(dir.path(), seed, args.nodes_from.as_deref());
+        match runtime.block_on(unless_interrupted(drills))? {
+            None => {
+                is_interrupted = true;
+                remove(dir);
+            }
+            Some(Ok(None)) => {}
+            Some(Ok(Some(lines))) => {
+                rounds += 1;
+                tally.injected.note(Fault::Diagnosis);
+                println!(
+                    "round {rounds}, seed {seed}, diagnosis: no finding while calm\n  {}",
+                    lines.join("\n  ")
+                );
+            }
+            Some(Err(why)) => {
+                rounds += 1;
+                println!("round {rounds}, seed {seed}, diagnosis: {why}");
+                println!("  failed; its files are kept in {}", dir.keep().display());
+                failed.push((rounds, vec![why]));
+            }
         }
     }
     // Do not wait for a checker that is still running after an interrupt.
@@ -215,7 +289,7 @@ fn soak(args: &Run) -> Result<ExitCode, String> {
             .take(FINDINGS_AT_THE_END)
             .for_each(|finding| println!("round {round} failed: {finding}"));
     }
-    println!("{} rounds, {} failed", used.len(), failed.len());
+    println!("{rounds} rounds, {} failed", failed.len());
     if is_interrupted {
         return Err("interrupted".into());
     }

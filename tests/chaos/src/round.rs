@@ -17,17 +17,18 @@ use crate::archive::{self, HitCounter};
 use crate::auth::{self, StoreKeys};
 use crate::check::{Coverage, Report, check};
 use crate::clients::Clients;
+use crate::conditions::Conditions;
 use crate::consumer::{Consumer, Transport};
 use crate::deferred::DeferredClients;
 use crate::faults::{Fault, FaultCounts, Nemesis, last_lines};
 use crate::history::{self, History};
 use crate::kills;
 use crate::probes::Probes;
-use crate::site::{Environment, MEMBERS, TestCluster};
+use crate::site::{ClusterSetup, Environment, MEMBERS, RECOVERY_TIMEOUT, TestCluster};
 use crate::web::ApiClient;
 
-/// The liveness bound: how long the healed cluster may take to recover.
-const RECOVERY_TIMEOUT: Duration = Duration::from_secs(90);
+/// Without a reserve of disk space, `disk-full` reaches the nodes' writes.
+const NODE_FLAGS: &[&str] = &["--min-free-mib", "0"];
 
 /// The timeout for reading one ledger page or running one audit.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -57,6 +58,10 @@ pub struct Plan {
     pub faults: Vec<Fault>,
     /// The network and disks that the nodes run on.
     pub environment: Environment,
+    /// The disk latency, link latency and clock error that last for the whole round.
+    pub conditions: Option<Conditions>,
+    /// The directory of `holdfast-node`, if not that of this build.
+    pub nodes_from: Option<PathBuf>,
     /// The minimum time for which faults are injected.
     pub length: Duration,
     /// The seed of the fault schedule.
@@ -71,7 +76,7 @@ pub struct Plan {
 
 impl Plan {
     fn requires_coverage(&self) -> bool {
-        self.kills.is_none() && self.length >= MIN_LENGTH_FOR_COVERAGE
+        self.kills.is_none() && self.conditions.is_none() && self.length >= MIN_LENGTH_FOR_COVERAGE
     }
 }
 
@@ -95,11 +100,20 @@ pub struct Outcome {
 /// # Errors
 /// Fails if the cluster does not start, react to a fault or recover correctly. The checkers' violations are in the report instead.
 pub async fn run(dir: &Path, plan: &Plan, injected: &mut FaultCounts) -> Result<Option<Outcome>, String> {
-    let Some(cluster) = TestCluster::start(dir, plan.environment).await? else { return Ok(None) };
+    let setup = ClusterSetup {
+        environment: plan.environment,
+        conditions: plan.conditions,
+        nodes_from: plan.nodes_from.as_deref(),
+        flags: NODE_FLAGS,
+    };
+    let Some(cluster) = TestCluster::start(dir, &setup).await? else { return Ok(None) };
     let history = History::create(&dir.join(HISTORY), plan.seed).map_err(|error| error.to_string())?;
+    if let Some(conditions) = plan.conditions {
+        history.conditions(conditions);
+    }
     let history = Arc::new(history);
     let api = cluster.api.clone();
-    let started = match prepare(&api, plan).await {
+    let started = match prepare(&cluster, plan).await {
         Ok(keys) => {
             Probes::start(&cluster, &history, dir, RECOVERY_TIMEOUT).await.map(|probes| (probes, keys))
         }
@@ -133,10 +147,11 @@ pub async fn run(dir: &Path, plan: &Plan, injected: &mut FaultCounts) -> Result<
 
 /// Waits for the new cluster, configures it and creates the stores' API keys. A round that measures failover keeps the default
 /// settings.
-async fn prepare(api: &ApiClient, plan: &Plan) -> Result<StoreKeys, String> {
-    await_all(api, "the new cluster", "/readyz").await?;
+async fn prepare(cluster: &TestCluster, plan: &Plan) -> Result<StoreKeys, String> {
+    cluster.await_ready().await.map_err(|why| format!("the new cluster: {why}"))?;
+    let api = &cluster.api;
     if plan.kills.is_none() {
-        archive::shrink_recent_history(api, plan.seed, RECOVERY_TIMEOUT).await?;
+        archive::shrink_recent_history(api, archive::recent_history_bytes(plan), RECOVERY_TIMEOUT).await?;
     }
     auth::create_store_keys(api, RECOVERY_TIMEOUT).await
 }
@@ -191,7 +206,7 @@ async fn run_workload(
     let begun = Instant::now();
     let hits = HitCounter::start(&nemesis.cluster().api);
     let clients = Clients::start(&nemesis.cluster().api.clone(), history, plan.clients, plan.rate);
-    let deferred = DeferredClients::start(&nemesis.cluster().api, history, keys);
+    let deferred = DeferredClients::start(&nemesis.cluster().api, history, keys, plan);
     let injection = match plan.kills {
         Some(count) => {
             let outages = kills::kill_leaders(nemesis.cluster(), history, &probes.progress(), count).await;
@@ -259,25 +274,9 @@ pub fn recheck(dir: &Path) -> Result<Report, String> {
     Ok(check(&events, &ledger))
 }
 
-async fn await_all(api: &ApiClient, what: &str, path: &str) -> Result<(), String> {
-    let deadline = Instant::now() + RECOVERY_TIMEOUT;
-    for node in 0..api.count() {
-        while api.get(node, path, Duration::from_secs(2)).await.is_none() {
-            if Instant::now() > deadline {
-                return Err(format!(
-                    "{what}: node {} did not return 200 for {path} within {RECOVERY_TIMEOUT:?}",
-                    node + 1
-                ));
-            }
-            sleep(Duration::from_millis(50)).await;
-        }
-    }
-    Ok(())
-}
-
 /// Waits until every node is ready again, and fails if one has exited.
 async fn await_liveness(cluster: &mut TestCluster) -> Result<(), String> {
-    let recovered = await_all(&cluster.api.clone(), "after the faults", "/readyz").await;
+    let recovered = cluster.await_ready().await.map_err(|why| format!("after the faults: {why}"));
     match cluster.crashed().first() {
         Some(node) => {
             Err(format!("node {} exited unexpectedly: {}", node + 1, last_lines(&cluster.output(*node))))

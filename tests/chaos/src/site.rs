@@ -1,14 +1,15 @@
-//! The cluster under test: three node processes, their network and their disks.
+//! The cluster under test: three node processes, their network, their disks and their clocks.
 
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_kit::{LinkState, Links, Node, Requirement, SmallDisk, own_address, skip};
+use holdfast_kit::{FakeClock, LinkState, Links, Node, Requirement, SmallDisk, own_address, skip};
 use tokio::time::{Instant, sleep};
 
 use crate::auth;
-use crate::disk::LossyDisk;
+use crate::conditions::Conditions;
+use crate::disk::{FsyncMode, LossyDisk};
 use crate::namespaces::Namespaces;
 use crate::web::ApiClient;
 
@@ -21,8 +22,13 @@ pub const ON_SMALL_DISK: usize = 2;
 /// Size of the small disk, in MiB: more than a round writes.
 const SMALL_DISK_MIB: u32 = 256;
 
-/// The nodes' IP addresses. All rounds reuse them, because a long run would otherwise exhaust the available ones.
-static ADDRESSES: LazyLock<Vec<String>> = LazyLock::new(|| (0..MEMBERS).map(|_| own_address()).collect());
+/// The liveness bound: how long a new or healed cluster may take to become ready.
+pub const RECOVERY_TIMEOUT: Duration = Duration::from_secs(90);
+
+/// How long a node may work on a request. A short limit frees clients from a hung node. On slow disks it would leave the outcomes of
+/// healthy writes unknown, so those get the product's default.
+const NODE_TIMEOUT_MS: u64 = 2000;
+const NODE_TIMEOUT_ON_SLOW_DISKS_MS: u64 = 5000;
 
 /// The timeout of a request for a node's status.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
@@ -38,6 +44,19 @@ pub enum Environment {
     LossyDisks,
     /// Each node runs in its own network namespace, without proxies.
     Namespaces,
+    /// Like `LossyDisks`, with a wall clock for each node that can be wrong.
+    Degraded,
+}
+
+/// What a cluster starts with.
+pub struct ClusterSetup<'a> {
+    pub environment: Environment,
+    /// The conditions from the first start on, if not perfect.
+    pub conditions: Option<Conditions>,
+    /// The directory of `holdfast-node`, if not that of this build.
+    pub nodes_from: Option<&'a Path>,
+    /// Further flags of every node.
+    pub flags: &'static [&'static str],
 }
 
 /// The state that the harness has put a node in.
@@ -64,6 +83,9 @@ pub struct TestCluster {
     small: Option<SmallDisk>,
     lossy: Vec<LossyDisk>,
     nodes: Vec<Node>,
+    clocks: Vec<FakeClock>,
+    conditions: Conditions,
+    flags: &'static [&'static str],
     states: [State; MEMBERS],
 }
 
@@ -72,7 +94,8 @@ impl TestCluster {
     ///
     /// # Errors
     /// Fails if the admin key cannot be written or the proxies cannot be started.
-    pub async fn start(dir: &Path, environment: Environment) -> Result<Option<Self>, String> {
+    pub async fn start(dir: &Path, setup: &ClusterSetup<'_>) -> Result<Option<Self>, String> {
+        let environment = setup.environment;
         let admin_key_file = auth::write_admin_key(dir)?;
         let namespaces = match environment {
             Environment::Namespaces => match Namespaces::make(MEMBERS).await {
@@ -82,13 +105,26 @@ impl TestCluster {
                     return Ok(None);
                 }
             },
-            Environment::Proxies | Environment::SmallDisk | Environment::LossyDisks => None,
+            Environment::Proxies
+            | Environment::SmallDisk
+            | Environment::LossyDisks
+            | Environment::Degraded => None,
         };
-        let address =
-            |node: usize| namespaces.as_ref().map_or(ADDRESSES[node].clone(), |net| net.address(node));
+        let address = |node: usize| namespaces.as_ref().map_or_else(own_address, |net| net.address(node));
         let mut nodes: Vec<Node> =
             (0..MEMBERS).map(|node| Node::at(node as u64 + 1, dir, &address(node))).collect();
-        nodes.iter_mut().for_each(Node::use_default_election_timeouts);
+        let mut clocks = Vec::new();
+        for node in &mut nodes {
+            node.use_default_election_timeouts();
+            if let Some(bin) = setup.nodes_from {
+                node.run_from(bin);
+            }
+            if environment == Environment::Degraded {
+                let Some(clock) = FakeClock::create() else { return Ok(None) };
+                node.run_inside(clock.inside());
+                clocks.push(clock);
+            }
+        }
         if let Some(net) = &namespaces {
             for (index, node) in nodes.iter_mut().enumerate() {
                 node.run_inside(net.inside(index));
@@ -102,7 +138,7 @@ impl TestCluster {
             small = Some(mounted);
         }
         let mut lossy = Vec::new();
-        if environment == Environment::LossyDisks {
+        if matches!(environment, Environment::LossyDisks | Environment::Degraded) {
             let mounted = LossyDisk::self_test(&dir.join("proof"))
                 .and_then(|()| nodes.iter().map(|node| LossyDisk::mount(&node.dir)).collect());
             match mounted {
@@ -120,7 +156,10 @@ impl TestCluster {
                 nodes.iter().map(|node| (node.peer_address.clone(), node.http_address.clone())).collect();
             Some(Links::between(&members).await.map_err(|error| error.to_string())?)
         };
-        let api = Arc::new(ApiClient::new(nodes.iter().map(|node| node.http_address.clone()).collect()));
+        let timeout_ms =
+            if setup.conditions.is_some() { NODE_TIMEOUT_ON_SLOW_DISKS_MS } else { NODE_TIMEOUT_MS };
+        let addresses = nodes.iter().map(|node| node.http_address.clone()).collect();
+        let api = Arc::new(ApiClient::new(addresses, timeout_ms));
         let mut cluster = Self {
             api,
             admin_key_file,
@@ -129,12 +168,19 @@ impl TestCluster {
             small,
             lossy,
             nodes,
+            clocks,
+            conditions: setup.conditions.unwrap_or_default(),
+            flags: setup.flags,
             states: [State::Down; MEMBERS],
         };
-        for node in 0..MEMBERS {
-            cluster.start_node(node);
-        }
+        cluster.heal().await?;
         Ok(Some(cluster))
+    }
+
+    /// The conditions that last for the cluster's whole life.
+    #[must_use]
+    pub const fn conditions(&self) -> Conditions {
+        self.conditions
     }
 
     /// The nodes that are in the given state.
@@ -158,6 +204,25 @@ impl TestCluster {
         self.lossy.get(node).ok_or_else(|| "the nodes run on real disks".to_owned())
     }
 
+    /// A node's wall clock.
+    ///
+    /// # Errors
+    /// Fails if the nodes use the machine's clock.
+    pub fn clock(&self, node: usize) -> Result<&FakeClock, String> {
+        self.clocks.get(node).ok_or_else(|| "the nodes use the machine's clock".to_owned())
+    }
+
+    /// Sets both directions of the link between two nodes.
+    ///
+    /// # Errors
+    /// Fails if the environment has no proxies.
+    pub fn set_link(&self, one: usize, other: usize, state: LinkState) -> Result<(), String> {
+        let links = self.links.as_ref().ok_or("there are no proxies")?;
+        links.set(one, other, state);
+        links.set(other, one, state);
+        Ok(())
+    }
+
     /// A node's log output so far.
     #[must_use]
     pub fn output(&self, node: usize) -> String {
@@ -167,7 +232,8 @@ impl TestCluster {
     /// Starts a node that is down.
     pub fn start_node(&mut self, node: usize) {
         let listing = self.nodes.iter().map(Node::listing).collect::<Vec<_>>().join(",");
-        let mut flags = vec!["--cluster", &listing, "--snapshot-min-log-mib", "1", "--min-free-mib", "0"];
+        let mut flags = vec!["--cluster", &listing, "--snapshot-min-log-mib", "1"];
+        flags.extend(self.flags);
         flags.extend(["--admin-key-file", &self.admin_key_file]);
         if let Some(links) = &self.links {
             flags.extend(["--via", links.via(node)]);
@@ -273,18 +339,60 @@ impl TestCluster {
         }
     }
 
+    /// Waits until every node is ready.
+    ///
+    /// # Errors
+    /// Fails if one is not within [`RECOVERY_TIMEOUT`].
+    pub async fn await_ready(&self) -> Result<(), String> {
+        let deadline = Instant::now() + RECOVERY_TIMEOUT;
+        for node in 0..MEMBERS {
+            while self.api.get(node, "/readyz", Duration::from_secs(2)).await.is_none() {
+                if Instant::now() > deadline {
+                    let elections = self.describe_elections().await;
+                    return Err(format!(
+                        "node {} was not ready within {RECOVERY_TIMEOUT:?}: {elections}",
+                        node + 1
+                    ));
+                }
+                sleep(Duration::from_millis(50)).await;
+            }
+        }
+        Ok(())
+    }
+
+    /// The role and term of each running node, for an error message.
+    pub async fn describe_elections(&self) -> String {
+        let mut parts = Vec::new();
+        for node in self.all(State::Up) {
+            let status = self.api.get(node, "/cluster", STATUS_TIMEOUT).await.unwrap_or_default();
+            parts.push(match status["role"].as_str() {
+                Some(role) => format!("node {} is {role} in term {}", node + 1, status["term"]),
+                None => format!("node {} does not respond", node + 1),
+            });
+        }
+        parts.join(", ")
+    }
+
     /// The nodes that have exited unexpectedly.
     pub fn crashed(&mut self) -> Vec<usize> {
         let up = self.all(State::Up);
         up.into_iter().filter(|&node| !self.nodes[node].is_running()).collect()
     }
 
-    /// Heals all links, resumes paused nodes and restarts stopped ones.
+    /// Returns links, disks and clocks to the cluster's conditions, resumes paused nodes and starts stopped ones.
     ///
     /// # Errors
     /// Fails if a partition cannot be healed.
     pub async fn heal(&mut self) -> Result<(), String> {
         self.clear_links().await?;
+        for (disk, conditions) in self.lossy.iter().zip(self.conditions.0) {
+            disk.set(FsyncMode::Normal);
+            disk.set_latency(Duration::from_millis(conditions.fsync_ms));
+            disk.report_free_bytes(None);
+        }
+        for (clock, conditions) in self.clocks.iter().zip(self.conditions.0) {
+            clock.set_ahead_ms(conditions.clock_ahead_ms);
+        }
         for node in self.all(State::Paused) {
             self.resume(node).await;
         }
@@ -294,13 +402,20 @@ impl TestCluster {
         Ok(())
     }
 
-    /// Heals all links.
+    /// Heals all links. They keep the latency of the cluster's conditions.
     ///
     /// # Errors
     /// Fails if a partition cannot be healed.
     pub async fn clear_links(&self) -> Result<(), String> {
         if let Some(links) = &self.links {
-            links.clear();
+            for (from, to) in pairs() {
+                let latency = Duration::from_millis(self.conditions.link_ms(from, to));
+                links.set(
+                    from,
+                    to,
+                    if latency.is_zero() { LinkState::Clear } else { LinkState::Delayed { latency } },
+                );
+            }
         }
         if let Some(namespaces) = &self.namespaces {
             for (from, to) in pairs() {
@@ -339,6 +454,10 @@ impl TestCluster {
     /// # Errors
     /// Fails if those contents cannot be copied.
     pub async fn end(mut self, keep_files: bool) -> Result<(), String> {
+        // A process cannot exit during a stalled fsync.
+        for disk in &self.lossy {
+            disk.set(FsyncMode::Normal);
+        }
         for node in 0..MEMBERS {
             if self.states[node] != State::Down {
                 self.nodes[node].kill().await;

@@ -14,18 +14,16 @@ use crate::history::End;
 use crate::op::Op;
 use crate::wire;
 
-/// How long a node may work on a request, in milliseconds.
-const NODE_TIMEOUT_MS: u64 = 2000;
-
-/// How long a client waits for a response.
-const TIME_LIMIT: Duration = Duration::from_millis(4000);
-
 /// A client for all nodes, which also tracks each node's incarnation.
 pub struct ApiClient {
     client: reqwest::Client,
     sdk: Client,
     addresses: Vec<String>,
     incarnations: Vec<AtomicU64>,
+    /// How long a node may work on a request.
+    pub node_timeout_ms: u64,
+    /// How long a client waits for a response.
+    time_limit: Duration,
 }
 
 /// An HTTP response.
@@ -54,13 +52,14 @@ impl ApiClient {
     /// # Panics
     /// Panics if the HTTP client or the SDK client cannot be built.
     #[must_use]
-    pub fn new(addresses: Vec<String>) -> Self {
+    pub fn new(addresses: Vec<String>, node_timeout_ms: u64) -> Self {
+        let time_limit = Duration::from_millis(2 * node_timeout_ms);
         let client = auth::http_client().build().expect("the client's settings are valid");
         let incarnations = addresses.iter().map(|_| AtomicU64::new(0)).collect();
         let options =
-            Options { call_timeout: TIME_LIMIT, attempt_timeout: TIME_LIMIT / 2, ..auth::sdk_options() };
+            Options { call_timeout: time_limit, attempt_timeout: time_limit / 2, ..auth::sdk_options() };
         let sdk = Client::new(&addresses, options).expect("the addresses are valid");
-        Self { client, sdk, addresses, incarnations }
+        Self { client, sdk, addresses, incarnations, node_timeout_ms, time_limit }
     }
 
     /// How many nodes there are.
@@ -135,7 +134,7 @@ impl ApiClient {
     ) -> Result<HttpResponse, NoResponse> {
         let url = format!("http://{}{}", self.addresses[node], request.path);
         let mut builder = self.client.request(request.method, url).timeout(time_limit);
-        builder = builder.header("holdfast-timeout-ms", NODE_TIMEOUT_MS);
+        builder = builder.header("holdfast-timeout-ms", self.node_timeout_ms);
         if let Some(secret) = secret {
             builder = builder.bearer_auth(secret);
         }
@@ -160,7 +159,7 @@ impl ApiClient {
 
     /// Sends an operation to a node and classifies the outcome.
     pub async fn perform(&self, node: usize, shelf: u64, op: &Op) -> End {
-        match self.send_request(node, wire::request(shelf, op), TIME_LIMIT).await {
+        match self.send_request(node, wire::request(shelf, op), self.time_limit).await {
             Ok(response) => {
                 wire::end(op, response.status, response.repeated, response.applied_seq, &response.body)
             }
@@ -176,7 +175,7 @@ impl ApiClient {
         let body = Some(json!({"commands": commands}));
         let request = wire::Request { method: Method::POST, path: "/batch".to_owned(), key: None, body };
         let same = |end: &End| vec![end.clone(); ops.len()];
-        let response = match self.send_request(node, request, TIME_LIMIT).await {
+        let response = match self.send_request(node, request, self.time_limit).await {
             Ok(response) => response,
             Err(NoResponse::NotSent) => return same(&End::Rejected("not sent".to_owned())),
             Err(NoResponse::Sent) => return same(&End::Unknown),

@@ -11,7 +11,7 @@ use crate::site::{State, TestCluster};
 /// The pause between attempts, and so the resolution of the measured time.
 const RETRY_INTERVAL: Duration = Duration::from_millis(2);
 
-/// Sends a write to the running nodes in turn until one accepts or refuses it. Returns how long that took.
+/// Sends a write to the running nodes in turn until one accepts or refuses it.
 ///
 /// # Errors
 /// Fails if no node does so within `time_limit`.
@@ -20,7 +20,7 @@ pub async fn until_completed(
     history: &History,
     (shelf, op): (u64, &Op),
     time_limit: Duration,
-) -> Result<Duration, String> {
+) -> Result<(), String> {
     let since = Instant::now();
     let up = cluster.all(State::Up);
     for node in up.iter().cycle() {
@@ -29,7 +29,7 @@ pub async fn until_completed(
         let is_completed = matches!(end, End::Responded { .. });
         history.end(call, cluster.api.incarnation(*node), end);
         if is_completed {
-            return Ok(since.elapsed());
+            return Ok(());
         }
         if since.elapsed() > time_limit {
             break;

@@ -30,6 +30,7 @@ pub fn check(events: &[Event], report: &mut Report) {
                 report.violation("ledger damaged", format_args!("in the response to {request:?}"));
             }
             Event::History { .. }
+            | Event::Conditions { .. }
             | Event::Call { .. }
             | Event::End { .. }
             | Event::Feed { .. }

@@ -53,6 +53,7 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
             }
             Event::FeedRefused { .. }
             | Event::History { .. }
+            | Event::Conditions { .. }
             | Event::Call { .. }
             | Event::End { .. }
             | Event::Fault { .. }

@@ -2,6 +2,7 @@
 //! and none depends on how the workload was generated.
 
 mod agents;
+mod clock;
 mod damage;
 mod deferred;
 mod feed;
@@ -23,7 +24,7 @@ use crate::op::{Op, Reply};
 pub use agents::AgentCounts;
 pub use deferred::Coverage;
 pub use ledger::Effects;
-pub use outage::Outage;
+pub use outage::{Outage, cluster_bound};
 pub use transfer::TransferVerdict;
 
 /// The most violations of one kind that are listed individually. The rest are only counted.
@@ -202,6 +203,7 @@ pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     // The probes' calls are left out, because the linearizability search needs response bodies and the probes do not record them.
     linear::check(&calls[..load], &mut report);
     probes::check(events, &calls, &effects, &mut report);
+    clock::check(events, &calls[load..], &effects, ledger, &mut report);
     deferred::check(events, ledger, &mut report);
     agents::check(events, ledger, &mut report);
     outage::check(events, &mut report);
@@ -244,6 +246,7 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
                 _ => report.violation("history", format_args!("call {call} ends, but is not in flight")),
             },
             Event::History { .. }
+            | Event::Conditions { .. }
             | Event::Fault { .. }
             | Event::Feed { .. }
             | Event::FeedRefused { .. }

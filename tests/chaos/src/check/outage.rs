@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::Report;
+use crate::conditions::Conditions;
 use crate::history::{Event, IsolatedFault, Probe, ProbeWrite};
 
 /// The most time for which one acknowledged direct write counts as evidence that the cluster was writable. A longer gap between such
@@ -21,6 +22,9 @@ const MAX_CREDIT_PER_WRITE: Duration = Duration::from_millis(250);
 /// The longest write outage allowed while a single fault is active. This bound is in wall-clock time, so it allows for many split
 /// votes on a slow disk.
 const CLUSTER_BOUND: Duration = Duration::from_secs(10);
+
+/// The product's target for a failover on very slow disks, in fsyncs: 30 s at 500 ms each.
+const FAILOVER_FSYNCS: u32 = 60;
 
 /// During a single fault, how long a client's writes may stall while the cluster is writable. The product's target for the whole
 /// outage is 1.5 s; the margin allows for a CPU-starved process.
@@ -51,8 +55,19 @@ pub struct Outage {
 /// The start and end of a period, in nanoseconds of the history.
 type Period = (u64, u64);
 
+/// The longest write outage that a single fault may cause under `conditions`.
+#[must_use]
+pub fn cluster_bound(conditions: &Conditions) -> Duration {
+    CLUSTER_BOUND.max(conditions.slowest_fsync() * FAILOVER_FSYNCS)
+}
+
 /// Checks that no probe stalled for longer than its bound, and adds the outages during single faults to the report.
 pub fn check(events: &[Event], report: &mut Report) {
+    let conditions = events.iter().find_map(|event| match event {
+        Event::Conditions { nodes, .. } => Some(*nodes),
+        _ => None,
+    });
+    let cluster_bound = cluster_bound(&conditions.unwrap_or_default());
     let progress = progress(events);
     let times = |probe: Probe| progress.get(&probe).map_or(&[][..], Vec::as_slice);
     let cluster = times(Probe::Cluster);
@@ -65,7 +80,7 @@ pub fn check(events: &[Event], report: &mut Report) {
         }
         for event in events {
             if let Event::IsolatedFault(fault) = event {
-                check_isolated(probe, fault, times(probe), cluster, report);
+                check_isolated(probe, fault, times(probe), cluster, cluster_bound, report);
             }
         }
     }
@@ -86,6 +101,7 @@ fn check_isolated(
     isolated: &IsolatedFault,
     times: &[u64],
     cluster: &[u64],
+    cluster_bound: Duration,
     report: &mut Report,
 ) {
     let IsolatedFault { fault, from, until } = isolated;
@@ -96,9 +112,9 @@ fn check_isolated(
         for gap in found {
             check_excess(probe, gap, cluster, (bound, fault.as_str()), report);
         }
-    } else if length > CLUSTER_BOUND {
+    } else if length > cluster_bound {
         let what = format_args!(
-            "the cluster accepted no write for {length:.1?} during {fault} at {from} ns; the bound is {CLUSTER_BOUND:?}"
+            "the cluster accepted no write for {length:.1?} during {fault} at {from} ns; the bound is {cluster_bound:?}"
         );
         report.violation("outage", what);
     }

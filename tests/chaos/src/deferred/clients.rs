@@ -13,11 +13,15 @@ use super::request::{lines_of, on_row, store_of};
 use super::{Action, Attempt, Caller, FIRST_ID, RefundTerms, Request, Response, Units, wire};
 use crate::auth::StoreKeys;
 use crate::history::{Event, History};
+use crate::round::Plan;
 use crate::web::{ApiClient, NoResponse};
 use crate::wire::order_id;
 
 /// Enough clients that some make progress while others wait for a node that hangs.
 const CLIENTS: usize = 16;
+
+/// The number of clients in a round with slow disks, which need not reach every coverage case.
+const CLIENTS_ON_SLOW_DISKS: usize = 2;
 
 /// The pause before each step of a client. It keeps this workload at a few hundred requests a second.
 const STEP_INTERVAL: Duration = Duration::from_millis(100);
@@ -57,7 +61,8 @@ struct Shared {
 
 impl DeferredClients {
     #[must_use]
-    pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, keys: StoreKeys) -> Self {
+    pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, keys: StoreKeys, plan: &Plan) -> Self {
+        let count = if plan.conditions.is_some() { CLIENTS_ON_SLOW_DISKS } else { CLIENTS };
         let (next_id, stop) = (AtomicU64::new(FIRST_ID), AtomicBool::new(false));
         let shared = Arc::new(Shared {
             api: api.clone(),
@@ -68,7 +73,7 @@ impl DeferredClients {
             stop,
         });
         let mut tasks = JoinSet::new();
-        for _ in 0..CLIENTS {
+        for _ in 0..count {
             tasks.spawn(Client { shared: shared.clone(), group: 0, sent: Vec::new() }.run());
         }
         Self { shared, tasks }

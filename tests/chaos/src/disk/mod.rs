@@ -1,14 +1,15 @@
 //! An in-process FUSE file system, mounted as a node's data directory, that simulates power loss. Its fsync can be made to fail, to
-//! persist nothing or to stall. It needs root and `/dev/fuse`.
+//! persist nothing, to be slow or to stall. It needs root and `/dev/fuse`.
 
 mod mount;
 mod tree;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use fuser::{BackgroundSession, Config, Errno, MountOption, ReplyEmpty, Session};
 
@@ -34,8 +35,11 @@ struct State {
     fsync_mode: FsyncMode,
     /// The inodes on which an fsync has failed.
     failed: BTreeSet<Inode>,
-    /// The pending replies of stalled fsyncs.
-    waiting: Vec<(Inode, ReplyEmpty)>,
+    /// The pending replies of slow and stalled fsyncs, by FUSE request id.
+    waiting: BTreeMap<u64, (Inode, ReplyEmpty)>,
+    fsync_latency: Duration,
+    /// The free space that the disk reports, if less than all.
+    free_bytes: Option<u64>,
 }
 
 /// The state that the FUSE session shares with the fault injector.
@@ -45,6 +49,18 @@ struct Shared(Arc<Mutex<State>>);
 impl Shared {
     fn lock(&self) -> MutexGuard<'_, State> {
         self.0.lock().expect("no request panics")
+    }
+
+    /// Completes a waiting fsync after `latency`. It gets its own thread, so that other requests are served meanwhile.
+    fn complete_after(&self, request: u64, latency: Duration) {
+        let shared = self.clone();
+        std::thread::spawn(move || {
+            std::thread::sleep(latency);
+            let mut state = shared.lock();
+            if let Some((number, reply)) = state.waiting.remove(&request) {
+                send_reply(reply, state.tree.sync(number));
+            }
+        });
     }
 }
 
@@ -66,7 +82,9 @@ impl LossyDisk {
             tree: Tree::default(),
             fsync_mode: FsyncMode::Normal,
             failed: BTreeSet::new(),
-            waiting: Vec::new(),
+            waiting: BTreeMap::new(),
+            fsync_latency: Duration::ZERO,
+            free_bytes: None,
         };
         let shared = Shared(Arc::new(Mutex::new(state)));
         let mut config = Config::default();
@@ -93,17 +111,28 @@ impl LossyDisk {
         if is_kept { Ok(()) } else { Err(io::Error::other("the file system lost written data")) }
     }
 
-    /// Completes all stalled fsyncs, and sets the mode of future ones.
+    /// Completes all pending fsyncs, and sets the mode of future ones.
     pub fn set(&self, fsync_mode: FsyncMode) {
         let mut state = self.shared.lock();
         state.fsync_mode = fsync_mode;
         state.failed.clear();
-        for (number, reply) in std::mem::take(&mut state.waiting) {
+        for (number, reply) in std::mem::take(&mut state.waiting).into_values() {
             send_reply(reply, state.tree.sync(number));
         }
     }
 
-    /// Whether an fsync is currently stalled.
+    /// Sets how long each future fsync takes. Those of different files overlap. The kernel locks a FUSE inode during its fsync, so
+    /// writes to that file wait, which is harsher than a real disk.
+    pub fn set_latency(&self, latency: Duration) {
+        self.shared.lock().fsync_latency = latency;
+    }
+
+    /// Makes the disk report this much free space, or all of it with `None`. Writes still succeed.
+    pub fn report_free_bytes(&self, free_bytes: Option<u64>) {
+        self.shared.lock().free_bytes = free_bytes;
+    }
+
+    /// Whether an fsync is pending.
     #[must_use]
     pub fn stalls(&self) -> bool {
         !self.shared.lock().waiting.is_empty()

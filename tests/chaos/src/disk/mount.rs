@@ -68,13 +68,22 @@ fn to_index(offset: u64) -> usize {
 }
 
 impl Mounted {
-    fn sync(&self, number: INodeNo, reply: ReplyEmpty) {
+    fn sync(&self, request: &Request, number: INodeNo, reply: ReplyEmpty) {
+        let id = request.unique().0;
         let state = &mut *self.0.lock();
         match state.fsync_mode {
-            FsyncMode::Normal => send_reply(reply, state.tree.sync(number.0)),
+            FsyncMode::Normal if state.fsync_latency.is_zero() => {
+                send_reply(reply, state.tree.sync(number.0))
+            }
+            FsyncMode::Normal => {
+                state.waiting.insert(id, (number.0, reply));
+                self.0.complete_after(id, state.fsync_latency);
+            }
             FsyncMode::Fail if state.failed.insert(number.0) => reply.error(Errno::EIO),
             FsyncMode::Fail | FsyncMode::Lie => reply.ok(),
-            FsyncMode::Stall => state.waiting.push((number.0, reply)),
+            FsyncMode::Stall => {
+                state.waiting.insert(id, (number.0, reply));
+            }
         }
     }
 }
@@ -232,12 +241,12 @@ impl Filesystem for Mounted {
         reply.ok();
     }
 
-    fn fsync(&self, _: &Request, number: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
-        self.sync(number, reply);
+    fn fsync(&self, request: &Request, number: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
+        self.sync(request, number, reply);
     }
 
-    fn fsyncdir(&self, _: &Request, number: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
-        self.sync(number, reply);
+    fn fsyncdir(&self, request: &Request, number: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
+        self.sync(request, number, reply);
     }
 
     fn readdir(&self, _: &Request, number: INodeNo, _: FileHandle, offset: u64, mut reply: ReplyDirectory) {
@@ -260,6 +269,7 @@ impl Filesystem for Mounted {
     }
 
     fn statfs(&self, _: &Request, _: INodeNo, reply: ReplyStatfs) {
-        reply.statfs(BLOCKS, BLOCKS, BLOCKS, BLOCKS, BLOCKS, BLOCK_BYTES, 255, BLOCK_BYTES);
+        let free = self.0.lock().free_bytes.map_or(BLOCKS, |bytes| bytes / u64::from(BLOCK_BYTES));
+        reply.statfs(BLOCKS, free, free, BLOCKS, BLOCKS, BLOCK_BYTES, 255, BLOCK_BYTES);
     }
 }

@@ -65,6 +65,7 @@ impl Probes {
         let http = auth::http_client();
         let traffic = Arc::new(Traffic {
             http: http.timeout(REQUEST_TIMEOUT).build().map_err(|error| error.to_string())?,
+            node_timeout_ms: cluster.api.node_timeout_ms,
             history: history.clone(),
             progress: Arc::new(Progress::new(history.clone())),
             next_number: AtomicU64::new(FIRST_NUMBER),

@@ -27,9 +27,6 @@ pub const FIRST_NUMBER: u64 = 1 << 41;
 /// The TTL of an order, which is stated because the order service would otherwise choose one.
 const ORDER_TTL_SECONDS: u64 = 900;
 
-/// The server-side timeout of a write that a probe sends directly to a node, in milliseconds.
-const NODE_TIMEOUT_MS: u64 = 2000;
-
 /// Where a probe sends its writes.
 pub enum Target {
     /// The node at this address, which acknowledges a write only while it is the leader.
@@ -72,6 +69,8 @@ pub const fn shelf(probe: Probe) -> u64 {
 /// The state that all probes share.
 pub struct Traffic {
     pub http: reqwest::Client,
+    /// The server-side timeout of a write that a probe sends directly to a node.
+    pub node_timeout_ms: u64,
     pub history: Arc<History>,
     pub progress: Arc<Progress>,
     pub next_number: AtomicU64,
@@ -114,7 +113,7 @@ impl Traffic {
             Target::Node(address) => {
                 let request = self.http.post(format!("http://{address}{path}")).json(&body);
                 let request =
-                    request.header(header::REDIRECT, "1").header(header::TIMEOUT_MS, NODE_TIMEOUT_MS);
+                    request.header(header::REDIRECT, "1").header(header::TIMEOUT_MS, self.node_timeout_ms);
                 let row = send(request).await?;
                 self.progress.note_cluster_seq(row["lastSeq"].as_u64().unwrap_or_default());
                 Ok(())

@@ -5,9 +5,10 @@ use std::ffi::OsStr;
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::FileExt;
+use std::time::{Duration, Instant};
 
 use holdfast_chaos::disk::{FsyncMode, Inode, LossyDisk, ROOT, Tree};
-use holdfast_kit::{Requirement, skip};
+use holdfast_kit::{Requirement, WAIT_LIMIT, skip};
 
 fn name(text: &str) -> &OsStr {
     OsStr::new(text)
@@ -166,4 +167,27 @@ fn a_mounted_disk_supports_the_operations_of_segment_files_and_the_archive_index
     fs::remove_dir_all(&index).expect("the directory is deleted");
     assert!(!index.exists());
     drop((file, disk));
+}
+
+#[test]
+fn a_slow_fsync_takes_its_latency_and_delays_no_other_file() {
+    const LATENCY: Duration = Duration::from_millis(50);
+    let dir = tempfile::tempdir().expect("a directory");
+    let disk = match LossyDisk::mount(dir.path()) {
+        Ok(disk) => disk,
+        Err(why) => return skip(Requirement::Fuse, &why.to_string()),
+    };
+    let [first, second] = ["a", "b"].map(|name| File::create(dir.path().join(name)).expect("a file"));
+    disk.set_latency(WAIT_LIMIT);
+    let syncing = std::thread::spawn(move || first.sync_all());
+    while !disk.stalls() {
+        std::thread::yield_now();
+    }
+    disk.set_latency(LATENCY);
+    let started = Instant::now();
+    second.sync_all().expect("an fsync");
+    assert!(started.elapsed() >= LATENCY);
+    assert!(!syncing.is_finished());
+    disk.set(FsyncMode::Normal);
+    syncing.join().expect("the writer does not panic").expect("an fsync");
 }

@@ -1,6 +1,7 @@
 //! Tests of the checkers: a correct history passes, and one with a planted fault produces the expected violation.
 
 mod agents;
+mod conditions;
 mod deferred;
 mod probes;
 mod story;
