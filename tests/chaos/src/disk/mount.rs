@@ -73,7 +73,7 @@ impl Mounted {
         let state = &mut *self.0.lock();
         match state.fsync_mode {
             FsyncMode::Normal if state.fsync_latency.is_zero() => {
-                send_reply(reply, state.tree.sync(number.0))
+                send_reply(reply, state.tree.sync(number.0));
             }
             FsyncMode::Normal => {
                 state.waiting.insert(id, (number.0, reply));
