@@ -404,9 +404,9 @@ impl Cluster {
         self.0.slots.lock()[place].drift_ppm = ppm;
     }
 
-    /// A machine's lasting conditions.
-    pub fn conditions(&self, place: usize) -> Conditions {
-        self.0.slots.lock()[place].conditions
+    /// The lasting fsync latency of the slowest disk.
+    pub fn slowest_fsync(&self) -> Duration {
+        self.0.slots.lock().iter().map(|slot| slot.conditions.fsync).max().unwrap_or_default()
     }
 
     /// The error of a machine's wall clock, including its jumps.

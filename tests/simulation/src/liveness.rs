@@ -25,7 +25,7 @@ pub async fn check_failover(context: &ClientContext) {
     let Some(leader) = cluster.leader() else { return };
     world.trace(&[leader as u64], || format!("liveness: machine {leader} is killed"));
     cluster.kill(leader);
-    let slowest = (0..cluster.len()).map(|place| cluster.conditions(place).fsync).max().unwrap_or_default();
+    let slowest = cluster.slowest_fsync();
     let bound = TIMING.lease() * FAILOVER_LEASES + slowest * FAILOVER_FSYNCS;
     let killed_nanos = sim_nanos();
     let mut written = 0;

@@ -204,8 +204,12 @@ async fn end(context: &ClientContext, nemesis: &mut Nemesis) {
         context.is_closing.fetch_or(rounds >= 4, Ordering::Relaxed);
         if rounds >= 6 && write_succeeds(context, &format!("healed-{rounds}")).await {
             World::sleep(Duration::from_millis(300)).await;
-            if has_converged(context) {
-                return;
+            // A quorum acknowledges a write before the slowest disk has it.
+            for _ in 0..4 {
+                if has_converged(context) {
+                    return;
+                }
+                World::sleep(context.cluster.slowest_fsync() / 2).await;
             }
         }
         if sim_nanos() > until {
