@@ -138,14 +138,18 @@ async fn a_peer_without_a_trusted_certificate_is_refused() {
     let peer = others.peer().to_str().unwrap().to_owned();
     for (item, flags) in [("A", vec!["--peer-tls", &peer]), ("B", Vec::new())] {
         cluster.nodes[refused].kill().await;
-        let log_offset = cluster.nodes[0].output().len() + cluster.nodes[1].output().len();
+        let log_offsets = [0, 1].map(|index| cluster.nodes[index].output().len());
         let leader = cluster.leader().await;
         add_item(&cluster.http(leader), item).await;
         let common = ["--cluster", &listing, "--tls", &server];
         cluster.nodes[refused].start(&[&common[..], &flags].concat());
         eventually("a member logs that it refused the peer", || async {
-            let output = cluster.nodes[0].output() + &cluster.nodes[1].output();
-            output[log_offset..].contains("no secure connection with a peer").then_some(())
+            let logs = [0, 1].map(|index| cluster.nodes[index].output().split_off(log_offsets[index]));
+            logs.concat().contains("no secure connection with a peer").then_some(())
+        })
+        .await;
+        eventually("the refused node listens", || async {
+            (cluster.http(refused).get("/livez").await.status == 200).then_some(())
         })
         .await;
         // The refused node has not replicated the row that the other nodes committed.
