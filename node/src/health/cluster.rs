@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use holdfast_api::time::rfc3339;
 use holdfast_api::{HealthCheck, HealthFinding};
 use holdfast_model::{Inventory, MODEL_VERSION};
 use holdfast_replica::{ClockVerdict, Member, PeerHealth, Role, Status};
@@ -25,6 +26,7 @@ pub fn check(health: Health<'_>, status: &Status) -> Vec<HealthFinding> {
     let mut findings = Vec::from_iter(peers.iter().filter_map(|peer| link(health, status, peer)));
     findings.extend(lagging_members(health, status, &peers));
     findings.extend(clocks(health, status, &peers));
+    findings.extend(clock_jump(health));
     findings.extend(elections(health));
     findings.extend(backup(health, cluster_id));
     findings.extend(model_version(health, &peers));
@@ -90,6 +92,16 @@ fn clocks(health: Health<'_>, status: &Status, peers: &[PeerHealth]) -> Option<H
         HealthCheck::ClocksDisagree
             .finding(SUBJECT, format_args!("No majority of the clocks agrees: {offsets}.")),
     )
+}
+
+fn clock_jump(health: Health<'_>) -> Option<HealthFinding> {
+    let jump = health.measurements.clock_jumps.lock().latest()?;
+    let message = format!(
+        "The cluster's time jumped from {} to {}, so sales and counts may have been booked in the wrong order.",
+        rfc3339(jump.from),
+        rfc3339(jump.to)
+    );
+    Some(HealthCheck::ClockJumped.finding(SUBJECT, message))
 }
 
 fn elections(health: Health<'_>) -> Option<HealthFinding> {

@@ -1,5 +1,6 @@
 //! Runs this node's part of the [`HealthCheck`] table, for `GET /cluster/health` and the metrics, and logs each change once.
 
+mod clock_jumps;
 mod cluster;
 mod fsync;
 mod node;
@@ -10,10 +11,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use holdfast_api::{HealthCheck, HealthFinding, HealthReport};
-use holdfast_replica::{Replica, Role, Timing};
+use holdfast_replica::{ClockVerdict, Replica, Role, Timing};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
+use self::clock_jumps::ClockJumps;
 use self::fsync::FsyncLatency;
 use self::raft_history::RaftHistory;
 use crate::feed::Feed;
@@ -36,6 +38,7 @@ const LOGGED_AT_SOURCE: [HealthCheck; 4] = [
 pub struct Measurements {
     fsync: FsyncLatency,
     raft: Mutex<RaftHistory>,
+    clock_jumps: Mutex<ClockJumps>,
     /// The longest healthy round trip between voters.
     max_round_trip: Mutex<Option<Duration>>,
 }
@@ -72,6 +75,8 @@ impl Health<'_> {
     pub async fn watch(self, dir: PathBuf, timing: Timing) {
         *self.measurements.max_round_trip.lock() =
             Some(Duration::from_millis(timing.election_min_ms * 2 / 3));
+        let logged = self.replica.read(|inventory| Some(inventory.now().to_utc(inventory.utc_offset_ms()?)));
+        self.measurements.clock_jumps.lock().logged = logged;
         tokio::select! {
             _ = self.replica.stopped() => {}
             () = self.measurements.fsync.measure(self.replica.syncs(), &dir) => {}
@@ -85,6 +90,10 @@ impl Health<'_> {
             sleep(CHECK_INTERVAL).await;
             let status = self.replica.status();
             self.measurements.raft.lock().record(Instant::now(), status.term, status.last_log_index);
+            if matches!(self.replica.clock_verdict(), ClockVerdict::Confirmed | ClockVerdict::Outvoted { .. })
+            {
+                self.measurements.clock_jumps.lock().record(Instant::now(), self.replica.utc_now());
+            }
             let mut current = self.report(self.has_quorum()).findings;
             current.retain(|finding| LOGGED_AT_SOURCE.iter().all(|check| check.code() != finding.code));
             for finding @ HealthFinding { code, subject, message, remedy, .. } in only_in(&current, &known) {

@@ -111,6 +111,9 @@ checks! {
     CertificateExpiring: "certificate_expiring", Warning,
         "A certificate or CA in use expires within 30 days.",
         "Renew the certificate, or remove a retired CA from its file. The node loads it without a restart.";
+    ClockJumped: "clock_jumped", Warning,
+        "The cluster's time jumped by more than 5 seconds in the last day, as far as a running node has seen.",
+        "Check the hosts' clocks and NTP. Once the time is right and the stores' backlogs are empty, recount the items that were sold or counted while it was wrong, or while their store was offline afterwards.";
     SlowFsync: "slow_fsync", Warning,
         "A node's fsyncs took more than 25 ms in most of the last 5 seconds.",
         "Find what else writes to that disk, or move the data directory to a faster one. A write waits for one fsync, and a failover for about ten.";
