@@ -36,6 +36,8 @@ pub struct PeerMonitor<H: Host> {
     clock: Arc<Clock<InstantOf<Types<H>>>>,
     /// This machine's clock.
     pub wall: WallClock,
+    /// Its reading at start-up. Until a poll finds a time in the log, this shows which side of a dispute has jumped.
+    started: (UtcMillis, Moment<H>),
     /// The Unix time of the last completed backup from any member.
     pub last_backup_seconds: AtomicU64,
     observed: Mutex<Observations<H>>,
@@ -80,7 +82,16 @@ impl<H: Host> PeerMonitor<H> {
         clock: Arc<Clock<InstantOf<Types<H>>>>,
         wall: WallClock,
     ) -> Self {
-        Self { peers, state, clock, wall, last_backup_seconds: AtomicU64::new(0), observed: Mutex::default() }
+        let started = (wall(), Moment::now());
+        Self {
+            peers,
+            state,
+            clock,
+            wall,
+            started,
+            last_backup_seconds: AtomicU64::new(0),
+            observed: Mutex::default(),
+        }
     }
 
     pub async fn run(self: Arc<Self>, stop: Arc<Stop>) {
@@ -120,7 +131,10 @@ impl<H: Host> PeerMonitor<H> {
             observed.links.get(id)?.reading(own)
         };
         let readings = Vec::from_iter(observed.voters.iter().filter_map(reading));
-        let logged = observed.utc_offset_ms.map_or(own, |offset_ms| now.to_utc(offset_ms));
+        let logged = match observed.utc_offset_ms {
+            Some(offset_ms) => now.to_utc(offset_ms),
+            None => later(self.started.0, self.started.1.elapsed()),
+        };
         judge(&readings, observed.voters.len(), logged.0.saturating_sub(own.0))
     }
 

@@ -157,6 +157,29 @@ async fn a_leader_whose_clock_jumps_ahead_keeps_the_majoritys_time_and_hands_ove
 }
 
 #[tokio::test]
+async fn a_new_clusters_leader_ignores_a_jump_of_its_clock_while_a_voter_is_down() {
+    let began_ms = now_ms();
+    let Some(clocks) = (0..3).map(|_| FakeClock::create()).collect::<Option<Vec<_>>>() else { return };
+    let mut cluster = Cluster::prepare(3, &[]);
+    for (index, clock) in clocks.iter().enumerate() {
+        cluster.nodes[index].run_inside(clock.inside());
+        cluster.start_node(index);
+    }
+    let follower = cluster.follower().await;
+    cluster.nodes[follower].stop().await;
+    let leader = cluster.leader().await;
+    for (item, ahead_ms) in [("A", 0), ("B", AHEAD_MS)] {
+        clocks[leader].set_ahead_ms(ahead_ms);
+        let row = json!({"storeId": "S1", "itemId": item, "available": 20});
+        cluster.write(leader, "/admin/newSKU", item, &row).await.expect(201);
+    }
+    let page =
+        until(&cluster.http(leader), "/movements?after=0", |page| page["movements"][1].is_object()).await;
+    let period = began_ms - TOLERANCE_MS..=now_ms() + TOLERANCE_MS;
+    assert!(period.contains(&unix_ms(&page["movements"][1]["at"])), "{page}");
+}
+
+#[tokio::test]
 async fn a_leader_that_started_with_a_wrong_clock_and_cannot_hand_over_gives_agents_the_majoritys_time() {
     let Some(mut scenario) = Scenario::start(3, AHEAD_MS).await else { return };
     // A node that is short of disk space is not offered the leadership.
