@@ -110,7 +110,7 @@ fn the_runbook_lists_every_fatal_node_message_and_no_stale_message() {
     assert!(unexplained.is_empty(), "docs/operating/troubleshooting.md does not explain {unexplained:#?}");
 
     let mut files = Vec::new();
-    for dir in ["cluster", "common", "server", "node", "client"] {
+    for dir in ["cluster", "node", "client"] {
         collect_rust_files(&root().join(dir), &mut files);
     }
     let source_code: Vec<String> = files.iter().map(|file| code(file)).collect();
