@@ -16,7 +16,7 @@ use crate::collections::paged::Paged;
 use crate::collections::u56::U56;
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::row_extras::RowExtra;
+use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Number, Row};
 use crate::{Movement, MovementKind, Record, Seq};
 

@@ -4,7 +4,7 @@
 //! finds bugs in either.
 
 use crate::collections::u56::{TooLarge, U56};
-use crate::inventory::tables::row_extras::RowExtra;
+use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Number, Row};
 use crate::{Cause, Movement, MovementDetail, MovementKind, Seq};
 

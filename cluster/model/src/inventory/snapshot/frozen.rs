@@ -14,8 +14,8 @@ use crate::inventory::dedup::DedupTable;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::{ApiKey, ApiKeyMap};
 use crate::inventory::tables::archive_tail::{self, ArchiveMarks};
+use crate::inventory::tables::catalog::revisions::{self, RevisionPages};
 use crate::inventory::tables::catalog::{CatalogPages, labels_digest};
-use crate::inventory::tables::catalog_revisions::{self, RevisionPages};
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::groups::Groups;
@@ -24,7 +24,7 @@ use crate::inventory::tables::monitors::MonitorMap;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::recent::Recent;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
-use crate::inventory::tables::row_extras::RowExtras;
+use crate::inventory::tables::rows::extras::RowExtras;
 use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::stocktakes::{StocktakeMap, StocktakeRecord};
 use crate::inventory::tables::timeline::Timeline;
@@ -469,7 +469,7 @@ impl Frozen {
             add(&mut sums.registry, entry.digest());
         }
         for (slot, &revision) in (0..).zip(self.catalog_revisions.iter()) {
-            add(&mut sums.registry, catalog_revisions::digest(slot, revision));
+            add(&mut sums.registry, revisions::digest(slot, revision));
         }
         for (id, record) in self.stocktake_records() {
             add(&mut sums.registry, record.digest(id));

@@ -2,7 +2,7 @@
 
 use crate::collections::interner::Interner;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::row_extras::RowExtras;
+use crate::inventory::tables::rows::extras::RowExtras;
 use crate::inventory::tables::rows::{self, RowPages};
 use crate::{ItemId, RowKey, RowView, StoreId};
 

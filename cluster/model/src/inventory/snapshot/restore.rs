@@ -17,7 +17,7 @@ use crate::inventory::tables::groups::Group;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
-use crate::inventory::tables::row_extras::RowExtra;
+use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{self, Row};
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};

@@ -7,7 +7,7 @@ use icu_normalizer::DecomposingNormalizerBorrowed;
 use super::{Inventory, Page};
 use crate::inventory::tables::catalog::{CatalogEntry, CatalogPages, Components};
 use crate::inventory::tables::recent::{Class, Memo, Topic};
-use crate::inventory::tables::row_extras::RowExtra;
+use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{self, Number, Row};
 use crate::types::stores::fact::FactRef;
 use crate::types::values::barcode::key_of;

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::ops::Deref;
 
 use super::archived::{Body, StoredHold};
-use super::rerouting::RerouteSearches;
+use super::orders::rerouting::RerouteSearches;
 use super::{Inventory, OrderQuery};
 use crate::inventory::tables::holds::{self, Hold};
 use crate::inventory::tables::orders::Order;

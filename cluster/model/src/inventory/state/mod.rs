@@ -3,24 +3,18 @@
 //! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
 
 mod aliases;
-mod allocation;
 mod api_keys;
-mod archive_lookup;
 mod archived;
 mod availability;
 mod catalog;
-mod count_lookup;
-mod count_withdrawal;
 mod history;
 mod lists;
+mod lookup;
 mod memory;
-mod movable;
+pub(super) mod orders;
 mod prefetch;
-pub(super) mod ranking;
 mod read;
 mod renaming;
-mod rerouting;
-mod reversal_lookup;
 mod scope;
 mod stocktakes;
 mod store_copy;
@@ -30,16 +24,16 @@ mod usage;
 pub use archived::{Body, StoredHold};
 pub use availability::PairAvailability;
 pub use catalog::{CatalogFilter, FrozenCatalog, components_of};
-pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
 pub use history::{Fetched, History};
 pub use lists::{
     HoldCursor, HoldFilter, LetterGroupQuery, LetterGroupView, ListValidator, OrderQuery, OrderSelection,
     RowFilter, Scan, TransferFilter,
 };
+pub use lookup::count::{CountQuery, MAX_LOOKUP_MOVEMENTS};
+pub use lookup::reversal::{ReversalQuery, RowHead};
+pub use orders::rerouting::RerouteSearches;
 pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};
-pub use rerouting::RerouteSearches;
-pub use reversal_lookup::{ReversalQuery, RowHead};
 pub use scope::{OutOfScope, ScopeCheck};
 pub use stocktakes::{LineQuery, LineScan, PlannedCount};
 
@@ -54,7 +48,7 @@ use super::tables::list_index::ListIndex;
 use super::tables::monitors::Monitors;
 use super::tables::orders::Orders;
 use super::tables::registry::{DeadLetter, RegistryTable, Subscription};
-use super::tables::row_extras::RowExtras;
+use super::tables::rows::extras::RowExtras;
 use super::tables::rows::{self, Row, RowNames, Rows, spread};
 use super::tables::stocktakes::Stocktakes;
 use super::tables::timeline::Timeline;
@@ -63,7 +57,7 @@ use super::tables::undo::UndoLog;
 use crate::collections::interner::{Interner, hash_of};
 use crate::collections::slab::Slab;
 use crate::inventory::tables::catalog::Catalog;
-use crate::inventory::tables::claims::Claims;
+use crate::inventory::tables::orders::claims::Claims;
 use crate::inventory::tables::recent::RecentTable;
 use crate::version::Rules;
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};

@@ -3,26 +3,19 @@
 //! `state` owns the tables and `commands` decides how they change. The large tables keep their records in pages that are shared
 //! with snapshots. Indexes are not part of a snapshot and are rebuilt on restore.
 
-pub mod accounts;
 pub mod api_keys;
 pub mod archive_tail;
 pub mod catalog;
-pub mod catalog_revisions;
-pub mod claims;
 pub mod clock;
 pub mod digest;
-mod expiry_index;
 pub mod followed;
 pub mod groups;
-mod hold_lines;
 pub mod holds;
-pub mod letter_groups;
 pub mod list_index;
 pub mod monitors;
 pub mod orders;
 pub mod recent;
 pub mod registry;
-pub mod row_extras;
 pub mod rows;
 pub mod stocktakes;
 pub mod timeline;

@@ -3,8 +3,8 @@
 
 use super::holds::Hold;
 use super::orders::Order;
-use super::row_extras::RowExtra;
 use super::rows::Row;
+use super::rows::extras::RowExtra;
 use super::timeline::TimelineMark;
 use super::transfers::{ItemSums, Transfer};
 use crate::HoldId;

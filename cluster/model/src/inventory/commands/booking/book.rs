@@ -4,7 +4,7 @@ use super::live_row::LiveRow;
 use super::step::{Attribution, Crossing, Step};
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::row_extras::RowExtra;
+use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::undo::Undo;
 use crate::types::replies::detail::MovementExtension;

@@ -7,7 +7,7 @@ use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::RowPlace;
 use crate::inventory::tables::recent::{Memo, MergedRow, Topic};
-use crate::inventory::tables::row_extras::RowExtra;
+use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::{
     Cause, CountTime, HoldKind, MergeBalances, MovementKind, OrderEventKind, Policy, Reason, ReasonCode,

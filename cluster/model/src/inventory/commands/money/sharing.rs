@@ -4,8 +4,8 @@
 //! Holdfast has no prices. A refund without an amount is therefore priced by its recipient, up to the rest of its payment, and no
 //! amount can be promised from that payment until the recipient has said what it paid.
 
-use crate::inventory::tables::accounts::Account;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::orders::accounts::Account;
 use crate::{Amount, Currency, MAX_TOTAL, PaymentId, Refund, Refusal};
 
 /// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Inventory, MAX_EXAMINED};
-use crate::inventory::tables::letter_groups::{GroupKey, LetterGroups, Members};
 use crate::inventory::tables::registry::RegistryRecord;
+use crate::inventory::tables::registry::letter_groups::{GroupKey, LetterGroups, Members};
 use crate::{Code, DeadLetterView, ItemId, LetterKind, StoreId};
 
 /// Selects groups of dead letters. A group must meet every condition that is set.

@@ -1,7 +1,7 @@
 //! The list of orders, which is also the pick list and the list of a row's orders at risk.
 
 use super::{Inventory, MAX_EXAMINED, Scan, dated_before, owned_by, scan_by_lines};
-use crate::inventory::state::rerouting::RerouteSearches;
+use crate::inventory::state::orders::rerouting::RerouteSearches;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::list_index::{Classes, Facet, Listing, Postings, merge};
 use crate::inventory::tables::orders::Order;

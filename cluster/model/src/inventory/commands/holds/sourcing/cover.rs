@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use super::{Demand, LIVE, Offer, Plan, SHELF};
 use crate::inventory::state::Inventory;
-use crate::inventory::state::ranking::Penalty;
+use crate::inventory::state::orders::ranking::Penalty;
 use crate::{Line, Refusal, StoreId};
 
 /// The pairs that step 2 compares at a time, if the budget does not cover all.

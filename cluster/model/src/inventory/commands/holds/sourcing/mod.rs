@@ -30,7 +30,7 @@ use std::sync::Arc;
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::Inventory;
-use crate::inventory::state::ranking::Penalty;
+use crate::inventory::state::orders::ranking::Penalty;
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::rows::signed;
 use crate::{

@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use super::reversal_lookup::Stop;
+use super::reversal::Stop;
 use crate::inventory::state::{MAX_LOOKUP_MOVEMENTS, RowHead};
 use crate::types::ledger::reversal::CountWithdrawal;
 use crate::{CountTime, Movement, MovementKind, Original, Record, Seq, StatedCount};
 
 /// Returns `None` if a later count stands, so that `count` has no effect. It must be in the chain of movements that ends at `head`.
-pub(super) fn look_up<E>(
+pub(in crate::inventory::state) fn look_up<E>(
     count: &Movement,
     head: RowHead,
     is_void: bool,

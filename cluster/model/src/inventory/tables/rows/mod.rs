@@ -2,11 +2,13 @@
 //!
 //! Commands change a row's balances only by booking a movement. The ledger replay reuses the row type and its digest.
 
+pub mod extras;
+
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
+use self::extras::RowExtra;
 use super::digest::{DigestInput, DigestKind};
-use super::row_extras::RowExtra;
 use crate::collections::index::{Index, IndexBuilder};
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;

@@ -2,23 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use super::Inventory;
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::{ItemId, StoreId};
 
 /// By row slot, units of an order.
-pub(super) type Units = BTreeMap<u32, u64>;
+pub(in crate::inventory::state) type Units = BTreeMap<u32, u64>;
 
 /// The row slots and units that move together.
-pub(super) type Bundle = Vec<(u32, u64)>;
+pub(in crate::inventory::state) type Bundle = Vec<(u32, u64)>;
 
 /// The row slots of a kit's components in one store, and the units of each in one kit.
 type KitRows = Vec<(u32, u64)>;
 
 /// What ties the units of one order to their stores and to each other.
-pub(super) struct MovableUnits<'a> {
+pub(in crate::inventory::state) struct MovableUnits<'a> {
     inventory: &'a Inventory,
     /// The units that a store has picked, or packed as a substitute.
     picked: Units,
@@ -29,7 +29,12 @@ pub(super) struct MovableUnits<'a> {
 }
 
 impl<'a> MovableUnits<'a> {
-    pub(super) fn of(inventory: &'a Inventory, order: &'a Order, hold: &Hold, work: &mut usize) -> Self {
+    pub(in crate::inventory::state) fn of(
+        inventory: &'a Inventory,
+        order: &'a Order,
+        hold: &Hold,
+        work: &mut usize,
+    ) -> Self {
         let mut picked = Units::new();
         for line in &order.tagged.substitutes {
             if let Some(row) = inventory.stocked_row(&line.store, &line.item) {
@@ -51,7 +56,7 @@ impl<'a> MovableUnits<'a> {
     }
 
     /// The units that may leave `row`, with the other components of their kits. A kit with a picked component stays whole.
-    pub(super) fn bundle(&self, row: u32, open: &Units, work: &mut usize) -> Bundle {
+    pub(in crate::inventory::state) fn bundle(&self, row: u32, open: &Units, work: &mut usize) -> Bundle {
         let (mut bundle, mut pending) = (Units::new(), vec![row]);
         while let Some(next) = pending.pop() {
             let Some(&qty) = open.get(&next).filter(|_| !bundle.contains_key(&next)) else { continue };

@@ -3,12 +3,14 @@
 //! An entry keeps all its text in one allocation, because a catalog has millions. A deleted entry keeps its slot, so that a slot is
 //! the same on every member and can serve as a cursor.
 
+pub mod revisions;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::catalog_revisions::CatalogRevisions;
+use self::revisions::CatalogRevisions;
 use super::digest::{self, DigestKind};
 use crate::collections::index::Index;
 use crate::collections::paged::Paged;

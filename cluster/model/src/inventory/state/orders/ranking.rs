@@ -2,7 +2,7 @@
 
 use std::iter::Sum;
 
-use super::Inventory;
+use crate::inventory::state::Inventory;
 use crate::{GroupId, Strategy};
 
 /// The fixed-point 1. Every number up to 46 divides it, so that equal sums of small fractions tie exactly.

@@ -1,7 +1,7 @@
 //! Tells the leader which ids it must look up in the archive before it proposes a request, and gives the replica the records that
 //! it must write there.
 
-use super::Inventory;
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::Followed;
 use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Topic};
 use crate::types::commands::key::{event_id, event_key, payment_refund_id, reinstated_id, reversal_id};

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::Inventory;
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::clock::MAX_CLOCK_STEP_MS;
 use crate::inventory::tables::followed::Happening;
 use crate::inventory::tables::timeline::RowTimes;
@@ -85,7 +85,7 @@ impl Inventory {
     }
 
     /// Prepares the look-up for a count of a row that was taken at `stated`, as of `as_of_seq`.
-    pub(super) fn row_query(
+    pub(in crate::inventory::state) fn row_query(
         &self,
         store: &StoreId,
         item: &ItemId,
@@ -150,13 +150,13 @@ impl CountQuery {
     }
 
     /// Whether the row has a count that was taken after the stated time.
-    pub(super) fn is_superseded(&self) -> bool {
+    pub(in crate::inventory::state) fn is_superseded(&self) -> bool {
         let times = self.stated.zip(self.row.and_then(|row| row.times.latest_count));
         times.is_some_and(|(stated, latest)| CountTime::Stated(stated).is_before(latest, self.clock))
     }
 
     /// The row's net stock change after the stated time, or `None` if the ledger does not reach back that far.
-    pub(super) fn changed_after<E>(
+    pub(in crate::inventory::state) fn changed_after<E>(
         &self,
         read: &mut impl FnMut(Seq) -> Result<Record, E>,
     ) -> Result<Option<i64>, E> {
@@ -168,7 +168,7 @@ impl CountQuery {
     }
 
     /// The row's net stock change after a count that the ledger has.
-    pub(super) fn changed_since<E>(
+    pub(in crate::inventory::state) fn changed_since<E>(
         &self,
         count: CountTime,
         read: &mut impl FnMut(Seq) -> Result<Record, E>,

@@ -3,8 +3,9 @@
 //! Like the look-up for a late count, it reads through functions that the caller supplies, so it holds no lock and does no I/O of
 //! its own.
 
-use super::{History, Inventory, MAX_LOOKUP_MOVEMENTS, count_withdrawal};
+use super::count_withdrawal;
 use crate::inventory::state::CountQuery;
+use crate::inventory::state::{History, Inventory, MAX_LOOKUP_MOVEMENTS};
 use crate::types::ledger::reversal::{CountState, CountWithdrawal, Document};
 use crate::{
     Cause, Command, Movement, MovementKind, OrderEvent, OrderEventKind, Original, Record, ReversalLookup,
@@ -37,10 +38,10 @@ enum Wanted {
 pub struct RowHead {
     number: u64,
     version: u64,
-    pub(super) last_seq: Seq,
-    pub(super) counts: CountState,
-    pub(super) clock: (UtcMillis, i64),
-    pub(super) query: CountQuery,
+    pub(in crate::inventory::state) last_seq: Seq,
+    pub(in crate::inventory::state) counts: CountState,
+    pub(in crate::inventory::state) clock: (UtcMillis, i64),
+    pub(in crate::inventory::state) query: CountQuery,
 }
 
 impl Inventory {
@@ -96,7 +97,7 @@ impl History<'_> {
 }
 
 /// Why a look-up ends without its movements.
-pub(super) enum Stop<E> {
+pub(in crate::inventory::state) enum Stop<E> {
     OutOfReach,
     Failed(E),
 }

@@ -6,15 +6,15 @@
 
 use std::collections::BTreeMap;
 
-use super::Inventory;
 use crate::Backorder;
-use crate::inventory::tables::claims::{RowClaim, RowClaims};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
+use crate::inventory::tables::orders::claims::{RowClaim, RowClaims};
 use crate::inventory::tables::orders::{Order, RowPlace};
 
 impl Inventory {
     /// The open units of `order` for which there are no goods.
-    pub(super) fn backorders(&self, order: &Order, hold: &Hold) -> Vec<Backorder> {
+    pub(in crate::inventory::state) fn backorders(&self, order: &Order, hold: &Hold) -> Vec<Backorder> {
         if hold.reserved_lines().all(|(row, _)| self.rows.get(row).available >= 0) {
             return Vec::new();
         }
@@ -31,7 +31,12 @@ impl Inventory {
     }
 
     /// Whether a store has units of `order` left to pick, and goods for all of them. `is_wanted` selects the stores by their rows.
-    pub(super) fn can_be_picked(&self, order: &Order, hold: &Hold, is_wanted: impl Fn(u32) -> bool) -> bool {
+    pub(in crate::inventory::state) fn can_be_picked(
+        &self,
+        order: &Order,
+        hold: &Hold,
+        is_wanted: impl Fn(u32) -> bool,
+    ) -> bool {
         let mut stores: BTreeMap<u32, bool> = BTreeMap::new();
         for claim in self.claims_of(order, hold) {
             if claim.unpicked > 0 && is_wanted(claim.row) {

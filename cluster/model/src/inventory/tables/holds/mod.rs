@@ -2,17 +2,20 @@
 //!
 //! The reserve, hold, order and expiry commands change it.
 
+pub mod expiry_index;
+pub mod lines;
+
 use std::sync::{Mutex, MutexGuard};
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
+use self::expiry_index::ExpiryIndex;
+pub use self::expiry_index::HoldSortKey;
+pub use self::lines::{HoldLine, HoldLines};
 use super::clock::Clock;
 use super::digest::{self, DigestInput, DigestKind};
-use super::expiry_index::ExpiryIndex;
-pub use super::expiry_index::HoldSortKey;
-pub use super::hold_lines::{HoldLine, HoldLines};
 use super::list_index::ListIndex;
 use super::rows::RowNames;
 use crate::collections::paged::Paged;

@@ -2,6 +2,9 @@
 //!
 //! The order and expiry commands change it. Its indexes serve the paginated order lists.
 
+pub mod accounts;
+pub mod claims;
+
 use std::collections::BTreeSet;
 use std::ops::Bound;
 use std::sync::LazyLock;

@@ -58,7 +58,11 @@ impl Order {
     }
 
     /// Completes a view. A withdrawn refund leaves the lists that released programs read, or they would pay it.
-    pub(super) fn show_accounts(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
+    pub(in crate::inventory::tables) fn show_accounts(
+        &self,
+        payments: &mut [Payment],
+        shown: &mut OrderDetail,
+    ) {
         shown.tagged.withdrawn_refunds =
             shown.refunds.extract_if(.., |refund| self.is_withdrawn(refund)).collect();
         for payment in payments {

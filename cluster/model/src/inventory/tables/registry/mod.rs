@@ -2,14 +2,16 @@
 //!
 //! The registry commands change them, and the read accessors page through them.
 
+pub mod letter_groups;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use self::letter_groups::{GroupKey, LetterGroups};
 use super::digest::{self, DigestKind};
-use super::letter_groups::{GroupKey, LetterGroups};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{

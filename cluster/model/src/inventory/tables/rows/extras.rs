@@ -5,9 +5,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::digest::{DigestInput, DigestKind};
-use super::rows::{Row, RowNames};
+use super::{Row, RowNames};
 use crate::collections::paged::Paged;
+use crate::inventory::tables::digest::{DigestInput, DigestKind};
 use crate::{HoldKind, SignalBasis};
 
 /// The additional fields of one row.

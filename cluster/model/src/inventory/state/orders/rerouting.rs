@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Inventory;
 use super::movable::{MovableUnits, Units};
 use super::ranking::Penalty;
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::{GroupId, MAX_RECORDED_LINES, Rerouting, StoreId};
@@ -18,7 +18,7 @@ impl Order {
     ///
     /// A move replaces the hold, which would void the payment of an unpaid order. The list index uses this and is not rebuilt when
     /// the model version rises, so it must not depend on the rules.
-    pub(super) fn active_rerouting(&self, hold: &Hold) -> Option<&Rerouting> {
+    pub(in crate::inventory::state) fn active_rerouting(&self, hold: &Hold) -> Option<&Rerouting> {
         self.progress().rerouting.as_ref().filter(|_| {
             let picked: u128 = self.progress().picks.iter().map(|line| u128::from(line.qty.get())).sum();
             self.awaits_fulfillment()
@@ -34,11 +34,11 @@ impl Order {
 pub struct RerouteSearches {
     groups: BTreeMap<GroupId, GroupSearches>,
     /// The stores, rows and kits examined since the list last reset this.
-    pub(super) work: usize,
+    pub(in crate::inventory::state) work: usize,
     /// The work after which an order's further searches are left to the next call.
-    pub(super) max_work: Option<usize>,
+    pub(in crate::inventory::state) max_work: Option<usize>,
     /// Whether that has happened, so that the last order is undecided.
-    pub(super) is_interrupted: bool,
+    pub(in crate::inventory::state) is_interrupted: bool,
 }
 
 #[derive(Debug)]
@@ -52,7 +52,12 @@ struct GroupSearches {
 impl RerouteSearches {
     /// Whether [`Inventory::rerouted_lines`] has a result. That depends on neither the order of the stores nor earlier moves,
     /// because the first move settles it.
-    pub(super) fn would_move(&mut self, inventory: &Inventory, order: &Order, hold: &Hold) -> bool {
+    pub(in crate::inventory::state) fn would_move(
+        &mut self,
+        inventory: &Inventory,
+        order: &Order,
+        hold: &Hold,
+    ) -> bool {
         let Self { groups, work, max_work, is_interrupted } = self;
         let Some((rerouting, short)) = inventory.rows_to_leave(order, hold) else { return false };
         let GroupSearches { stores, results } = groups.entry(rerouting.group.clone()).or_insert_with(|| {
@@ -194,7 +199,7 @@ impl Inventory {
         row.shortage().saturating_sub(row.backorder_limit.get() + self.extras.get(ix).preordered)
     }
 
-    pub(super) fn store_of(&self, row: u32) -> &StoreId {
+    pub(in crate::inventory::state) fn store_of(&self, row: u32) -> &StoreId {
         self.stores.text(self.rows.get(row).store)
     }
 }

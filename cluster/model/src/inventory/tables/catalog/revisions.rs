@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::digest::{DigestInput, DigestKind};
 use crate::collections::paged::Paged;
+use crate::inventory::tables::digest::{DigestInput, DigestKind};
 
 /// By catalog slot, the number of the entry's last change, or 0 if that preceded model version 8.
 pub type RevisionPages = Paged<u64, 510>;
