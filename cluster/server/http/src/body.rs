@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 use crate::json::{decode, without_bom};
 use crate::limits::BODIES_BYTES;
-use crate::memory_budget::{BodyError, MemoryBudget, MemoryPermit};
+use crate::limits::memory_budget::{BodyError, MemoryBudget, MemoryPermit};
 use crate::response::{JSON, malformed};
 
 /// Reads a whole body. It counts against `budget` until the returned permit is dropped.

@@ -17,15 +17,15 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::{sleep, timeout};
 use tower::{Service, ServiceExt};
 
-use crate::arrival::{CloseAware, PauseDetector};
+use crate::connection::arrival::{CloseAware, PauseDetector};
+use crate::connection::fair_share::FairShare;
 use crate::connection::serve_connection;
-use crate::fair_share::FairShare;
+use crate::connection::tls_handshake::accept_tls;
+use crate::connection::write_timeout::WriteTimeout;
+use crate::limits::memory_budget::MemoryBudget;
+use crate::limits::response_budget::charge_response;
 use crate::limits::{ACCEPT_RETRY_DELAY, LISTEN_BACKLOG, Limits, RESPONSES_BYTES};
 use crate::load_shedder::LoadShedder;
-use crate::memory_budget::MemoryBudget;
-use crate::response_budget::charge_response;
-use crate::tls_handshake::accept_tls;
-use crate::write_timeout::WriteTimeout;
 
 tokio::task_local! {
     // A request extension would cost every request an allocation.

@@ -6,8 +6,8 @@ use holdfast_api::PROBLEM_JSON;
 use holdfast_tls::{Tls, server};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader};
 
+use crate::connection::write_timeout::WriteTimeout;
 use crate::response::malformed;
-use crate::write_timeout::WriteTimeout;
 
 const PLAIN_HTTP_DETAIL: &str = "this port requires TLS, but the request was plain HTTP: use an https:// URL, or give holdfast \
                                  and the services the server's CA certificate with --ca FILE or HOLDFAST_CA";

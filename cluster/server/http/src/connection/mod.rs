@@ -4,6 +4,12 @@
 //! hyper. At the first request or response that the fast path does not support, hyper takes over for the rest of the
 //! connection. A client cannot tell which of the two responded. With the fast path turned off, hyper serves the whole connection.
 
+pub mod arrival;
+pub mod fair_share;
+pub mod http1_fast_path;
+pub mod tls_handshake;
+pub mod write_timeout;
+
 use std::cell::Cell;
 use std::convert::Infallible;
 use std::future::poll_fn;
@@ -25,7 +31,6 @@ use tokio::select;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
-use crate::http1_fast_path;
 use crate::limits::{MAX_HEAD_BYTES, PIECE_BYTES};
 
 /// Serves requests until the connection ends. Once `stop` is true, the request in flight is the last.

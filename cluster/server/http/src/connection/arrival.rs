@@ -18,7 +18,7 @@ use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep};
 
-use crate::fair_share::FairShare;
+use crate::connection::fair_share::FairShare;
 use crate::limits::{PAUSE_HEARTBEAT, PAUSE_THRESHOLD};
 
 /// A request extension: the request may have arrived up to this long before it was read.

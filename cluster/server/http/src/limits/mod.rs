@@ -1,5 +1,10 @@
 //! Every bound that the server puts on the cost of its clients, with its unit and its reason.
 
+pub mod descriptors;
+pub mod memory_budget;
+pub mod rate_limit;
+pub mod response_budget;
+
 use std::time::Duration;
 
 /// The default limit on concurrent client connections, set higher than the limit on change feed subscribers. Even if every

@@ -13,7 +13,7 @@ use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem};
 use hyper::body::{Frame, SizeHint};
 
 use crate::limits::SMALL_RESPONSE_BYTES;
-use crate::memory_budget::{MemoryBudget, MemoryPermit};
+use crate::limits::memory_budget::{MemoryBudget, MemoryPermit};
 
 /// Charges a large response of known length to `budget` until it is sent, or replaces it with a 503 if it does not fit. Streams
 /// are produced as they are read and are not charged. `is_read_only` says that the request changed nothing.
