@@ -1,8 +1,8 @@
 //! Summarises the values of a column, for the cases in which its name does not say what it holds.
 
 use super::ids::is_one_of;
-use super::layout::NOT_STOCKED;
 use super::number::{NumberError, is_digits, whole};
+use super::stock::layout::NOT_STOCKED;
 
 /// The number of records that are summarised. The file is read a second time for them.
 pub const SAMPLE_RECORDS: usize = 10_000;

@@ -2,27 +2,18 @@
 //! which records are not data. `import` uses `StockReader`, `replay` uses `SaleReader`, `stocktake tally` uses `CountReader`,
 //! and `plan` uses `PastSaleReader`.
 
-mod candidates;
 mod catalog;
 mod content;
-mod count_columns;
 mod counts;
 mod header;
 mod ids;
 mod known;
-mod layout;
-mod locations;
 mod number;
-mod past_sales;
-mod plan;
-mod sale_times;
 mod sales;
-mod sales_log;
 mod source;
 mod stock;
 #[cfg(test)]
 mod tests;
-mod till;
 mod units;
 mod vocabulary;
 mod warnings;
@@ -38,11 +29,11 @@ pub use self::header::key;
 pub use self::ids::{is_total_label, similarity_key};
 pub use self::known::KnownItems;
 pub use self::number::{DecimalMark, NumberError, scaled};
-pub use self::past_sales::{PastSale, PastSaleOutcome, PastSaleReader, PastSalesArgs};
-pub use self::sale_times::SaleTime;
+pub use self::sales::past_sales::{PastSale, PastSaleOutcome, PastSaleReader, PastSalesArgs};
+pub use self::sales::sale_times::SaleTime;
+pub use self::sales::till::TillField;
 pub use self::sales::{SaleOutcome, SaleReader};
 pub use self::stock::StockReader;
-pub use self::till::TillField;
 use crate::input::FormatArgs;
 
 /// The options of `import` and `replay` that say how to read the input file.

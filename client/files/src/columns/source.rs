@@ -17,9 +17,9 @@ use super::ids::{
     text_formula,
 };
 use super::known::KnownItems;
-use super::layout::Layout;
 use super::number::{DecimalMark, NumberError, proven_mark, scaled};
-use super::plan::StoreSource;
+use super::stock::layout::Layout;
+use super::stock::plan::StoreSource;
 use super::warnings::{Warnings, quoted};
 use crate::FileError;
 use crate::cell_text::unescape;

@@ -6,7 +6,7 @@ use holdfast_sdk::model::UtcMillis;
 use proptest::prelude::*;
 
 use super::record::{Head, InTransit, Mark, Position, Promises, ResetReason, Row, RowDetail, decode, encode};
-use super::released::{change, checksum};
+use super::storage::released::{change, checksum};
 
 /// The number of bytes that decoding may allocate per byte of a stored record.
 const FACTOR: u64 = 8;

@@ -11,15 +11,15 @@ use std::sync::atomic::Ordering;
 use holdfast_sdk::model::{ItemId, RowFilter, StoreId, SubscriptionId};
 use parking_lot::{Mutex, RwLock};
 
-use super::database::{Database, Table};
-use super::directory::Directory;
 use super::error::ViewError;
-use super::journal::Journal;
 use super::outbox::{Block, StoreOutbox};
 use super::packed::PackedRow;
 use super::record::{Entry, Head, Mark, Position, Row};
-use super::released;
 use super::state::{Change, State};
+use super::storage::database::{Database, Table};
+use super::storage::directory::Directory;
+use super::storage::journal::Journal;
+use super::storage::released;
 
 /// The number of rows that a filtered page examines. The writer waits while a page is read.
 const MAX_EXAMINED_ROWS: usize = 20_000;

@@ -6,25 +6,21 @@
 
 mod availability;
 mod changes;
-mod database;
 #[cfg(test)]
 mod detail_tests;
-mod directory;
 mod error;
 #[cfg(test)]
 mod fuzz;
 mod generation;
 mod items;
-mod journal;
 mod outbox;
 mod packed;
 mod record;
-mod released;
 mod rows;
 mod state;
+mod storage;
 #[cfg(test)]
 mod storage_tests;
-mod sweep;
 #[cfg(test)]
 mod tests;
 mod write;
@@ -43,7 +39,7 @@ pub use record::{
 };
 pub use write::{FeedRecord, Incoming, SnapshotRow};
 
-use directory::Directory;
+use storage::directory::Directory;
 
 /// The name of a view's directory is this prefix followed by its generation number.
 const PREFIX: &str = "view-";

@@ -6,8 +6,9 @@ use std::fs;
 use holdfast_sdk::model::{ItemId, StoreId};
 use tempfile::TempDir;
 
-use super::database::FILE_NAME;
 use super::record::encode;
+use super::storage::database::FILE_NAME;
+use super::storage::released;
 use super::tests::{OUTBOX, all, entries, epoch, movement, row, sales, store, subscription, view_at};
 use super::*;
 use crate::config::Outbox;

@@ -4,6 +4,7 @@ use holdfast_api::{Epoch, Movement};
 use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId};
 use tempfile::TempDir;
 
+use super::storage::database;
 use super::*;
 use crate::config::Outbox;
 

@@ -1,7 +1,7 @@
 //! Finds the columns that hold names, barcodes and components. They are optional, so a doubt about one never refuses a file.
 
 use crate::columns::header::{Field, Header, is_listed};
-use crate::columns::layout::Layout;
+use crate::columns::stock::layout::Layout;
 use crate::columns::words::{
     BARCODE, BARCODE_ES_PT, CASE_CODES, CASE_QTY, CODE_QTY, COMPONENT_QTY, COMPONENTS, NAMES, OTHER_BARCODES,
 };

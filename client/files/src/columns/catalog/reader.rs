@@ -7,10 +7,10 @@ use super::barcodes::{self, Barcode};
 use super::{CatalogColumns, CatalogLine};
 use crate::cell_text::unquote_padded;
 use crate::columns::ids::{SPREADSHEET_ERRORS, is_one_of, is_placeholder, product_code};
-use crate::columns::layout::Layout;
 use crate::columns::number::{DecimalMark, is_digits, scaled};
-use crate::columns::plan::Plan;
 use crate::columns::source::Source;
+use crate::columns::stock::layout::Layout;
+use crate::columns::stock::plan::Plan;
 use crate::columns::warnings::quoted;
 use crate::input::{CellKind, UNCALCULATED};
 

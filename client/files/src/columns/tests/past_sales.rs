@@ -3,6 +3,7 @@
 use holdfast_api::time::rfc3339;
 
 use super::*;
+use crate::columns::stock::layout;
 
 #[derive(Parser)]
 struct SalesFlags {

@@ -1,5 +1,11 @@
 //! Reads the rows of a stock file for `import`.
 
+pub mod candidates;
+pub mod layout;
+pub mod locations;
+pub mod plan;
+pub mod sales_log;
+
 use std::collections::HashMap;
 use std::path::Path;
 
@@ -7,13 +13,13 @@ use holdfast_model::{ItemId, StoreId, Unit};
 use indicatif::ProgressBar;
 use serde_json::Value;
 
-use super::candidates::{is_catalog_header, is_header};
+use self::candidates::{is_catalog_header, is_header};
+use self::layout::{COMPOSITE, Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
+use self::plan::{Plan, StoreSource, Uncarried};
+use self::sales_log::SalesLogCheck;
 use super::catalog::CatalogReader;
 use super::header::{Field, Header, key};
 use super::ids::{is_one_of, product_code};
-use super::layout::{COMPOSITE, Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
-use super::plan::{Plan, StoreSource, Uncarried};
-use super::sales_log::SalesLogCheck;
 use super::source::{Mapping, REPEATED_HEADER, Source, TOTAL_ROW};
 use super::units::{self, FirstUnits};
 use super::warnings::quoted;

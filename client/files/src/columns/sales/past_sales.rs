@@ -8,16 +8,16 @@ use indicatif::ProgressBar;
 use jiff::tz::TimeZone;
 use serde_json::Value;
 
-use super::header::{ColumnChoice, Field, Header, STORE_NAMES};
-use super::layout::{Layout, UNTRACKED};
-use super::number::DecimalMark;
-use super::plan::StoreSource;
 use super::sale_times::{DATE, SaleTime, SaleTimes, TIME, TimeColumns};
-use super::sales::{ITEM, QUANTITY};
-use super::source::{Mapping, Source, TOTAL_ROW};
-use super::warnings::quoted;
-use super::words::{BARCODE, BARCODE_ES_PT, LINE_STATE, REFERENCE, REFERENCE_ES_PT};
-use super::{ImportArgs, KnownItems, StockArgs, units};
+use super::{ITEM, QUANTITY};
+use crate::columns::header::{ColumnChoice, Field, Header, STORE_NAMES};
+use crate::columns::number::DecimalMark;
+use crate::columns::source::{Mapping, Source, TOTAL_ROW};
+use crate::columns::stock::layout::{Layout, UNTRACKED};
+use crate::columns::stock::plan::StoreSource;
+use crate::columns::warnings::quoted;
+use crate::columns::words::{BARCODE, BARCODE_ES_PT, LINE_STATE, REFERENCE, REFERENCE_ES_PT};
+use crate::columns::{ImportArgs, KnownItems, StockArgs, units};
 use crate::input::FormatArgs;
 use crate::{FileError, TimeReader};
 

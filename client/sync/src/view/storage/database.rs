@@ -9,8 +9,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use zstd::bulk::{Compressor, Decompressor};
 
-use super::error::ViewError;
-use super::record;
+use crate::view::error::ViewError;
+use crate::view::record;
 
 /// The database's name in the view's directory. The names of SQLite's other files start with it.
 pub const FILE_NAME: &str = "view.db";

@@ -1,5 +1,7 @@
 //! Reads the lines of a count sheet for `stocktake tally`.
 
+pub mod count_columns;
+
 use std::path::Path;
 
 use clap::Args;
@@ -7,12 +9,12 @@ use holdfast_model::{Code, Identified, ItemId, ItemRef, PerScan, Place, StoreId}
 use indicatif::ProgressBar;
 use serde_json::Value;
 
+use self::count_columns::{CountColumns, is_header, match_columns};
 use super::catalog::read_code;
-use super::count_columns::{CountColumns, is_header, match_columns};
 use super::header::{ColumnChoice, Field};
-use super::layout::UNTRACKED;
 use super::number::DecimalMark;
 use super::source::{Source, TOTAL_ROW};
+use super::stock::layout::UNTRACKED;
 use super::warnings::quoted;
 use super::{ImportArgs, KnownItems, StockArgs, units};
 use crate::FileError;

@@ -2,17 +2,17 @@
 
 use holdfast_model::StoreId;
 
-use super::StockArgs;
 use super::candidates;
-use super::catalog::CatalogColumns;
-use super::content::Sampler;
-use super::header::{Field, Header, Names, STORE_NAMES};
 use super::layout::{Condition, Layout, RuleByKeys};
 use super::locations::{Locations, positions};
-use super::units;
-use super::vocabulary::{Likelihood, is_attribute, likelihood};
-use super::warnings::quoted;
-use super::words::{AVAILABLE, CASES, ON_HAND, PIECES_ES_PT, QUANTITY, SKU, SKU_ES_PT, STOCK};
+use crate::columns::StockArgs;
+use crate::columns::catalog::CatalogColumns;
+use crate::columns::content::Sampler;
+use crate::columns::header::{Field, Header, Names, STORE_NAMES};
+use crate::columns::units;
+use crate::columns::vocabulary::{Likelihood, is_attribute, likelihood};
+use crate::columns::warnings::quoted;
+use crate::columns::words::{AVAILABLE, CASES, ON_HAND, PIECES_ES_PT, QUANTITY, SKU, SKU_ES_PT, STOCK};
 
 const SAFETY_STOCK: Names =
     Names { field: Field::SafetyStock, exact: "safetyStock", tiers: &[&["safetystock"]] };

@@ -5,20 +5,21 @@ use std::ops::ControlFlow;
 
 use jiff::civil::Date;
 
-use super::header::{Header, STORE_NAMES, is_listed};
+use super::candidates;
 use super::layout::Layout;
-use super::past_sales::item_candidates;
-use super::sale_times::{DATE, TIME, TimeColumns, with_iso_date};
-use super::sales::QUANTITY;
-use super::source::{Source, text_of};
-use super::warnings::quoted;
-use super::words::{
+use crate::FileError;
+use crate::columns::header::{Header, STORE_NAMES, is_listed};
+use crate::columns::sales::QUANTITY;
+use crate::columns::sales::past_sales::item_candidates;
+use crate::columns::sales::sale_times::{DATE, TIME, TimeColumns, with_iso_date};
+use crate::columns::source::{Source, text_of};
+use crate::columns::vocabulary;
+use crate::columns::warnings::quoted;
+use crate::columns::words::{
     AVAILABLE, AVAILABLE_ES_PT, COUNTED, COUNTED_ES_PT, IN_STOCK_ES_PT, LOT_WORDS, ON_HAND, OTHER_SOLD,
     PLACE, PLACE_ES_PT, RECEIPT, RECEIPT_ES_PT, RECEIPT_ID, SALE_DATE, SOLD, SOLD_ES_PT, STOCK, STOCK_ES_PT,
     TILL_RECEIPT,
 };
-use super::{candidates, vocabulary};
-use crate::FileError;
 use crate::input::Record;
 
 /// The names of quantities that cannot be sales.

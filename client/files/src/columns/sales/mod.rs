@@ -1,5 +1,9 @@
 //! Reads the lines of a basket file for `replay`.
 
+pub mod past_sales;
+pub mod sale_times;
+pub mod till;
+
 use std::path::Path;
 
 use holdfast_api::LineBody;
@@ -9,9 +13,9 @@ use serde_json::Value;
 
 use super::StockArgs;
 use super::header::{Field, Header, Names, STORE_NAMES};
-use super::layout::Layout;
-use super::plan::StoreSource;
 use super::source::{Mapping, Source};
+use super::stock::layout::Layout;
+use super::stock::plan::StoreSource;
 use super::words::{
     self, BARCODE, BARCODE_ES_PT, OTHER_SOLD, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY_ES_PT, RECEIPT,
     RECEIPT_ES_PT, RECEIPT_ID, SKU, SKU_ES_PT, SOLD, SOLD_ES_PT,

@@ -4,11 +4,11 @@ use std::collections::HashSet;
 
 use holdfast_model::StoreId;
 
-use super::content::Sampler;
-use super::header::{Header, is_listed, key};
 use super::layout::Layout;
-use super::vocabulary::{is_attribute, is_place_or_attribute};
-use super::warnings::quoted;
+use crate::columns::content::Sampler;
+use crate::columns::header::{Header, is_listed, key};
+use crate::columns::vocabulary::{is_attribute, is_place_or_attribute};
+use crate::columns::warnings::quoted;
 
 /// The columns of Shopify's export with one column per location that are not locations, apart from the options.
 const SHOPIFY_DETAILS: &str = "handle title sku hscode coo barcode binname";

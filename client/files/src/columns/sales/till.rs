@@ -1,7 +1,7 @@
 //! Finds the columns of a till's export for the store agent, where a source's settings do not name them.
 
-use super::header::Header;
-use super::words::{
+use crate::columns::header::Header;
+use crate::columns::words::{
     BARCODE, BARCODE_ES_PT, DATE_OR_TIME, PIECES_ES_PT, QUANTITY, QUANTITY_ES_PT, SKU, SKU_ES_PT, SOLD,
     SOLD_ES_PT, TIMESTAMP,
 };

@@ -1,12 +1,12 @@
 //! Decides which columns of a stock file hold the store, the item and the quantity. `--column` decides first, then the layout.
 //! Without either, two plausible columns for a field are an error.
 
-use super::catalog::CatalogColumns;
-use super::content::Sampler;
-use super::header::{Field, Header, Names, STORE_NAMES, is_listed};
 use super::layout::Layout;
-use super::vocabulary::{Likelihood, likelihood};
-use super::words::{
+use crate::columns::catalog::CatalogColumns;
+use crate::columns::content::Sampler;
+use crate::columns::header::{Field, Header, Names, STORE_NAMES, is_listed};
+use crate::columns::vocabulary::{Likelihood, likelihood};
+use crate::columns::words::{
     AVAILABLE, AVAILABLE_ES_PT, BARCODE, BARCODE_ES_PT, IN_STOCK_ES_PT, KIT, ON_HAND, PIECES_ES_PT, PRODUCT,
     PRODUCT_ES_PT, QUANTITY, QUANTITY_ES_PT, RECORD_ID, REFERENCE, REFERENCE_ES_PT, SHOP, SITE, SKU,
     SKU_ES_PT, STOCK, STOCK_ES_PT, STORE_NAME, VAGUE_QUANTITY,

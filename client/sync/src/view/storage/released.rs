@@ -19,12 +19,12 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use super::database::FILE_NAME;
 use super::directory::{Directory, LOCK_NAME, retry_while_blocked};
-use super::error::ViewError;
-use super::generation::Generation;
-use super::outbox::StoreOutbox;
-use super::packed::PackedRow;
-use super::record::{Entry, Head, Mark, decode};
-use super::state::Change;
+use crate::view::error::ViewError;
+use crate::view::generation::Generation;
+use crate::view::outbox::StoreOutbox;
+use crate::view::packed::PackedRow;
+use crate::view::record::{Entry, Head, Mark, decode};
+use crate::view::state::Change;
 
 /// The file that identifies a sled database. Deleting it commits the conversion, and a crash before that starts it again.
 const SLED_CONFIG: &str = "conf";

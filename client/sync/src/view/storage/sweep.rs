@@ -4,8 +4,8 @@
 use holdfast_sdk::model::{ItemId, StoreId};
 use serde::{Deserialize, Serialize};
 
-use super::outbox::BLOCK_ENTRIES;
-use super::state::{Change, State};
+use crate::view::outbox::BLOCK_ENTRIES;
+use crate::view::state::{Change, State};
 
 /// The number of rows or outbox entries that one step copies. Readers wait for a step.
 pub const STEP: usize = if cfg!(test) { BLOCK_ENTRIES } else { 2048 };

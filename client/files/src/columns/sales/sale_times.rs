@@ -6,11 +6,11 @@ use holdfast_model::UtcMillis;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
-use super::header::{Field, Header, Names};
-use super::number::is_digits;
-use super::source::{Source, text_of};
-use super::warnings::quoted;
-use super::words::{self, DOCUMENT_DATE, SALE_DATE, TIMESTAMP, VAGUE_DATE};
+use crate::columns::header::{Field, Header, Names};
+use crate::columns::number::is_digits;
+use crate::columns::source::{Source, text_of};
+use crate::columns::warnings::quoted;
+use crate::columns::words::{self, DOCUMENT_DATE, SALE_DATE, TIMESTAMP, VAGUE_DATE};
 use crate::input::{CellKind, Record};
 use crate::{FileError, TimeReader};
 

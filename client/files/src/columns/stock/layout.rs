@@ -1,8 +1,8 @@
 //! Recognises the product that wrote a stock file from its header, and states how that product's files are read.
 
-use super::header::Header;
 use super::locations::Locations;
-use super::words::{AVAILABLE, ON_HAND, QUANTITY, SHOP, SITE, STOCK, VAGUE_QUANTITY};
+use crate::columns::header::Header;
+use crate::columns::words::{AVAILABLE, ON_HAND, QUANTITY, SHOP, SITE, STOCK, VAGUE_QUANTITY};
 
 /// The label of records that stand for a group of variants.
 pub const PARENT: &str = "parent product";

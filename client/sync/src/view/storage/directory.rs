@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use super::error::ViewError;
+use crate::view::error::ViewError;
 
 /// The name of the file that is locked.
 pub const LOCK_NAME: &str = "lock";

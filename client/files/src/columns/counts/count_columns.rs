@@ -1,14 +1,14 @@
 //! Decides which columns of a count sheet are read.
 
-use super::header::{Field, Header, Names, is_listed};
-use super::layout::Layout;
-use super::source::{Mapping, Source};
-use super::words::{
+use crate::FileError;
+use crate::columns::header::{Field, Header, Names, is_listed};
+use crate::columns::source::{Mapping, Source};
+use crate::columns::stock::layout::Layout;
+use crate::columns::words::{
     self, BARCODE, BARCODE_ES_PT, CASES, COUNTED, COUNTED_ES_PT, ORDINALS, PIECES_ES_PT, PLACE_ES_PT,
     PRODUCT, PRODUCT_ES_PT, QUANTITY_ES_PT, RECOUNT, REFERENCE_ES_PT, SHOP, SHOP_ES_PT, SKU, SKU_ES_PT,
 };
-use super::{units, vocabulary};
-use crate::FileError;
+use crate::columns::{units, vocabulary};
 
 /// Unlike in a stock file, a location is a place within the store.
 const STORE: Names =

@@ -7,11 +7,11 @@ use parking_lot::{RwLock, RwLockWriteGuard};
 use serde::{Deserialize, Serialize};
 
 use super::database::{Database, Table};
-use super::error::ViewError;
-use super::outbox::{BLOCK_ENTRIES, BlockWrite};
-use super::record::Mark;
-use super::state::{Change, State, Unsaved};
 use super::sweep::{STEP, Sweep};
+use crate::view::error::ViewError;
+use crate::view::outbox::{BLOCK_ENTRIES, BlockWrite};
+use crate::view::record::Mark;
+use crate::view::state::{Change, State, Unsaved};
 
 /// The key of the only manifest.
 const MANIFEST: u64 = 0;
