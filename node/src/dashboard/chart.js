@@ -1,7 +1,7 @@
 // A row's history as a drawing: what was available and what was on hand, by time.
 
 import { clock, h, number, s } from "./dom.js";
-import { kindLabel, quantityLabel } from "./operator-movements.js";
+import { kindLabel, quantityLabel } from "./operator/operator-movements.js";
 
 const HEIGHT = 184;
 const MARGIN = { left: 46, right: 10, top: 10, bottom: 22 };

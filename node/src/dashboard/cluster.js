@@ -3,8 +3,8 @@
 import { leadButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, bytes, count, failure, fill, h, note, number, s, short } from "./dom.js";
-import { openList } from "./operator-attention.js";
-import { hasFailure, lacksQuorum } from "./operator-health.js";
+import { openList } from "./operator/operator-attention.js";
+import { hasFailure, lacksQuorum } from "./operator/operator-health.js";
 
 /** Between two looks at the members, in milliseconds. */
 const EVERY_MS = 1000;

@@ -2,7 +2,7 @@
 
 import { ask } from "./api.js";
 import { byId, clock, failure, fill, h, note, number, rowButton, tail } from "./dom.js";
-import { kindLabel, quantityLabel } from "./operator-movements.js";
+import { kindLabel, quantityLabel } from "./operator/operator-movements.js";
 import { follow } from "./stream.js";
 
 /** Records that are shown. */

@@ -15,7 +15,7 @@ function read(name) {
   }
 }
 
-/** @typedef {{ secret: string, code: string, caller: import("./store-api.js").Caller, isRevoked?: boolean }} Device */
+/** @typedef {{ secret: string, code: string, caller: import("../../../client/web/store/data/store-api.js").Caller, isRevoked?: boolean }} Device */
 
 /** @returns {Device | null} This browser's enrolment. */
 export function device() {

@@ -3,10 +3,10 @@
 import { requeueButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, short, span, tail } from "./dom.js";
-import { startAttention } from "./operator-attention.js";
-import { startReport } from "./operator-report.js";
-import { startDevices } from "./operator-devices.js";
-import { STORES_PATH, storeLink, withAllStores } from "./operator-stores.js";
+import { startAttention } from "./operator/operator-attention.js";
+import { startReport } from "./operator/operator-report.js";
+import { startDevices } from "./operator/operator-devices.js";
+import { STORES_PATH, storeLink, withAllStores } from "./operator/operator-stores.js";
 
 /** Lines in a list. */
 const LINES = 7;

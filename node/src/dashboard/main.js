@@ -5,17 +5,17 @@ import { byId } from "./dom.js";
 import { closeFeed, startFeed } from "./feed.js";
 import { forgotten, isRevoked, key } from "./key.js";
 import { startLists } from "./lists.js";
-import { text } from "./messages-session.js";
-import { startHealth } from "./operator-health.js";
-import { startHeartbeats } from "./operator-heartbeats.js";
-import { startLookup } from "./operator-lookup.js";
+import { text } from "../../../client/web/shared/messages/messages-session.js";
+import { startHealth } from "./operator/operator-health.js";
+import { startHeartbeats } from "./operator/operator-heartbeats.js";
+import { startLookup } from "./operator/operator-lookup.js";
 import { startRow } from "./row.js";
 import { startSession } from "./session.js";
-import { eraseCopies } from "./store-copy.js";
-import { codeInAddress, enrol, showRevoked, showWelcome } from "./store-enrolment.js";
-import { callerOrLastKnown, isInstalled } from "./store-install.js";
-import { addressNamesStoreView, isStoreView } from "./store-route.js";
-import { startStoreView } from "./store-view.js";
+import { eraseCopies } from "../../../client/web/store/data/store-copy.js";
+import { codeInAddress, enrol, showRevoked, showWelcome } from "../../../client/web/store/app/store-enrolment.js";
+import { callerOrLastKnown, isInstalled } from "../../../client/web/store/app/store-install.js";
+import { addressNamesStoreView, isStoreView } from "../../../client/web/store/store-route.js";
+import { startStoreView } from "../../../client/web/store/store-view.js";
 import { startTheme } from "./theme.js";
 
 let hasFeed = false;
@@ -35,7 +35,7 @@ function start() {
   else callerOrLastKnown(caller).then(startView);
 }
 
-/** @param {import("./store-api.js").Caller | null} known Null if nobody is signed in. */
+/** @param {import("../../../client/web/store/data/store-api.js").Caller | null} known Null if nobody is signed in. */
 function startView(known) {
   if (isStoreView(known)) startStoreView(known);
   else if (key() === null && isInstalled()) showWelcome();
@@ -43,7 +43,7 @@ function startView(known) {
   else startClusterView(known);
 }
 
-/** @param {import("./store-api.js").Caller | null} known */
+/** @param {import("../../../client/web/store/data/store-api.js").Caller | null} known */
 function startClusterView(known) {
   // This listener is the first, so that no panel rewrites the address before the reload.
   addEventListener("hashchange", (event) => {

@@ -5,8 +5,8 @@ import { ask, rowPath } from "./api.js";
 import { chart } from "./chart.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, span, tail } from "./dom.js";
 import { kind } from "./feed.js";
-import { quantityLabel } from "./operator-movements.js";
-import { moreRows } from "./operator-paging.js";
+import { quantityLabel } from "./operator/operator-movements.js";
+import { moreRows } from "./operator/operator-paging.js";
 
 /** Between two looks at the row that is shown, in milliseconds. */
 const EVERY_MS = 3000;

@@ -3,11 +3,11 @@
 import { Failed, ask } from "./api.js";
 import { openDialog } from "./dialog.js";
 import { byId } from "./dom.js";
-import { errorText } from "./errors.js";
+import { errorText } from "../../../client/web/shared/errors.js";
 import { forget, forgotten, isDevice, keep, key, markRevoked } from "./key.js";
-import { text } from "./messages-session.js";
-import { enrolmentCode, openEnrolment } from "./store-enrolment.js";
-import { attemptInFlight } from "./store-outbox.js";
+import { text } from "../../../client/web/shared/messages/messages-session.js";
+import { enrolmentCode, openEnrolment } from "../../../client/web/store/app/store-enrolment.js";
+import { attemptInFlight } from "../../../client/web/store/data/store-outbox.js";
 
 /** Between two attempts to learn who one is, in milliseconds. */
 const AGAIN_MS = 2000;

@@ -1,6 +1,6 @@
 // The theme: the system's, unless another one is chosen and remembered.
 
-import { themes } from "./messages-session.js";
+import { themes } from "../../../client/web/shared/messages/messages-session.js";
 
 const CHOICES = ["system", "light", "dark"];
 const KEY = "holdfast-theme";

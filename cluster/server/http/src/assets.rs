@@ -12,15 +12,6 @@ use crate::response::with_body;
 
 /// The content type of a page.
 pub const HTML: &str = "text/html; charset=utf-8";
-/// The content type of a style sheet.
-pub const CSS: &str = "text/css; charset=utf-8";
-/// The content type of a script.
-pub const JS: &str = "text/javascript; charset=utf-8";
-/// The content type of a drawing.
-pub const SVG: &str = "image/svg+xml";
-
-/// An asset, as name, content type and content.
-pub type File = (&'static str, &'static str, &'static [u8]);
 
 /// Identifies a build's page and assets. It is the entity tag of each.
 pub fn version_of(contents: impl Hash) -> String {

@@ -1,8 +1,8 @@
 // @ts-check
 // The panel of what needs an operator's attention: a number for each list of `operator-worklists.js`, which opens that list.
 
-import { ask } from "./api.js";
-import { byId, count, failure, fill, h, note, number } from "./dom.js";
+import { ask } from "../api.js";
+import { byId, count, failure, fill, h, note, number } from "../dom.js";
 import { PagedTable } from "./operator-table.js";
 import { WORKLISTS } from "./operator-worklists.js";
 

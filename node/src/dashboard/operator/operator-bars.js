@@ -1,7 +1,7 @@
 // @ts-check
 // A bar chart with one bar for each day.
 
-import { h, number, s } from "./dom.js";
+import { h, number, s } from "../dom.js";
 
 const HEIGHT = 100;
 

@@ -1,15 +1,15 @@
 // @ts-check
 // The panel in which an admin enrols, lists and revokes the devices of store staff.
 
-import { ask } from "./api.js";
-import { openDialog } from "./dialog.js";
-import { byId, failure, fill, h, note } from "./dom.js";
-import { key } from "./key.js";
+import { ask } from "../api.js";
+import { openDialog } from "../dialog.js";
+import { byId, failure, fill, h, note } from "../dom.js";
+import { key } from "../key.js";
+import { mayAdminister, openWord } from "../session.js";
 import { enrolmentCard } from "./operator-enrolment.js";
 import { storeLink } from "./operator-stores.js";
 import { PagedTable } from "./operator-table.js";
 import { time } from "./operator-time.js";
-import { mayAdminister, openWord } from "./session.js";
 
 /** @typedef {{ name: string, roles: string[], limitedRoles?: string[], stores: string[] | null, at: string }} ApiKey */
 /** @typedef {{ name: string, storeId: string, expiresAt: string, expired: boolean }} Pending */

@@ -1,9 +1,9 @@
 // @ts-check
 // The card with an enrolment's QR code and link, which `operator-devices.js` shows until the code is used or expires.
 
-import { h, s } from "./dom.js";
+import { h, s } from "../dom.js";
+import { encode } from "../vendor/uqr.js";
 import { time } from "./operator-time.js";
-import { encode } from "./uqr.js";
 
 /** @typedef {{ name: string, storeId: string, code: string, expiresAt: string }} Enrolment */
 

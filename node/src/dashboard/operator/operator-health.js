@@ -1,8 +1,8 @@
 // @ts-check
 // The panel of the health checks' findings, as `holdfast doctor` prints them.
 
-import { poll } from "./api.js";
-import { byId, failure, fill, h, note } from "./dom.js";
+import { poll } from "../api.js";
+import { byId, failure, fill, h, note } from "../dom.js";
 
 /**
  * @typedef {object} Finding

@@ -1,8 +1,8 @@
 // @ts-check
 // The panel of the stores that send heartbeats. It reads the node's own state, so it needs no sync service.
 
-import { poll } from "./api.js";
-import { byId, count, failure, fill, h, note, number } from "./dom.js";
+import { poll } from "../api.js";
+import { byId, count, failure, fill, h, note, number } from "../dom.js";
 import { openList } from "./operator-attention.js";
 import { storeLink, withAllStores } from "./operator-stores.js";
 import { time } from "./operator-time.js";

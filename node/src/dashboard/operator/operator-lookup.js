@@ -1,7 +1,7 @@
 // @ts-check
 // The panel in which an operator looks up an order, a hold or a transfer by id or reference.
 
-import { byId, count, fill, h, note, number } from "./dom.js";
+import { byId, count, fill, h, note, number } from "../dom.js";
 import { keyOf, recordCard } from "./operator-records.js";
 import { MAX_MATCHES, search, searchLedger } from "./operator-search.js";
 

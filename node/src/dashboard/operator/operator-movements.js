@@ -1,7 +1,7 @@
 // @ts-check
 // The wording of a ledger record's kind and quantity, for the cluster view's feed, row history and chart.
 
-import { number } from "./dom.js";
+import { number } from "../dom.js";
 
 /** @typedef {{ kind: string, reversedKind?: string, alreadyCounted?: boolean, reasonCode?: string, bookEntry?: boolean }} LedgerRecord */
 

@@ -1,8 +1,8 @@
 // @ts-check
 // The names of items, which are read from the catalog as the operator's panels need them.
 
-import { ask } from "./api.js";
-import { h } from "./dom.js";
+import { ask } from "../api.js";
+import { h } from "../dom.js";
 
 /** How long a name, or the lack of one, is cached. */
 const CACHE_MS = 5 * 60_000;

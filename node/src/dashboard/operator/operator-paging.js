@@ -1,8 +1,8 @@
 // @ts-check
 // The button that appends the next page to the operator's list of rows.
 
-import { ask } from "./api.js";
-import { h } from "./dom.js";
+import { ask } from "../api.js";
+import { h } from "../dom.js";
 
 /**
  * @param {string} path The list's path and query, without a cursor.

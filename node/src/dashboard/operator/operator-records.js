@@ -1,7 +1,7 @@
 // @ts-check
 // Renders an order, a hold, a transfer or a movement that `operator-search.js` has found.
 
-import { h, number, rowButton } from "./dom.js";
+import { h, number, rowButton } from "../dom.js";
 import { kindLabel, quantityLabel } from "./operator-movements.js";
 import { itemName } from "./operator-names.js";
 

@@ -1,8 +1,8 @@
 // @ts-check
 // The panel of promises kept and broken, count accuracy and losses, from `GET /report`.
 
-import { ask, Failed } from "./api.js";
-import { byId, fill, h, note, number } from "./dom.js";
+import { Failed, ask } from "../api.js";
+import { byId, fill, h, note, number } from "../dom.js";
 import { dayChart } from "./operator-bars.js";
 import { PagedTable } from "./operator-table.js";
 

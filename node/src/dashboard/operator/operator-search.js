@@ -1,7 +1,7 @@
 // @ts-check
 // Finds orders, holds and transfers by id or reference. `operator-lookup.js` shows the results.
 
-import { ask } from "./api.js";
+import { ask } from "../api.js";
 
 /** @typedef {import("./operator-records.js").Found} Found */
 /** @typedef {import("./operator-records.js").Movement} Movement */

@@ -1,8 +1,8 @@
 // @ts-check
 // Reads the pages of a store list that follow the first, and links each store to its store view.
 
-import { ask } from "./api.js";
-import { h } from "./dom.js";
+import { ask } from "../api.js";
+import { h } from "../dom.js";
 
 /** The first page of the store list. Its size is the largest that the sync service allows. */
 export const STORES_PATH = "/stores?limit=10000";

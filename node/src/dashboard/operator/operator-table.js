@@ -1,7 +1,7 @@
 // @ts-check
 // A table that shows a list of records one page at a time.
 
-import { fill, h, number } from "./dom.js";
+import { fill, h, number } from "../dom.js";
 
 const PAGE_SIZE = 25;
 

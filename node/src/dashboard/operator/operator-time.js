@@ -1,7 +1,7 @@
 // @ts-check
 // Times in the operator's panels, in the browser's time zone.
 
-import { h, span } from "./dom.js";
+import { h, span } from "../dom.js";
 
 const TIME = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium" });
 

@@ -1,7 +1,7 @@
 // @ts-check
 // What each list of `operator-attention.js` reads, how it is sorted, and which columns it has.
 
-import { h, number, rowButton } from "./dom.js";
+import { h, number, rowButton } from "../dom.js";
 import { openRecord } from "./operator-lookup.js";
 import { itemName } from "./operator-names.js";
 import { storeLink } from "./operator-stores.js";

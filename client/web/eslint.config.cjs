@@ -1,0 +1,13 @@
+// CommonJS, because `require` honours NODE_PATH: scripts/lint-dashboard installs the packages under target/.
+// The script runs ESLint in the repository's root, to which these patterns are relative.
+const js = require("@eslint/js");
+const globals = require("globals");
+
+module.exports = [
+  js.configs.recommended,
+  {
+    languageOptions: { globals: globals.browser },
+    rules: { eqeqeq: "error", "no-shadow": "error", "no-var": "error", "prefer-const": "error" },
+  },
+  { files: ["**/store-worker.js"], languageOptions: { globals: globals.serviceworker } },
+];

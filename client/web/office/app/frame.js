@@ -1,0 +1,90 @@
+// @ts-check
+// What surrounds every screen: the navigation, the search box and the viewer's menu.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { startTheme } from "../../../../node/src/dashboard/theme.js";
+import { button, icon, languageSwitch, userText } from "../../shared/components.js";
+import { language } from "../../shared/locale.js";
+import { text as sessionText } from "../../shared/messages/messages-session.js";
+import { text as viewText } from "../../shared/messages/messages-view.js";
+import { toast } from "../../shared/store-toast.js";
+import { signOut } from "../data/credential.js";
+import { may, settings, viewer } from "../data/viewer.js";
+import { text } from "../messages/messages-office.js";
+import { go, url } from "./router.js";
+
+/** @returns {[path: string, icon: import("../../shared/components.js").IconName, label: string, isShown?: boolean][]} */
+const sections = () => [
+  ["/", "home", text.home()],
+  ["/attention", "alert", text.attention()],
+  ["/items", "stock", text.items()],
+  ["/stores", "store", text.stores()],
+  ["/orders", "pick", text.orders()],
+  ["/transfers", "transfer", text.transfers()],
+  ["/stocktakes", "count", text.stocktakes()],
+  ["/upload", "upload", text.upload(), may.stock()],
+  ["/plan", "plan", text.planning()],
+  ["/reports", "report", text.reports()],
+  ["/activity", "person", text.activity()],
+];
+
+export const brand = () => [h("img", { src: "/assets/icon.svg", alt: "", width: 28, height: 28 }), h("b", {}, "Holdfast")];
+
+/** Returns the element that the screens fill. */
+export function showFrame() {
+  const main = h("main", { id: "main", tabindex: -1 });
+  const skip = button(text.skip(), () => main.focus(), { class: "skip s-secondary" });
+  const header = h("header", { class: "o-top" }, skip, h("a", { class: "o-brand", href: "/", "aria-label": "Holdfast" }, brand()), searchBox(), viewerMenu());
+  document.body.replaceChildren(header, navigation(), main, toast);
+  return main;
+}
+
+function navigation() {
+  const shown = sections().filter(([, , , isShown = true]) => isShown);
+  /** @type {HTMLAnchorElement[]} */
+  const links = shown.map(([path, name, label]) => h("a", { href: path }, icon(name), label));
+  document.addEventListener("office-navigate", () => {
+    const section = `/${location.pathname.split("/")[1]}`;
+    for (const link of links) link.ariaCurrent = link.pathname === section ? "page" : null;
+  });
+  return h("nav", { class: "o-nav", "aria-label": text.sections() }, links);
+}
+
+function searchBox() {
+  /** @type {HTMLInputElement} */
+  const field = h("input", { id: "search", type: "search", "aria-label": text.search(), placeholder: text.searchHint(), autocomplete: "off", spellcheck: "false" });
+  const form = h("form", { class: "o-search", role: "search" }, icon("search"), field, h("kbd", { "aria-hidden": "true" }, "/"));
+  form.addEventListener("submit", (/** @type {Event} */ event) => {
+    event.preventDefault();
+    const q = field.value.trim();
+    // The next scan must not be appended to this one.
+    field.value = "";
+    if (q) go(url("/search", { q }));
+  });
+  document.addEventListener("keydown", (event) => {
+    if (event.key !== "/" || (event.target instanceof Element && event.target.closest("input, textarea, select, dialog"))) return;
+    event.preventDefault();
+    field.focus();
+  });
+  return form;
+}
+
+function viewerMenu() {
+  const theme = h("button", { type: "button", class: "s-secondary" });
+  startTheme(theme);
+  const external = (/** @type {string} */ fragment, /** @type {string} */ label) => settings.nodeUrl && h("a", { href: settings.nodeUrl + fragment, target: "_blank" }, label);
+  const rights = [[...viewer.roles, ...(viewer.limitedRoles ?? [])].join(", "), viewer.stores?.join(", ") ?? text.allStores()].join(" · ");
+  const menu = h(
+    "div",
+    { class: "o-menu", id: "viewer-menu", popover: "auto" },
+    h("small", {}, viewer.name === null ? text.securityOff() : rights),
+    external("#view=store", text.storeView()),
+    external("#view=cluster", viewText.clusterView()),
+    languageSwitch(),
+    language !== "en" && h("small", {}, viewText.modelWritten()),
+    theme,
+    viewer.name !== null && button(sessionText.signOut(), signOut, { class: "s-secondary", "data-action": "sign-out" }),
+  );
+  const opener = h("button", { type: "button", class: "o-viewer", popovertarget: "viewer-menu" }, icon("person"), userText(viewer.displayName ?? viewText.menu()));
+  return [opener, menu];
+}

@@ -1,0 +1,116 @@
+// @ts-check
+// Shows the screen that the URL names, and keeps Back, reload and bookmarks working.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { button, emptyState } from "../../shared/components.js";
+import { forgetItems } from "../data/catalog.js";
+import { failureText } from "../data/failures.js";
+import { RequestError } from "../data/transport.js";
+import { text } from "../messages/messages-office.js";
+
+/**
+ * @typedef {object} Place
+ * @property {string[]} ids What the `*` of the route's pattern stand for.
+ * @property {URLSearchParams} query
+ * @property {AbortSignal} signal Aborts when the viewer goes elsewhere.
+ * @typedef {{ title: string, content: import("../../shared/components.js").Child[] }} Page
+ * @typedef {(place: Place) => Promise<Page>} Screen
+ * @typedef {[pattern: string, screen: Screen]} Route
+ */
+
+/** @type {Route[]} */
+let routes = [];
+/** @type {HTMLElement} */
+let main;
+let current = new AbortController();
+
+/** @type {(known: Route[], element: HTMLElement) => void} */
+export function startRouter(known, element) {
+  [routes, main] = [known, element];
+  addEventListener("popstate", () => show());
+  document.addEventListener("click", (event) => {
+    const link = event.target instanceof Element ? event.target.closest("a") : null;
+    const isPlain = event.button === 0 && !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey);
+    if (!link?.getAttribute("href")?.startsWith("/") || !isPlain) return;
+    event.preventDefault();
+    go(link.pathname + link.search);
+  });
+  show({ keepsFocus: true });
+}
+
+/** @type {(target: string, options?: { replace?: boolean }) => Promise<void>} */
+export function go(target, { replace = false } = {}) {
+  history[replace || target === location.pathname + location.search ? "replaceState" : "pushState"](null, "", target);
+  return show();
+}
+
+/** Reads the current screen's records again. */
+export const refresh = () => show({ keepsScroll: true });
+
+/**
+ * Goes to the current screen with other filters. An empty value removes one.
+ * @param {Record<string, string>} changes
+ */
+export function filterBy(changes) {
+  history.pushState(null, "", withFilters(changes));
+  return show({ keepsScroll: true });
+}
+
+/** @param {Record<string, string>} changes */
+export const withFilters = (changes) => url(location.pathname, { ...Object.fromEntries(new URLSearchParams(location.search)), ...changes });
+
+/** @type {(path: string, parameters?: Record<string, string | null | undefined>) => string} Leaves out empty parameters. */
+export function url(path, parameters = {}) {
+  const query = String(new URLSearchParams(Object.entries(parameters).flatMap(([name, value]) => (value ? [[name, value]] : []))));
+  return query ? `${path}?${query}` : path;
+}
+
+/** @type {(pattern: string) => string[] | null} */
+function match(pattern) {
+  const [wanted, given] = [pattern, location.pathname].map((path) => path.split("/").filter(Boolean));
+  if (wanted.length !== given.length || wanted.some((part, at) => part !== "*" && part !== given[at])) return null;
+  return given.filter((_, at) => wanted[at] === "*").map((id) => decodeURIComponent(id).normalize("NFC"));
+}
+
+/** @type {(signal: AbortSignal) => Promise<Page>} */
+async function load(signal) {
+  try {
+    for (const [pattern, screen] of routes) {
+      const ids = match(pattern);
+      if (ids) return await screen({ ids, query: new URLSearchParams(location.search), signal });
+    }
+    return problemPage(text.notFound(), text.notFoundHint());
+  } catch (error) {
+    if (error instanceof URIError || (error instanceof RequestError && error.status === 404)) return problemPage(text.notFound(), text.notFoundHint());
+    if (!(error instanceof RequestError)) reportError(error);
+    const isFinal = error instanceof RequestError && [400, 403, 422].includes(error.status);
+    return problemPage(text.cannotShow(), failureText(error), !isFinal && button(text.tryAgain(), refresh));
+  }
+}
+
+/** @type {(title: string, detail: string, action?: import("../../shared/components.js").Child) => Page} */
+const problemPage = (title, detail, action = null) => ({
+  title,
+  content: [h("h1", { tabindex: -1 }, title), h("div", { class: "o-card o-problem" }, emptyState("", detail), action)],
+});
+
+async function show({ keepsScroll = false, keepsFocus = false } = {}) {
+  current.abort();
+  const { signal } = (current = new AbortController());
+  for (const dialog of document.querySelectorAll("dialog")) dialog.remove();
+  forgetItems();
+  main.setAttribute("aria-busy", "true");
+  document.dispatchEvent(new Event("office-navigate"));
+  const { title, content } = await load(signal);
+  if (signal.aborted) return;
+  const focused = keepsScroll && document.activeElement?.getAttribute("name");
+  main.replaceChildren(...content.filter((child) => child !== null && child !== false));
+  main.removeAttribute("aria-busy");
+  document.title = `${title} · Holdfast`;
+  if (!keepsScroll) scrollTo(0, 0);
+  /** @type {HTMLElement | null} */
+  const target = (focused ? main.querySelector(`[name="${CSS.escape(focused)}"]`) : null) ?? main.querySelector("h1");
+  // Somebody may have started the next search while this screen was loading.
+  const isTyping = document.activeElement instanceof HTMLInputElement && document.activeElement.value !== "";
+  if (!keepsFocus && !isTyping) target?.focus({ preventScroll: true });
+}

@@ -1,0 +1,51 @@
+// @ts-check
+// Every screen, by the pattern of its URL. A `*` stands for an id.
+
+import { attentionScreen } from "../screens/attention/attention-screen.js";
+import { letterGroupScreen } from "../screens/attention/letter-screen.js";
+import { balanceScreen } from "../screens/catalog/balance-screen.js";
+import { itemScreen, itemsScreen } from "../screens/catalog/item-screens.js";
+import { storeScreen, storesScreen } from "../screens/catalog/store-screens.js";
+import { runScreen } from "../screens/files/run-screen.js";
+import { uploadScreen } from "../screens/files/upload-screen.js";
+import { stocktakeScreen, stocktakesScreen } from "../screens/goods/stocktake-screens.js";
+import { newTransferScreen } from "../screens/goods/transfer-form.js";
+import { transferScreen, transfersScreen } from "../screens/goods/transfer-screens.js";
+import { homeScreen } from "../screens/home-screen.js";
+import { activityScreen, actorScreen, movementsScreen, personScreen } from "../screens/insight/activity-screens.js";
+import { planScreen } from "../screens/insight/plan-screen.js";
+import { reportScreen } from "../screens/insight/report-screen.js";
+import { holdScreen } from "../screens/orders/hold-screen.js";
+import { orderScreen, ordersScreen } from "../screens/orders/order-screens.js";
+import { searchScreen } from "../screens/search-screen.js";
+
+/** @type {import("./router.js").Route[]} */
+export const ROUTES = [
+  ["/", homeScreen],
+  ["/search", searchScreen],
+  ["/attention", attentionScreen],
+  ["/attention/letters/*", letterGroupScreen],
+  ["/attention/*", attentionScreen],
+  ["/items", itemsScreen],
+  ["/items/*", itemScreen],
+  ["/stores", storesScreen],
+  ["/stores/*", storeScreen],
+  ["/stores/*/items/*", balanceScreen],
+  ["/orders", ordersScreen],
+  ["/orders/*", orderScreen],
+  ["/holds/*", holdScreen],
+  ["/transfers", transfersScreen],
+  ["/transfers/new", newTransferScreen],
+  ["/transfers/*", transferScreen],
+  ["/stocktakes", stocktakesScreen],
+  ["/stocktakes/*", stocktakeScreen],
+  ["/upload", uploadScreen],
+  ["/runs/*", runScreen],
+  ["/plan", planScreen],
+  ["/plan/*", planScreen],
+  ["/reports", reportScreen],
+  ["/movements", movementsScreen],
+  ["/activity", activityScreen],
+  ["/activity/devices/*", actorScreen],
+  ["/activity/people/*", personScreen],
+];

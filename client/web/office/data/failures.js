@@ -1,0 +1,51 @@
+// @ts-check
+// Words a failure for head office: in the viewer's language, and with items' names.
+
+import { errorText } from "../../shared/errors.js";
+import { text as common } from "../../shared/messages/messages-errors.js";
+import { text } from "../messages/messages-office-errors.js";
+import { amount, nameOf } from "./catalog.js";
+import { RequestError } from "./transport.js";
+
+/** The codes that say that the record is no longer as the page shows it. */
+const STALE = ["version_conflict", "record_changed", "order_conflict", "transfer_conflict", "stocktake_closed", "exceeds_order", "item_merged"];
+
+/** @type {Record<string, (problem: Record<string, any>) => string | null>} Null leaves the wording to the store view's catalogue. */
+const WORDINGS = {
+  unreachable: text.unreachable,
+  no_leader: text.clusterDown,
+  outcome_unknown: text.clusterDown,
+  // The detail names the missing role or store.
+  forbidden: ({ detail }) => `${common.forbidden()}${detail && !detail.startsWith("HTTP ") ? ` (${detail})` : ""}`,
+  overloaded: ({ maxJobs, stillRunning }) => (stillRunning ? text.stillRunning() : maxJobs ? text.tooManyJobs({ count: maxJobs }) : null),
+  code_in_use: ({ itemId }) => text.codeInUse({ item: itemId ? nameOf(itemId) : "" }),
+  unit_conflict: text.unitConflict,
+  refund_exceeds_payment: text.refundExceedsPayment,
+  insufficient_stock: ({ lines }) => lines?.map(shortLine).join(" ") ?? null,
+  unknown_item: ({ rows }) => rows?.map((/** @type {any} */ row) => text.notStocked({ store: row.storeId, item: nameOf(row.itemId) })).join(" ") ?? null,
+  batch_aborted: ({ failures }) => [text.nothingSaved(), ...failures.slice(0, 5).map(problemText)].join(" "),
+};
+
+/** @param {{ storeId: string, itemId: string, available: number }} line */
+const shortLine = ({ storeId, itemId, available }) => text.tooFew({ store: storeId, item: nameOf(itemId), amount: amount(Math.max(available, 0), itemId) });
+
+/** @type {(problem: Record<string, any>) => boolean} */
+const isStaleProblem = ({ code, failures }) => STALE.includes(code) || (code === "batch_aborted" && failures.every(isStaleProblem));
+
+/** @param {Record<string, any>} problem */
+export function problemText(problem) {
+  if (isStaleProblem(problem)) return text.stale();
+  return WORDINGS[problem.code]?.(problem) ?? errorText(problem);
+}
+
+/** @param {unknown} error */
+export function failureText(error) {
+  if (error instanceof RequestError) return problemText({ ...error.problem, code: error.code, detail: error.message });
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** @param {unknown} error */
+export const isStale = (error) => error instanceof RequestError && isStaleProblem(error.problem);
+
+/** For a record that the page itself has found changed, where the cluster has no condition to check. */
+export const staleError = () => new RequestError(409, { code: "record_changed" });

@@ -1,0 +1,51 @@
+// @ts-check
+// Runs a job on the back office's server, and follows its progress.
+
+import { text } from "../messages/messages-office-errors.js";
+import { openAsViewer, withQuery } from "./client.js";
+import { renew } from "./credential.js";
+import { newUuid } from "./ids.js";
+import { RequestError, unreachable } from "./transport.js";
+import { settings } from "./viewer.js";
+
+/**
+ * @typedef {{ step: string, done: number, total: number }} Progress
+ * @typedef {{ onProgress?: (progress: Progress) => void, onRun?: (runId: string) => void, file?: Blob, signal?: AbortSignal }} JobOptions
+ * @typedef {{ error: string, detail: string, problem?: import("../../shared/api-types.d.ts").Problem | null }} JobFailure
+ */
+
+/**
+ * Resolves to the job's report. With a report, a failure only says that some lines or rows were left out, which the report lists.
+ * @type {(kind: string, options: import("./client.js").Parameters, more?: JobOptions) => Promise<any>}
+ */
+export async function runJob(kind, options, { onProgress, onRun, file, signal } = {}) {
+  // The job cannot renew the token that it gets.
+  await renew(settings.jobTimeoutSeconds * 1000);
+  const request = { method: "POST", body: file, signal: signal ?? null, headers: { "idempotency-key": newUuid() } };
+  const response = await openAsViewer(withQuery(`/office/jobs/${kind}`, options), request);
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  for (let rest = ""; ; ) {
+    const chunk = (await reader?.read().catch(unreachable))?.value ?? unreachable();
+    const lines = (rest + chunk).split("\n");
+    rest = lines.pop() ?? "";
+    for (const { progress, runId, done, report, error } of lines.map((line) => JSON.parse(line))) {
+      if (progress) onProgress?.(progress);
+      if (runId) onRun?.(runId);
+      if (done && report && (!error || error.error === "check")) return { ...report, failure: error?.detail };
+      if (done) throw errorOf(error);
+    }
+  }
+}
+
+/** A job that has failed for a reason that the command words in English. */
+export class JobError extends Error {}
+
+/** @param {JobFailure} failure */
+function errorOf({ error, detail, problem }) {
+  if (error === "timeLimit") return new JobError(text.jobTimeLimit({ minutes: Math.ceil(settings.jobTimeoutSeconds / 60) }));
+  if (error === "memoryLimit") return new JobError(text.jobMemoryLimit());
+  if (problem?.code === "unauthenticated") return new JobError(text.jobOutlivedToken());
+  if (error === "refused" && problem) return new RequestError(problem.status, problem);
+  if (error === "usage" || error === "check") return new JobError(detail);
+  return new RequestError(503, { code: error === "unavailable" ? "no_leader" : "outcome_unknown", detail });
+}

@@ -1,0 +1,69 @@
+// @ts-check
+// The failures that head office meets and the store view does not.
+
+import { messages } from "../../shared/locale.js";
+
+export const text = messages({
+  unreachable: {
+    en: "The back office did not respond. Check your connection.",
+    es: "El servidor no respondió. Revise su conexión.",
+    pt: "O servidor não respondeu. Verifique sua conexão.",
+  },
+  clusterDown: {
+    en: "The cluster is not responding at the moment.",
+    es: "El clúster no responde en este momento.",
+    pt: "O cluster não está respondendo no momento.",
+  },
+  stale: {
+    en: "Nothing was saved, because this has changed since the page showed it.",
+    es: "No se guardó nada, porque esto cambió desde que se mostró la página.",
+    pt: "Nada foi salvo, porque isto mudou desde que a página foi mostrada.",
+  },
+  nothingSaved: { en: "Nothing was saved.", es: "No se guardó nada.", pt: "Nada foi salvo." },
+  codeInUse: {
+    en: "One of these barcodes belongs to {item}. Remove it there first, or merge the two items.",
+    es: "Uno de estos códigos de barras pertenece a {item}. Quítelo de allí primero, o unifique los dos artículos.",
+    pt: "Um destes códigos de barras pertence a {item}. Remova-o de lá primeiro, ou unifique os dois itens.",
+  },
+  unitConflict: {
+    en: "The unit does not fit the stock that is already recorded. Two items merge only if their units are the same, and an item with stock changes its unit only with “Keep the stored numbers”.",
+    es: "La unidad no coincide con el stock ya registrado. Dos artículos se unifican solo si tienen la misma unidad, y un artículo con stock cambia de unidad solo con “Mantener los números guardados”.",
+    pt: "A unidade não combina com o estoque já registrado. Dois itens só são unificados se têm a mesma unidade, e um item com estoque só muda de unidade com “Manter os números gravados”.",
+  },
+  refundExceedsPayment: {
+    en: "That is more than is left of the payment.",
+    es: "Eso es más de lo que queda del pago.",
+    pt: "Isso é mais do que resta do pagamento.",
+  },
+  notStocked: { en: "{store} does not stock {item}.", es: "{store} no tiene el artículo {item}.", pt: "{store} não tem o item {item}." },
+  tooFew: {
+    en: "{store} has only {amount} of {item} for sale.",
+    es: "{store} solo tiene {amount} de {item} para vender.",
+    pt: "{store} só tem {amount} de {item} para vender.",
+  },
+  stillRunning: {
+    en: "The same job is still running. Try again when it has finished.",
+    es: "La misma tarea sigue en curso. Reintente cuando termine.",
+    pt: "A mesma tarefa ainda está em andamento. Tente de novo quando terminar.",
+  },
+  tooManyJobs: {
+    en: { one: "The back office runs one upload or plan at a time, and is busy. Try again in a minute.", other: "The back office runs {count} uploads or plans at a time, and is busy. Try again in a minute." },
+    es: { one: "El servidor ejecuta una carga o un plan a la vez, y está ocupado. Reintente en un minuto.", other: "El servidor ejecuta {count} cargas o planes a la vez, y está ocupado. Reintente en un minuto." },
+    pt: { one: "O servidor executa um envio ou plano por vez, e está ocupado. Tente de novo em um minuto.", other: "O servidor executa {count} envios ou planos por vez, e está ocupado. Tente de novo em um minuto." },
+  },
+  jobTimeLimit: {
+    en: "The job was stopped at its limit of {minutes} min. What it has saved stays saved. Run it again, or store by store.",
+    es: "La tarea se detuvo en su límite de {minutes} min. Lo que guardó queda guardado. Ejecútela de nuevo, o tienda por tienda.",
+    pt: "A tarefa parou no limite de {minutes} min. O que foi salvo continua salvo. Execute-a de novo, ou loja por loja.",
+  },
+  jobMemoryLimit: {
+    en: "The job was stopped at its memory limit. Run it store by store, or split the file.",
+    es: "La tarea se detuvo en su límite de memoria. Ejecútela tienda por tienda, o divida el archivo.",
+    pt: "A tarefa parou no limite de memória. Execute-a loja por loja, ou divida o arquivo.",
+  },
+  jobOutlivedToken: {
+    en: "Your sign-in expired while the job was running. What it has saved stays saved. Run it again to finish.",
+    es: "Su sesión venció durante la tarea. Lo que guardó queda guardado. Ejecútela de nuevo para terminar.",
+    pt: "Sua sessão expirou durante a tarefa. O que foi salvo continua salvo. Execute-a de novo para terminar.",
+  },
+});

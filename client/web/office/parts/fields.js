@@ -1,0 +1,129 @@
+// @ts-check
+// The fields of forms and filters, and reading what was typed into them.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { number, parseNumber } from "../../shared/locale.js";
+import { filterBy } from "../app/router.js";
+import { decimalsOf, unitOf } from "../data/catalog.js";
+import { allStores, fewStores, folded } from "../data/stores.js";
+import { text } from "../messages/messages-office.js";
+
+/** @typedef {import("../../shared/components.js").Child} Child */
+
+/** What was typed cannot be used. The message is in the viewer's language. */
+export class InputError extends Error {
+  /**
+   * @param {string} message
+   * @param {HTMLElement} [input] The field to correct.
+   */
+  constructor(message, input) {
+    super(message);
+    this.input = input;
+  }
+}
+
+let lastId = 0;
+export const newId = () => `field-${++lastId}`;
+
+/** @type {(label: string, control: HTMLElement, hint?: Child | Child[]) => HTMLElement} `control` is an input, or contains one. */
+export function field(label, control, hint) {
+  const target = control.matches("input, select, textarea") ? control : control.querySelector("input, select");
+  const note = hint ? h("small", { id: newId() }, hint) : null;
+  if (target) target.id ||= newId();
+  if (note) target?.setAttribute("aria-describedby", note.id);
+  return h("div", { class: "o-field" }, h("label", { for: target?.id }, label), control, note);
+}
+
+/** @type {(name: string, attributes?: Record<string, unknown>) => HTMLInputElement} */
+export const input = (name, attributes = {}) => h("input", { name, autocomplete: "off", spellcheck: "false", ...attributes });
+
+/** @type {(name: string, options: [value: string, label: string][], chosen?: string) => HTMLSelectElement} */
+export const select = (name, options, chosen) => h("select", { name }, options.map(([value, label]) => h("option", { value, selected: value === chosen }, label)));
+
+/** @type {(control: HTMLInputElement, label: string, hint?: string) => HTMLElement} A checkbox or a radio button. */
+export const choice = (control, label, hint) => h("label", { class: "o-choice" }, control, h("span", {}, label, hint && h("small", {}, hint)));
+
+/** @type {(name: string, isChecked?: boolean) => HTMLInputElement} */
+export const checkbox = (name, isChecked = false) => input(name, { type: "checkbox", checked: isChecked });
+
+/** @type {(name: string, value: string, isChecked?: boolean) => HTMLInputElement} */
+export const radio = (name, value, isChecked = false) => input(name, { type: "radio", value, checked: isChecked });
+
+/** @type {(control: HTMLInputElement) => string | undefined} */
+export const optional = (control) => control.value.trim() || undefined;
+
+/** @type {(item: string, qty: number | null, label: string) => { element: HTMLElement, control: HTMLInputElement, read: (least?: number) => number, set: (qty: number) => void }} */
+export function quantityInput(item, qty, label) {
+  const [decimals, control] = [decimalsOf(item), input("qty", { inputmode: "decimal", "aria-label": label, required: true })];
+  const set = (/** @type {number} */ value) => void (control.value = number(value, decimals, { isGrouped: false }));
+  if (qty !== null) set(qty);
+  function read(least = 1) {
+    const value = parseNumber(control.value, decimals);
+    if (value === null && /^\d+[.,]\d{3}$/.test(control.value.trim())) throw new InputError(text.ambiguousNumber({ text: control.value.trim() }), control);
+    if (value === null || value < least) throw new InputError(text.badQuantity({ label, example: number(decimals > 0 ? 25 * 10 ** (decimals - 1) : 12, decimals) }), control);
+    return value;
+  }
+  return { element: h("span", { class: "o-quantity" }, control, unitOf(item)?.name), control, read, set };
+}
+
+/** @param {Date} date As `2026-11-24T09:30:00`, in the viewer's zone. */
+export const localTime = (date) => new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+
+/** @type {(control: HTMLInputElement) => string | undefined} Goods are due by the end of the working day, which is the same date in nearby zones. */
+export const endOfDay = (control) => (control.value ? new Date(`${control.value}T18:00:00`).toISOString() : undefined);
+
+/**
+ * A choice of store. A large chain gets a text field with suggestions.
+ * @param {string} name
+ * @param {{ chosen?: string, none?: string }} options `none` is the label of choosing no store, if that is allowed.
+ * @returns {Promise<{ element: HTMLElement, control: HTMLInputElement | HTMLSelectElement, read: () => Promise<string> }>}
+ */
+export async function storeInput(name, { chosen = "", none } = {}) {
+  const few = await fewStores();
+  if (few?.length === 0) {
+    // The first store is created by naming it.
+    const first = input(name, { value: chosen, required: none === undefined });
+    return { element: first, control: first, read: async () => first.value.trim() };
+  }
+  if (few) {
+    const ids = chosen && !few.includes(chosen) ? [chosen, ...few] : few;
+    /** @type {[string, string][]} */
+    const blank = none !== undefined || (!chosen && ids.length !== 1) ? [["", none ?? text.chooseStore()]] : [];
+    const control = select(name, [...blank, ...ids.map((id) => /** @type {[string, string]} */ ([id, id]))], chosen);
+    control.required = none === undefined;
+    return { element: control, control, read: async () => control.value };
+  }
+  const suggestions = h("datalist", { id: newId() });
+  const control = input(name, { list: suggestions.id, value: chosen, placeholder: none ?? text.chooseStore(), required: none === undefined });
+  // Without suggestions the id can still be typed, and `read` reports the failure.
+  control.addEventListener("focus", () => allStores().then((ids) => suggestions.append(...ids.map((value) => h("option", { value }))), () => {}), { once: true });
+  async function read() {
+    const typed = control.value.trim();
+    if (!typed) return "";
+    const ids = await allStores();
+    const found = ids.find((id) => id === typed) ?? ids.find((id) => folded(id) === folded(typed));
+    if (!found) throw new InputError(text.unknownStore({ store: typed }), control);
+    return found;
+  }
+  return { element: h("span", {}, control, suggestions), control, read };
+}
+
+/** @type {(chosen: string, options?: { isRequired?: boolean }) => Promise<HTMLElement>} Sets the URL's parameter `store`. */
+export async function storeFilter(chosen, { isRequired = false } = {}) {
+  const { element, control, read } = await storeInput("store", { chosen, none: isRequired ? undefined : text.allStores() });
+  control.addEventListener("change", () => {
+    control.setCustomValidity("");
+    read().then(
+      (store) => filterBy({ store }),
+      (error) => (control.setCustomValidity(error.message), control.reportValidity()),
+    );
+  });
+  return field(text.store(), element);
+}
+
+/** @type {(name: string, label: string, query: URLSearchParams, attributes?: Record<string, unknown>) => HTMLElement} Sets the URL's parameter `name`. */
+export function textFilter(name, label, query, attributes = {}) {
+  const control = input(name, { value: query.get(name), ...attributes });
+  control.addEventListener("change", () => filterBy({ [name]: control.value.trim() }));
+  return field(label, control);
+}

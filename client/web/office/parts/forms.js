@@ -1,0 +1,108 @@
+// @ts-check
+// Forms that write to the cluster. Each acts once, however often it is submitted.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { notify } from "../../shared/store-toast.js";
+import { go, refresh } from "../app/router.js";
+import { failureText, isStale } from "../data/failures.js";
+import { newUuid } from "../data/ids.js";
+import { RequestError } from "../data/transport.js";
+import { text } from "../messages/messages-office.js";
+import { InputError, newId } from "./fields.js";
+import { action } from "./layout.js";
+
+/** @typedef {import("../../shared/components.js").Child | undefined} Child */
+
+/**
+ * One try at a write, which stays the same until the cluster has given its verdict.
+ * @typedef {object} Attempt
+ * @property {string} key The idempotency key.
+ * @property {(name?: string | number) => string} uuid An id for a new record, which is the same for the same name.
+ * @property {boolean} isRetry Whether an earlier submission may have been applied.
+ */
+
+/**
+ * @typedef {object} Form
+ * @property {(Child | Child[])[]} content
+ * @property {string} submit The label of the button.
+ * @property {boolean} [isDangerous]
+ * @property {(attempt: Attempt) => Promise<{ message: string, url?: string, keepsScreen?: boolean }>} act Afterwards the screen is read again, or
+ *   `url` is shown. It must derive its request from the fields and the attempt alone.
+ */
+
+/** @returns {Attempt} */
+function newAttempt() {
+  const ids = new Map();
+  return { key: newUuid(), uuid: (name) => ids.get(name) ?? ids.set(name, newUuid()).get(name), isRetry: false };
+}
+
+/** @param {unknown} error Whether the write may have been applied all the same. */
+export const isUnknown = (error) => error instanceof RequestError && (error.status === 0 || (error.status >= 500 && !error.problem.maxJobs));
+
+/**
+ * @param {Form} form
+ * @param {HTMLButtonElement | null} [cancel]
+ * @returns {HTMLFormElement}
+ */
+export function writeForm({ content, submit, isDangerous, act }, cancel = null) {
+  const [fields, status] = [h("fieldset", {}, ...content), h("p", { class: "o-status", role: "alert" })];
+  const confirm = h("button", { type: "submit", class: isDangerous && "s-danger" }, submit);
+  const reload = Object.assign(action("reload", text.showLatest(), refresh, "primary"), { hidden: true });
+  const form = h("form", { class: "o-form" }, fields, status, h("div", { class: "o-actions" }, cancel, reload, confirm));
+  let attempt = newAttempt();
+
+  /** @param {unknown} error */
+  function fail(error) {
+    // A rate limit says nothing about what an earlier submission did.
+    const mayBeApplied = isUnknown(error) || (attempt.isRetry && error instanceof RequestError && error.status === 429);
+    attempt = mayBeApplied ? { ...attempt, isRetry: true } : newAttempt();
+    [status.textContent, status.dataset.state] = [[failureText(error), mayBeApplied ? text.outcomeUnknown() : ""].join(" ").trim(), "bad"];
+    // A retry must send the same request, so the fields stay locked.
+    [fields.disabled, confirm.textContent] = [mayBeApplied, mayBeApplied ? text.tryAgain() : submit];
+    [confirm.hidden, reload.hidden] = [isStale(error), !isStale(error)];
+    form.removeAttribute("aria-busy");
+    ((error instanceof InputError && error.input) || (isStale(error) ? reload : confirm)).focus();
+  }
+
+  form.addEventListener("submit", async (/** @type {Event} */ event) => {
+    event.preventDefault();
+    if (form.hasAttribute("aria-busy") || confirm.hidden) return;
+    form.setAttribute("aria-busy", "true");
+    [fields.disabled, form.dataset.wasSubmitted] = [true, "true"];
+    [status.textContent, status.dataset.state] = [text.saving(), "wait"];
+    try {
+      const { message, url, keepsScreen } = await act(attempt);
+      // The viewer may have gone elsewhere meanwhile.
+      if (keepsScreen) form.closest("dialog")?.close();
+      else if (form.isConnected) await (url ? go(url) : refresh());
+      notify(message, "good");
+    } catch (error) {
+      if (form.isConnected) fail(error);
+      else notify(failureText(error), "bad");
+    }
+  });
+  return form;
+}
+
+/** @type {(title: string, form: Form, options?: { refreshes?: boolean }) => void} `refreshes` reads the screen again if the dialog is closed after a failure. */
+export function openDialog(title, form, { refreshes = true } = {}) {
+  if (document.querySelector("dialog")) return;
+  const heading = h("h2", { id: newId() }, title);
+  const element = writeForm(form, action("close", text.close(), () => element.hasAttribute("aria-busy") || dialog.close()));
+  const dialog = h("dialog", { class: "o-dialog", "aria-labelledby": heading.id }, heading, element);
+  dialog.addEventListener("cancel", (/** @type {Event} */ event) => element.hasAttribute("aria-busy") && event.preventDefault());
+  // The second click of the double click that opened the dialog must not confirm it.
+  dialog.addEventListener("click", (/** @type {MouseEvent} */ event) => event.detail > 1 && event.target instanceof HTMLButtonElement && event.preventDefault());
+  dialog.addEventListener("close", () => {
+    dialog.remove();
+    if (refreshes && element.dataset.wasSubmitted) refresh();
+  });
+  document.body.append(dialog);
+  dialog.showModal();
+}
+
+/**
+ * A button whose dialog needs something from the cluster before it can open.
+ * @type {(name: string, label: string, open: () => unknown, style?: "primary" | "secondary") => HTMLElement}
+ */
+export const dialogAction = (name, label, open, style) => action(name, label, () => Promise.resolve().then(open).catch((error) => notify(failureText(error), "bad")), style);

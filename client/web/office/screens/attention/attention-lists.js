@@ -1,0 +1,78 @@
+// @ts-check
+// The lists of what needs attention. The first screen counts them, and the attention screen shows them.
+
+import { listOf } from "../../data/client.js";
+import { may, requiredStore } from "../../data/viewer.js";
+import { text } from "../../messages/messages-office-attention.js";
+import { text as common } from "../../messages/messages-office.js";
+import { itemColumns, storeColumn, timeColumn } from "../../parts/table.js";
+import { balanceColumns } from "../catalog/store-screens.js";
+import { stocktakeList } from "../goods/stocktake-screens.js";
+import { transferList } from "../goods/transfer-screens.js";
+import { orderList } from "../orders/order-screens.js";
+import { letterGroupList } from "./letter-screen.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
+/** @typedef {import("../../../shared/api-types.d.ts").StoreStatus} StoreStatus */
+
+/**
+ * `count` says how many things some records stand for, if not one each.
+ * @typedef {import("../../parts/table.js").List<any> & { source: import("../../data/client.js").Source<any>, summary: string, hasStoreFilter?: boolean, count?: (records: any[]) => number }} AttentionList
+ */
+
+const UNCOLLECTED_AFTER_DAYS = 3;
+const DAY_MS = 86_400_000;
+
+/** @type {(query: URLSearchParams) => AttentionList[]} */
+export function attentionLists(query) {
+  const storeId = query.get("store");
+  const readyBefore = new Date(Date.now() - UNCOLLECTED_AFTER_DAYS * DAY_MS).toISOString();
+  /** @type {(AttentionList | false)[]} */
+  const lists = [
+    may.floor() && { ...letterGroupList(requiredStore(query)), name: "letters", title: text.letters(), summary: text.lettersSummary(), about: text.lettersAbout(), hasStoreFilter: true },
+    {
+      name: "oversold",
+      title: text.oversold(),
+      summary: text.oversoldSummary(),
+      about: text.oversoldAbout(),
+      source: listOf("/oversold", "rows"),
+      items: (/** @type {Row} */ { itemId }) => [itemId],
+      columns: [...itemColumns((/** @type {Row} */ row) => row.itemId, (row) => row.storeId), storeColumn((/** @type {Row} */ row) => row.storeId), ...balanceColumns()],
+    },
+    { ...orderList({ showsDue: true }), name: "refunds", title: text.refunds(), summary: text.refundsSummary(), about: text.refundsAbout(), source: listOf("/orders", "orders", { status: "REFUND_DUE", storeId }), hasStoreFilter: true },
+    { ...stocktakeList(), name: "stocktakes", title: text.stocktakes(), summary: text.stocktakesSummary(), about: text.stocktakesAbout(), source: listOf("/stocktakes", "stocktakes", { submitted: true, storeId }), hasStoreFilter: true },
+    {
+      ...transferList(),
+      name: "overdue",
+      title: text.overdue(),
+      summary: text.overdueSummary(),
+      about: text.overdueAbout(),
+      source: listOf("/transfers", "transfers", { status: "SHIPPED", expectedBefore: new Date().toISOString(), storeId }),
+      hasStoreFilter: true,
+    },
+    {
+      name: "silent",
+      title: text.silent(),
+      summary: text.silentSummary(),
+      about: text.silentAbout(),
+      source: listOf("/heartbeats", "stores", { silent: true }),
+      columns: [
+        storeColumn((/** @type {StoreStatus} */ status) => status.storeId),
+        timeColumn(text.salesUntil(), (/** @type {StoreStatus} */ status) => status.completeThrough),
+        timeColumn(text.lastHeard(), (/** @type {StoreStatus} */ status) => status.lastHeartbeatAt),
+        { title: text.waitingEvents(), value: (/** @type {StoreStatus} */ status) => status.backlog, isNumber: true },
+        { title: common.notes(), value: (/** @type {StoreStatus} */ status) => status.warning },
+      ],
+    },
+    {
+      ...orderList(),
+      name: "uncollected",
+      title: text.uncollected(),
+      summary: text.uncollectedSummary({ count: UNCOLLECTED_AFTER_DAYS }),
+      about: text.uncollectedAbout(),
+      source: listOf("/orders", "orders", { status: "READY", readyBefore, storeId }),
+      hasStoreFilter: true,
+    },
+  ];
+  return lists.flatMap((list) => (list ? [{ ...list, empty: text.allClear() }] : []));
+}

@@ -1,0 +1,121 @@
+// @ts-check
+// The actions that settle a group of dead letters.
+
+import { h } from "../../../../../node/src/dashboard/dom.js";
+import { parseNumber } from "../../../shared/locale.js";
+import { write } from "../../data/client.js";
+import { problemText } from "../../data/failures.js";
+import { newUuid } from "../../data/ids.js";
+import { JobError, runJob } from "../../data/jobs.js";
+import { hasVersion8 } from "../../data/viewer.js";
+import { text } from "../../messages/messages-office-attention.js";
+import { text as common } from "../../messages/messages-office.js";
+import { InputError, field, input, select } from "../../parts/fields.js";
+import { openDialog } from "../../parts/forms.js";
+import { itemPicker } from "../../parts/item-picker.js";
+import { progressBar } from "../../parts/progress.js";
+import { goodsOf, readGroup } from "./letter-screen.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").DeadLetterGroup} Group */
+/** @typedef {import("../../../shared/api-types.d.ts").GroupedLetter} Letter */
+/** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
+/** @typedef {{ name: string, label: string, detail: string, open: () => void }} Choice */
+
+const BATCH_LETTERS = 500;
+
+/** @type {(op: string, letters: Letter[]) => Promise<void>} Both operations are idempotent, and a letter that is gone needs neither. */
+async function applyTo(op, letters) {
+  /** @type {import("../../../shared/api-types.d.ts").BatchResult} */
+  const { outcomes } = await write(newUuid(), "POST", "/batch", { commands: letters.map(({ deadLetterId }) => ({ op, deadLetterId })) });
+  const refused = outcomes.find(({ status }) => status >= 400 && status !== 404);
+  if (refused) throw new InputError(problemText(/** @type {any} */ (refused.body)));
+}
+
+/** @param {Letter} letter */
+export function openDismiss(letter) {
+  const act = async () => (await applyTo("removeDeadLetter", [letter]), { message: text.dismissed() });
+  openDialog(text.dismiss(), { content: [h("p", {}, text.dismissExplained())], submit: text.dismiss(), act });
+}
+
+/** @type {(group: Group, known: CatalogItem | null, store: string, listUrl: string) => Choice[]} */
+export function groupActions(group, known, store, listUrl) {
+  const { cause, itemId, code, count } = group;
+  const [goods, isFailure] = [goodsOf(group), group.kind === "FAILURE"];
+  const isBookable = isFailure && group.direction === "FROM_STORE";
+  const isUnknown = isBookable && ["unknown_item", "unknown_code"].includes(cause) && Boolean(goods) && !known;
+
+  /** @param {unknown} error The job fails if it finds no letter, which an earlier submission or a colleague may have settled. */
+  async function unlessSettled(error) {
+    if (!(error instanceof JobError) || (await readGroup(group, store, 1))) throw error;
+  }
+
+  /** @type {(name: string, label: string, detail: string, more?: () => { content: HTMLElement[], read: () => Promise<{ target: CatalogItem, options: object }> }) => Choice} */
+  const settling = (name, label, detail, more) => ({
+    name,
+    label,
+    detail,
+    open() {
+      const [extra, progress] = [more?.(), progressBar()];
+      const quantities = select("quantities", [["", ""], ["decimal", text.inDecimals()], ["whole", text.inWholeNumbers()]]);
+      const question = Object.assign(field(text.howTillsWrite(), quantities), { hidden: !known?.unit });
+      progress.element.hidden = true;
+      async function act() {
+        const chosen = await extra?.read();
+        question.hidden = !(chosen?.target ?? known)?.unit;
+        if (!question.hidden && !quantities.value) throw new InputError(text.howTillsWrite(), quantities);
+        const options = { store, cause, ...(itemId ? { item: itemId } : { code }), quantities: !question.hidden && quantities.value, ...(chosen?.options ?? { [name]: true }) };
+        progress.element.hidden = false;
+        const report = await runJob("settle", options, progress).catch(unlessSettled).finally(() => (progress.element.hidden = true));
+        if (!report) return { message: text.alreadySettled(), url: listUrl };
+        const { settled, failed } = report;
+        if (failed.length > 0) throw new InputError([isUnknown && name !== "replay" ? text.catalogIsChanged() : "", text.failedAgain({ settled, count: failed.length, reason: failed[0].reason })].join(" "));
+        return { message: text.booked({ count: settled }), url: listUrl };
+      }
+      openDialog(label, { content: [h("p", {}, detail), extra?.content ?? null, question, progress.element], submit: text.book({ count }), act });
+    },
+  });
+
+  function mapping() {
+    const [picker, perScan] = [itemPicker(), input("per-scan", { value: 1, inputmode: "numeric" })];
+    async function read() {
+      const qty = itemId ? null : parseNumber(perScan.value);
+      if (!itemId && !qty) throw new InputError(common.badQuantity({ label: text.perScan(), example: 12 }), perScan);
+      const target = await picker.read();
+      return { target, options: { "map-to": target.itemId, qty } };
+    }
+    return { content: [field(common.item(), picker.element), ...(itemId ? [] : [field(text.perScan(), perScan)])], read };
+  }
+
+  /** @type {(name: string, label: string, detail: string, act: () => Promise<string>) => Choice} */
+  const confirming = (name, label, detail, act) => ({
+    name,
+    label,
+    detail,
+    open: () => openDialog(label, { content: [h("p", {}, detail)], submit: label, isDangerous: name === "discard", act: async () => ({ message: await act(), url: listUrl }) }),
+  });
+
+  /** Deletes the letters that the page has counted, and none that has arrived since. */
+  async function discard() {
+    for (;;) {
+      const letters = (await readGroup(group, store, BATCH_LETTERS))?.letters.filter(({ at }) => at <= group.newestAt) ?? [];
+      if (letters.length === 0) return text.discarded();
+      await applyTo("removeDeadLetter", letters);
+    }
+  }
+
+  async function redeliver() {
+    const letters = (await readGroup(group, store, 2 * BATCH_LETTERS))?.letters ?? [];
+    if (letters.length > 0) await applyTo("requeueDeadLetter", letters);
+    return text.requeued({ count: letters.length });
+  }
+
+  return [
+    isUnknown && (!itemId || hasVersion8()) && settling("map", text.map(), text.mapExplained({ goods }), mapping),
+    isUnknown && hasVersion8() && settling("create", text.create(), text.createExplained({ goods })),
+    isUnknown && hasVersion8() && settling("untrack", text.untrack(), text.untrackExplained({ goods })),
+    isBookable && cause === "event_exists" && settling("as-new", text.asNew(), text.asNewExplained()),
+    isBookable && settling("replay", text.replay(), text.replayExplained()),
+    isFailure && !isBookable && confirming("redeliver", text.redeliver(), text.redeliverExplained(), redeliver),
+    confirming("discard", isFailure ? text.discard() : text.dismissAll(), (isFailure ? text.discardExplained : text.dismissAllExplained)({ count }), discard),
+  ].flatMap((one) => (one ? [one] : []));
+}

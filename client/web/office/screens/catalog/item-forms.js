@@ -1,0 +1,159 @@
+// @ts-check
+// The dialogs that add, edit and merge an item. Each write is conditional on the entry that the page has shown.
+
+import { h } from "../../../../../node/src/dashboard/dom.js";
+import { parseNumber } from "../../../shared/locale.js";
+import { canBeId, decimalsOf, loadItems, nameOf } from "../../data/catalog.js";
+import { at, find, write } from "../../data/client.js";
+import { staleError } from "../../data/failures.js";
+import { allStores, folded } from "../../data/stores.js";
+import { RequestError } from "../../data/transport.js";
+import { hasVersion8 } from "../../data/viewer.js";
+import { text } from "../../messages/messages-office-catalog.js";
+import { text as common } from "../../messages/messages-office.js";
+import { InputError, checkbox, choice, field, input, optional, quantityInput, radio, select, storeInput } from "../../parts/fields.js";
+import { openDialog } from "../../parts/forms.js";
+import { itemPicker } from "../../parts/item-picker.js";
+import { action, banner, hint } from "../../parts/layout.js";
+import { balanceUrl, itemUrl } from "../../parts/links.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
+
+/** @type {import("../../../shared/api-types.d.ts").Unit[]} The API and the CLI take any other. */
+const UNITS = [
+  { name: "kg", decimals: 3 },
+  { name: "lb", decimals: 2 },
+  { name: "l", decimals: 3 },
+  { name: "m", decimals: 2 },
+];
+
+/** @param {CatalogItem["codes"]} codes */
+function codeFields(codes) {
+  const list = h("div", { class: "o-codes" });
+  /** @type {Map<HTMLElement, [HTMLInputElement, HTMLInputElement]>} */
+  const rows = new Map();
+  function add({ code, qty } = { code: "", qty: 1 }) {
+    const [codeInput, qtyInput] = [input("code", { value: code }), input("per-scan", { value: qty, inputmode: "numeric" })];
+    // A scanner ends with Enter, which must not save the form.
+    codeInput.addEventListener("keydown", (event) => event.key === "Enter" && event.preventDefault());
+    const row = h("div", {}, field(text.barcode(), codeInput), field(text.perScan(), qtyInput));
+    row.append(action("remove-code", common.remove(), () => (rows.delete(row), row.remove())));
+    rows.set(row, [codeInput, qtyInput]);
+    list.append(row);
+    return codeInput;
+  }
+  (codes.length > 0 ? codes : [undefined]).forEach((code) => add(code));
+  const read = () =>
+    [...rows.values()].flatMap(([code, perScan]) => {
+      const qty = parseNumber(perScan.value);
+      if (optional(code) && !qty) throw new InputError(common.badQuantity({ label: text.perScan(), example: 12 }), perScan);
+      return optional(code) ? [{ code: optional(code), qty }] : [];
+    });
+  return { elements: [list, h("div", {}, action("add-code", text.addBarcode(), () => add().focus()))], read };
+}
+
+/** @param {CatalogItem} entry */
+function entryFields(entry) {
+  const units = [null, ...UNITS, ...(entry.unit && !UNITS.some(({ name, decimals }) => name === entry.unit?.name && decimals === entry.unit.decimals) ? [entry.unit] : [])];
+  const current = String(units.findLastIndex((unit) => unit?.name === entry.unit?.name && unit?.decimals === entry.unit?.decimals));
+  const [name, codes] = [input("name", { value: entry.name }), codeFields(entry.codes)];
+  const unit = select("unit", units.map((one, position) => [String(position), one ? text.unitWithDecimals({ name: one.name, count: one.decimals }) : text.pieces()]), current);
+  const [keeps, tracked] = [checkbox("keep-quantities"), checkbox("tracked", entry.tracked !== false)];
+  const keepChoice = Object.assign(choice(keeps, text.keepQuantities(), text.keepQuantitiesHint()), { hidden: true });
+  unit.addEventListener("change", () => (keepChoice.hidden = unit.value === current || !entry.itemId));
+  const untracking = Object.assign(banner("warn", text.untrackWarning()), { hidden: true });
+  tracked.addEventListener("change", () => (untracking.hidden = tracked.checked || !entry.itemId));
+  const version8 = hasVersion8() ? [field(common.unit(), unit), keepChoice, choice(tracked, text.tracked(), text.trackedHint()), untracking] : [];
+  const read = () => ({
+    name: optional(name),
+    codes: codes.read(),
+    components: entry.components,
+    ...(hasVersion8() && { unit: units[Number(unit.value)], tracked: tracked.checked, keepQuantities: keeps.checked && !keepChoice.hidden, ifVersion: entry.version }),
+  });
+  return { elements: [field(common.name(), name), ...codes.elements, ...version8], read, unit: () => units[Number(unit.value)] };
+}
+
+/** @type {(attempt: import("../../parts/forms.js").Attempt, item: string, body: object, version?: number | null) => Promise<void>} */
+async function put({ key, isRetry }, item, body, version) {
+  // Below model version 8 the cluster cannot check the condition, so the page does, a moment earlier.
+  if (!hasVersion8() && !isRetry && ((await find(at`/catalog/${item}`))?.version ?? 0) !== version) throw staleError();
+  await write(key, "PUT", at`/catalog/${item}`, body).catch(async (error) => {
+    if (error instanceof RequestError && error.code === "code_in_use") await loadItems([error.problem.itemId]);
+    throw error;
+  });
+}
+
+/** @param {CatalogItem} entry */
+export function openEditItem(entry) {
+  const fields = entryFields(entry);
+  async function act(/** @type {import("../../parts/forms.js").Attempt} */ attempt) {
+    await put(attempt, entry.itemId, fields.read(), entry.version);
+    return { message: text.saved() };
+  }
+  openDialog(text.editItem({ item: nameOf(entry.itemId) }), { content: fields.elements, submit: common.save(), act });
+}
+
+/** @type {(key: string, storeId: string, itemId: string, available: number) => Promise<unknown>} */
+const createRow = (key, storeId, itemId, available) => write(key, "POST", "/admin/newSKU", { storeId, itemId, available });
+
+export async function openNewItem() {
+  const [stores, suggestions] = [await allStores(), h("datalist", { id: "known-stores" })];
+  const [id, fields] = [input("id", { required: true }), entryFields({ itemId: "", name: null, codes: [], components: [], version: 0 })];
+  const [store, qty] = [input("store", { list: suggestions.id }), input("qty", { inputmode: "decimal" })];
+  const isNew = h("small", { role: "status" });
+  const knownStore = () => stores.find((known) => known === optional(store)) ?? stores.find((known) => folded(known) === folded(store.value.trim()));
+  store.addEventListener("input", () => (isNew.textContent = optional(store) && !knownStore() ? text.createsStore({ store: store.value.trim() }) : ""));
+  suggestions.append(...stores.map((value) => h("option", { value })));
+  /** The item whose entry an earlier attempt has created, before its row was refused. */
+  let created = "";
+
+  /** @param {import("../../parts/forms.js").Attempt} attempt */
+  async function act(attempt) {
+    const [item, storeId, body] = [id.value.trim().normalize("NFC"), knownStore() ?? optional(store), fields.read()];
+    const opening = optional(qty) ? parseNumber(qty.value, fields.unit()?.decimals) : 0;
+    if (!canBeId(item)) throw new InputError(text.badId(), id);
+    if (opening === null) throw new InputError(common.badQuantity({ label: common.onHand(), example: 12 }), qty);
+    if (opening > 0 && !storeId) throw new InputError(text.stockNeedsStore(), store);
+    const version = created === item ? (await find(at`/catalog/${item}`))?.version : 0;
+    await put({ ...attempt, key: `${attempt.key}-${version}` }, item, hasVersion8() ? { ...body, ifVersion: version } : body, version).catch((error) => {
+      throw error instanceof RequestError && ["version_conflict", "record_changed", "item_merged"].includes(error.code) ? new InputError(text.idInUse({ item }), id) : error;
+    });
+    created = item;
+    if (storeId) await createRow(attempt.key, storeId, item, opening);
+    return { message: text.itemAdded(), url: itemUrl(item) };
+  }
+  const stock = h("div", { class: "o-pair" }, field(text.firstStore(), h("span", {}, store, suggestions, isNew)), field(common.onHand(), qty));
+  openDialog(common.addItem(), { content: [field(common.itemId(), id, text.idHint()), fields.elements, stock], submit: common.addItem(), act });
+}
+
+/** @param {CatalogItem} entry */
+export async function openAddToStore({ itemId }) {
+  const [store, qty] = [await storeInput("store"), quantityInput(itemId, decimalsOf(itemId) > 0 ? null : 0, common.onHand())];
+  async function act(/** @type {import("../../parts/forms.js").Attempt} */ { key }) {
+    const storeId = await store.read();
+    await createRow(key, storeId, itemId, qty.read(0)).catch((error) => {
+      throw error instanceof RequestError && error.code === "sku_exists" ? new InputError(text.alreadyStocked({ store: storeId }), store.control) : error;
+    });
+    return { message: text.addedToStore({ store: storeId }), url: balanceUrl(storeId, itemId) };
+  }
+  openDialog(text.addToStore(), { content: [field(common.store(), store.element), field(common.onHand(), qty.element)], submit: text.addToStore(), act });
+}
+
+/** @param {CatalogItem} entry */
+export function openMerge({ itemId, version, mergedInto }) {
+  const [picker, add, keep] = [itemPicker(), radio("balances", "ADD"), radio("balances", "KEEP")];
+  add.required = true;
+  const content = [
+    hint(text.mergeExplained({ item: nameOf(itemId) })),
+    !mergedInto && field(text.mergeInto(), picker.element),
+    h("fieldset", {}, h("legend", {}, text.whereBoth()), choice(add, text.addBalances(), text.addBalancesHint()), choice(keep, text.keepBalance(), text.keepBalanceHint())),
+    banner("warn", text.mergeIsFinal()),
+  ];
+  async function act(/** @type {import("../../parts/forms.js").Attempt} */ { key }) {
+    const into = mergedInto ?? (await picker.read()).itemId;
+    if (into === itemId) throw new InputError(text.mergeWithItself(), picker.control);
+    await write(key, "POST", at`/catalog/${itemId}/merge`, { into, balances: add.checked ? "ADD" : "KEEP", ifVersion: version });
+    return { message: text.mergedItems(), url: itemUrl(into) };
+  }
+  openDialog(text.mergeItem({ item: nameOf(itemId) }), { content, submit: text.merge(), isDangerous: true, act });
+}

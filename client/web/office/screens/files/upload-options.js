@@ -1,0 +1,85 @@
+// @ts-check
+// The form that says how to read and apply a stock file. Its fields are the options of `holdfast import`.
+
+import { h } from "../../../../../node/src/dashboard/dom.js";
+import { hasVersion8, may } from "../../data/viewer.js";
+import { text } from "../../messages/messages-office-files.js";
+import { InputError, checkbox, choice, field, input, localTime, optional, radio, select } from "../../parts/fields.js";
+
+/** The columns that somebody may have to point out. */
+export const NAMED_COLUMNS = /** @type {const} */ (["store", "item", "quantity", "name", "barcode"]);
+
+/** @type {Record<string, () => string>} The command's messages name its flags, and the page has a field for each of these. */
+const FIELD_OF_FLAG = {
+  store: text.storeOfAllRows,
+  "sum-duplicates": text.sumDuplicates,
+  "decimal-mark": text.decimalMark,
+  separator: text.separator,
+  encoding: text.encoding,
+  sheet: text.sheet,
+  location: text.location,
+  column: text.readDifferently,
+  "as-of": text.asOf,
+  "as-stock": text.asStock,
+  "whole-numbers": text.wholeNumbers,
+  "no-catalog": text.noCatalog,
+  "catalog-only": text.catalogOnly,
+};
+
+/** @param {string} message */
+export const withFieldNames = (message) => message.replace(/--([a-z-]+)(?: [A-Z]{4,}(?:=[A-Z]+)?)?/g, (flag, name) => (Object.hasOwn(FIELD_OF_FLAG, name) ? `“${FIELD_OF_FLAG[name]()}”` : flag));
+
+export function uploadOptions() {
+  const [set, create, asOf] = [radio("mode", "set", true), radio("mode", "create"), input("as-of", { type: "datetime-local", step: 1 })];
+  const [store, sheet, encoding, location] = ["store", "sheet", "encoding", "location"].map((name) => input(name));
+  const separator = select("separator", [["", text.detect()], ["comma", ","], ["semicolon", ";"], ["tab", text.tab()], ["pipe", "|"]]);
+  const decimalMark = select("decimal-mark", [["", text.detect()], ["point", "1,250.5"], ["comma", "1.250,5"]]);
+  const switches = Object.fromEntries(["physical-count", "zero-absent", "sum-duplicates", "no-catalog", "catalog-only", "whole-numbers", "as-stock"].map((name) => [name, checkbox(name)]));
+  const headers = h("datalist", { id: "file-headers" });
+  const columns = NAMED_COLUMNS.map((name) => input(`column-${name}`, { list: headers.id, placeholder: text.detect() }));
+
+  const setOnly = h(
+    "div",
+    { class: "o-indented" },
+    field(text.asOf(), asOf, text.asOfHint()),
+    hasVersion8() && choice(switches["physical-count"], text.physicalCount(), text.physicalCountHint()),
+    choice(switches["zero-absent"], text.zeroAbsent(), text.zeroAbsentHint()),
+  );
+  const mode = h("fieldset", {}, h("legend", {}, text.whatToDo()), choice(set, text.modeSet()), setOnly, choice(create, text.modeCreate(), text.modeCreateHint()));
+  mode.addEventListener("change", () => (setOnly.hidden = !set.checked));
+  /** @type {HTMLDetailsElement} */
+  const reading = h(
+    "details",
+    {},
+    h("summary", {}, text.readDifferently()),
+    h("div", { class: "o-pair" }, field(text.storeOfAllRows(), store), columns.map((control, at) => field(text.columnFor({ field: text[`field_${NAMED_COLUMNS[at]}`]() }), control)), headers),
+    h("div", { class: "o-pair" }, field(text.separator(), separator), field(text.decimalMark(), decimalMark), field(text.encoding(), encoding), field(text.sheet(), sheet), field(text.location(), location)),
+    choice(switches["sum-duplicates"], text.sumDuplicates()),
+    may.editCatalog() && [choice(switches["no-catalog"], text.noCatalog()), choice(switches["catalog-only"], text.catalogOnly())],
+    choice(switches["whole-numbers"], text.wholeNumbers()),
+    choice(switches["as-stock"], text.asStock()),
+  );
+
+  /** @returns {import("../../data/client.js").Parameters} */
+  function read() {
+    if (set.checked && !asOf.value) throw new InputError(text.asOfNeeded(), asOf);
+    const isOn = (/** @type {string} */ name) => switches[name].checked && (set.checked || !setOnly.contains(switches[name]));
+    return {
+      mode: set.checked ? "set" : "create",
+      "as-of": set.checked && new Date(asOf.value).toISOString(),
+      ...Object.fromEntries([store, sheet, encoding, location].map((control) => [control.name, optional(control)])),
+      ...Object.fromEntries([separator, decimalMark].map((control) => [control.name, control.value])),
+      ...Object.fromEntries(Object.keys(switches).map((name) => [name, isOn(name)])),
+      column: columns.flatMap((control, at) => (optional(control) ? [`${NAMED_COLUMNS[at]}=${optional(control)}`] : [])),
+    };
+  }
+  return {
+    elements: [mode, reading],
+    read,
+    showReading: () => void (reading.open = true),
+    /** @param {File} file Like the command, the page takes the file's time for that of its quantities. */
+    startWith: (file) => void (asOf.value = localTime(new Date(Math.min(file.lastModified, Date.now())))),
+    /** @param {string[]} names */
+    suggestHeaders: (names) => headers.replaceChildren(...names.map((value) => h("option", { value }))),
+  };
+}

@@ -1,0 +1,125 @@
+// @ts-check
+// The lines of a new transfer or delivery: scanned, searched for or pasted.
+
+import { h } from "../../../../../node/src/dashboard/dom.js";
+import { userText } from "../../../shared/components.js";
+import { parseNumber } from "../../../shared/locale.js";
+import { amount, canBeId, decimalsOf, entryOf, identify, loadItems, nameOf } from "../../data/catalog.js";
+import { write } from "../../data/client.js";
+import { failureText } from "../../data/failures.js";
+import { newUuid } from "../../data/ids.js";
+import { text } from "../../messages/messages-office-goods.js";
+import { text as common } from "../../messages/messages-office.js";
+import { InputError, field, quantityInput } from "../../parts/fields.js";
+import { itemPicker } from "../../parts/item-picker.js";
+import { action } from "../../parts/layout.js";
+import { tableFrame } from "../../parts/table.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
+
+/** An atomic batch of this many lines fits one log entry with room to spare. */
+const MAX_LINES = 500;
+
+/** @param {string} line An id may contain spaces, and a quantity a decimal comma, so a comma separates only if nothing else does. */
+function parseLine(line) {
+  const [, typed = "", count = ""] = /^(.*?)\s*[\t;]\s*([^\t;]+)$/.exec(line) ?? /^(.*?),?\s+(\S+)$/.exec(line) ?? /^([^,]*),(.+)$/.exec(line) ?? [];
+  return { line, typed, count };
+}
+
+/** @param {() => Promise<string>} readSource Resolves to the sending store, if there is one. */
+export function lineEditor(readSource) {
+  /** @type {Map<string, { row: HTMLElement, qty: ReturnType<typeof quantityInput>, stock: HTMLElement }>} */
+  const lines = new Map();
+  const [body, status, stockHeading] = [h("tbody"), h("p", { class: "o-status", role: "status", "data-state": "bad" }), h("th", { scope: "col", class: "number" })];
+  const head = h("tr", {}, h("th", { scope: "col" }, common.item()), stockHeading, h("th", { scope: "col" }, common.quantity()), h("th", { scope: "col" }, common.actions()));
+  const table = Object.assign(tableFrame(common.items(), h("thead", {}, head), body), { hidden: true });
+
+  /** @param {string[]} items */
+  async function showStock(items) {
+    const store = await readSource().catch(() => "");
+    stockHeading.textContent = store ? text.forSaleIn({ store }) : common.itemId();
+    /** @type {import("../../../shared/api-types.d.ts").Availability | null} The figures are only a help, so a failure leaves them out. */
+    const found = store && items.length > 0 ? await write(newUuid(), "POST", "/availability", { itemIds: items, storeIds: [store] }).catch(() => null) : null;
+    items.forEach((item, position) => {
+      const row = found?.items[position]?.stores[0];
+      lines.get(item)?.stock.replaceChildren(!store ? userText(item) : row ? amount(row.sellable, item) : found ? text.notStocked() : "");
+    });
+  }
+
+  /** @type {(entry: CatalogItem, qty: number | null) => Promise<void>} A second scan adds to the line. */
+  async function add(entry, qty) {
+    const item = entry.mergedInto ?? entry.itemId;
+    await loadItems([item]);
+    if (entry.components.length > 0 || entry.tracked === false) throw new InputError(text.hasNoStock({ item: nameOf(item) }));
+    const known = lines.get(item);
+    if (known) return known.qty.set((parseNumber(known.qty.control.value, decimalsOf(item)) ?? 0) + (qty ?? 0));
+    if (lines.size >= MAX_LINES) throw new InputError(text.tooManyLines({ most: MAX_LINES }));
+    const line = { row: h("tr"), qty: quantityInput(item, qty, text.quantityOf({ item: nameOf(item) })), stock: h("td", { class: "number" }) };
+    const remove = action("remove-line", common.remove(), () => (lines.delete(item), line.row.remove(), (table.hidden = lines.size === 0)));
+    line.row.append(h("td", {}, userText(nameOf(item))), line.stock, h("td", {}, line.qty.element), h("td", {}, remove));
+    // Enter leads back to the search for the next line, and does not submit half a document.
+    line.qty.control.addEventListener("keydown", (event) => event.key === "Enter" && (event.preventDefault(), picker.control.focus()));
+    lines.set(item, line);
+    body.append(line.row);
+    table.hidden = false;
+  }
+
+  const showAllStock = () => showStock([...lines.keys()]);
+
+  /** @type {(entry: CatalogItem, qty: number) => void} A weighed item has no default quantity. */
+  function addScan(entry, qty) {
+    status.textContent = "";
+    add(entry, decimalsOf(entry.itemId) > 0 && qty === 1 ? null : qty).then(showAllStock, (error) => (status.textContent = failureText(error)));
+  }
+  const picker = itemPicker(addScan);
+
+  /** @type {HTMLTextAreaElement} */
+  const pasted = h("textarea", { name: "pasted", rows: 4, spellcheck: "false" });
+  const addPasted = action("add-pasted", text.addLines(), async () => {
+    const [left, problems] = [[], []].map(() => /** @type {string[]} */ ([]));
+    addPasted.disabled = pasted.readOnly = true;
+    const parsed = pasted.value.split("\n").map((one) => one.trim()).filter(Boolean).map(parseLine);
+    // Ids are looked up together. If that fails, each line reports it.
+    await loadItems(parsed.map(({ typed }) => typed).filter(canBeId)).catch(() => {});
+    for (const { line, typed, count } of parsed) {
+      try {
+        const entry = entryOf(typed);
+        const found = entry ? { entry, qty: 1 } : typed ? await identify(typed) : null;
+        const qty = found && parseNumber(count, found.qty > 1 ? 0 : decimalsOf(found.entry.itemId));
+        if (found && !qty && /^\d+[.,]\d{3}$/.test(count)) throw new InputError(common.ambiguousNumber({ text: count }));
+        if (!found || !qty) throw new InputError(found || !typed ? text.badLine({ line }) : common.noItemFound({ text: typed }));
+        await add(found.entry, qty * found.qty);
+      } catch (error) {
+        left.push(line);
+        problems.push(failureText(error));
+      }
+    }
+    [pasted.value, status.textContent] = [left.join("\n"), [...new Set(problems)].slice(0, 5).join(" ")];
+    addPasted.disabled = pasted.readOnly = false;
+    void showAllStock();
+  });
+  const paste = h("details", {}, h("summary", {}, text.pasteLines()), field(text.pasteLabel(), pasted, text.pasteHint()), addPasted);
+
+  function read() {
+    if (pasted.value.trim() || addPasted.disabled) {
+      paste.open = true;
+      throw new InputError(text.pastedLeft(), pasted);
+    }
+    if (lines.size === 0) throw new InputError(text.noLines(), picker.control);
+    return [...lines].map(([itemId, { qty }]) => ({ itemId, qty: qty.read() }));
+  }
+
+  /** @returns {[item: string, qty: string][]} */
+  const asTyped = () => [...lines].map(([item, { qty }]) => [item, qty.control.value]);
+
+  /** @param {ReturnType<typeof asTyped>} saved */
+  async function restore(saved) {
+    await loadItems(saved.map(([item]) => item));
+    for (const [item, qty] of saved) {
+      await add(entryOf(item) ?? { itemId: item, name: null, codes: [], components: [] }, null).catch((error) => (status.textContent = failureText(error)));
+      Object.assign(lines.get(item)?.qty.control ?? {}, { value: qty });
+    }
+    void showAllStock();
+  }
+  return { elements: [field(text.addLine(), picker.element), paste, status, table], addScan, read, showAllStock, asTyped, restore };
+}

@@ -1,0 +1,177 @@
+// @ts-check
+// The planner's three kinds of suggestions: their options, their columns, and what accepting some of them writes.
+
+import { h } from "../../../../../node/src/dashboard/dom.js";
+import { number } from "../../../shared/locale.js";
+import { decimalsOf } from "../../data/catalog.js";
+import { at, find, write } from "../../data/client.js";
+import { problemText } from "../../data/failures.js";
+import { derivedUuid } from "../../data/ids.js";
+import { RequestError } from "../../data/transport.js";
+import { may } from "../../data/viewer.js";
+import { countReasons, text } from "../../messages/messages-office-insight.js";
+import { text as common } from "../../messages/messages-office.js";
+import { checkbox, choice, endOfDay, field, input, localTime, optional } from "../../parts/fields.js";
+import { storeLink } from "../../parts/links.js";
+import { quantityColumn } from "../../parts/table.js";
+
+/**
+ * A line of the command's JSON output.
+ * @typedef {{ storeId: string, itemId: string } & Record<string, any>} Suggestion
+ * @typedef {{ isDone: boolean, message: string, wasDone?: boolean }} Outcome
+ *
+ * @typedef {object} PlanKind
+ * @property {string} name The job.
+ * @property {string} title
+ * @property {string} about
+ * @property {() => { elements: HTMLElement[], read: () => import("../../data/client.js").Parameters }} options
+ * @property {import("../../parts/table.js").Column<Suggestion>[]} columns
+ * @property {(report: any) => number} [changes] How many lines would change anything, if not all. They come first.
+ * @property {(line: Suggestion) => boolean} mayAccept
+ * @property {(lines: Suggestion[], plannedOn: string) => { content: (HTMLElement | false)[], accept: (attempt: import("../../parts/forms.js").Attempt) => Promise<Outcome[]> }} confirmation
+ */
+
+/** @type {(name: string, value: number, max: number) => HTMLInputElement} */
+const wholeNumber = (name, value, max) => input(name, { type: "number", min: 1, max, value, required: true });
+
+/** @type {(value: number | null | undefined, decimals?: number) => string} */
+const rounded = (value, decimals = 1) => (typeof value === "number" ? number(Math.round(value * 10 ** decimals), decimals) : "");
+
+/** @returns {PlanKind} */
+const replenishment = () => ({
+  name: "replenishment",
+  title: text.replenishment(),
+  about: text.replenishmentAbout(),
+  options() {
+    const [least, target, onlySuppliers] = [wholeNumber("min-cover", 7, 365), wholeNumber("cover", 14, 365), checkbox("no-transfers")];
+    const read = () => ({ "min-cover": `${least.value}d`, cover: `${Math.max(Number(target.value), Number(least.value))}d`, "no-transfers": onlySuppliers.checked });
+    return { elements: [field(text.minCover(), least), field(text.cover(), target), choice(onlySuppliers, text.onlySuppliers())], read };
+  },
+  columns: [
+    quantityColumn(common.quantity(), (line) => line.qty),
+    { title: text.source(), value: (line) => line.fromStoreId ?? text.supplier(), show: (line) => (line.fromStoreId ? storeLink(line.fromStoreId) : text.supplier()) },
+    { title: text.soldPerDay(), isNumber: true, value: (line) => line.soldPerDay / 10 ** decimalsOf(line.itemId), show: (line) => rounded(line.soldPerDay / 10 ** decimalsOf(line.itemId), 2) },
+    { title: text.daysOfCover(), isNumber: true, value: (line) => line.daysOfCover, show: (line) => rounded(line.daysOfCover) },
+  ],
+  mayAccept: (line) => may.stock(line.fromStoreId ?? line.storeId),
+  confirmation(lines, plannedOn) {
+    const transfers = lines.filter((line) => line.fromStoreId).length;
+    const [date, supplier] = [input("expected", { type: "date", required: true, value: localTime(new Date(Date.now() + 3 * 86_400_000)).slice(0, 10) }), input("supplier", { maxlength: 120 })];
+    const content = [
+      transfers > 0 && h("p", {}, text.shipsTransfers({ count: transfers })),
+      transfers < lines.length && h("p", {}, text.announcesDeliveries({ count: lines.length - transfers })),
+      field(text.expectedOn(), date),
+      transfers < lines.length && field(text.supplierOptional(), supplier),
+    ];
+    /** @type {(attempt: import("../../parts/forms.js").Attempt, chosen?: Suggestion[], generation?: number) => Promise<Outcome[]>} */
+    async function accept(attempt, chosen = lines, generation = 0) {
+      const commands = chosen.map(({ storeId, itemId, fromStoreId, qty }) => ({
+        op: "transfer",
+        // Two people who accept the same suggestion on one day name the same transfer, so the goods are sent once. A suggestion whose
+        // transfer was cancelled gets the id of the next generation.
+        transferId: `T-${derivedUuid(plannedOn, storeId, itemId, fromStoreId ?? "", generation)}`,
+        ...{ itemId, qty, toStoreId: storeId, fromStoreId: fromStoreId ?? undefined, expectedAt: endOfDay(date), reference: `PLAN-${plannedOn}` },
+        supplier: fromStoreId ? undefined : optional(supplier),
+      }));
+      /** @type {{ outcomes: { status: number, replayed: boolean, body: any }[] }} */
+      const { outcomes } = await write(derivedUuid(attempt.key, generation), "POST", "/batch", { commands });
+      /** @type {(Outcome | null)[]} Null for a cancelled transfer. */
+      const results = [];
+      for (const [position, { status, replayed, body }] of outcomes.entries()) {
+        const isEarlier = body.code === "transfer_exists" || (status < 400 && replayed && !attempt.isRetry);
+        const transfer = isEarlier ? await find(at`/transfers/${commands[position].transferId}`) : body;
+        if (transfer?.status === "CANCELLED") results.push(null);
+        else if (isEarlier) results.push({ isDone: true, message: text.acceptedEarlier(), wasDone: true });
+        else results.push(status < 400 ? { isDone: true, message: text.accepted() } : { isDone: false, message: problemText(body) });
+      }
+      const cancelled = chosen.filter((_, position) => results[position] === null);
+      const again = cancelled.length > 0 ? await accept(attempt, cancelled, generation + 1) : [];
+      return results.flatMap((result) => result ?? again.splice(0, 1));
+    }
+    return { content, accept };
+  },
+});
+
+/** @type {(error: unknown) => Outcome} A refusal concerns one line, and any other failure the whole attempt. */
+function refusal(error) {
+  if (error instanceof RequestError && [403, 404, 409, 422].includes(error.status)) return { isDone: false, message: problemText({ ...error.problem, code: error.code }) };
+  throw error;
+}
+
+/** A row's version rises with every sale, so a write that loses to one is tried again. */
+const POLICY_TRIES = 3;
+
+/** @type {(line: Suggestion, key: string) => Promise<Outcome>} Sets a buffer, unless somebody has changed the safety stock since the plan. */
+async function setBuffer({ storeId, itemId, current, safetyStock, withheld, rankingBuffer }, key) {
+  const path = at`/inventory/${storeId}/items/${itemId}`;
+  for (let tries = 1; ; tries++) {
+    const row = await find(path);
+    if (!row || ![current, safetyStock].includes(row.safetyStock)) return { isDone: false, message: text.changedSincePlan() };
+    const body = { plannedSafetyStock: withheld, rankingBuffer: rankingBuffer || row.rankingBuffer ? rankingBuffer : undefined, expectedVersion: row.version };
+    const error = await write(derivedUuid(key, path, row.version), "PUT", `${path}/policy`, body).then(() => null, (failure) => failure);
+    if (!error) return { isDone: true, message: text.accepted() };
+    if (error.code !== "version_conflict" || tries === POLICY_TRIES) return refusal(error);
+  }
+}
+
+/** @returns {PlanKind} */
+const safetyStock = () => ({
+  name: "safety-stock",
+  title: text.safetyStock(),
+  about: text.safetyStockAbout(),
+  options() {
+    const hours = wholeNumber("time-to-pick", 4, 720);
+    return { elements: [field(text.hoursToPick(), hours)], read: () => ({ "time-to-pick": `${hours.value}h` }) };
+  },
+  columns: [
+    quantityColumn(text.now(), (line) => line.current),
+    quantityColumn(text.suggested(), (line) => line.safetyStock),
+    quantityColumn(text.rankingBuffer(), (line) => line.rankingBuffer),
+    { title: common.reason(), value: (line) => text.bufferReason({ sold: rounded(line.soldBeforePick / 10 ** decimalsOf(line.itemId)), lost: rounded(line.lostUnseen / 10 ** decimalsOf(line.itemId)) }) },
+  ],
+  changes: ({ raised, lowered, reranked }) => raised + lowered + reranked,
+  mayAccept: (line) => may.stock(line.storeId),
+  confirmation: (lines) => ({
+    content: [h("p", {}, text.setsBuffers({ count: lines.length }))],
+    async accept({ key }) {
+      const outcomes = [];
+      for (let start = 0; start < lines.length; start += 6) outcomes.push(...(await Promise.all(lines.slice(start, start + 6).map((line) => setBuffer(line, key)))));
+      return outcomes;
+    },
+  }),
+});
+
+/** @returns {PlanKind} */
+const counts = () => ({
+  name: "counts",
+  title: text.countsToDo(),
+  about: text.countsAbout(),
+  options() {
+    const rows = wholeNumber("rows", 10, 1000);
+    return { elements: [field(text.rowsPerStore(), rows)], read: () => ({ rows: rows.value }) };
+  },
+  columns: [
+    quantityColumn(common.onHand(), (line) => line.onHand),
+    { title: common.reason(), value: (line) => countReasons[/** @type {keyof typeof countReasons} */ (line.reason)]?.() ?? line.reason },
+    { title: text.daysUncounted(), isNumber: true, value: (line) => line.uncountedDays },
+  ],
+  mayAccept: (line) => may.floor(line.storeId),
+  confirmation(lines, plannedOn) {
+    const stores = [...new Set(lines.map((line) => line.storeId))];
+    /** @param {import("../../parts/forms.js").Attempt} attempt */
+    async function accept({ key }) {
+      /** @type {Map<string, Outcome>} */
+      const outcomes = new Map();
+      for (const storeId of stores) {
+        const itemIds = lines.filter((line) => line.storeId === storeId).map((line) => line.itemId).sort();
+        // `holdfast plan counts` opens no other while one with this reference is open.
+        const body = { stocktakeId: `ST-${derivedUuid(plannedOn, storeId, itemIds)}`, storeId, itemIds, reference: `Planned counts ${plannedOn}` };
+        outcomes.set(storeId, await write(derivedUuid(key, storeId), "POST", "/stocktakes", body).then(() => ({ isDone: true, message: text.accepted() }), refusal));
+      }
+      return lines.flatMap((line) => outcomes.get(line.storeId) ?? []);
+    }
+    return { content: [h("p", {}, text.opensStocktakes({ count: stores.length }))], accept };
+  },
+});
+
+export const planKinds = () => [replenishment(), safetyStock(), counts()];

@@ -1,0 +1,117 @@
+// @ts-check
+// Runs the planner, and lets the viewer accept some of its suggestions. Nothing changes until then.
+
+import { h } from "../../../../../node/src/dashboard/dom.js";
+import { badge } from "../../../shared/components.js";
+import { nameOf } from "../../data/catalog.js";
+import { failureText } from "../../data/failures.js";
+import { runJob } from "../../data/jobs.js";
+import { RequestError } from "../../data/transport.js";
+import { requiredStore, seesChain } from "../../data/viewer.js";
+import { text } from "../../messages/messages-office-insight.js";
+import { text as common } from "../../messages/messages-office.js";
+import { InputError, field, input, localTime, storeInput } from "../../parts/fields.js";
+import { openDialog } from "../../parts/forms.js";
+import { action, banner, card, hint, page, tabs } from "../../parts/layout.js";
+import { progressBar } from "../../parts/progress.js";
+import { itemColumns, listCard, storeColumn } from "../../parts/table.js";
+import { planKinds } from "./plan-kinds.js";
+
+/** @typedef {import("./plan-kinds.js").Suggestion} Suggestion */
+
+/** An older plan describes stock that has moved on, and cannot be accepted. */
+const PLAN_LIFETIME_MINUTES = 30;
+const PAGE_SIZE = 100;
+
+/** @type {(kind: import("./plan-kinds.js").PlanKind, lines: Suggestion[], unlisted: number) => Promise<HTMLElement>} */
+async function suggestions(kind, lines, unlisted) {
+  const plannedAt = Date.now();
+  /** @type {Map<Suggestion, { box: HTMLInputElement, result: HTMLElement }>} The lines that are shown, and can still be accepted. */
+  const open = new Map();
+  const selected = () => [...open].flatMap(([line, { box }]) => (box.checked ? [line] : []));
+  const confirm = action("accept", "", accept, "primary");
+  const all = action("select-all", text.selectAll(), () => {
+    const isAll = selected().length === open.size;
+    open.forEach(({ box }) => (box.checked = !isAll));
+    update();
+  });
+  function update() {
+    const count = selected().length;
+    [confirm.textContent, confirm.disabled] = [count > 0 ? text.acceptCount({ count }) : text.accept(), count === 0];
+    all.textContent = count > 0 && count === open.size ? text.selectNone() : text.selectAll();
+  }
+
+  /** @param {Suggestion} line */
+  function selector(line) {
+    if (!kind.mayAccept(line)) return null;
+    const [box, result] = [input("line", { type: "checkbox", "aria-label": `${nameOf(line.itemId)}, ${line.storeId}`, onchange: update }), h("span")];
+    open.set(line, { box, result });
+    return h("span", { class: "o-selector" }, box, result);
+  }
+
+  function accept() {
+    const chosen = selected();
+    const { content, accept: write } = kind.confirmation(chosen, localTime(new Date(plannedAt)).slice(0, 10));
+    /** @param {import("../../parts/forms.js").Attempt} attempt */
+    async function act(attempt) {
+      if (!attempt.isRetry && Date.now() - plannedAt > PLAN_LIFETIME_MINUTES * 60_000) throw new InputError(text.planIsOld({ minutes: PLAN_LIFETIME_MINUTES }));
+      const outcomes = await write(attempt);
+      outcomes.forEach(({ isDone, message }, position) => {
+        const entry = open.get(chosen[position]);
+        entry?.result.replaceChildren(isDone ? badge(message, "good") : h("small", { "data-state": "bad" }, message));
+        if (entry) Object.assign(entry.box, { checked: false, hidden: isDone });
+        if (isDone) open.delete(chosen[position]);
+      });
+      update();
+      const failed = outcomes.filter(({ isDone }) => !isDone).length;
+      return { message: text.acceptedCount({ count: outcomes.filter(({ isDone, wasDone }) => isDone && !wasDone).length }) + (failed > 0 ? ` ${text.refusedCount({ count: failed })}` : ""), keepsScreen: true };
+    }
+    openDialog(text.acceptCount({ count: chosen.length }), { content, submit: text.accept(), act }, { refreshes: false });
+  }
+
+  const mayAccept = lines.some(kind.mayAccept);
+  const list = await listCard({
+    name: kind.name,
+    title: text.suggestionCount({ count: lines.length }),
+    about: unlisted > 0 ? text.unlisted({ count: unlisted }) : undefined,
+    source: lines,
+    items: ({ itemId }) => [itemId],
+    pageSize: PAGE_SIZE,
+    empty: text.noSuggestions(),
+    columns: [
+      mayAccept && { title: text.accept(), show: selector },
+      ...itemColumns((/** @type {Suggestion} */ line) => line.itemId, (line) => line.storeId),
+      storeColumn((/** @type {Suggestion} */ line) => line.storeId),
+      ...kind.columns,
+    ],
+  });
+  update();
+  if (mayAccept) list.append(h("div", { class: "o-actions o-sticky" }, all, confirm));
+  return list;
+}
+
+/** @type {import("../../app/router.js").Screen} */
+export async function planScreen({ ids: [name = "replenishment"], query, signal }) {
+  const kinds = planKinds();
+  const kind = kinds.find((known) => known.name === name);
+  if (!kind) throw new RequestError(404);
+  const [store, options] = [await storeInput("store", { chosen: requiredStore(query), none: seesChain() ? common.allStores() : undefined }), kind.options()];
+  const [start, result] = [h("button", { "data-action": "plan" }, text.makePlan()), h("div", { class: "o-stack", id: "plan-result" })];
+  const form = h("form", { class: "o-filters" }, field(common.store(), store.element), options.elements, start);
+  form.addEventListener("submit", async (/** @type {Event} */ event) => {
+    event.preventDefault();
+    const progress = progressBar();
+    start.disabled = true;
+    result.replaceChildren(card(text.planning(), progress.element));
+    try {
+      /** @type {{ lines: Suggestion[], unlistedLines: number }} */
+      const report = await runJob(kind.name, { store: await store.read(), ...options.read() }, { ...progress, signal });
+      const total = kind.changes?.(report) ?? report.lines.length + report.unlistedLines;
+      result.replaceChildren(await suggestions(kind, report.lines.slice(0, total), Math.max(0, total - report.lines.length)));
+    } catch (error) {
+      result.replaceChildren(Object.assign(banner("bad", failureText(error)), { role: "alert" }));
+    }
+    start.disabled = false;
+  });
+  return page(common.planning(), {}, tabs(kinds.map((one) => [`/plan/${one.name}`, one.title, one === kind])), card(kind.title, hint(kind.about), form), result);
+}

@@ -1,0 +1,47 @@
+// @ts-check
+// Failed requests, by the error codes that any screen can meet. A task words the refusals that are particular to it.
+
+import { messages } from "../locale.js";
+
+export const text = messages({
+  other: {
+    en: "The request failed: {detail}",
+    es: "El servidor rechazó la operación. Muestre esto a un supervisor: {detail}",
+    pt: "O servidor recusou a operação. Mostre isto a um supervisor: {detail}",
+  },
+  unreachable: { en: "This node does not answer.", es: "El servidor no responde.", pt: "O servidor não responde." },
+  busy: {
+    en: "The cluster cannot do this right now.",
+    es: "El servidor no puede atender esto en este momento.",
+    pt: "O servidor não pode atender agora.",
+  },
+  unauthenticated: {
+    en: "This key is not known, or not good any more.",
+    es: "Esta clave no existe o ya no es válida.",
+    pt: "Esta chave não existe ou não é mais válida.",
+  },
+  forbidden: { en: "This key may not do this.", es: "Esta clave no tiene permiso para esto.", pt: "Esta chave não tem permissão para isso." },
+  unknownItem: { en: "The store does not carry this item.", es: "La tienda no tiene este artículo.", pt: "A loja não trabalha com este item." },
+  unknownRecord: { en: "This record does not exist.", es: "Este registro no existe.", pt: "Este registro não existe." },
+  retired: { en: "This item is off sale.", es: "Este artículo está fuera de venta.", pt: "Este item está fora de venda." },
+  insufficient: {
+    en: "The records have too few units.",
+    es: "El sistema no tiene suficientes unidades.",
+    pt: "O sistema não tem unidades suficientes.",
+  },
+  tooOld: {
+    en: "This happened too long ago to be booked.",
+    es: "Pasó demasiado tiempo para registrarlo.",
+    pt: "Passou tempo demais para registrar isso.",
+  },
+  irreversible: {
+    en: "This cannot be undone. Count the shelf instead.",
+    es: "Esto no se puede deshacer. Cuente el estante.",
+    pt: "Não é possível desfazer. Conte a prateleira.",
+  },
+  outOfRange: {
+    en: "The quantity is too large or too small.",
+    es: "La cantidad es demasiado grande o demasiado pequeña.",
+    pt: "A quantidade é grande ou pequena demais.",
+  },
+});

@@ -1,0 +1,60 @@
+// @ts-check
+// The reasons that the page records. Tasks name them by code, and each reader sees them in their own language.
+
+import { reasons } from "./messages/messages-reasons.js";
+
+/**
+ * The `reason` of each code in requests and in the ledger. These are storage format and are never translated: reports group by them, and
+ * `ReasonCode::of_reason` in the model reads them back.
+ */
+export const REASONS = {
+  DAMAGED: "Damaged",
+  DAMAGED_ON_DELIVERY: "Damaged on delivery",
+  RETURNED_DAMAGED: "Returned damaged",
+  OUT_OF_DATE: "Out of date",
+  STORE_USE: "Store use",
+  SHELF_COUNT: "shelf count",
+  PICK_CHECK: "pick check",
+  EMPTY_SHELF: "empty shelf",
+  SHORT_PICK: "short pick",
+  SUBSTITUTE: "substitute",
+  DID_NOT_ARRIVE: "did not arrive",
+  MISTAKE: "entered by mistake",
+};
+
+/** @type {Record<keyof typeof reasons, string>} Includes the reasons that the cluster gives by itself. */
+const STORED = {
+  ...REASONS,
+  WASTE: "waste",
+  STOCKTAKE: "stocktake",
+  VOIDED: "voided",
+  REROUTED: "rerouted",
+  CART_EDITED: "the hold's lines were replaced",
+  ORDER_EDITED: "the order's lines were replaced",
+  RETURNED_UNSELLABLE: "returned unsellable",
+};
+
+const WASTE = "waste: ";
+const CODES = /** @type {(keyof typeof reasons)[]} */ (Object.keys(STORED));
+
+/**
+ * A stored reason in the page's language. Text that somebody typed stays as it is.
+ * @param {string} stored
+ */
+export function reasonText(stored) {
+  const reason = stored.startsWith(WASTE) ? stored.slice(WASTE.length) : stored;
+  const code = CODES.find((known) => STORED[known] === reason);
+  return code ? reasons[code]() : reason;
+}
+
+/**
+ * The inverse of `reasonText`, for the content of a field that offers reasons.
+ * @param {string} shown
+ */
+export function storedReason(shown) {
+  const code = CODES.find((known) => reasons[known]() === shown);
+  return code ? STORED[code] : shown;
+}
+
+/** @param {string} shown */
+export const wasteReason = (shown) => WASTE + storedReason(shown);

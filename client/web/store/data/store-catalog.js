@@ -1,0 +1,89 @@
+// @ts-check
+// Items' names and codes: from the copy where possible, and otherwise from the cluster.
+
+import { codeKey } from "../scan/store-barcode.js";
+import { identify } from "../scan/store-labels.js";
+import { times, unitOf } from "./store-amounts.js";
+import { findCatalogItem, findRow, recover } from "./store-api.js";
+import { request } from "./store-connection.js";
+import { changed, copy, isFollowed, putRows } from "./store-copy.js";
+
+/** @typedef {import("../scan/store-labels.js").Match} Match */
+
+/** @type {{ of: unknown, codes: Map<string, Match>, words: Map<string, string> }} */
+let index = { of: null, codes: new Map(), words: new Map() };
+
+/** @param {string} item */
+export const nameOf = (item) => copy.catalog.items.get(item)?.name || item;
+
+/** @type {(qty: number, item: string) => string} */
+export const units = (qty, item) => `${times(qty, item)} ${nameOf(item)}`;
+
+/** @param {string} item */
+export const isKit = (item) => (copy.catalog.items.get(item)?.components.length ?? 0) > 0;
+
+/** @param {string} text */
+const wordsOf = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase().split(/[^\p{L}\p{N}]+/u).filter(Boolean);
+
+function indexed() {
+  if (index.of === copy.catalog) return index;
+  index = { of: copy.catalog, codes: new Map(), words: new Map() };
+  for (const { itemId, name, codes } of copy.catalog.items.values()) {
+    for (const { code, qty } of codes) index.codes.set(codeKey(code), { itemId, qty });
+    index.words.set(itemId, ` ${wordsOf(name ?? "").join(" ")}`);
+  }
+  return index;
+}
+
+/** @param {import("./store-api.js").CatalogItem} item */
+function putCatalogItem(item) {
+  if (isFollowed(item.itemId) || JSON.stringify(copy.catalog.items.get(item.itemId)) === JSON.stringify(item)) return;
+  copy.catalog = { ...copy.catalog, items: copy.catalog.items.set(item.itemId, item) };
+  changed("catalog");
+}
+
+/**
+ * As in the cluster, an item's id wins over a code that is spelled like it.
+ * @type {(code: string) => Match | null}
+ */
+export function matchInCopy(code) {
+  const isItem = (/** @type {string} */ id) => copy.rows.has(id);
+  return isItem(code) ? { itemId: code, qty: 1 } : identify(code, { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
+}
+
+/** @type {(code: string) => Promise<Match | null>} */
+export async function matchInCluster(code) {
+  const byCode = request(`/catalog?${new URLSearchParams({ code })}`).catch(recover([400, 404], { items: [] }));
+  const [row, { items, codeQty }] = await Promise.all([findRow(copy.store, code), byCode]);
+  if (row) {
+    putRows([row]);
+    return { itemId: code, qty: 1 };
+  }
+  if (items.length === 0) return null;
+  putCatalogItem(items[0]);
+  return { itemId: items[0].itemId, qty: codeQty ?? 0 };
+}
+
+/**
+ * Reads an item's row and catalog entry into the copy, unless the stream brings them.
+ * @param {string} item
+ */
+export async function readItem(item) {
+  if (isFollowed(item)) return;
+  const known = copy.rows.get(item);
+  const [row, entry] = await Promise.all([findRow(copy.store, item), copy.catalog.items.has(item) ? null : findCatalogItem(item)]);
+  if (entry) putCatalogItem(entry);
+  if (row) putRows([row]);
+  else if (known && copy.rows.get(item) === known && copy.rows.delete(item)) changed("rows", "status");
+}
+
+/**
+ * A test for the items whose id starts with `text`, that have it as a code, or whose name has a word for each of its words.
+ * @param {string} text
+ * @returns {(item: string) => boolean}
+ */
+export function matcher(text) {
+  const [prefix, starts, coded] = [text.toLowerCase(), wordsOf(text).map((word) => ` ${word}`), matchInCopy(text)?.itemId];
+  const { words } = indexed();
+  return (item) => item === coded || item.toLowerCase().startsWith(prefix) || (starts.length > 0 && starts.every((start) => words.get(item)?.includes(start)));
+}

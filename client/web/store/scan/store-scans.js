@@ -1,0 +1,104 @@
+// @ts-check
+// Decides what a code stands for, and passes it to the screen on which it was scanned or opens its own.
+
+import { rejectScan } from "../../shared/store-toast.js";
+import { unitOf } from "../data/store-amounts.js";
+import { matchInCluster, matchInCopy } from "../data/store-catalog.js";
+import { now } from "../data/store-clock.js";
+import { isOnline } from "../data/store-connection.js";
+import { copy, redraw } from "../data/store-copy.js";
+import { catchUp } from "../data/store-sync.js";
+import { text } from "../messages/messages-sheet.js";
+import { deliveryWithCode } from "../screens/store-deliveries.js";
+import { ordersWithCode } from "../screens/store-pick.js";
+import { address, navigate } from "../store-route.js";
+import { scanIntoSheet } from "../tasks/store-sheet.js";
+
+/**
+ * `current` returns what is on screen. `showMatches` searches for a code that stands for nothing.
+ * @typedef {{ current: () => { screen: import("../store-route.js").Screen, context: import("../store-route.js").Context },
+ *   showMatches: (text: string) => void }} Host
+ * @typedef {{ code: string, isScan: boolean, at: string }} Input
+ */
+
+/**
+ * The place of the order or delivery that has this number.
+ * @type {(code: string) => Partial<import("../store-route.js").Route> | null}
+ */
+function recordWith(code) {
+  const [store, orders] = [copy.store, ordersWithCode(code)];
+  if (orders.length > 0) return orders.length === 1 ? { store, tab: "pick", order: orders[0].orderId } : { store, tab: "pick", q: code };
+  return deliveryWithCode(code);
+}
+
+export class Scans {
+  /** @type {Input[]} The first is being looked up in the cluster. The others were scanned since, and keep their order. */
+  #queue = [];
+
+  /** @param {Host} host */
+  constructor(host) {
+    this.host = host;
+  }
+
+  /** While a code is looked up, the view shows it in place of the screen, whose buttons belong to something else. */
+  get lookingUp() {
+    return this.#queue[0]?.code ?? null;
+  }
+
+  /** @type {(code: string, isScan: boolean) => void} */
+  add(code, isScan) {
+    if (scanIntoSheet(code)) return;
+    // Where a scan only opens something, the latest one wins. In a task, each one counts.
+    if (!this.host.current().screen.scan) this.#queue = [];
+    this.#queue.push({ code, isScan, at: now() });
+    if (this.#queue.length === 1) this.#work(this.#queue);
+  }
+
+  /** Called when the user goes elsewhere. */
+  abandon() {
+    const lost = this.host.current().screen.scan ? this.#queue.filter(({ isScan }) => isScan) : [];
+    if (lost.length > 0) rejectScan(text.scansAbandoned({ codes: lost.map(({ code }) => code).join(", ") }));
+    this.#queue = [];
+  }
+
+  /** @param {Input[]} queue */
+  async #work(queue) {
+    while (queue.length > 0) {
+      const [input] = queue;
+      let match = matchInCopy(input.code);
+      let isChecked = false;
+      if (!match && !recordWith(input.code) && isOnline()) {
+        redraw();
+        const lists = catchUp("orders", "transfers").then(() => true, () => false);
+        const [item] = await Promise.allSettled([matchInCluster(input.code)]);
+        match = item.status === "fulfilled" ? item.value : null;
+        // An item opens without the lists, which a first load brings last.
+        isChecked = match !== null || ((await lists) && item.status === "fulfilled");
+        if (queue !== this.#queue) return;
+      }
+      // Opening a screen must not abandon the scans that were meant for it.
+      this.#queue = [];
+      queue.shift();
+      this.#deliver(input, match, isChecked);
+      this.#queue = queue;
+      redraw();
+    }
+  }
+
+  /** @type {(input: Input, found: import("../data/store-catalog.js").Match | null, isChecked: boolean) => void} */
+  #deliver({ code, isScan, at }, found, isChecked) {
+    const { screen, context } = this.host.current();
+    if (scanIntoSheet(code)) return;
+    if (document.querySelector("dialog[open]")) return rejectScan(text.scanIgnored());
+    // The plain code of a weighed item does not mean one gram.
+    const match = found?.qty === 1 && unitOf(found.itemId) ? { ...found, qty: 0 } : found;
+    if (match && screen.scan) return screen.scan(context, { ...match, at });
+    if (match) return navigate(address({ store: copy.store, item: match.itemId }), { scannedUnits: match.qty });
+    const record = recordWith(code);
+    if (record) return navigate(address(record));
+    // A number that is entered next must not go to the item that was scanned before.
+    if (isScan && screen.scan) screen.deselect?.();
+    else this.host.showMatches(code);
+    if (isScan) rejectScan(isChecked ? text.unknownCode({ code }) : text.unknownOffline({ code }));
+  }
+}

@@ -1,0 +1,80 @@
+// @ts-check
+// The search field, which also receives every scan that is made outside a dialog.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { text } from "../../shared/messages/messages-view.js";
+import { matchInCopy } from "../data/store-catalog.js";
+import { icon } from "../store-dom.js";
+import { Burst, isCharacter } from "./store-scanner.js";
+
+/** Longer than the gap between a scanner's keys, so that a scan does not search for each of its prefixes. */
+const DEBOUNCE_MS = 180;
+
+/**
+ * `onCode` gets a scan, or text that was ended with Enter. `onText` gets text while it is being typed, and `onInterrupted` text that
+ * a scan ended, such as a quantity that was keyed without Enter.
+ * @param {{ onCode: (code: string, isScan: boolean) => void, onText: (query: string) => void, onInterrupted: (typed: string) => void }} handlers
+ * @returns {{ form: HTMLFormElement, reset: (query: string) => void }}
+ */
+export function searchForm({ onCode, onText, onInterrupted }) {
+  /** @type {HTMLInputElement} */
+  const field = h("input", {
+    id: "store-search",
+    type: "search",
+    placeholder: text.searchHint(),
+    "aria-label": text.searchLabel(),
+    autocomplete: "off",
+    autocapitalize: "off",
+    autocorrect: "off",
+    spellcheck: "false",
+    enterkeyhint: "search",
+  });
+  const form = h("form", { class: "s-search", role: "search" }, icon("scan"), field);
+  const burst = new Burst();
+  let scanned = "";
+  let timer = 0;
+
+  const typed = () => field.value.trim().normalize("NFC");
+
+  /** @param {string} query */
+  function reset(query) {
+    clearTimeout(timer);
+    field.value = query;
+    if (document.activeElement === field) field.select();
+  }
+
+  field.addEventListener("input", () => {
+    clearTimeout(timer);
+    // The screen must not change under a dialog that was opened in the meantime.
+    timer = setTimeout(() => document.querySelector("dialog[open]") || onText(typed()), DEBOUNCE_MS);
+  });
+  form.addEventListener("submit", (/** @type {Event} */ event) => {
+    event.preventDefault();
+    const [whole, scan] = [typed(), scanned];
+    scanned = "";
+    // A scan can land behind text that was already in the field.
+    const code = scan && whole.endsWith(scan) && !matchInCopy(whole) ? scan : whole;
+    if (code !== whole) onInterrupted(whole.slice(0, -code.length).trim());
+    reset(code);
+    // Puts the on-screen keyboard away, which would cover the result.
+    if (matchMedia("(pointer: coarse)").matches) field.blur();
+    if (code) onCode(code, scan !== "");
+    else onText("");
+  });
+  document.addEventListener("keydown", (event) => {
+    if (document.querySelector("dialog[open]")) return;
+    if (event.key === "Enter") {
+      scanned = burst.isScan(event) ? burst.text.trim().normalize("NFC") : "";
+      burst.reset();
+    }
+    // No code starts with a space, which presses the focused button or scrolls the page.
+    if (!isCharacter(event) || (event.key === " " && event.target !== field)) return;
+    burst.add(event);
+    if (event.target === field) return;
+    // The browser delivers the character to the element that has the focus after this event.
+    field.focus({ preventScroll: true });
+    field.select();
+  });
+
+  return { form, reset };
+}

@@ -1,0 +1,192 @@
+// @ts-check
+// The end of a stocktake: staff submit it, and a supervisor posts or discards it.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { errorText } from "../../shared/errors.js";
+import { parseNumber } from "../../shared/locale.js";
+import { amount, totalAmount, unitOf, unitsOf } from "../data/store-amounts.js";
+import { listStocktakeLines, recover, stocktakePath } from "../data/store-api.js";
+import { nameOf } from "../data/store-catalog.js";
+import { isOnline, request } from "../data/store-connection.js";
+import { copy, isStreamed } from "../data/store-copy.js";
+import { waiting } from "../data/store-outbox.js";
+import { stocktakes } from "../data/store-records.js";
+import { catchUp } from "../data/store-sync.js";
+import { text } from "../messages/messages-posting.js";
+import { itemName, notice } from "../store-dom.js";
+import { statusReport, unfinishedNames } from "./store-counters.js";
+import { InvalidInput, changeText, checkboxField, textField } from "./store-fields.js";
+import { openSheet } from "./store-sheet.js";
+import { difference, stocktakeName, total } from "./store-stocktaking.js";
+
+/**
+ * @typedef {import("../data/store-api.js").Stocktake} Stocktake
+ * @typedef {import("../data/store-api.js").StocktakeLine} StocktakeLine
+ */
+
+/** The sheet that posts a stocktake names at most this many items of a kind. */
+const MAX_NAMED = 8;
+
+/** @param {StocktakeLine} line */
+const added = ({ variance }) => Math.max(0, variance ?? 0);
+/** @param {StocktakeLine} line */
+const removed = ({ variance }) => Math.max(0, -(variance ?? 0));
+/** @param {StocktakeLine[]} lines */
+const largeOf = (lines) => lines.filter((line) => difference(line).isLarge).sort((a, b) => Math.abs(difference(b).change) - Math.abs(difference(a).change));
+
+/** @param {Stocktake} stocktake */
+function unfinishedText(stocktake) {
+  const names = unfinishedNames(stocktake);
+  return names.length > 0 ? text.unfinished({ count: names.length, names: names.join(", ") }) : null;
+}
+
+/**
+ * Reads what posting would change, and who has not finished, from the cluster: the copy may be seconds behind.
+ * @param {Stocktake} stocktake
+ */
+async function readReview({ stocktakeId, status }) {
+  // A phone that has finished by now has all of its tallies in the lines that are read next.
+  /** @type {Stocktake} */
+  const current = await request(`${stocktakePath(stocktakeId)}?limit=1`);
+  const { items } = await listStocktakeLines(stocktakeId, { filter: "variance" }, Infinity);
+  const lines = items.filter((line) => line.tallies.length > 0 && difference(line).change !== 0 && (status === "OPEN" || line.held));
+  const [unfinished, { countedItems }] = [unfinishedText(current), current];
+  return { lines, unfinished, countedItems, fingerprint: JSON.stringify([unfinished, countedItems, lines.map((line) => [line.itemId, total(line)])]) };
+}
+
+/** A posting that waited in the queue would book tallies that nobody has reviewed. */
+function checkCanPost() {
+  if (!isOnline()) throw new InvalidInput(text.needsConnection());
+  if (waiting().length > 0) throw new InvalidInput(text.unsent());
+}
+
+/** @param {StocktakeLine[]} lines All that posting changes. */
+function describe(lines) {
+  if (lines.length === 0) return [h("p", {}, text.noChange())];
+  const large = largeOf(lines);
+  const hasWeights = lines.some(({ itemId }) => unitOf(itemId));
+  const sums = { added: totalAmount(lines.filter(added), added), removed: totalAmount(lines.filter(removed), removed, hasWeights ? unitsOf : amount) };
+  /** @param {StocktakeLine} line */
+  const entry = (line) => h("li", {}, itemName(line.itemId), h("b", {}, changeText(copy.rows.get(line.itemId)?.onHand ?? 0, difference(line).change, line.itemId)));
+  return [
+    h("p", {}, h("strong", {}, text.corrects({ count: lines.length, ...sums }))),
+    large.length > 0 && h("ul", { class: "s-lines s-large", "aria-label": text.largeList() }, large.slice(0, MAX_NAMED).map(entry)),
+    large.length > MAX_NAMED && h("p", { class: "s-hint" }, text.moreLarge({ count: large.length - MAX_NAMED })),
+  ].filter(Boolean);
+}
+
+/**
+ * The choice to zero uncounted items, and a summary that follows it. Emptying more items than were counted takes more than taps.
+ * @param {Stocktake} stocktake
+ * @param {{ lines: StocktakeLine[], countedItems: number }} review
+ */
+function zeroingField({ stocktakeId, prefix, scopeItems }, { lines, countedItems }) {
+  const { element, input } = checkboxField("zero", prefix || scopeItems ? text.zeroScope() : text.zeroStore());
+  const typed = textField({ name: "emptied", label: text.typeCount() });
+  typed.input.inputMode = "numeric";
+  const [summary, guard] = [h("div", { class: "s-field", "aria-live": "polite" }), h("div", { class: "s-field" })];
+  /** @type {StocktakeLine[] | undefined} Read only on demand, because it can be most of a store. */
+  let uncounted;
+  const emptied = () => (input.checked ? uncounted : []);
+  function show() {
+    const zeroed = emptied();
+    summary.replaceChildren(...(zeroed ? describe([...lines, ...zeroed]) : [text.readingUncounted()]));
+    guard.replaceChildren(...(zeroed && zeroed.length > countedItems ? [notice(text.mostUncounted({ count: zeroed.length })), typed.element] : []));
+  }
+  input.addEventListener("change", async () => {
+    show();
+    try {
+      uncounted ??= (await listStocktakeLines(stocktakeId, { filter: "uncounted" }, Infinity)).items.filter(({ variance }) => variance);
+      show();
+    } catch (error) {
+      input.checked = false;
+      show();
+      guard.append(notice(errorText(/** @type {Error} */ (error))));
+    }
+  });
+  function read() {
+    const zeroed = emptied();
+    if (!zeroed) throw new InvalidInput(text.readingUncounted());
+    if (zeroed.length > countedItems && parseNumber(typed.read()) !== zeroed.length) throw new InvalidInput(text.typeCount(), typed.input);
+    return { rule: input.checked ? "ZERO" : "KEEP", zeroed };
+  }
+  show();
+  return { summary, elements: [element, guard], read };
+}
+
+/** @param {Stocktake} stocktake */
+export function postStocktake(stocktake) {
+  const [{ stocktakeId }, name] = [stocktake, stocktakeName(stocktake)];
+  async function form() {
+    if (waiting().some(({ effects }) => effects?.tally?.stocktakeId === stocktakeId)) throw new Error(text.unsent());
+    // During an upgrade, a node may not know this filter yet.
+    const readSuperseded = listStocktakeLines(stocktakeId, { filter: "superseded" }, Infinity).catch(recover([400], { items: [] }));
+    const [review, { items }] = await Promise.all([readReview(stocktake), readSuperseded, catchUp("stocktakes")]);
+    const others = stocktakes().filter((other) => other.status === "OPEN" && other.stocktakeId !== stocktakeId);
+    const superseded = items.filter(({ tallies }) => tallies.length > 0).map(({ itemId }) => nameOf(itemId));
+    const zeroing = zeroingField(stocktake, review);
+    function question() {
+      const [large, { zeroed }] = [largeOf(review.lines), zeroing.read()];
+      const sentences = [
+        review.unfinished,
+        review.unfinished && text.notWaiting(),
+        large.length > 0 && text.makesLarge({ count: large.length }),
+        zeroed.length > 0 && text.empties({ count: zeroed.length, removed: totalAmount(zeroed, removed) }),
+      ];
+      return sentences.filter(Boolean).join(" ") || null;
+    }
+    function write() {
+      checkCanPost();
+      const effects = { stocktakes: [{ ...stocktake, status: "POSTING", submitted: false }] };
+      return { path: `${stocktakePath(stocktakeId)}/post`, body: { uncounted: zeroing.read().rule }, effects, summary: text.posted({ name }), hasOwnIds: true };
+    }
+    const body = [
+      review.unfinished && notice(h("strong", {}, review.unfinished)),
+      zeroing.summary,
+      superseded.length > 0 && notice(text.superseded({ count: superseded.length, names: superseded.slice(0, MAX_NAMED).join("; ") + (superseded.length > MAX_NAMED ? "…" : "") })),
+      others.length > 0 && notice(text.alsoOpen({ names: others.map(stocktakeName).join("; ") })),
+      isStreamed() ? h("p", { class: "s-hint" }, text.lateKept()) : notice(text.lateRefused()),
+      ...zeroing.elements,
+    ];
+    return { body, question, write, isCurrent: async () => (await readReview(stocktake)).fingerprint === review.fingerprint };
+  }
+  openSheet({ title: text.postTitle(), subject: name, submit: text.post(), form });
+}
+
+/** @param {Stocktake} stocktake */
+export function postLateTallies(stocktake) {
+  const name = stocktakeName(stocktake);
+  function write() {
+    checkCanPost();
+    return { path: `${stocktakePath(stocktake.stocktakeId)}/post-late`, body: {}, summary: text.posted({ name }) };
+  }
+  async function form() {
+    const { lines, fingerprint } = await readReview(stocktake);
+    const question = () => (largeOf(lines).length > 0 ? text.makesLarge({ count: largeOf(lines).length }) : null);
+    return { body: describe(lines), question, write, isCurrent: async () => (await readReview(stocktake)).fingerprint === fingerprint };
+  }
+  openSheet({ title: text.postLateTitle(), subject: name, submit: text.post(), form });
+}
+
+/** @param {Stocktake} stocktake */
+export function submitStocktake(stocktake) {
+  const unfinished = unfinishedText(stocktake);
+  const form = () => ({ body: [unfinished && notice(unfinished), h("p", {}, text.submitHint())], ...statusReport(stocktake, "SUBMITTED") });
+  openSheet({ title: text.submitTitle(), subject: stocktakeName(stocktake), submit: text.submit(), form });
+}
+
+/** @param {Stocktake} stocktake */
+export function cancelStocktake(stocktake) {
+  const [name, unfinished] = [stocktakeName(stocktake), unfinishedText(stocktake)];
+  const form = () => ({
+    body: [unfinished && notice(unfinished), h("p", {}, text.discardHint())],
+    write: () => ({
+      path: `${stocktakePath(stocktake.stocktakeId)}/cancel`,
+      body: {},
+      effects: { stocktakes: [{ ...stocktake, status: "CANCELLED", submitted: false }] },
+      summary: text.discarded({ name }),
+      hasOwnIds: true,
+    }),
+  });
+  openSheet({ title: text.discardTitle(), subject: name, submit: text.discard(), isDestructive: true, form });
+}

@@ -1,0 +1,229 @@
+// @ts-check
+// The sheets for goods that arrive: a whole delivery, one item of it, and goods that nobody announced.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { around } from "../../shared/locale.js";
+import { REASONS } from "../../shared/store-reasons.js";
+import { amount, decimalsOf, times, totalAmount } from "../data/store-amounts.js";
+import { nameOf, units } from "../data/store-catalog.js";
+import { now } from "../data/store-clock.js";
+import { request } from "../data/store-connection.js";
+import { copy, hasShopFloorFeatures, isStreamed } from "../data/store-copy.js";
+import { waiting } from "../data/store-outbox.js";
+import { transfers } from "../data/store-records.js";
+import { batch, conditions, dated, randomId } from "../data/store-write.js";
+import { text } from "../messages/messages-receipts.js";
+import { button, itemName, notice } from "../store-dom.js";
+import { InvalidInput, checkboxField, isLarge, quantityField, stockPreview, textField } from "./store-fields.js";
+import { openSheet } from "./store-sheet.js";
+import { newBlock } from "./store-tasks.js";
+
+/** @typedef {import("../data/store-api.js").Transfer} Transfer */
+
+/** A delivery often multiplies the stock, so only one of this size is queried. */
+const LARGE_DELIVERY = 100;
+
+/** @param {Transfer} transfer */
+export const sender = (transfer) => transfer.fromStoreId || transfer.supplier || text.aSupplier();
+
+/** @param {Transfer} transfer A supplier may be named like a store. */
+export const senderId = ({ fromStoreId, supplier }) => (fromStoreId ? `store:${fromStoreId}` : `supplier:${supplier ?? ""}`);
+
+/** @param {Transfer} transfer Each sender numbers its own deliveries. A transfer without a number stands alone. */
+export const deliveryId = (transfer) => (transfer.reference ? JSON.stringify([transfer.reference, senderId(transfer)]) : transfer.transferId);
+
+/** @param {Transfer[]} lines */
+const unitsInTransit = (lines) => lines.reduce((sum, { inTransit }) => sum + inTransit, 0);
+
+/** @type {(transfer: Transfer, qty: number) => object} */
+const receipt = ({ transferId, inTransit }, qty) => ({
+  op: "receiveTransfer",
+  transferId,
+  qty,
+  allowExcess: qty > inTransit || undefined,
+  ...conditions({ ifOpenQty: inTransit }),
+  ...dated(),
+});
+
+/** @type {(transfer: Transfer, missing: number) => object} */
+const closure = ({ transferId }, missing) => ({ op: "closeTransfer", transferId, reason: REASONS.DID_NOT_ARRIVE, ...conditions({ ifOpenQty: missing }) });
+
+/**
+ * An older cluster takes no conditions, so its transfers are read again.
+ * @param {Transfer[]} lines
+ */
+const areCurrent = async (lines) =>
+  hasShopFloorFeatures() || (await Promise.all(lines.map(async ({ transferId, inTransit }) => (await request(`/transfers/${transferId}`)).inTransit === inTransit))).every(Boolean);
+
+/**
+ * The lines as they are now, where the copy is live.
+ * @param {Transfer[]} lines
+ */
+function latest(lines) {
+  const open = new Map(transfers().map((line) => [line.transferId, line]));
+  return isStreamed() ? lines.map((line) => open.get(line.transferId) ?? { ...line, inTransit: 0 }) : lines;
+}
+
+/** @param {Transfer[]} lines Only the user can tell whether a colleague has just received the same goods or others. */
+const haveChanged = (lines) => latest(lines).some(({ inTransit }, at) => inTransit !== lines[at].inTransit);
+
+/** @param {string} item */
+export const damagedField = (item) => quantityField(item, { name: "damaged", label: text.damagedLabel(), hint: text.damagedHint(), value: 0, min: 0 });
+
+/** @type {(field: ReturnType<typeof quantityField>, item: string, arrived: number, reason: string) => (ReturnType<typeof newBlock> & { qty: number, text: string }) | null} */
+export function readDamage(field, item, arrived, reason) {
+  const qty = field.read();
+  if (qty > arrived) throw new InvalidInput(text.tooManyDamaged({ qty: amount(arrived, item) }), field.input);
+  return qty > 0 ? { ...newBlock(item, qty, reason), qty, text: text.damaged({ qty: amount(qty, item) }) } : null;
+}
+
+/**
+ * Fills an item's lines in order. The last one takes any excess.
+ * @type {(lines: Transfer[], arrived: number, isClosed: boolean) => { commands: (object | false)[], after: Transfer }[]}
+ */
+function fillLines(lines, arrived, isClosed) {
+  let left = arrived;
+  return lines.map((line) => {
+    const qty = line === lines.at(-1) ? left : Math.min(left, line.inTransit);
+    const rest = Math.max(0, line.inTransit - qty);
+    left -= qty;
+    return {
+      commands: [qty > 0 && receipt(line, qty), isClosed && rest > 0 && closure(line, rest)],
+      after: { ...line, received: line.received + qty, inTransit: isClosed ? 0 : rest },
+    };
+  });
+}
+
+/**
+ * Receives the item of `transfer`, on all the lines that its delivery has of it.
+ * @type {(transfer: Transfer, options?: { scanned?: number, savesOnNextItem?: boolean }) => void}
+ */
+export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
+  const { itemId } = transfer;
+  const others = transfers().filter((line) => line.transferId !== transfer.transferId && line.itemId === itemId && deliveryId(line) === deliveryId(transfer));
+  const lines = [transfer, ...others];
+  const expected = unitsInTransit(lines);
+  /** @param {number} qty */
+  const some = (qty) => ({ qty: amount(qty, itemId) });
+  function form() {
+    const hint = text.expectedFrom({ ...some(expected), sender: sender(transfer) });
+    const qty = quantityField(itemId, { name: "qty", label: text.arrived(), hint, scanned, value: transfer.inTransit, min: 0, max: hasShopFloorFeatures() ? undefined : expected });
+    const all = button(text.allExpected(some(expected)), () => qty.suggest(expected), { class: "s-secondary", "data-action": "all-expected" });
+    const damaged = damagedField(itemId);
+    const close = checkboxField("close", text.closeRest());
+    const excessNote = notice();
+    const excess = () => (qty.peek() ?? expected) - unitsInTransit(latest(lines));
+    function onInput() {
+      close.element.hidden = excess() >= 0;
+      excessNote.hidden = excess() <= 0;
+      excessNote.textContent = text.excessNote(some(excess()));
+    }
+    function write() {
+      const arrived = qty.read();
+      const missing = close.input.checked ? Math.max(0, -excess()) : 0;
+      if (arrived === 0 && missing === 0) throw new InvalidInput(text.enterArrived(), qty.input);
+      const damage = readDamage(damaged, itemId, arrived, REASONS.DAMAGED_ON_DELIVERY);
+      const filled = fillLines(latest(lines), arrived, missing > 0).filter(({ commands }) => commands.some(Boolean));
+      const remarks = [excess() > 0 && text.excess(some(excess())), missing > 0 && text.missing(some(missing)), damage?.text];
+      return {
+        ...batch(...filled.flatMap(({ commands }) => commands), damage?.command),
+        effects: { transfers: filled.map(({ after }) => after), ...damage?.effects },
+        summary: [text.received({ goods: units(arrived, itemId) }), ...remarks].filter(Boolean).join(", "),
+        items: [itemId],
+      };
+    }
+    function question() {
+      const goods = units(qty.read(), itemId);
+      if (haveChanged(lines)) return text.changedMeanwhile({ ...some(unitsInTransit(latest(lines))), goods });
+      return excess() > 0 && isLarge(expected, excess(), itemId) ? text.largeExcess({ ...some(expected), goods }) : null;
+    }
+    const blocked = lines.filter(({ fromBlockId }) => fromBlockId).length;
+    const blockedNote = blocked > 0 && notice(blocked === lines.length ? text.arriveBlocked() : text.someArriveBlocked());
+    const body = [blockedNote, qty.element, scanned !== undefined && all, close.element, excessNote, blocked < lines.length && damaged.element];
+    return { body, onInput, question, write, savesOnNextItem, isCurrent: () => areCurrent(lines) };
+  }
+  openSheet({ title: text.receiveTitle(), subject: nameOf(itemId), submit: text.receive(), form });
+}
+
+/**
+ * Receives the open lines of a delivery in full, or records them all as missing. A line that was received in part has been found short,
+ * so its rest is received only on request.
+ * @type {(reference: string, lines: Transfer[], ending: "received" | "missing") => void}
+ */
+export function endDelivery(reference, lines, ending) {
+  const isReceived = ending === "received";
+  const short = lines.filter(({ received }) => isReceived && received > 0);
+  function form() {
+    const rest = checkboxField("rest", text.restArrived({ goods: short.map(({ inTransit, itemId }) => units(inTransit, itemId)).join("; ") }));
+    const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
+    const total = () => text.total({ count: chosen().length, units: totalAmount(chosen(), (line) => line.inTransit) });
+    const [totalText, list] = [h("strong"), h("ul", { class: "s-lines" })];
+    function onInput() {
+      totalText.textContent = total();
+      list.replaceChildren(...chosen().map(({ itemId, inTransit }) => h("li", {}, h("b", { class: "s-qty" }, times(inTransit, itemId)), itemName(itemId))));
+    }
+    function write() {
+      if (chosen().length === 0) throw new InvalidInput(text.onlyShortLeft(), rest.input);
+      return {
+        ...batch(...chosen().map((line) => (isReceived ? receipt : closure)(line, line.inTransit))),
+        effects: { transfers: chosen().map((line) => ({ ...line, inTransit: 0 })) },
+        summary: (isReceived ? text.receivedAll : text.missingAll)({ reference, total: total() }),
+        items: chosen().map(({ itemId }) => itemId),
+        isByLine: true,
+      };
+    }
+    const body = [
+      h("p", {}, around((sum) => (isReceived ? text.confirmArrived : text.confirmMissing)({ total: sum }), totalText)),
+      isReceived && lines.some(({ fromBlockId }) => fromBlockId) && notice(text.someArriveBlocked()),
+      list,
+      short.length > 0 && rest.element,
+    ];
+    return { body, onInput, write, isCurrent: async () => !haveChanged(lines) && areCurrent(lines) };
+  }
+  const title = isReceived ? text.receiveAll() : text.recordMissing();
+  openSheet({ title, subject: text.delivery({ reference, sender: sender(lines[0]) }), submit: title, isDestructive: !isReceived, form });
+}
+
+/**
+ * `reference` is that of the delivery in which the item was scanned, although it is not listed there.
+ * @type {(itemId: string, scanned?: number, reference?: string) => void}
+ */
+export function receiveUnannounced(itemId, scanned, reference) {
+  function form() {
+    const [storeId, row] = [copy.store, copy.rows.get(itemId)];
+    const qty = quantityField(itemId, { name: "qty", label: text.arrived(), scanned, value: 1, min: 1 });
+    const damaged = damagedField(itemId);
+    const announced = transfers().filter((transfer) => transfer.itemId === itemId);
+    // The cluster matches a receipt by its reference, and would book it on another sender's delivery of that number.
+    const isTaken = announced.some((transfer) => transfer.reference === reference);
+    const paper = textField({ name: "reference", label: text.deliveryNote(), value: isTaken ? undefined : reference });
+    const preview = stockPreview(itemId, row?.onHand ?? 0, qty.peek);
+    function write() {
+      const damage = readDamage(damaged, itemId, qty.read(), REASONS.DAMAGED_ON_DELIVERY);
+      const fact = { op: "receive", storeId, itemId, kind: "DELIVERY", qty: qty.read(), reference: paper.read() || undefined, eventId: randomId(), occurredAt: now() };
+      // Of two arrivals of a new item, the second must not create the row again.
+      const isNew = !copy.rows.has(itemId) && !waiting().some(({ items }) => items?.includes(itemId));
+      return {
+        ...batch(isNew && { op: "createSku", storeId, itemId, available: 0 }, fact, damage?.command),
+        effects: damage?.effects,
+        summary: [text.received({ goods: units(qty.read(), itemId) }), damage?.text].filter(Boolean).join(", "),
+        items: [itemId],
+        hasOwnIds: !isNew,
+      };
+    }
+    return {
+      body: [
+        announced.length > 0 && notice(text.isAnnounced({ qty: amount(unitsInTransit(announced), itemId) })),
+        !row && notice(text.addsItem()),
+        qty.element,
+        damaged.element,
+        paper.element,
+        preview.element,
+      ],
+      onInput: preview.update,
+      question: () => (qty.read() >= LARGE_DELIVERY * 10 ** decimalsOf(itemId) ? preview.question() : null),
+      write,
+    };
+  }
+  openSheet({ title: text.unannounced(), subject: nameOf(itemId), submit: text.receive(), form });
+}

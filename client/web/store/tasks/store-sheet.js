@@ -1,0 +1,361 @@
+// @ts-check
+// The dialog in which changes are entered and confirmed. On a phone it is a sheet at the bottom of the screen.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { errorText } from "../../shared/errors.js";
+import { beep, hideToast, notify } from "../../shared/store-toast.js";
+import { matchInCopy } from "../data/store-catalog.js";
+import { connectionChange, isOnline, isTransient } from "../data/store-connection.js";
+import { copy, redraw } from "../data/store-copy.js";
+import { discard, enqueue, waiting } from "../data/store-outbox.js";
+import { CHANGED } from "../data/store-write.js";
+import { text } from "../messages/messages-sheet.js";
+import { Burst, SCANNER_KEY_MS, isCharacter } from "../scan/store-scanner.js";
+import { button, userText } from "../store-dom.js";
+import { claimArea } from "../store-taps.js";
+import { InvalidInput, quantityInputs } from "./store-fields.js";
+import { undoAction } from "./store-undo.js";
+
+/**
+ * @typedef {object} Form
+ * @property {import("../store-dom.js").Child[]} body
+ * @property {() => import("../data/store-write.js").Write | null} write Builds the request, or throws `InvalidInput`. Null if there is none.
+ * @property {() => void} [onInput]
+ * @property {(code: string) => boolean} [onCode] Is offered a scan that no quantity field takes, and tells whether it took it.
+ * @property {boolean} [savesOnNextItem] Whether a scan of another item saves the form, and then goes to the screen.
+ * @property {() => string | null | Promise<string | null>} [question] Words a change that is unusual enough to need a second tap.
+ * @property {() => Promise<boolean>} [isCurrent] Reads whether the record is still as the form shows it. This covers what a write's
+ *   `conditions` cannot: an older cluster, a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
+ * @property {(response: any) => string} [saved] Adds to the message that confirms the write.
+ * @property {() => void} [beforeSave] Queues what must reach the cluster before the write.
+ * @property {() => void} [done] Runs once the write is saved or queued.
+ * @property {() => void} [undone] Runs if the write is then refused, or the user presses Undo.
+ */
+
+/** @typedef {{ title: string, subject: string, submit: string, isDestructive?: boolean, form: () => Form | Promise<Form> }} Sheet */
+
+/** No quantity is this long, so a known code of this length is a scan however slowly it was typed. */
+const MIN_BARCODE_LENGTH = 8;
+
+/** @type {SheetDialog | null} */
+let latest = null;
+
+/**
+ * Passes a code to the open sheet, and tells whether there is one.
+ * @param {string} code
+ */
+export function scanIntoSheet(code) {
+  if (!latest?.element.open) return false;
+  latest.scan(code);
+  return true;
+}
+
+/** @param {Sheet} sheet */
+export async function openSheet(sheet) {
+  if (document.querySelector("dialog[open]")) return;
+  hideToast();
+  const dialog = (latest = new SheetDialog(sheet));
+  dialog.say(text.loading(), "wait");
+  try {
+    dialog.show(await sheet.form());
+  } catch (error) {
+    dialog.say(text.notPossible({ cause: failureText(error) }), "bad");
+  }
+}
+
+/**
+ * Shows the message for a stored write, with its Undo button, and updates it with the outcome.
+ * @type {(write: import("../data/store-write.js").Write, ticket: import("../data/store-outbox.js").Ticket, form: Pick<Form, "saved" | "undone">) => void}
+ */
+export function confirmWrite(write, ticket, { saved, undone }) {
+  const [{ summary }, undo] = [write, undoAction(write, ticket)];
+  function onUndo() {
+    undo?.();
+    undone?.();
+  }
+  const message = notify(text.waiting({ summary }), "good", undo && onUndo);
+  ticket.outcome.then((result) => {
+    if (result.state === "saved") message.textContent = text.saved({ summary, remark: result.conflict ?? saved?.(result.response) ?? "" }).trim();
+    else if (message.isConnected) notify(text.refused({ summary, cause: result.message }), "bad");
+    if (result.state === "refused") undone?.();
+  });
+}
+
+/** @param {any} error */
+const failureText = (error) => (isTransient(error) ? text.needsConnection() : errorText(error));
+
+/** @param {Form} form */
+async function isOutdated({ isCurrent }) {
+  // The cluster's record lacks the effects of writes that are still waiting.
+  if (!isCurrent || !isOnline() || waiting().length > 0) return false;
+  // If the record cannot be read, the write's own refusal explains why.
+  return (await Promise.race([isCurrent().catch(() => true), connectionChange()])) === false;
+}
+
+class SheetDialog {
+  /** @type {Form | null} */
+  #form = null;
+  #isBusy = false;
+  #isAsking = false;
+  #burst = new Burst();
+  /** @type {string[]} Scans that wait for the form to load, or for the next task while it is being saved. */
+  #nextScans = [];
+  /** @type {(() => void) | null} Leaves a stored write to the outbox. */
+  #stopWaiting = null;
+
+  /** @param {Omit<Sheet, "form">} sheet */
+  constructor({ title, subject, submit: submitText, isDestructive }) {
+    this.submitText = submitText;
+    /** @type {HTMLFieldSetElement} */
+    this.fields = h("fieldset");
+    /** @type {HTMLElement} */
+    this.status = h("p", { class: "said", role: "status" });
+    /** @type {HTMLButtonElement} */
+    this.submit = h("button", { type: "submit", class: isDestructive ? "s-danger" : undefined, disabled: true }, submitText);
+    this.cancel = button(text.cancel(), () => this.element.close(), { class: "s-secondary" });
+    const titles = h("div", {}, h("h2", { id: "sheet-title", tabindex: -1, autofocus: true }, title), h("p", { class: "s-subject" }, userText(subject), h("span", {}, " · ", userText(copy.store))));
+    /** @type {HTMLFormElement} */
+    const form = h("form", { novalidate: true }, titles, this.fields, h("div", { class: "s-sheet-end" }, this.status, h("div", { class: "s-actions" }, this.cancel, this.submit)));
+    /** @type {HTMLDialogElement} */
+    this.element = h("dialog", { class: "s-sheet", "aria-labelledby": "sheet-title" }, form);
+
+    form.addEventListener("submit", (event) => {
+      event.preventDefault();
+      this.#save();
+    });
+    for (const name of ["input", "store-input"]) {
+      form.addEventListener(name, (event) => {
+        /** @type {Element} */ (event.target).removeAttribute("aria-invalid");
+        this.#ask(null);
+        this.#form?.onInput?.();
+      });
+    }
+    // The second half of a double tap must not confirm what the first half opened or asked.
+    this.submit.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
+    this.element.addEventListener("cancel", (event) => this.cancel.disabled && event.preventDefault());
+    const listeners = new AbortController();
+    const { signal } = listeners;
+    // A sheet belongs to the screen on which it was opened.
+    addEventListener("popstate", () => this.element.close(), { signal });
+    document.addEventListener("store-navigate", () => this.element.close(), { signal });
+    for (const name of ["store-delayed", "store-connection"]) document.addEventListener(name, () => this.#stopWaiting?.(), { signal });
+    this.#listenForScans(signal);
+    this.element.addEventListener("close", () => {
+      listeners.abort();
+      this.element.remove();
+      redraw();
+      this.#stopWaiting?.();
+    });
+    document.body.append(this.element);
+    this.element.showModal();
+  }
+
+  /** @param {Form} form */
+  show(form) {
+    this.#form = form;
+    this.fields.append(...form.body.filter((child) => child !== null && child !== false));
+    form.onInput?.();
+    this.submit.disabled = false;
+    this.say("", "wait");
+    const first = this.fields.querySelector("input");
+    // A filled-in field is often right as it is, and the on-screen keyboard would cover the button.
+    if (first && !this.#burst.text && (first.value === "" || !matchMedia("(pointer: coarse)").matches)) first.focus();
+    for (const code of this.#nextScans.splice(0)) this.scan(code);
+  }
+
+  #visibleInputs() {
+    return [...this.fields.querySelectorAll("input")].filter((input) => input.offsetParent !== null);
+  }
+
+  /** @param {string} code */
+  scan(code) {
+    const form = this.#form;
+    if (this.#isBusy || !form) {
+      this.#nextScans.push(code);
+      return this.#stopWaiting?.();
+    }
+    // A scan never answers a question.
+    this.#ask(null);
+    const match = matchInCopy(code);
+    const input = match && this.#visibleInputs().find((field) => quantityInputs.get(field)?.item === match.itemId);
+    if (input) {
+      const isAdded = this.#validate(() => quantityInputs.get(input)?.scan(match.qty));
+      // The number that is typed next replaces the count.
+      if (input.value === "" || document.activeElement instanceof HTMLInputElement) {
+        input.focus();
+        input.select();
+      }
+      beep(isAdded ? "good" : "bad");
+    } else if (form.onCode?.(code)) {
+      beep("good");
+    } else if (match && form.savesOnNextItem) {
+      this.#nextScans.push(code);
+      this.#save();
+    } else {
+      this.say(text.scanIgnored(), "bad");
+      beep("bad");
+    }
+  }
+
+  /** @type {(message: string, state: "wait" | "bad" | "ask") => void} */
+  say(message, state) {
+    this.status.textContent = message;
+    this.status.dataset.state = state;
+  }
+
+  /** @param {string | null} question Null withdraws the question. */
+  #ask(question) {
+    this.#isAsking = question !== null;
+    this.say(question === null ? "" : text.isThatRight({ question }), "ask");
+    this.submit.textContent = question === null ? this.submitText : text.yesSave();
+  }
+
+  /**
+   * Undoes whatever a scan typed, and takes its code. Timing cannot reveal a very short code, so Enter in a field never saves:
+   * it only moves the focus on.
+   * @param {AbortSignal} signal
+   */
+  #listenForScans(signal) {
+    const burst = this.#burst;
+    let undoTyping = () => {};
+    let lastEnterAt = -Infinity;
+    /** @param {KeyboardEvent} event */
+    const onKey = (event) => {
+      if (!this.element.open) return;
+      const { target } = event;
+      const isInText = target instanceof HTMLInputElement && target.type === "text";
+      if (isCharacter(event)) {
+        if (event.key === " " && !isInText) {
+          if (!burst.isActive(event)) return;
+          event.preventDefault();
+        }
+        if (!burst.isActive(event)) {
+          undoTyping = this.#checkpoint();
+          // A handheld's own keys reach the quantity without a tap on its field.
+          if (/\d/.test(event.key) && target instanceof HTMLHeadingElement) this.#visibleInputs().find((input) => quantityInputs.has(input))?.focus();
+        }
+        return burst.add(event);
+      }
+      if (event.key === "Tab" && !burst.isScan(event)) burst.reset();
+      if (event.key !== "Enter") return;
+      // Some scanners end a code with a carriage return and a line feed, which is Enter twice.
+      const isEcho = event.repeat || (!burst.text && event.timeStamp - lastEnterAt < SCANNER_KEY_MS);
+      lastEnterAt = event.timeStamp;
+      if (isEcho) return event.preventDefault();
+      const code = burst.text.trim().normalize("NFC");
+      const isBarcode = code.length >= MIN_BARCODE_LENGTH && matchInCopy(code) !== null;
+      const isScan = burst.isScan(event) || (burst.isActive(event) && (!isInText || isBarcode));
+      burst.reset();
+      if (isScan || target instanceof HTMLInputElement) event.preventDefault();
+      if (isScan) {
+        if (!this.#isBusy) undoTyping();
+        this.scan(code);
+      } else if (target instanceof HTMLInputElement) {
+        const visible = this.#visibleInputs();
+        (visible[visible.indexOf(target) + 1] ?? this.submit).focus();
+      }
+    };
+    document.addEventListener("keydown", onKey, { signal });
+  }
+
+  /** Returns a function that puts the fields and the focus back as they are now. */
+  #checkpoint() {
+    const focused = document.activeElement;
+    const inputs = this.#visibleInputs().map((input) => ({ input, value: input.value, restore: quantityInputs.get(input)?.checkpoint() }));
+    return () => {
+      for (const { input, value, restore } of inputs) {
+        restore?.();
+        if (input.value === value) continue;
+        input.value = value;
+        input.dispatchEvent(new Event("input", { bubbles: true }));
+      }
+      if (focused instanceof HTMLElement) focused.focus();
+      if (focused instanceof HTMLInputElement) focused.select();
+    };
+  }
+
+  async #save() {
+    const form = this.#form;
+    if (this.#isBusy || !form) return;
+    const read = this.#validate(() => form.write());
+    if (read?.value) await this.#confirmAndSend(form, read.value);
+    else if (read) this.element.close();
+    if (this.#nextScans.splice(0).length === 0) return;
+    this.status.append(" ", text.scanAgain());
+    beep("bad");
+  }
+
+  /** @type {(form: Form, write: import("../data/store-write.js").Write) => Promise<void>} */
+  async #confirmAndSend(form, write) {
+    this.#setBusy(true);
+    try {
+      const question = this.#isAsking ? null : await form.question?.();
+      this.#ask(question ?? null);
+      if (!question) await this.#send(form, write);
+    } catch (error) {
+      this.say(text.nothingSaved({ cause: failureText(error) }), "bad");
+      // The browser's Back button closes the sheet even while it is saving.
+      if (!this.element.open) notify(text.notSaved({ summary: write.summary, cause: failureText(error) }), "bad");
+    }
+    this.#setBusy(false);
+  }
+
+  /**
+   * Waits for the outcome, so that a refusal can be corrected here, but only until the connection fails or the user moves on.
+   * @type {(form: Form, write: import("../data/store-write.js").Write) => Promise<void>}
+   */
+  async #send(form, write) {
+    this.say(text.saving(), "wait");
+    if (await isOutdated(form)) throw new Error(CHANGED);
+    form.beforeSave?.();
+    const ticket = enqueue(write);
+    await ticket.stored;
+    this.cancel.textContent = text.goOn();
+    this.cancel.disabled = false;
+    /** @type {import("../data/store-outbox.js").Outcome | void} */
+    const outcome = await new Promise((resolve) => {
+      this.#stopWaiting = () => resolve(undefined);
+      ticket.outcome.then(resolve);
+      if (!isOnline() || !this.element.open || this.#nextScans.length > 0) resolve(undefined);
+    });
+    this.#stopWaiting = null;
+    if (outcome?.state === "refused") {
+      await discard([ticket.id]);
+      throw new Error(outcome.message);
+    }
+    this.#form = null;
+    // An impatient tap on the button must not reach what the sheet has covered.
+    if (this.element.open) claimArea(this.submit);
+    this.element.close();
+    form.done?.();
+    confirmWrite(write, ticket, form);
+    for (const code of this.#nextScans.splice(0)) document.dispatchEvent(new CustomEvent("store-scan", { detail: code }));
+  }
+
+  /**
+   * Returns null if `read` throws `InvalidInput`, which is shown.
+   * @template T
+   * @param {() => T} read
+   */
+  #validate(read) {
+    try {
+      return { value: read() };
+    } catch (error) {
+      if (!(error instanceof InvalidInput)) throw error;
+      this.say(error.message, "bad");
+      error.input?.setAttribute("aria-invalid", "true");
+      error.input?.focus();
+      return null;
+    }
+  }
+
+  /** @param {boolean} isBusy */
+  #setBusy(isBusy) {
+    this.#isBusy = isBusy;
+    this.submit.focus();
+    this.submit.setAttribute("aria-disabled", String(isBusy));
+    this.fields.disabled = isBusy;
+    this.cancel.disabled = isBusy;
+    this.cancel.textContent = text.cancel();
+  }
+}

@@ -1,0 +1,131 @@
+// @ts-check
+// The sheets that correct an item's stock: count, block, release and write off.
+
+import { h } from "../../../../node/src/dashboard/dom.js";
+import { around } from "../../shared/locale.js";
+import { NOTHING } from "../../shared/quantity.js";
+import { REASONS, reasonText, storedReason } from "../../shared/store-reasons.js";
+import { amount, unitsOf } from "../data/store-amounts.js";
+import { hasOpenUnits } from "../data/store-api.js";
+import { nameOf, units } from "../data/store-catalog.js";
+import { now } from "../data/store-clock.js";
+import { copy } from "../data/store-copy.js";
+import { batch, conditions, dated, randomId, recordId } from "../data/store-write.js";
+import { text } from "../messages/messages-goods.js";
+import { notice } from "../store-dom.js";
+import { quantityField, stockPreview, textField } from "./store-fields.js";
+import { withScan } from "./store-quantity.js";
+import { openSheet } from "./store-sheet.js";
+
+/**
+ * @typedef {import("../data/store-api.js").Row} Row
+ * @typedef {import("../data/store-api.js").Block} Block
+ * @typedef {import("../data/store-api.js").Line} Line
+ */
+
+/** @type {(value: string, ifEmpty: string) => ReturnType<typeof textField>} */
+export const reasonField = (value, ifEmpty) => textField({ name: "reason", label: text.reason(), value, ifEmpty, ifTooLong: text.reasonTooLong() });
+
+/** @type {(block: Block, line: Line) => ReturnType<typeof quantityField>} */
+export const blockedUnitsField = ({ reason }, { itemId, reserved }) =>
+  quantityField(itemId, { name: "qty", label: text.quantity(), hint: text.blockedFor({ qty: amount(reserved, itemId), reason: reasonText(reason) }), value: reserved, min: 1, max: reserved });
+
+/** @type {(block: Block, line: Line, qty: number) => Block} */
+export const blockWithout = (block, line, qty) => ({ ...block, lines: block.lines.map((other) => (other === line ? { ...line, reserved: line.reserved - qty } : other)) });
+
+/** @type {(response: { outcomes: { body: Row }[] }) => string} */
+export const onHandAfter = ({ outcomes }) => text.onHandAfter({ qty: amount(outcomes[0].body.onHand, outcomes[0].body.itemId) });
+
+/**
+ * The command that blocks units, and the block that it creates.
+ * @type {(itemId: string, qty: number, reason: string) => { command: object, effects: { blocks: Block[] } }}
+ */
+export function newBlock(itemId, qty, reason) {
+  const [holdId, storeId] = [recordId("H"), copy.store];
+  return {
+    command: { op: "block", holdId, reason, lines: [{ storeId, itemId, qty }] },
+    effects: { blocks: [{ holdId, reason, lines: [{ storeId, itemId, reserved: qty, confirmed: 0 }] }] },
+  };
+}
+
+/**
+ * A count has no `asOfSeq`: the copy may be minutes old, and the sales since then would be subtracted from a count that already lacks them.
+ * @type {(itemId: string, counted: number, occurredAt: string, reason: string) => object}
+ */
+export const countCommand = (itemId, counted, occurredAt, reason) => ({ op: "count", storeId: copy.store, itemId, counted, occurredAt, eventId: randomId(), reason });
+
+/**
+ * The scan that opened the item gives the unit, but is not counted: the count starts when the sheet opens.
+ * @type {(row: Row, scanned?: number) => void}
+ */
+export function countShelf({ itemId, onHand, reserved }, scanned = 1) {
+  function form() {
+    const startedAt = now();
+    const counted = quantityField(itemId, { name: "counted", label: text.inStore(), pack: withScan(NOTHING, { itemId, qty: scanned }).pack, min: 0 });
+    const preview = stockPreview(itemId, onHand, () => (counted.peek() === null ? null : counted.read() - onHand));
+    const setAside = reserved > 0 ? text.recordsSetAside({ units: unitsOf(reserved, itemId) }) : "";
+    return {
+      body: [
+        h("p", {}, around((kinds) => text.countNow({ kinds }), h("strong", {}, text.setAsideKinds())), " ", setAside),
+        counted.element,
+        preview.element,
+        h("p", { class: "s-hint" }, text.countIsDated()),
+      ],
+      onInput: preview.update,
+      question: preview.question,
+      write: () => ({ ...batch(countCommand(itemId, counted.read(), startedAt, REASONS.SHELF_COUNT)), summary: text.counted({ goods: units(counted.read(), itemId) }), items: [itemId], hasOwnIds: true }),
+      saved: onHandAfter,
+    };
+  }
+  openSheet({ title: text.countShelf(), subject: nameOf(itemId), submit: text.saveCount(), form });
+}
+
+/** @type {(row: Row, scanned?: number) => void} */
+export function blockGoods(row, scanned) {
+  const { itemId } = row;
+  function form() {
+    const max = row.onHand - row.blocked;
+    if (max < 1) throw new Error(text.nothingToBlock());
+    const qty = quantityField(itemId, { name: "qty", label: text.toBlock(), scanned, value: 1, min: 1, max });
+    const reason = reasonField(reasonText(REASONS.DAMAGED), text.whyBlocked());
+    const warning = notice(text.promised());
+    function write() {
+      const { command, effects } = newBlock(itemId, qty.read(), storedReason(reason.read()));
+      return { ...batch(command), effects, summary: text.blocked({ goods: units(qty.read(), itemId) }), items: [itemId], hasOwnIds: true };
+    }
+    const intro = h("p", {}, text.blockIntro());
+    const onInput = () => (warning.hidden = row.reserved === row.blocked || (qty.peek() ?? 0) <= row.available);
+    return { body: [intro, qty.element, warning, reason.element], onInput, write };
+  }
+  openSheet({ title: text.blockTitle(), subject: nameOf(itemId), submit: text.block(), form });
+}
+
+const ENDINGS = {
+  release: { op: "releaseBlock", title: text.releaseTitle(), submit: text.release(), done: text.released, intro: text.releaseIntro() },
+  "write-off": { op: "writeOff", title: text.writeOff(), submit: text.writeOff(), done: text.wroteOff, intro: text.writeOffIntro() },
+};
+
+/** @type {(block: Block, line: Line, ending: keyof typeof ENDINGS) => void} */
+export function endBlock(block, line, ending) {
+  const { storeId, itemId, reserved } = line;
+  const { op, title, submit, done, intro } = ENDINGS[ending];
+  const isLoss = ending === "write-off";
+  function form() {
+    const qty = blockedUnitsField(block, line);
+    const onHand = copy.rows.get(itemId)?.onHand ?? reserved;
+    const preview = stockPreview(itemId, onHand, () => -(qty.peek() ?? 0));
+    function write() {
+      return {
+        ...batch({ op, holdId: block.holdId, lines: [{ storeId, itemId, qty: qty.read() }], ...conditions({ ifOpenQty: reserved }), ...(isLoss ? dated() : {}) }),
+        effects: { blocks: [blockWithout(block, line, qty.read())] },
+        summary: done({ goods: units(qty.read(), itemId) }),
+        items: [itemId],
+      };
+    }
+    const isCurrent = () => hasOpenUnits(`/holds/${block.holdId}`, [line]);
+    // The cluster does not check a dated write-off.
+    const question = () => (isLoss && qty.read() > onHand ? text.writeOffBelowZero() : null);
+    return { body: [h("p", {}, intro), qty.element, isLoss && preview.element], onInput: preview.update, question, write, isCurrent };
+  }
+  openSheet({ title, subject: nameOf(itemId), submit, isDestructive: isLoss, form });
+}
