@@ -15,18 +15,18 @@ use holdfast_replica::{
 };
 use parking_lot::Mutex;
 
-use crate::archive_index::IndexDisk;
-use crate::block_store::{BlockDisk, SimStore, StoreKind};
 use crate::conditions::{self, Conditions};
 use crate::coverage::Fault;
-use crate::disk::{DiskFaults, Machine, SimDisk};
-use crate::executor;
 use crate::host::SimHost;
-use crate::log_file::{LOG, LogOnDisk};
-use crate::memory_disk::Crash;
 use crate::network::{Net, SimNetwork};
 use crate::oracle::Oracle;
-use crate::process::{Process, sim_nanos};
+use crate::scheduler::executor;
+use crate::scheduler::process::{Process, sim_nanos};
+use crate::storage::archive_index::IndexDisk;
+use crate::storage::block_store::{BlockDisk, SimStore, StoreKind};
+use crate::storage::disk::{DiskFaults, Machine, SimDisk};
+use crate::storage::log_file::{LOG, LogOnDisk};
+use crate::storage::memory_disk::Crash;
 use crate::world::World;
 
 /// The wall-clock time at the start of a simulation, in Unix milliseconds.

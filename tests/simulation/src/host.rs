@@ -2,9 +2,9 @@
 
 use holdfast_replica::host::Host;
 
-use crate::disk::SimDisk;
 use crate::network::SimNetwork;
-use crate::runtime::Simulated;
+use crate::scheduler::runtime::Simulated;
+use crate::storage::disk::SimDisk;
 
 /// A host with virtual time, an in-memory disk and a faulty network.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

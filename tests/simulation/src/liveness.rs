@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use holdfast_model::MAX_CLOCK_STEP_MS;
 
-use crate::client::{self, ClientContext};
+use crate::clients::client::{self, ClientContext};
 use crate::cluster::{TIMING, true_time};
-use crate::process::sim_nanos;
+use crate::scheduler::process::sim_nanos;
 use crate::world::World;
 
 /// A failover may take this many leases and this many of the slowest fsyncs. The product promises 3 s at 50 ms per fsync.

@@ -10,16 +10,16 @@ use std::time::Duration;
 
 use holdfast_replica::{NodeId, Replica};
 
-use crate::block_store::{BlockDisk, StoreFaults, StoreKind};
 use crate::cluster::{Cluster, HOUR_MS, ProcessStatus};
 use crate::coverage::Fault;
-use crate::disk::DiskFaults;
-use crate::executor;
 use crate::host::SimHost;
-use crate::memory_disk::Crash;
 use crate::network::{LinkQuality, Net};
 use crate::oracle::Oracle;
 use crate::oracle::time::MAX_DRIFT_PPM;
+use crate::scheduler::executor;
+use crate::storage::block_store::{BlockDisk, StoreFaults, StoreKind};
+use crate::storage::disk::DiskFaults;
+use crate::storage::memory_disk::Crash;
 use crate::world::World;
 use kind::{KINDS, Kind};
 
@@ -84,7 +84,7 @@ impl Nemesis {
                 self.drift(place);
             }
         }
-        while crate::process::sim_nanos() < until_nanos {
+        while crate::scheduler::process::sim_nanos() < until_nanos {
             World::sleep(self.world.micros(100_000, 2_500_000)).await;
             self.supervise();
             let Some(kind) = self.world.pick(&self.kinds) else { return };

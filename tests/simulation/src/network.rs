@@ -16,11 +16,11 @@ use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use crate::coverage::Fault;
-use crate::executor;
 use crate::host::SimHost;
 use crate::oracle::Oracle;
-use crate::process::{Process, sim_nanos};
-use crate::runtime::Simulated;
+use crate::scheduler::executor;
+use crate::scheduler::process::{Process, sim_nanos};
+use crate::scheduler::runtime::Simulated;
 use crate::world::{World, hash};
 
 /// The longest time after which the sender of a lost message gets a connection error.

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use holdfast_model::{Command, ConfigChange, Request, Seq, Setting};
 
-use crate::client::{ClientContext, write};
-use crate::process::sim_nanos;
+use crate::clients::client::{ClientContext, write};
+use crate::scheduler::process::sim_nanos;
 use crate::world::World;
 
 /// One seed in this many waits for the archive to be trimmed. That takes over a minute of virtual time, the minimum retention window.

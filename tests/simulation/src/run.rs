@@ -9,20 +9,20 @@ use holdfast_model::{Digest, Record, Seq};
 use holdfast_replica::NodeId;
 use holdfast_replica::storage::log::Limits;
 
-use crate::client::{self, ClientContext};
+use crate::clients::client::{self, ClientContext};
+use crate::clients::consumer;
+use crate::clients::returning_client;
 use crate::cluster::{Cluster, Sizes, TIMING};
-use crate::consumer;
 use crate::coverage::{CLUSTERS, Coverage};
-use crate::executor;
 use crate::liveness;
 use crate::nemesis::{Nemesis, operate};
 use crate::network::Net;
 use crate::oracle::Oracle;
-use crate::process::sim_nanos;
 use crate::retention;
-use crate::returning_client;
-use crate::storefront;
-use crate::workload::Workload;
+use crate::scheduler::executor;
+use crate::scheduler::process::sim_nanos;
+use crate::workloads::storefront;
+use crate::workloads::workload::Workload;
 use crate::world::{Finding, World};
 
 /// The time limit for a new cluster to bootstrap, and for a healed one to converge and accept writes.
@@ -99,9 +99,9 @@ fn size_label(members: u64) -> &'static str {
 
 async fn simulate(seed: u64, world: World) -> Duration {
     let shelves = storefront::shelves(seed);
-    let desk = crate::workload::desk(seed);
+    let desk = crate::workloads::workload::desk(seed);
     let has_shelves = shelves.is_some() || desk.is_some();
-    let draws_every_command = crate::every_command::generator(seed).is_some();
+    let draws_every_command = crate::workloads::every_command::generator(seed).is_some();
     let oracle = Oracle::new(world.clone(), shelves, desk, draws_every_command);
     let net = Net::new(world.clone(), oracle.clone());
     let sizes = sizes(&world);

@@ -9,8 +9,8 @@ use fastrand::Rng;
 use parking_lot::Mutex;
 
 use crate::coverage::{Coverage, Fault};
-use crate::executor;
-use crate::process::sim_nanos;
+use crate::scheduler::executor;
+use crate::scheduler::process::sim_nanos;
 
 /// A check that failed.
 #[derive(Debug, Clone, PartialEq, Eq)]

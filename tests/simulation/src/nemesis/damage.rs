@@ -10,10 +10,10 @@ use std::collections::BTreeSet;
 use holdfast_replica::types::LogIdRecord;
 
 use super::Nemesis;
-use crate::block_store::{BlockDisk, StoreKind};
 use crate::coverage::Fault;
-use crate::log_file::{LOG, intact_bytes};
-use crate::memory_disk::Crash;
+use crate::storage::block_store::{BlockDisk, StoreKind};
+use crate::storage::log_file::{LOG, intact_bytes};
+use crate::storage::memory_disk::Crash;
 
 /// The approximate size of the last records of a log segment.
 const TAIL_BYTES: usize = 40;

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use super::Nemesis;
-use crate::client::{read_at, tick};
+use crate::clients::client::{read_at, tick};
 use crate::cluster::TIMING;
 use crate::coverage::Fault;
-use crate::process::sim_nanos;
+use crate::scheduler::process::sim_nanos;
 use crate::world::World;
 
 /// The interval between reads from the partitioned leader.

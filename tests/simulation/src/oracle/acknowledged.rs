@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use holdfast_model::{Applied, Entry, Reply, Seq};
 
 use super::committed::Committed;
-use crate::every_command::is_not_admitted;
-use crate::process::sim_nanos;
+use crate::scheduler::process::sim_nanos;
+use crate::workloads::every_command::is_not_admitted;
 
 /// One attempt of a client to write.
 struct Attempt {

@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use holdfast_model::{Applied, Entry, Inventory};
 use holdfast_oracles::invariants::Witness;
 
-use crate::process::panic_message;
+use crate::scheduler::process::panic_message;
 
 /// Turns the first panic of the invariant checker into an error, and skips all later entries.
 #[derive(Default)]

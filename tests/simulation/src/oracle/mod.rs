@@ -45,8 +45,8 @@ use parking_lot::Mutex;
 use crate::coverage::{
     ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, NOT_ADMITTED, RECORD_READS,
 };
-use crate::every_command::is_not_admitted;
-use crate::process::sim_nanos;
+use crate::scheduler::process::sim_nanos;
+use crate::workloads::every_command::is_not_admitted;
 use crate::world::World;
 use acknowledged::Attempts;
 pub use archive::{RecordRead, RecordView};

@@ -8,7 +8,7 @@ use tokio::io::AsyncReadExt;
 use tokio::net::TcpListener;
 use tokio::process::Command;
 
-use super::deferred_replay::{PAUSE, with_pause};
+use crate::cli::retail::deferred_replay::{PAUSE, with_pause};
 
 fn holdfast(cluster: &Cluster, args: &[&str]) -> impl Future<Output = Output> + use<> {
     let endpoints: Vec<&str> = cluster.nodes.iter().map(|node| node.http_address.as_str()).collect();

@@ -6,7 +6,7 @@ use holdfast_kit::scenario::requests::{assert_fields, create, line, new_id, paid
 use holdfast_kit::{Cli, Cluster, Http, HttpResponse, eventually};
 use serde_json::{Value, json};
 
-use crate::api::archive::{Archiving, metric, payment};
+use crate::api::history::archive::{Archiving, metric, payment};
 
 /// A three-node cluster with one paid order that has moved from memory to the on-disk archive.
 struct Archived {

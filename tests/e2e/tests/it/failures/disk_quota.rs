@@ -4,7 +4,7 @@
 use holdfast_kit::{Cluster, Http, SmallDisk, eventually};
 use serde_json::json;
 
-use crate::api::archive::metric;
+use crate::api::history::archive::metric;
 
 const DISK_MIB: u32 = 40;
 

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::run_all;
-use crate::cli::import_export::minutes_ago;
+use crate::cli::files::import_export::minutes_ago;
 use crate::cli::support::Shell;
 
 async fn on_hand_at(shell: &Shell, time: &str) -> Vec<i64> {

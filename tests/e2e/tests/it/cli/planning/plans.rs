@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::run_all;
-use crate::cli::import_export::{minutes_ago, totals};
+use crate::cli::files::import_export::{minutes_ago, totals};
 use crate::cli::support::{Shell, text_of};
 
 /// FAST sells 24 a day in S1 and has 48 left. QUIET stopped selling a week ago, with 4 on record. S2 has a surplus of FAST.

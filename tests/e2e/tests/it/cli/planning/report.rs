@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::run_all;
-use crate::cli::import_export::{minutes_ago, totals};
+use crate::cli::files::import_export::{minutes_ago, totals};
 use crate::cli::support::{Shell, text_of};
 
 async fn committed(shell: &Shell, lines: &str) -> String {

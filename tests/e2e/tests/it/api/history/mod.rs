@@ -1,0 +1,5 @@
+//! What a cluster keeps of its past: the archive, retention and the audit.
+
+pub mod archive;
+pub mod audit;
+pub mod retention;

@@ -1,0 +1,7 @@
+//! Booking, sourcing and listing stock.
+
+pub mod late_facts;
+pub mod lists;
+pub mod merges;
+pub mod sourcing;
+pub mod worklists;

@@ -1,0 +1,8 @@
+//! Importing and exporting files, and undoing an import.
+
+pub mod export_columns;
+pub mod import_absent;
+pub mod import_catalog;
+pub mod import_export;
+pub mod import_items;
+pub mod undo;

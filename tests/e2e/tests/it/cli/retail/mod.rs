@@ -1,0 +1,8 @@
+//! The commands for the catalog, stock and orders.
+
+pub mod attention_lists;
+pub mod catalog;
+pub mod deferred_replay;
+pub mod fulfillment;
+pub mod order_progress;
+pub mod stocktakes;
