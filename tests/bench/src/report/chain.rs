@@ -77,7 +77,6 @@ impl<'a> Days<'a> {
     /// The generated sections of the benchmark's page.
     pub fn blocks(&self) -> Vec<(&'static str, String)> {
         vec![
-            ("chain-targets", self.targets()),
             ("chain-phases", self.phases()),
             ("chain-requests", format!("{}\n{}", self.by_size(COSTS), self.by_size(BYTES))),
         ]
@@ -88,7 +87,8 @@ impl<'a> Days<'a> {
         std::iter::once(first.to_owned()).chain(sizes).chain(last.map(str::to_owned)).collect()
     }
 
-    fn targets(&self) -> String {
+    /// The results against their targets, which a run prints but does not publish.
+    pub fn targets(&self) -> String {
         let row = |name: &str, most: f64, value: &dyn Fn(&Day<'_>) -> Option<f64>| {
             let show = |value| marked(number(value), value <= most);
             let cells = self.days.values().map(|day| value(day).map_or_else(|| cell(None), show));

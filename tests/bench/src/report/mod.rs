@@ -77,7 +77,9 @@ impl Report {
         for (figures, summary) in &self.parts {
             let tables = match figures.part {
                 Part::Chain => {
-                    chain::Days::new(summary).blocks().into_iter().map(|(_, text)| text + "\n").collect()
+                    let days = chain::Days::new(summary);
+                    let published = days.blocks().into_iter().map(|(_, text)| text);
+                    std::iter::once(days.targets()).chain(published).map(|text| text + "\n").collect()
                 }
                 _ => table::all(figures),
             };

@@ -39,16 +39,8 @@ const COSTS: &[Row] = &[
     ("The same in batches", Part::Archive, "batched events, full archive", Some("batched events, empty archive")),
     ("Order read, p99: archived / in memory", Part::Archive, "p99 read, archived order", Some("p99 read, order in memory")),
     ("Payment retry, p99: archived / in memory", Part::Archive, "p99 retry, archived order", Some("p99 retry, order in memory")),
-    ("Reservations: many / few rows", Part::Growth, "many rows", Some("few rows")),
-    ("Their p99: during / without a snapshot", Part::Growth, "p99 during a snapshot", Some("p99 without")),
-    ("Snapshot of many rows", Part::Growth, "a snapshot takes", None),
-    ("Restart with many rows, one node", Part::Growth, "restart of a member with many rows", None),
-    ("The same, all three nodes", Part::Growth, "restart of all three at once", None),
     ("Load time per million rows: 30 / 3 million", Part::Restart, "per million of 30 million rows", Some("per million of 3 million rows")),
     ("Reservations, p99: during / before mass expiry", Part::Expiry, "p99 while they are swept", Some("p99 before")),
-    ("Reservations: measured commit / release 0.2", Part::Baseline, "single", Some("baseline single")),
-    ("The same in binary batches", Part::Baseline, "bincode batches", Some("baseline bincode batches")),
-    ("The same in JSON batches", Part::Baseline, "JSON batches", Some("baseline JSON batches")),
 ];
 
 /// The name and text of each generated section.
