@@ -6,7 +6,7 @@
 use std::cell::RefCell;
 use std::collections::HashSet;
 
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 const METHODS: [&str; 7] = ["get", "put", "post", "delete", "patch", "head", "options"];
 
@@ -126,8 +126,7 @@ impl Documents<'_> {
             let candidates = new.iter().filter(|new| {
                 ["type", "const"].iter().all(|keyword| new[keyword].is_null() || new[keyword] == old[keyword])
             });
-            let closest =
-                candidates.map(|new| self.alternative(at, old, new, direction, depth)).min_by_key(Vec::len);
+            let closest = shortest(candidates.map(|new| self.alternative(at, old, new, direction, depth)));
             let what = old.get("const").unwrap_or(&old["type"]);
             changes.extend(closest.unwrap_or_else(|| vec![format!("{at}: {what} removed")]));
         }
@@ -180,6 +179,18 @@ impl Documents<'_> {
     }
 }
 
+/// The first of the shortest lists. It stops at an empty one.
+fn shortest(lists: impl Iterator<Item = Vec<String>>) -> Option<Vec<String>> {
+    let mut seen = Vec::new();
+    for list in lists {
+        if list.is_empty() {
+            return Some(list);
+        }
+        seen.push(list);
+    }
+    seen.into_iter().min_by_key(Vec::len)
+}
+
 fn tighter_bounds<'a>(old: &'a Value, new: &'a Value) -> impl Iterator<Item = &'static str> + 'a {
     ["minimum", "minLength", "minItems", "maximum", "maxLength", "maxItems"].into_iter().filter(|keyword| {
         let bounds = old[keyword].as_f64().zip(new[keyword].as_f64());
@@ -189,7 +200,11 @@ fn tighter_bounds<'a>(old: &'a Value, new: &'a Value) -> impl Iterator<Item = &'
 
 /// Expands references, combinators, lists of types and enumerations into schemas with at most one type and one value.
 fn alternatives(document: &Value, schema: &Value) -> Vec<Value> {
-    let mut base = schema.as_object().cloned().unwrap_or_default();
+    // Every alternative gets a copy of the base, and the description of a large enumeration has many kilobytes.
+    let mut base: Map<String, Value> = members(schema)
+        .filter(|(keyword, _)| *keyword != "description" && !keyword.starts_with("x-"))
+        .map(|(keyword, value)| (keyword.clone(), value.clone()))
+        .collect();
     let expand = |one: &Value| alternatives(document, one);
     let mut factors: Vec<Vec<Value>> = Vec::new();
     if base.remove("$ref").is_some() {
