@@ -1,6 +1,6 @@
 //! The kit of the end-to-end tests, the chaos harness and the benchmark: real processes, and proxies, clients and servers for them.
 //!
-//! Each node gets a temporary directory and a random address in 127.0.0.0/8, so that concurrent tests can all use the default ports.
+//! Each node gets a [`scratch_dir`] and a random address in 127.0.0.0/8, so that concurrent tests can all use the default ports.
 //! No process outlives its test: a node exits when its standard input closes.
 
 mod browser;
@@ -55,6 +55,7 @@ pub use stream::{Stream, seqs};
 pub use system::fake_clock::FakeClock;
 pub use system::namespace::Namespace;
 pub use system::process::{Process, Signal, peak_resident_bytes, resident_bytes, stdout_of};
+pub use system::scratch::{disk_dir, scratch_dir};
 pub use system::small_disk::SmallDisk;
 
 use std::future::Future;

@@ -9,7 +9,7 @@ const WRITES: u64 = 20;
 
 #[tokio::test]
 async fn writes_commit_while_the_leaders_disk_stalls_and_that_node_catches_up() {
-    let mut cluster = Cluster::prepare(3, &[]);
+    let mut cluster = Cluster::prepare_on_disk(3, &[]);
     let mounted: Result<Vec<LossyDisk>, _> =
         cluster.nodes.iter().map(|node| LossyDisk::mount(&node.dir)).collect();
     let disks = match mounted {

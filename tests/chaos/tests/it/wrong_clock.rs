@@ -27,7 +27,7 @@ impl Scenario {
         let began_ms = now_ms();
         let clock = FakeClock::create()?;
         clock.set_ahead_ms(ahead_ms);
-        let mut cluster = Cluster::prepare(nodes, &[]);
+        let mut cluster = Cluster::prepare_on_disk(nodes, &[]);
         cluster.nodes[0].run_inside(clock.inside());
         for index in 0..cluster.nodes.len() {
             cluster.start_node(index);
@@ -160,7 +160,7 @@ async fn a_leader_whose_clock_jumps_ahead_keeps_the_majoritys_time_and_hands_ove
 async fn a_new_clusters_leader_ignores_a_jump_of_its_clock_while_a_voter_is_down() {
     let began_ms = now_ms();
     let Some(clocks) = (0..3).map(|_| FakeClock::create()).collect::<Option<Vec<_>>>() else { return };
-    let mut cluster = Cluster::prepare(3, &[]);
+    let mut cluster = Cluster::prepare_on_disk(3, &[]);
     for (index, clock) in clocks.iter().enumerate() {
         cluster.nodes[index].run_inside(clock.inside());
         cluster.start_node(index);

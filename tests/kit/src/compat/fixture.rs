@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 use tempfile::TempDir;
 
 use super::read_json;
-use crate::{ADMIN_KEY, Agent, Cluster, Http, Sync, eventually};
+use crate::{ADMIN_KEY, Agent, Cluster, Http, Sync, eventually, scratch_dir};
 
 /// The name of a fixture's packed files.
 pub const ARCHIVE: &str = "data.tar.gz";
@@ -144,7 +144,7 @@ pub async fn compact_log(node: &Http) {
 
 /// Creates a temporary directory that contains the admin key.
 pub fn work_dir() -> TempDir {
-    let dir = TempDir::with_prefix("holdfast-fixture-").expect("a temporary directory");
+    let dir = scratch_dir();
     std::fs::write(dir.path().join("admin-key"), ADMIN_KEY).expect("the key is written");
     dir
 }

@@ -6,7 +6,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::{Certificates, Http, HttpResponse, Link, Node, eventually};
+use crate::{Certificates, Http, HttpResponse, Link, Node, disk_dir, eventually, scratch_dir};
 
 /// The admin API key of test clusters that require authentication.
 pub const ADMIN_KEY: &str = "an-admin-key-for-tests-and-nothing-else";
@@ -28,6 +28,13 @@ impl Cluster {
     /// Starts `count` nodes with extra flags, and waits until they agree on a leader.
     pub async fn start_with(count: u64, flags: &[&str]) -> Self {
         let mut cluster = Self::prepare(count, flags);
+        cluster.start_all().await;
+        cluster
+    }
+
+    /// Like [`Self::start_with`], with the data in a [`disk_dir`].
+    pub async fn start_on_disk(count: u64, flags: &[&str]) -> Self {
+        let mut cluster = Self::prepare_on_disk(count, flags);
         cluster.start_all().await;
         cluster
     }
@@ -58,7 +65,16 @@ impl Cluster {
     /// If the temporary directory cannot be created.
     #[must_use]
     pub fn prepare(count: u64, flags: &[&str]) -> Self {
-        let dir = TempDir::with_prefix("holdfast-e2e-").expect("a temporary directory");
+        Self::prepare_in(scratch_dir(), count, flags)
+    }
+
+    /// Like [`Self::prepare`], with the data in a [`disk_dir`].
+    #[must_use]
+    pub fn prepare_on_disk(count: u64, flags: &[&str]) -> Self {
+        Self::prepare_in(disk_dir(), count, flags)
+    }
+
+    fn prepare_in(dir: TempDir, count: u64, flags: &[&str]) -> Self {
         let nodes = (1..=count).map(|id| Node::new(id, dir.path())).collect();
         Self { nodes, flags: flags.iter().map(|&flag| flag.to_owned()).collect(), dir }
     }

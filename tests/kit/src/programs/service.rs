@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use tempfile::TempDir;
 
-use crate::{Certificates, Cluster, Http, Program, eventually, own_address};
+use crate::{Certificates, Cluster, Http, Program, disk_dir, eventually, own_address, scratch_dir};
 
 /// A service or an agent: its address, directory and, while it runs, its process.
 pub struct Service {
@@ -18,7 +18,7 @@ pub struct Service {
     /// The CA that the service's HTTP clients trust, if the service uses TLS.
     ca: Option<PathBuf>,
     program: Program,
-    _base: TempDir,
+    base: TempDir,
 }
 
 impl Service {
@@ -41,7 +41,7 @@ impl Service {
         nodes: &[String],
         flags: &[&str],
     ) -> Self {
-        let base = TempDir::with_prefix(format!("{program}-e2e-")).expect("a temporary directory");
+        let base = scratch_dir();
         Self {
             address: format!("{}:{port}", own_address()),
             dir_flag,
@@ -49,8 +49,14 @@ impl Service {
             flags: flags.iter().map(|&flag| flag.to_owned()).collect(),
             ca: None,
             program: Program::new(program, base.path().join("data")),
-            _base: base,
+            base,
         }
+    }
+
+    /// Puts the data in a [`disk_dir`]. Call it before the first start.
+    pub fn use_disk(&mut self) {
+        self.base = disk_dir();
+        self.program.dir = self.base.path().join("data");
     }
 
     /// Uses the nodes at these HTTP addresses from the next start on.

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::process::Command;
 
-use crate::{Cluster, binary};
+use crate::{Cluster, binary, scratch_dir};
 
 /// Environment variables for the CLI.
 pub type Variables = [(&'static str, String)];
@@ -65,7 +65,7 @@ impl Shop {
 
     /// Uses a running cluster.
     pub fn of(cluster: Cluster) -> Self {
-        let dir = tempfile::tempdir().expect("a temporary directory");
+        let dir = scratch_dir();
         Self { cluster, dir, variables: Vec::new(), wrapper: Vec::new() }
     }
 

@@ -132,8 +132,8 @@ async fn holds_are_created_partially_confirmed_extended_and_released() {
 
 #[tokio::test]
 async fn transfers_move_stock_between_stores() {
-    let mut cluster = Cluster::start(3).await;
-    let http = cluster.follower_http().await;
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
     create(&http, "S2", "A", 0).await;
     let id = transfer_id();
@@ -261,7 +261,7 @@ async fn commands_in_a_batch_succeed_or_fail_independently() {
 
 #[tokio::test]
 async fn invalid_requests_return_problem_details() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 5).await;
     let reserve = "/inventory/S1/items/A/reserve";

@@ -3,7 +3,7 @@
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::compat::fixture::read_all;
 use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, new_id, paid_order, put, row};
-use holdfast_kit::{Cli, Cluster, Http, OrderService};
+use holdfast_kit::{Cli, Cluster, Http, OrderService, scratch_dir};
 use serde_json::{Value, json};
 
 async fn count_after_payment(http: &Http) {
@@ -303,7 +303,7 @@ async fn blocks_deliveries_groups_and_open_orders_survive_a_restart_and_a_restor
     }
     assert_state(&mut cluster, &expected, &order).await;
 
-    let (dir, mut restored) = (tempfile::tempdir().unwrap(), Cluster::prepare(1, &[]));
+    let (dir, mut restored) = (scratch_dir(), Cluster::prepare(1, &[]));
     let cli = Cli::new(&current_bin(), &cluster, dir.path());
     cli.json(&["backup", "full.backup"]).await;
     cli.json(&["backup", "verify", "full.backup"]).await;

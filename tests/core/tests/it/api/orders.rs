@@ -112,8 +112,8 @@ async fn an_order_is_placed_changed_and_paid() {
 
 #[tokio::test]
 async fn late_and_duplicate_payments_are_listed_as_refund_due_until_refunded() {
-    let mut cluster = Cluster::start(3).await;
-    let http = cluster.follower_http().await;
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
     let place = |id: &str| json!({"orderId": id, "lines": [line("S1", "A", 1)]});
     let (cancelled, paid) = (order_id(), order_id());

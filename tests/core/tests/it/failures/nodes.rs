@@ -37,7 +37,7 @@ async fn row(cluster: &Cluster, index: usize, item: &str) -> Value {
 
 #[tokio::test]
 async fn each_node_in_turn_recovers_from_a_kill() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 1000).await;
     for index in 0..3 {
         cluster.nodes[index].kill().await;
@@ -52,7 +52,7 @@ async fn each_node_in_turn_recovers_from_a_kill() {
 
 #[tokio::test]
 async fn state_survives_a_kill_of_all_nodes() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 10).await;
     let (hold, _) = reserve(&cluster, 0, "A", 4).await;
     for index in 0..3 {
@@ -72,7 +72,7 @@ async fn state_survives_a_kill_of_all_nodes() {
 
 #[tokio::test]
 async fn a_write_during_an_election_is_served_by_the_new_leader() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 10).await;
     let leader = cluster.leader().await;
     let follower = cluster.follower().await;
@@ -88,7 +88,7 @@ async fn a_write_during_an_election_is_served_by_the_new_leader() {
 /// The test sends a stock count to each surviving node during the election, so one of the requests waits on the future leader.
 #[tokio::test]
 async fn a_count_as_of_an_earlier_sequence_succeeds_during_an_election() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 10).await;
     create(&cluster, 0, "B", 10).await;
     cluster.equal_digests().await;
@@ -109,7 +109,7 @@ async fn a_count_as_of_an_earlier_sequence_succeeds_during_an_election() {
 
 #[tokio::test]
 async fn an_idempotency_key_applies_once_across_nodes_and_a_leader_change() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 100).await;
     let path = "/inventory/S1/items/A/adjust";
     let body = json!({"delta": -7, "reason": "broken"});
@@ -133,7 +133,7 @@ async fn an_idempotency_key_applies_once_across_nodes_and_a_leader_change() {
 
 #[tokio::test]
 async fn a_hold_expires_while_there_is_no_leader() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 5).await;
     let hold = hold_id();
     let body = json!({"qty": 5, "holdId": hold, "ttlSeconds": 2});
@@ -165,7 +165,7 @@ async fn a_hold_expires_while_there_is_no_leader() {
 
 #[tokio::test]
 async fn reads_on_every_node_see_all_acknowledged_writes() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 1000).await;
     let leader = cluster.leader().await;
     for round in 1..=50_u64 {
@@ -178,7 +178,7 @@ async fn reads_on_every_node_see_all_acknowledged_writes() {
 
 #[tokio::test]
 async fn two_wiped_nodes_do_not_bootstrap_a_second_cluster() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 5).await;
     cluster.equal_digests().await;
     let last_log_index = cluster.http(2).get("/cluster").await.expect(200).body["lastLogIndex"].clone();
@@ -221,7 +221,7 @@ async fn two_wiped_nodes_do_not_bootstrap_a_second_cluster() {
 
 #[tokio::test]
 async fn a_node_that_missed_a_log_compaction_catches_up_from_a_snapshot() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 100_000).await;
     let down = cluster.follower().await;
     let last = cluster.http(down).get("/cluster").await.expect(200).body["lastLogIndex"].as_u64();
@@ -261,7 +261,7 @@ async fn a_node_that_missed_a_log_compaction_catches_up_from_a_snapshot() {
 
 #[tokio::test]
 async fn concurrent_snapshot_requests_each_cover_all_earlier_writes() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 100_000).await;
     let leader = cluster.leader().await;
     let http = cluster.http(leader);
@@ -279,7 +279,7 @@ async fn concurrent_snapshot_requests_each_cover_all_earlier_writes() {
 
 #[tokio::test]
 async fn a_ledger_that_one_member_lost_is_fetched_from_the_others() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 100).await;
     for _ in 0..20 {
         reserve(&cluster, 0, "A", 1).await;
@@ -302,7 +302,7 @@ async fn a_ledger_that_one_member_lost_is_fetched_from_the_others() {
 
 #[tokio::test]
 async fn a_ledger_that_every_member_lost_is_truncated_and_writes_continue() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 100).await;
     for _ in 0..20 {
         reserve(&cluster, 0, "A", 1).await;
@@ -362,7 +362,7 @@ async fn a_ledger_that_every_member_lost_is_truncated_and_writes_continue() {
 
 #[tokio::test]
 async fn a_fourth_node_joins_and_the_old_leader_is_removed() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     create(&cluster, 0, "A", 10).await;
     let old = cluster.leader().await;
     let fourth = cluster.add_node(4);

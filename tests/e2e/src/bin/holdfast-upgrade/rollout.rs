@@ -56,7 +56,7 @@ impl Rollout {
         std::fs::write(&key_file, ADMIN_KEY).expect("the key is written");
         let key_file = key_file.to_str().expect("a UTF-8 path");
         let released_node = released.join("holdfast-node");
-        let mut cluster = Cluster::prepare(3, &["--admin-key-file", key_file]);
+        let mut cluster = Cluster::prepare_on_disk(3, &["--admin-key-file", key_file]);
         for index in 0..3 {
             cluster.nodes[index].use_key(ADMIN_KEY);
             cluster.nodes[index].run_program(Some(released_node.clone()));

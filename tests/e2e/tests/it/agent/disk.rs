@@ -16,6 +16,13 @@ async fn run_once(dir: &Path, args: &[&str]) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
 }
 
+async fn open_on_disk() -> Store {
+    let mut store = Store::prepare(&[]).await;
+    store.agent.use_disk();
+    store.start().await;
+    store
+}
+
 fn change(path: &Path, edit: impl FnOnce(&mut Vec<u8>)) {
     let mut bytes = std::fs::read(path).unwrap();
     edit(&mut bytes);
@@ -32,7 +39,7 @@ fn flip_event(bytes: &mut [u8]) {
 
 /// Applies `corrupt` to the directory of an agent with 200 delivered and 300 waiting events. `is_killed` leaves them in the log.
 async fn survives(is_killed: bool, corrupt: impl FnOnce(&Path)) {
-    let mut store = Store::open(&[]).await;
+    let mut store = open_on_disk().await;
     store.report(sales("delivered", 200)).await.expect(200);
     store.delivered().await;
     store.cluster.nodes[0].kill().await;
@@ -98,7 +105,7 @@ async fn a_deleted_outbox_is_noticed_and_repaired() {
 
 #[tokio::test]
 async fn a_corrupt_view_is_rebuilt() {
-    let mut store = Store::open(&[]).await;
+    let mut store = open_on_disk().await;
     store.report(sales("delivered", 20)).await.expect(200);
     store.delivered().await;
     store.cluster.nodes[0].kill().await;
@@ -146,7 +153,7 @@ async fn a_full_disk_refuses_events_and_still_delivers_the_acknowledged_ones() {
 
 #[tokio::test]
 async fn a_directory_belongs_to_one_process_and_one_store() {
-    let mut store = Store::open(&[]).await;
+    let mut store = open_on_disk().await;
     store.report(sales("sold", 1)).await.expect(200);
     let (dir, address) = (store.agent.dir.clone(), store.agent.address.clone());
     let run =

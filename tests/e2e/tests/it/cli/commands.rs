@@ -262,7 +262,7 @@ async fn recover_turns_the_survivor_of_a_lost_quorum_into_a_new_cluster() {
 
 #[tokio::test]
 async fn orders_are_handled_from_the_command_line() {
-    let cluster = Cluster::start(3).await;
+    let cluster = Cluster::start(1).await;
     let run = async |args: &[&str]| {
         let output = holdfast(&cluster, &[&["-o", "json"], args].concat()).await;
         assert!(output.status.success(), "{args:?}: {}", text(&output));

@@ -17,7 +17,7 @@ struct Archived {
 
 impl Archived {
     async fn start() -> Self {
-        let mut cluster = Cluster::start(3).await;
+        let mut cluster = Cluster::start_on_disk(3, &[]).await;
         let shop = Archiving::configure(&mut cluster).await;
         create(&shop.http, "S1", "A", 5).await;
         let body = json!({"orderId": new_id("O"), "reference": "ann", "lines": [line("S1", "A", 1)]});

@@ -28,7 +28,7 @@ fn corrupt_log_middle(dir: &Path) {
 }
 
 async fn restart_leader_with_corrupt_log(corrupt: fn(&Path)) {
-    let mut cluster = Cluster::start_with(3, &SLOW_ELECTIONS).await;
+    let mut cluster = Cluster::start_on_disk(3, &SLOW_ELECTIONS).await;
     let leader = cluster.leader().await;
     for number in 0..20 {
         let body = json!({"storeId": "S1", "itemId": format!("I{number}"), "available": number});

@@ -39,7 +39,7 @@ fn partial_files(cluster: &Cluster) -> Vec<String> {
 
 #[tokio::test]
 async fn a_node_killed_during_snapshots_keeps_every_acknowledged_write() {
-    let mut cluster = Cluster::start_with(1, &["--snapshot-min-log-mib", "1"]).await;
+    let mut cluster = Cluster::start_on_disk(1, &["--snapshot-min-log-mib", "1"]).await;
     let http = cluster.http(0);
     let acknowledged = AtomicU64::new(0);
     for more in BATCHES_BEFORE_KILL {

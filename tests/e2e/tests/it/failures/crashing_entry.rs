@@ -52,7 +52,7 @@ fn receive(qty: u64) -> Value {
 
 /// Starts a cluster in which the next new row crashes every node.
 async fn doomed_cluster() -> Cluster {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start_on_disk(3, &[]).await;
     let leader = cluster.leader().await;
     let rows = [create("MUG"), create("GONE"), json!({"op": "remove", "storeId": "S1", "itemId": "GONE"})];
     cluster.write(leader, "/batch", "rows", &json!({"commands": rows})).await.expect(200);

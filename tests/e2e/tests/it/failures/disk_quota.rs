@@ -15,7 +15,7 @@ async fn reserve(http: &Http) -> holdfast_kit::HttpResponse {
 #[tokio::test]
 async fn low_disk_space_refuses_new_holds_and_rows_but_allows_confirm_and_release() {
     // The node runs on a dedicated disk and requires 8 MiB of free space.
-    let mut cluster = Cluster::prepare(1, &["--min-free-mib", "8", "--snapshot-min-log-mib", "1"]);
+    let mut cluster = Cluster::prepare_on_disk(1, &["--min-free-mib", "8", "--snapshot-min-log-mib", "1"]);
     let Some(disk) = SmallDisk::mount(&cluster.nodes[0].dir, DISK_MIB).await else { return };
     cluster.nodes[0].run_on(&disk);
     cluster.start_node(0);
@@ -55,7 +55,7 @@ async fn low_disk_space_refuses_new_holds_and_rows_but_allows_confirm_and_releas
 
 #[tokio::test]
 async fn max_data_mib_limits_the_size_of_the_data_directory() {
-    let mut cluster = Cluster::start_with(1, &["--max-data-mib", "1", "--min-free-mib", "0"]).await;
+    let mut cluster = Cluster::start_on_disk(1, &["--max-data-mib", "1", "--min-free-mib", "0"]).await;
     cluster.leader().await;
     let http = cluster.http(0);
     let mut created = 0_u64;
@@ -76,7 +76,7 @@ const NO_LIMIT: [&str; 2] = ["--min-free-mib", "0"];
 
 /// Starts three nodes, of which the last `low` are low on disk space from the start.
 async fn cluster_with_low_nodes(low: usize) -> Cluster {
-    let mut cluster = Cluster::prepare(3, &NO_LIMIT);
+    let mut cluster = Cluster::prepare_on_disk(3, &NO_LIMIT);
     let listing = cluster.listing();
     (0..3 - low).for_each(|index| cluster.start_node(index));
     for node in &mut cluster.nodes[3 - low..] {

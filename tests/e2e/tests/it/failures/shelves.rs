@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use futures_util::future::join_all;
 use holdfast_api::time;
 use holdfast_kit::{Cluster, Http, Sync, eventually};
 use holdfast_model::UtcMillis;
@@ -28,6 +29,8 @@ struct HeadOffice {
     cluster: Cluster,
     /// The node that receives the head office's requests. It is never the one that was just killed.
     node: usize,
+    /// A client of that node, which keeps its connections open.
+    http: Http,
     /// The ids that the node generated when it blocked damaged returned goods from sale.
     blocks: BTreeMap<u64, Value>,
 }
@@ -43,8 +46,7 @@ impl HeadOffice {
     /// Reads the cluster's clock, by writing to a dummy stock row and returning the timestamp of the resulting ledger record.
     async fn now_ms(&self) -> i64 {
         self.commit(json!([{"op": "receive", "storeId": "clock", "itemId": "clock", "qty": 1}])).await;
-        let history =
-            self.cluster.http(self.node).get("/inventory/clock/items/clock/movements?limit=1").await;
+        let history = self.http.get("/inventory/clock/items/clock/movements?limit=1").await;
         time::parse(history.expect(200).body["movements"][0]["at"].as_str().unwrap()).unwrap().0
     }
 
@@ -63,7 +65,7 @@ impl HeadOffice {
             operations.iter().map(|operation| self.online_command(operation, chain.shelves())).collect();
         let (key, body) =
             (Uuid::now_v7().to_string(), json!({"atomic": commands.len() > 1, "commands": commands}));
-        let first = self.cluster.http(self.node).post_with_key("/batch", &key, body.clone()).await;
+        let first = self.http.post_with_key("/batch", &key, body.clone()).await;
         // After a timeout or a 503, the first attempt may have been applied. The retry is then marked as replayed, which must not be
         // mistaken for a duplicate operation.
         let is_retry = matches!(first.status, 0 | 503);
@@ -90,8 +92,16 @@ impl HeadOffice {
         self.check_books(chain).await;
     }
 
+    async fn row(&self, Shelf { store, item, .. }: &Shelf) -> Value {
+        let path = format!("/inventory/{store}/items/{item}");
+        let row = eventually("the row is read", || async {
+            Some(self.http.get(&path).await).filter(|it| it.status != 503)
+        });
+        row.await.expect(200).body
+    }
+
     async fn check_books(&self, chain: &mut Chain) {
-        let (node, (front, shelves)) = (self.cluster.http(self.node), chain.storefront());
+        let (node, (front, shelves)) = (&self.http, chain.storefront());
         let items: Vec<&String> = shelves[..ITEMS].iter().map(|shelf| &shelf.item).collect();
         let stores: Vec<&String> = shelves.iter().step_by(ITEMS).map(|shelf| &shelf.store).collect();
         let availability = eventually("availability is read", || async {
@@ -99,13 +109,10 @@ impl HeadOffice {
             (response.status != 503).then_some(response)
         });
         let availability = availability.await.expect(200).body;
-        for (index, Shelf { store, item, .. }) in shelves.iter().enumerate() {
-            let row = eventually("the row is read", || async {
-                Some(node.get(&format!("/inventory/{store}/items/{item}")).await)
-                    .filter(|it| it.status != 503)
-            });
-            let (row, pair) =
-                (row.await.expect(200).body, &availability["items"][index % ITEMS]["stores"][index / ITEMS]);
+        // Concurrent linearizable reads share a round of heartbeats.
+        let rows = join_all(shelves.iter().map(|shelf| self.row(shelf))).await;
+        for (index, row) in rows.iter().enumerate() {
+            let pair = &availability["items"][index % ITEMS]["stores"][index / ITEMS];
             let books = Books {
                 on_hand: pair["onHand"].as_i64().unwrap(),
                 sellable: pair["sellable"].as_i64().unwrap(),
@@ -288,7 +295,8 @@ async fn no_unit_is_promised_twice_and_returns_never_exceed_fulfillments() {
 }
 
 async fn run_day(day: Day) -> Chain {
-    let mut office = HeadOffice { cluster: Cluster::start(3).await, node: 0, blocks: BTreeMap::new() };
+    let cluster = Cluster::start(3).await;
+    let mut office = HeadOffice { http: cluster.http(0), cluster, node: 0, blocks: BTreeMap::new() };
     let sync = Sync::start(&office.cluster, &[]).await;
     let mut chain = Chain::new(1, day);
     let create = |store: &str, item: &str, units| json!({"op": "createSku", "storeId": store, "itemId": item, "available": units});
@@ -318,6 +326,7 @@ async fn run_day(day: Day) -> Chain {
                 let leader = office.cluster.leader().await;
                 tokio::join!(delivery, office.cluster.nodes[leader].kill());
                 office.node = office.cluster.leader().await;
+                office.http = office.cluster.http(office.node);
                 office.cluster.start_node(leader);
                 kills += 1;
             }

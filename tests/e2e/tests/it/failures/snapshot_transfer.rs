@@ -27,7 +27,7 @@ struct Fixture {
 impl Fixture {
     async fn start() -> Self {
         // On a busy machine, writing a snapshot of this size outlasts the default request timeout.
-        let mut cluster = Cluster::prepare(3, &["--request-timeout-ms", "20000"]);
+        let mut cluster = Cluster::prepare_on_disk(3, &["--request-timeout-ms", "20000"]);
         let links = cluster.start_behind_links().await;
         let mut fixture = Self { cluster, links, rows: 0 };
         for _ in 0..ROWS / BATCH {

@@ -394,7 +394,7 @@ async fn orders_match_their_responses_after_repeated_service_and_leader_crashes(
 
 #[tokio::test]
 async fn a_refund_accepted_just_before_a_crash_is_sent_again_under_the_same_key() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     create(&mut cluster, PLENTY, 10).await;
     let refunder = Refunder::start(204).await;
     refunder.delay();

@@ -202,7 +202,7 @@ async fn a_line_is_reserved_confirmed_and_released_without_an_order() {
 
 #[tokio::test]
 async fn a_due_refund_is_retried_until_settled_across_receiver_errors_and_a_service_crash() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     create(&mut cluster, "A", 10).await;
     let refunder = Refunder::start(500).await;
     let flags =

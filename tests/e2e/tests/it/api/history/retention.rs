@@ -39,7 +39,7 @@ async fn fill_ledger(http: &Http, bytes: u64) {
 /// Fills a ledger to 4 MiB, applies the retention `settings`, and waits until the ledger's files have shrunk to less than half their
 /// size. Returns the sequence numbers of the oldest record that remains and of the newest record written.
 async fn trim_with(settings: Value) -> (u64, u64) {
-    let mut cluster = Cluster::start(1).await;
+    let mut cluster = Cluster::start_on_disk(1, &[]).await;
     let archiving = Archiving::configure(&mut cluster).await;
     let (http, ledger) = (&archiving.http, cluster.nodes[0].dir.join("ledger"));
     create(http, "S1", "A", 1).await;

@@ -34,9 +34,9 @@ fn path(item: &str, action: &str) -> String {
 }
 
 impl Shop {
-    async fn open() -> Self {
-        let mut cluster = Cluster::start(3).await;
-        let node = cluster.follower_http().await;
+    async fn open(nodes: u64) -> Self {
+        let mut cluster = Cluster::start(nodes).await;
+        let node = if nodes > 1 { cluster.follower_http().await } else { cluster.leader_http().await };
         let sync = Sync::start(&cluster, &[]).await;
         Self { cluster, node, sync }
     }
@@ -90,7 +90,7 @@ async fn a_new_cluster_starts_at_the_newest_model_version_before_any_write() {
 
 #[tokio::test]
 async fn the_balance_depends_on_when_facts_occurred_and_not_on_their_arrival() {
-    let mut shop = Shop::open().await;
+    let mut shop = Shop::open(3).await;
     for (item, counted) in [("fewer", 7), ("more", 15)] {
         let count = json!({"counted": counted, "asOfSeq": shop.create(item, 10).await});
         for _ in 0..2 {
@@ -143,7 +143,7 @@ async fn the_balance_depends_on_when_facts_occurred_and_not_on_their_arrival() {
 
 #[tokio::test]
 async fn occurred_at_needs_no_event_id_and_appears_in_movements_with_the_receipt_kind() {
-    let shop = Shop::open().await;
+    let shop = Shop::open(1).await;
     shop.create("A", 10).await;
     let returned = json!({"qty": 1, "kind": "RETURN", "occurredAt": "2024-01-31T00:30:00.25+05:30"});
     let first = shop.node.post_with_key(&path("A", "/receive"), "k", returned.clone()).await.expect(200);
@@ -187,7 +187,7 @@ async fn occurred_at_needs_no_event_id_and_appears_in_movements_with_the_receipt
 #[tokio::test]
 async fn a_count_beyond_the_lookup_limit_is_dead_lettered_and_the_rest_of_its_batch_is_applied() {
     const BATCH: u64 = 10_000;
-    let shop = Shop::open().await;
+    let shop = Shop::open(1).await;
     shop.create("busy", 1_000_000).await;
     shop.create("quiet", 10).await;
     let sales = vec![json!({"op": "sale", "storeId": "S1", "itemId": "busy", "qty": 1}); BATCH as usize];
@@ -211,7 +211,7 @@ async fn a_count_beyond_the_lookup_limit_is_dead_lettered_and_the_rest_of_its_ba
 
 #[tokio::test]
 async fn a_retired_row_sells_nothing_new_until_it_is_reactivated() {
-    let shop = Shop::open().await;
+    let shop = Shop::open(1).await;
     shop.create("A", 9).await;
     let lines = json!([{"storeId": "S1", "itemId": "A", "qty": 1}]);
     let order = shop.node.post("/orders", json!({"lines": lines, "ttlSeconds": 1})).await.expect(201).body;
@@ -239,7 +239,7 @@ async fn a_retired_row_sells_nothing_new_until_it_is_reactivated() {
 
 #[tokio::test]
 async fn a_refusal_reports_the_current_status_of_the_hold() {
-    let shop = Shop::open().await;
+    let shop = Shop::open(1).await;
     shop.create("A", 10).await;
     let sdk = holdfast_sdk::Client::new([&shop.cluster.nodes[0].http_address], Default::default())
         .unwrap()

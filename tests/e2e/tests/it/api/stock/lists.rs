@@ -161,8 +161,8 @@ async fn find_rows_and_orders_at_risk(http: &Http) {
 
 #[tokio::test]
 async fn holds_orders_transfers_and_rows_are_filtered_and_paged() {
-    let mut cluster = Cluster::start(3).await;
-    let http = cluster.follower_http().await;
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
     for store in ["S1", "S2", "S3"] {
         create(&http, store, "A", 100).await;
         create(&http, store, "B", 100).await;

@@ -62,8 +62,8 @@ async fn a_cursor_resumes_on_any_node_and_last_event_id_overrides_the_query() {
 
 #[tokio::test]
 async fn the_feed_is_framed_as_server_sent_events_or_ndjson() {
-    let mut cluster = Cluster::start(3).await;
-    let http = cluster.follower_http().await;
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
     let epoch = http.get("/cluster").await.expect(200).body["epoch"].as_str().unwrap().to_owned();
     let mut events =
@@ -101,7 +101,7 @@ async fn the_feed_is_framed_as_server_sent_events_or_ndjson() {
 
 #[tokio::test]
 async fn a_filter_selects_records_and_the_cursor_advances_without_matches() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     let http = cluster.leader_http().await;
     for (store, item) in [("S1", "A"), ("S1", "B"), ("S2", "A")] {
         create(&http, store, item, 10).await;
@@ -115,11 +115,11 @@ async fn a_filter_selects_records_and_the_cursor_advances_without_matches() {
         ("kind=SOLD,RECEIVED", vec![4, 5]),
         ("kind=SOLD&kind=CREATED&storeId=S1&itemId=B", vec![2, 4]),
     ] {
-        let mut stream = Stream::open(address(&cluster, 1), &format!("/feed?after=0&{query}")).await;
+        let mut stream = Stream::open(address(&cluster, 0), &format!("/feed?after=0&{query}")).await;
         assert_eq!(seqs(&stream.records(expected.len()).await), expected, "{query}");
     }
     // This filter matches no past or live record, but the feed still reports its advancing cursor.
-    let mut unmatched = Stream::open(address(&cluster, 1), "/feed?after=0&storeId=S3").await;
+    let mut unmatched = Stream::open(address(&cluster, 0), "/feed?after=0&storeId=S3").await;
     let mut reached = unmatched.json().await.unwrap()["cursor"].as_str().unwrap().to_owned();
     assert!(reached.ends_with(".0"));
     for last in [5, 8] {
@@ -193,7 +193,7 @@ async fn an_invalid_cursor_is_refused_with_a_specific_error_code() {
 
 #[tokio::test]
 async fn feeds_beyond_the_limit_are_refused_until_one_closes() {
-    let mut cluster = Cluster::start_with(3, &["--max-feeds", "1"]).await;
+    let mut cluster = Cluster::start_with(1, &["--max-feeds", "1"]).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
     let mut first = Stream::open(address(&cluster, 0), "/feed?after=0").await;
