@@ -7,10 +7,8 @@ mod workloads;
 use std::time::{Duration, Instant};
 
 use holdfast_model::{Admission, MODEL_VERSION};
+use holdfast_test_allocator as _;
 use workloads::{Leader, WORKLOADS};
-
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const ROUNDS: usize = 5;
 

@@ -3,7 +3,7 @@
 //! [`naive`] is a reference model, [`sequence`] generates commands for it, and [`invariants`] must hold after every entry. [`chain`],
 //! [`floor`] and [`desk`] simulate physical shelves, and so know the right balance without using any of Holdfast's rules.
 //! [`commands`] draws every command at any model version, and checks what needs no reference model.
-//! [`stories`] delivers a few true reports in every order.
+//! [`stories`] delivers a few true reports in every order. [`mixed`] compares a leader, a follower and a restored state.
 
 #![allow(missing_docs, reason = "only this repository's tests use the crate")]
 
@@ -15,6 +15,7 @@ pub mod desk;
 pub mod floor;
 pub mod invariants;
 mod leader;
+pub mod mixed;
 pub mod naive;
 pub mod sequence;
 pub mod stories;

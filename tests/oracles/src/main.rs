@@ -7,10 +7,7 @@ use std::process::ExitCode;
 use clap::Parser;
 use holdfast_model::MODEL_VERSION;
 use holdfast_oracles::commands::{Recording, Rules, Run, search};
-
-/// The checks allocate heavily, and this allocator is faster than the C library's.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+use holdfast_test_allocator as _;
 
 /// A run of at least this many seeds must see every kind of command accepted, unless its model version lacks some.
 const COVERING_SEEDS: u64 = 1000;

@@ -21,12 +21,10 @@ mod storage;
 mod workloads;
 mod world;
 
+use holdfast_test_allocator as _;
+
 pub use coverage::{Coverage, Fault};
 pub use many::{Plan, Summary, run_many};
 pub use run::{Outcome, run};
 pub use scheduler::runtime::Simulated;
 pub use world::Finding;
-
-/// With the system allocator, a simulation spends a sixth of its time allocating. This applies to every binary that links the crate.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

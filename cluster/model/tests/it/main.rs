@@ -1,11 +1,11 @@
 //! Integration tests of the model. The golden scripts have a test target of their own, and the shelf oracles are in `tests/oracles`.
 
 mod archive;
+mod audit;
 mod fulfillment_limits;
 mod large_groups;
 mod late_counts;
 mod limits;
 mod lists;
-mod mixed;
 mod properties;
 mod stocktakes;

@@ -2,12 +2,11 @@
 
 mod admission;
 mod commands;
+mod mixed;
 #[cfg(feature = "planted-bugs")]
 mod planted;
 mod recordings;
 mod shelves;
 mod stories;
 
-/// The oracles allocate heavily, and this allocator is faster than the C library's.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+use holdfast_test_allocator as _;

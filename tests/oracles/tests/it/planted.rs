@@ -16,12 +16,19 @@ fn a_late_sale_that_is_subtracted_after_a_count_is_caught() {
     assert!(!findings.wrong_rows.is_empty(), "{findings:?}");
 }
 
-/// Returns the violations that simulated days of online trade produce with `bug` planted. First asserts that they produce none
-/// without it.
+#[test]
+fn the_days_that_catch_the_bugs_pass_without_them() {
+    let online = driver::run_online(1..=50);
+    assert_eq!(online.violations, [""; 0]);
+    assert_eq!(online.missing(), [""; 0]);
+    let on_floor = floor::driver::run(1..=200);
+    assert_eq!(on_floor.violations, [""; 0]);
+    assert_eq!(on_floor.missing(), [""; 0]);
+    assert_eq!(desk::driver::run(1..=50).violations, [""; 0]);
+}
+
+/// Returns the violations that simulated days of online trade produce with `bug` planted.
 fn violations_with(bug: Bug) -> Vec<String> {
-    let clean = driver::run_online(1..=50);
-    assert_eq!(clean.violations, [""; 0]);
-    assert_eq!(clean.missing(), [""; 0]);
     plant(Some(bug));
     let violations = driver::run_online(1..=50).violations;
     println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
@@ -41,12 +48,8 @@ fn units_that_are_returned_twice_are_caught() {
     assert!(violations.iter().any(|it| it.contains("more came back than left")), "{violations:#?}");
 }
 
-/// Returns the violations that simulated shop-floor days produce with `bug` planted. First asserts that they produce none without
-/// it.
+/// Returns the violations that simulated shop-floor days produce with `bug` planted.
 fn floor_violations_with(bug: Bug) -> Vec<String> {
-    let clean = floor::driver::run(1..=200);
-    assert_eq!(clean.violations, [""; 0]);
-    assert_eq!(clean.missing(), [""; 0]);
     plant(Some(bug));
     let violations = floor::driver::run(1..=50).violations;
     println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
@@ -71,10 +74,8 @@ fn a_scope_that_only_the_node_checks_is_caught() {
     assert!(violations.iter().any(|it| it.contains("from another store's shelf")), "{violations:#?}");
 }
 
-/// Returns the violations that simulated days at the order desk produce with `bug` planted. First asserts that they produce none
-/// without it.
+/// Returns the violations that simulated days at the order desk produce with `bug` planted.
 fn desk_violations_with(bug: Bug) -> Vec<String> {
-    assert_eq!(desk::driver::run(1..=50).violations, [""; 0]);
     plant(Some(bug));
     let violations = desk::driver::run(1..=50).violations;
     println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());

@@ -8,13 +8,13 @@ use holdfast_model::{
     OrderAction, Origin, PaymentOutcome, Refusal, Request, Seq, Source, SourcedLine, UtcMillis, codec,
 };
 use holdfast_oracles::commands::{check_encodings, keyless, parsed};
+use holdfast_oracles::mixed::copy;
 use holdfast_oracles::sequence::{hold, order, transfer};
 use proptest::prelude::*;
 
 use super::shop::{
     Shop, confirmed, keyed, lines, one, pay, place, reserve, return_goods, sale, transfer_at_once,
 };
-use crate::mixed::copy;
 
 /// The part of `ArchivedRecord::size_bytes` that is not the body.
 const HEADER_BYTES: usize = 80;

@@ -5,13 +5,13 @@ use holdfast_model::{
     OrderStatus, Outcome, Refusal, Request, Seq, Setting,
 };
 use holdfast_oracles::commands::{keyless, parsed};
+use holdfast_oracles::mixed::copy;
 use holdfast_oracles::sequence::{hold, order, transfer};
 use uuid::Builder;
 
 use super::shop::{
     Shop, configure, confirmed, keyed, pay, place, reserve, return_goods, sale, transfer_at_once,
 };
-use crate::mixed::copy;
 
 const MINUTE_MS: u64 = 60_000;
 

@@ -9,13 +9,13 @@ use holdfast_model::{
     Fetched, Inventory, MODEL_VERSION, Movement, Record, Refusal, Replay, Reply, Request, Seq, Setting,
 };
 use holdfast_oracles::commands::{Archive, Generator, Kind, check_encodings, keyless, parsed};
+use holdfast_oracles::mixed::views::Views;
+use holdfast_oracles::mixed::{RETENTION_KINDS, copy};
 use holdfast_oracles::sequence::{Scale, Writer, steps};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use super::shop::configure;
-use crate::mixed::views::Views;
-use crate::mixed::{RETENTION_KINDS, copy};
 
 /// The maximum lag of the leader's state, in log entries, and the maximum further lag of its archive index, in records.
 const MAX_IN_FLIGHT: usize = 4;

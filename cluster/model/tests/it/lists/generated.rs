@@ -6,16 +6,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use fastrand::Rng;
 use holdfast_model::{
     Cause, Fetched, HoldFilter, HoldId, HoldKind, HoldStatus, HoldView, Inventory, ItemId, MODEL_VERSION,
-    OrderEventKind, OrderId, OrderQuery, Record, RowFilter, RowView, StoreId, TransferFilter, TransferId,
-    TransferView, UtcMillis,
+    OrderEventKind, OrderId, OrderQuery, Record, RowFilter, RowView, SHOP_FLOOR_VERSION, StoreId,
+    TransferFilter, TransferId, TransferView, UtcMillis,
 };
 use holdfast_oracles::commands::{ITEMS, Rules, Run, parsed};
+use holdfast_oracles::mixed::copy;
 use holdfast_oracles::sequence::STORES;
 
+use super::validators::{self, HitRate};
 use super::{HOLD_KINDS, HOLD_STATUSES, TRANSFER_STATUSES, read, selections};
-use crate::mixed::copy;
 
-const SEEDS: u64 = 60;
+const SEEDS: u64 = 100;
+const SCANNED_SEEDS: u64 = 60;
 const STEPS: usize = 150;
 
 #[derive(Default)]
@@ -156,30 +158,49 @@ impl Check<'_> {
     }
 }
 
-#[test]
-fn every_list_matches_a_plain_scan_along_generated_histories() {
-    for seed in 0..SEEDS {
-        println!("seed {seed}");
-        let mut run = Run::new(seed, Rules { steps: STEPS, ..Rules::at(MODEL_VERSION) });
-        run.play().unwrap();
-        let (mut state, mut ids, rng) = (Inventory::new(), Ids::default(), &mut Rng::with_seed(seed));
-        for (entry, _) in &run.log {
-            state.apply(entry).records.iter().for_each(|record| ids.note(record));
-            if rng.u8(..50) == 0 {
-                state = copy(&state);
-            }
-            // Some entries have no reader, so that changes of carts accumulate.
-            for _ in 0..rng.u8(..3) {
-                let stores =
-                    rng.bool().then(|| Vec::from_iter(STORES.into_iter().filter(|_| rng.bool()).map(parsed)));
-                let item = maybe(rng, ITEMS).map(parsed);
-                let check =
-                    Check { state: &state, ids: &ids, stores: stores.as_deref(), item: item.as_ref() };
-                check.holds(rng);
-                check.orders(rng);
-                check.transfers(rng);
-                check.oversold_rows();
-            }
+fn check_scans(run: &Run, seed: u64) {
+    let (mut state, mut ids, rng) = (Inventory::new(), Ids::default(), &mut Rng::with_seed(seed));
+    for (entry, _) in &run.log {
+        state.apply(entry).records.iter().for_each(|record| ids.note(record));
+        if rng.u8(..50) == 0 {
+            state = copy(&state);
+        }
+        // Some entries have no reader, so that changes of carts accumulate.
+        for _ in 0..rng.u8(..3) {
+            let stores =
+                rng.bool().then(|| Vec::from_iter(STORES.into_iter().filter(|_| rng.bool()).map(parsed)));
+            let item = maybe(rng, ITEMS).map(parsed);
+            let check = Check { state: &state, ids: &ids, stores: stores.as_deref(), item: item.as_ref() };
+            check.holds(rng);
+            check.orders(rng);
+            check.transfers(rng);
+            check.oversold_rows();
         }
     }
+}
+
+fn played(seed: u64, version: u32) -> Run {
+    println!("seed {seed} at model version {version}");
+    let mut run = Run::new(seed, Rules { steps: STEPS, ..Rules::at(version) });
+    run.play().unwrap();
+    run
+}
+
+/// Generating a history costs more than checking its lists, so the checks share their histories.
+#[test]
+fn every_list_matches_a_plain_scan_and_a_valid_list_is_never_stale() {
+    let mut pick_lists = HitRate::default();
+    let mut deliveries = HitRate::default();
+    for seed in 0..SEEDS {
+        let version = if seed % 4 == 0 { SHOP_FLOOR_VERSION } else { MODEL_VERSION };
+        let run = played(seed, version);
+        validators::check(&run, validators::pick_list, &mut pick_lists);
+        validators::check(&run, validators::deliveries, &mut deliveries);
+        if seed < SCANNED_SEEDS {
+            let newest = if version == MODEL_VERSION { run } else { played(seed, MODEL_VERSION) };
+            check_scans(&newest, seed);
+        }
+    }
+    assert!(pick_lists.is_above_half(), "too few unchanged pick lists stayed valid: {pick_lists:?}");
+    assert!(deliveries.is_above_half(), "too few unchanged lists of deliveries stayed valid: {deliveries:?}");
 }

@@ -2,7 +2,7 @@
 //! version 5 to the newest partway through.
 //!
 //! There is no reference model here. The live state is compared with other states that must agree with it: a follower, one that
-//! is restored from snapshots, and a twin that never sees an atomic batch. `archive::twin` runs the same commands with
+//! is restored from snapshots, and a twin that never sees an atomic batch. The model's `archive::twin` tests run the same commands with
 //! an archive, where a refusal can bring an archived record back into memory.
 
 pub mod views;
@@ -11,27 +11,17 @@ use std::collections::BTreeSet;
 
 use holdfast_model::{
     Applied, ClusterTime, Command, ConfigChange, Entry, FULFILLMENT_VERSION, Fetched, Inventory,
-    MODEL_VERSION, MovementKind, OrderEventKind, Record, Refusal, Replay, Request, Seq, Setting, Signal,
-    Signals,
-};
-use holdfast_oracles::commands::{
-    Generator, Kind, check_encodings, check_replayed, is_stored, keyless, variant_of,
+    MODEL_VERSION, MovementKind, OrderEventKind, Record, Refusal, Replay, Request, Seq, Setting, Signals,
 };
 
-use views::{Consumer, Views};
+use self::views::{Consumer, Views};
+use crate::commands::{Generator, Kind, check_encodings, check_replayed, is_stored, keyless, variant_of};
 
-const SEEDS: u64 = 80;
 const ENTRIES: usize = 250;
 /// The index of the entry before which runs with an odd seed upgrade to the newest model version.
 const RAISED_AT: usize = 40;
 /// The differential tests choose their own retention, and keep the whole ledger and archive.
 pub const RETENTION_KINDS: &[Kind] = &[Kind::Configure, Kind::TrimLedger, Kind::TrimArchive];
-
-/// The errors added in model versions 5 and 7 that the random sequences must trigger. `fulfillment_limits` and the golden scripts cover
-/// the others.
-const REFUSALS: &str = "UnknownGroup GroupSize Unsourced HoldIsBlock NotABlock ExceedsOrder OverReturn TotalsChanged PartExists \
-    UnknownRefund RefundExceedsPayment BatchAborted OutOfScope StockBlocked WriteOffBelowZero HoldChanged OpenQtyChanged \
-    NotReversible AlreadyReversed Catalog";
 
 #[derive(Default)]
 struct Run {
@@ -47,10 +37,12 @@ struct Run {
     reached: BTreeSet<String>,
 }
 
+/// Copies a state through a snapshot, which must pass its check.
 pub fn copy(inventory: &Inventory) -> Inventory {
     let frozen = inventory.freeze();
-    frozen.check_snapshot(frozen.chunks()).expect("a complete snapshot passes its check");
-    let copy = Inventory::restore(frozen.chunks()).expect("a complete snapshot can be restored");
+    let chunks = Vec::from_iter(frozen.chunks());
+    frozen.check_snapshot(chunks.clone().into_iter()).expect("a complete snapshot passes its check");
+    let copy = Inventory::restore(chunks.iter().cloned()).expect("a complete snapshot can be restored");
     assert_eq!(copy.digest(), inventory.digest());
     copy
 }
@@ -140,8 +132,14 @@ impl Run {
         // A request can succeed without its key, and another one fail instead, so each can need a round.
         for _ in 0..if keeps_keys { 0 } else { commands } {
             let replies = copy(&self.live).apply(&entry).replies;
+            let mut has_changed = false;
             for (request, reply) in entry.requests.iter_mut().zip(replies) {
-                request.key.take_if(|_| reply.result.is_err_and(|refusal| refusal != Refusal::BatchAborted));
+                if reply.result.is_err_and(|refusal| refusal != Refusal::BatchAborted) {
+                    has_changed |= request.key.take().is_some();
+                }
+            }
+            if !has_changed {
+                break;
             }
         }
         let applied = self.apply(&entry);
@@ -194,7 +192,8 @@ fn without_signals(mut applied: Applied) -> Applied {
     applied
 }
 
-fn play(seed: u64) -> BTreeSet<String> {
+/// Runs one seed, and returns the names of the movement kinds, order event kinds, signals and refusals that occurred.
+pub fn play(seed: u64) -> BTreeSet<String> {
     println!("seed {seed}");
     let (mut run, mut generator) = (Run::default(), Generator::new(seed, RETENTION_KINDS));
     let nothing_archived = Fetched::new();
@@ -244,23 +243,4 @@ fn play(seed: u64) -> BTreeSet<String> {
         }
     }
     run.reached
-}
-
-#[test]
-fn leader_follower_and_restored_states_agree_after_every_entry() {
-    let reached: BTreeSet<String> = (0..SEEDS).flat_map(play).collect();
-
-    let movements = MovementKind::all().map(|kind| format!("{kind:?}"));
-    let events = OrderEventKind::all().map(|kind| format!("Order{kind:?}"));
-    let others = Signal::ALL
-        .iter()
-        .map(|signal| signal.name())
-        .chain(REFUSALS.split_whitespace())
-        .chain(["BatchApplied"]);
-    let missed: Vec<String> = movements
-        .chain(events)
-        .chain(others.map(str::to_owned))
-        .filter(|name| !reached.contains(name))
-        .collect();
-    assert!(missed.is_empty(), "the sequences never reached {missed:?}");
 }

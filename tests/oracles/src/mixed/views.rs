@@ -8,8 +8,9 @@ use holdfast_model::{
     OrderSelection, OrderView, PairAvailability, Record, RowFilter, RowKey, RowView, Scan, Signal,
     SignalBasis, TransferFilter, TransferId, TransferView,
 };
-use holdfast_oracles::commands::{ITEMS, parsed};
-use holdfast_oracles::sequence::STORES;
+
+use crate::commands::{ITEMS, parsed};
+use crate::sequence::STORES;
 
 #[derive(Debug, PartialEq)]
 pub struct Views {
