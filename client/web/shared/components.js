@@ -1,7 +1,7 @@
 // @ts-check
 // The elements that the store view and the back office share, and the in-place update that keeps focus and touches intact during a refresh.
 
-import { h, s } from "../../../node/src/dashboard/dom.js";
+import { h, s } from "./elements.js";
 import { LANGUAGES, chooseLanguage, language } from "./locale.js";
 import { text } from "./messages/messages-view.js";
 
@@ -63,14 +63,17 @@ export const notice = (...content) => h("p", { class: "aside" }, content);
 
 /** @returns {HTMLSelectElement} */
 export function languageSwitch() {
-  const options = Object.entries(LANGUAGES).map(([code, name]) => h("option", { value: code, lang: code, selected: code === language }, name));
+  const options = Object.entries(LANGUAGES).map(([code, name]) =>
+    h("option", { value: code, lang: code, selected: code === language }, name),
+  );
   const select = h("select", { id: "store-language", "aria-label": text.language() }, options);
   select.addEventListener("change", () => chooseLanguage(select.value));
   return select;
 }
 
 /** @param {Node} node */
-const keyOf = (node) => `${node.nodeName} ${node instanceof Element ? (node.getAttribute("data-key") ?? node.getAttribute("data-action") ?? "") : ""}`;
+const keyOf = (node) =>
+  `${node.nodeName} ${node instanceof Element ? (node.getAttribute("data-key") ?? node.getAttribute("data-action") ?? "") : ""}`;
 
 /**
  * Makes the children of `parent` equal to `children`, reusing each node that has the same name and `data-key`, or else `data-action`.

@@ -7,7 +7,18 @@ import { text } from "./messages/messages-errors.js";
 /** @type {[() => string, ...string[]][]} Each message, with the error codes that it stands for. */
 const WORDINGS = [
   [text.unreachable, "unreachable", "unreadable", "request_timeout", "outcome_unknown"],
-  [text.busy, "no_leader", "stopped", "overloaded", "rate_limited", "storage_low", "ledger_rebuilding", "key_table_full", "event_table_full", "dead_letters_full"],
+  [
+    text.busy,
+    "no_leader",
+    "stopped",
+    "overloaded",
+    "rate_limited",
+    "storage_low",
+    "ledger_rebuilding",
+    "key_table_full",
+    "event_table_full",
+    "dead_letters_full",
+  ],
   [text.unauthenticated, "unauthenticated"],
   [text.forbidden, "forbidden"],
   [text.unknownItem, "unknown_item", "unknown_code"],

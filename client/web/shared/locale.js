@@ -125,7 +125,9 @@ export function messages(catalogue) {
     const template = typeof wording === "string" ? wording : wording[Math.abs(values.count) === 1 ? "one" : "other"];
     return template.replace(/\{(\w+)\}/g, (_, name) => (typeof values[name] === "number" ? number(values[name]) : values[name]));
   }
-  return /** @type {any} */ (Object.fromEntries(Object.entries(catalogue).map(([key, wordings]) => [key, format.bind(null, wordings[language])])));
+  return /** @type {any} */ (
+    Object.fromEntries(Object.entries(catalogue).map(([key, wordings]) => [key, format.bind(null, wordings[language])]))
+  );
 }
 
 /**

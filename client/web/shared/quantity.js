@@ -29,11 +29,21 @@ const keptTerms = ({ earlier, last, source }) => (source === "suggested" || last
 export function withPack(quantity, size) {
   const { earlier, last, source } = quantity;
   const isRepeat = source === "scanned" && last.size === size;
-  return { earlier: isRepeat ? earlier : keptTerms(quantity), last: { count: isRepeat ? last.count + 1 : 1, size }, source: "scanned", pack: size };
+  return {
+    earlier: isRepeat ? earlier : keptTerms(quantity),
+    last: { count: isRepeat ? last.count + 1 : 1, size },
+    source: "scanned",
+    pack: size,
+  };
 }
 
 /** @type {(quantity: Quantity, weight: number) => Quantity} A weight of 0 is yet to be keyed. */
-export const withWeight = (quantity, weight) => ({ earlier: keptTerms(quantity), last: { count: weight, size: 1 }, source: "stated", pack: 1 });
+export const withWeight = (quantity, weight) => ({
+  earlier: keptTerms(quantity),
+  last: { count: weight, size: 1 },
+  source: "stated",
+  pack: 1,
+});
 
 /** @type {(quantity: Quantity, count: number, keys?: string) => Quantity} */
 export const withCount = (quantity, count, keys) => ({ ...quantity, last: { ...quantity.last, count }, source: "stated", keys });

@@ -5,7 +5,11 @@
 
 /** Each size is in billionths of a gram, a millilitre or a millimetre. */
 const MEASURES = [
-  { names: "kg kgs kilo kilos kilogram kilograms kilogramo kilogramos quilo quilos quilograma quilogramas", of: "mass", size: 1_000_000_000_000n },
+  {
+    names: "kg kgs kilo kilos kilogram kilograms kilogramo kilogramos quilo quilos quilograma quilogramas",
+    of: "mass",
+    size: 1_000_000_000_000n,
+  },
   { names: "g gr grs gram grams gramo gramos grama gramas", of: "mass", size: 1_000_000_000n },
   { names: "lb lbs pound pounds libra libras", of: "mass", size: 453_592_370_000n },
   { names: "oz ounce ounces", of: "mass", size: 28_349_523_125n },

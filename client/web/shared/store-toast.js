@@ -1,8 +1,8 @@
 // @ts-check
 // The message that tells the outcome of an action or a scan.
 
-import { h } from "../../../node/src/dashboard/dom.js";
 import { button } from "./components.js";
+import { h } from "./elements.js";
 import { text } from "./messages/messages-view.js";
 
 const TOAST_MS = 6000;

@@ -1,8 +1,8 @@
 // @ts-check
 // The store view's header and menu, which replace the operator's page, and the screen on which an operator chooses a store.
 
-import { byId, h } from "../../../node/src/dashboard/dom.js";
 import { languageSwitch } from "../shared/components.js";
+import { byId, h } from "../shared/elements.js";
 import { language } from "../shared/locale.js";
 import { text } from "../shared/messages/messages-view.js";
 import { list } from "./data/store-api.js";
@@ -30,9 +30,25 @@ export function mount(caller, store, status, ...content) {
   const pending = store ? h("a", { href: address({ store, tab: "pending" }) }, text.deviceChanges()) : null;
   const licences = h("a", { href: "/dashboard/zxing_licence.txt", target: "_blank" }, text.licences());
   const credit = language !== "en" && h("small", {}, text.modelWritten());
-  const menu = h("div", { class: "s-menu", id: "store-menu", popover: "auto" }, byId("caller"), pending, otherStore, clusterLink, licences, languageSwitch(), credit, byId("theme"), byId("sign"));
+  const menu = h(
+    "div",
+    { class: "s-menu", id: "store-menu", popover: "auto" },
+    byId("caller"),
+    pending,
+    otherStore,
+    clusterLink,
+    licences,
+    languageSwitch(),
+    credit,
+    byId("theme"),
+    byId("sign"),
+  );
   document.addEventListener("store-navigate", () => menu.matches(":popover-open") && menu.hidePopover());
-  const menuButton = h("button", { type: "button", class: "s-menu-button", popovertarget: "store-menu", "aria-label": text.menu() }, icon("menu"));
+  const menuButton = h(
+    "button",
+    { type: "button", class: "s-menu-button", popovertarget: "store-menu", "aria-label": text.menu() },
+    icon("menu"),
+  );
   const title = h("div", { class: "s-title" }, storeTitle(caller, store), h("small", { class: "s-as-of", id: "store-as-of" }));
   replacePage([title, ...status, menuButton, menu], ...content);
 }
@@ -49,7 +65,12 @@ function storeTitle({ stores }, store) {
 /** @param {Caller} caller */
 export function askForStore(caller) {
   const field = h("input", { id: "store-name", required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
-  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, h("label", { for: field.id }, text.storeId()), field), h("button", {}, text.open()));
+  const form = h(
+    "form",
+    { class: "s-card s-choose" },
+    h("div", { class: "s-field" }, h("label", { for: field.id }, text.storeId()), field),
+    h("button", {}, text.open()),
+  );
   form.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();
     location.hash = address({ store: field.value.trim() });
@@ -73,7 +94,12 @@ async function offerStores(element, field) {
     const typed = field.value.trim().toLowerCase();
     const matching = stores.filter(({ storeId }) => storeId.toLowerCase().includes(typed));
     const link = (/** @type {(typeof stores)[number]} */ { storeId, rows }) =>
-      h("a", { class: "s-row", href: address({ store: storeId }) }, h("span", { class: "s-label" }, userText(storeId)), h("small", {}, text.storeItems({ count: rows })));
+      h(
+        "a",
+        { class: "s-row", href: address({ store: storeId }) },
+        h("span", { class: "s-label" }, userText(storeId)),
+        h("small", {}, text.storeItems({ count: rows })),
+      );
     element.replaceChildren(...matching.map((store) => h("li", {}, link(store))));
     element.hidden = matching.length === 0;
   }

@@ -1,6 +1,8 @@
 // @ts-check
 // The store view's place, which is kept in the address so that Back, reload and bookmarks work.
 
+import { visit } from "../shared/navigation.js";
+
 /**
  * `q` is the search text, and `shown` the length to which the screen's list was extended.
  * @typedef {{ store: string, tab: string, q: string, filter: string, item: string, order: string, delivery: string, sender: string,
@@ -23,7 +25,18 @@
  */
 
 export const PAGE_SIZE = 50;
-const DEFAULTS = { store: "", tab: "stock", q: "", filter: "", item: "", order: "", delivery: "", sender: "", stocktake: "", shown: PAGE_SIZE };
+const DEFAULTS = {
+  store: "",
+  tab: "stock",
+  q: "",
+  filter: "",
+  item: "",
+  order: "",
+  delivery: "",
+  sender: "",
+  stocktake: "",
+  shown: PAGE_SIZE,
+};
 
 /** The operator's page rewrites the address without `view`, so a store's key that chose that page is remembered for a reload. */
 const CHOSE_CLUSTER = "holdfast-cluster-view";
@@ -80,14 +93,10 @@ export function address(route) {
 /**
  * Goes to a place in the store view. Unlike a change of `location.hash`, this takes effect before the next key press.
  * @param {string} target An `address`.
- * @param {{ replace?: boolean, byTyping?: boolean, scannedUnits?: number }} options `byTyping` leaves the search field's text and focus alone.
+ * @param {{ replace?: boolean, byTyping?: boolean, scannedUnits?: number }} options `byTyping` leaves the search field's text and focus
+ *   alone.
  */
 export function navigate(target, { replace = false, byTyping = false, scannedUnits } = {}) {
-  if (replace || target === location.hash) {
-    history.replaceState({ ...history.state, scannedUnits }, "", target);
-  } else {
-    history.replaceState({ ...history.state, scrollY }, "");
-    history.pushState({ from: location.hash, scannedUnits }, "", target);
-  }
+  visit(target, { replace, state: { scannedUnits } });
   document.dispatchEvent(new CustomEvent("store-navigate", { detail: { byTyping } }));
 }

@@ -20,7 +20,13 @@ const movedAt = new WeakMap();
 const isRecent = (at) => performance.now() - at < REACTION_MS;
 
 /** The keypad is left out: it is replaced by each scan, and the digit that follows at once is meant for the new item. */
-const areas = () => new Map([...document.querySelectorAll(`#store main :is(${CONTROLS}):not(.s-keypad *)`)].map((control) => [control, control.getBoundingClientRect()]));
+const areas = () =>
+  new Map(
+    [...document.querySelectorAll(`#store main :is(${CONTROLS}):not(.s-keypad *)`)].map((control) => [
+      control,
+      control.getBoundingClientRect(),
+    ]),
+  );
 
 /** @type {(area: DOMRect, other?: DOMRect) => boolean} */
 const isSamePlace = (area, other) => area.x === other?.x && area.y === other.y;
@@ -50,7 +56,8 @@ function onClick(event) {
   // A click from the keyboard goes to the focused control, wherever that is.
   if (!tapped || detail === 0) return;
   /** @param {Position} position */
-  const wasAimedAt = ({ control, area, at }) => control !== tapped && isRecent(at) && x > area.left && x < area.right && y > area.top && y < area.bottom;
+  const wasAimedAt = ({ control, area, at }) =>
+    control !== tapped && isRecent(at) && x > area.left && x < area.right && y > area.top && y < area.bottom;
   const isDoubleTap = lastTapped !== null && wasAimedAt(lastTapped);
   const hasShifted = isRecent(movedAt.get(tapped) ?? -Infinity) && vacated.some(wasAimedAt);
   if (!isDoubleTap && !hasShifted) return claimArea(tapped);

@@ -1,10 +1,11 @@
 // @ts-check
 // Runs the store view: draws the screen that the address names, refreshes it, and passes it the user's scans. `main.js` starts it.
 
-import { byId, h } from "../../../node/src/dashboard/dom.js";
+import { byId, h } from "../shared/elements.js";
 import { errorText } from "../shared/errors.js";
 import { around, dateTime, isToday, timeOfDay } from "../shared/locale.js";
 import { text } from "../shared/messages/messages-view.js";
+import { rememberScroll, startNavigation } from "../shared/navigation.js";
 import { hideToast, notify, toast } from "../shared/store-toast.js";
 import { deviceBanners, staffButton } from "./app/store-device.js";
 import { hasNewVersion, install } from "./app/store-install.js";
@@ -70,7 +71,9 @@ const subjectOf = ({ item, order, delivery, sender, stocktake }) => JSON.stringi
  */
 function progressBanner({ rows, names, totalRows }) {
   const done = names || rows;
-  const message = (names > 0 ? text.loadingNames : text.loadingStock)({ progress: totalRows ? text.progress({ done, total: totalRows }) : done });
+  const message = (names > 0 ? text.loadingNames : text.loadingStock)({
+    progress: totalRows ? text.progress({ done, total: totalRows }) : done,
+  });
   const bar = h("progress", { "aria-label": text.loadingStore(), ...(totalRows ? { max: 2 * totalRows, value: rows + names } : {}) });
   return h("div", { class: "s-banner", "data-key": "progress", "aria-live": "off" }, h("p", {}, message), bar);
 }
@@ -123,8 +126,15 @@ class StoreView {
     this.caller = caller;
     this.store = store;
     this.scans = new Scans({ current: () => this.#current(), showMatches: (query) => this.#showMatches(query) });
-    this.search = searchForm({ onInterrupted: (typed) => this.#enter(typed), onCode: (code, isScan) => this.#onCode(code, isScan), onText: (query) => this.#showMatches(query) });
-    this.camera = new Camera((code) => this.#onCode(code.normalize("NFC"), true), (message) => notify(message, "bad"));
+    this.search = searchForm({
+      onInterrupted: (typed) => this.#enter(typed),
+      onCode: (code, isScan) => this.#onCode(code, isScan),
+      onText: (query) => this.#showMatches(query),
+    });
+    this.camera = new Camera(
+      (code) => this.#onCode(code.normalize("NFC"), true),
+      (message) => notify(message, "bad"),
+    );
     this.search.form.append(this.camera.button, this.camera.element);
     this.#live.setAttribute("href", address({ store, tab: "pending" }));
     mount(caller, store, [this.#live, staffButton()], this.#tabs, h("main", {}, this.search.form, this.#banners, this.#screen, toast));
@@ -151,15 +161,14 @@ class StoreView {
       if (screen.follows?.(change, this.#route)) this.#refreshSoon();
       else if (screen.followsSlowly?.(change, this.#route)) this.#refreshSoon(SLOW_REFRESH_DELAY_MS);
     });
-    addEventListener("popstate", () => this.#arrive({}));
-    addEventListener("pagehide", () => history.replaceState({ ...history.state, scrollY }, ""));
-    document.addEventListener("click", (event) => {
-      const link = event.target instanceof Element ? event.target.closest("a[href^='#view=store']") : null;
-      if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
-      event.preventDefault();
-      hideToast();
-      if (link.hasAttribute("data-back") && history.state?.from) history.back();
-      else navigate(link.getAttribute("href") ?? "");
+    addEventListener("pagehide", rememberScroll);
+    startNavigation("#view=store", {
+      onTraverse: () => this.#arrive({}),
+      onLink(link) {
+        hideToast();
+        if (link.hasAttribute("data-back") && history.state?.from) history.back();
+        else navigate(link.getAttribute("href") ?? "");
+      },
     });
   }
 
@@ -201,7 +210,17 @@ class StoreView {
     if (!byTyping) this.search.reset(route.q);
     if (!screenOf(route).scan) this.camera.close();
     const active = route.item ? "stock" : route.tab;
-    patch(this.#tabs, TABS.map(({ tab, label }) => h("a", { href: address({ store: this.store, tab }), "data-key": tab, "aria-current": tab === active ? "page" : undefined }, icon(tab), label)));
+    patch(
+      this.#tabs,
+      TABS.map(({ tab, label }) =>
+        h(
+          "a",
+          { href: address({ store: this.store, tab }), "data-key": tab, "aria-current": tab === active ? "page" : undefined },
+          icon(tab),
+          label,
+        ),
+      ),
+    );
     this.#draw();
     if (isNewScreen || route.q !== previous.q || this.#generation === 0) scrollTo(0, (!byTyping && history.state?.scrollY) || 0);
     if (isNewScreen && document.activeElement === document.body) this.#screen.querySelector("h2")?.focus({ preventScroll: true });
@@ -223,7 +242,18 @@ class StoreView {
     trackShifts(() => {
       if (subject !== this.#drawnFor) this.#screen.replaceChildren();
       this.#drawnFor = subject;
-      patch(this.#screen, code === null ? this.#content() : [h("p", { class: "s-loading", id: "store-lookup" }, around((slot) => text.lookingUp({ code: slot }), userText(code)))]);
+      patch(
+        this.#screen,
+        code === null
+          ? this.#content()
+          : [
+              h(
+                "p",
+                { class: "s-loading", id: "store-lookup" },
+                around((slot) => text.lookingUp({ code: slot }), userText(code)),
+              ),
+            ],
+      );
       this.#drawStatus();
     });
   }
@@ -256,17 +286,25 @@ class StoreView {
       choice.append(h("div", {}, h("span", { class: "s-label" }, itemName(itemId)), h("small", {}, userText(itemId))));
       return h("li", { "data-key": itemId }, choice);
     });
-    const found = entries.length > 0 ? h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-suggestions" }, entries)) : noMatches(this.#suggestFor);
+    const found =
+      entries.length > 0
+        ? h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-suggestions" }, entries))
+        : noMatches(this.#suggestFor);
     return [found, button(text.backToTask(), cancel, { class: "s-secondary s-more" })];
   }
 
   #drawStatus() {
     const [unsent, failed] = [waiting().length, refused().length];
     const [status, state] = !isOnline() ? [text.offline(), "warn"] : syncState.isLive ? [text.live(), "good"] : [text.connecting(), ""];
-    patch(this.#live, [h("span", { role: "status" }, status), unsent > 0 && h("span", { class: "s-unsent" }, h("span", {}, " · "), text.waiting({ count: unsent }))]);
+    patch(this.#live, [
+      h("span", { role: "status" }, status),
+      unsent > 0 && h("span", { class: "s-unsent" }, h("span", {}, " · "), text.waiting({ count: unsent })),
+    ]);
     this.#live.dataset.state = state;
     const { seenAt } = copy.status;
-    patch(/** @type {HTMLElement} */ (byId("store-as-of")), [!isOnline() && seenAt > 0 && text.asOf({ time: isToday(seenAt) ? timeOfDay(seenAt) : dateTime(seenAt) })]);
+    patch(/** @type {HTMLElement} */ (byId("store-as-of")), [
+      !isOnline() && seenAt > 0 && text.asOf({ time: isToday(seenAt) ? timeOfDay(seenAt) : dateTime(seenAt) }),
+    ]);
     /** @type {(key: string, message: string, action: HTMLElement | null) => HTMLElement} */
     const banner = (key, message, action) => h("div", { class: "s-banner", "data-key": key }, h("p", {}, message), action);
     const look = () => linkButton(text.look(), { store: this.store, tab: "pending" }, { class: "s-secondary" });
@@ -277,9 +315,19 @@ class StoreView {
       syncState.failure !== "" && copy.status.seenAt > 0 && banner("sync", text.outOfDate({ cause: syncState.failure }), null),
       isElsewhere && failed > 0 && !document.querySelector("dialog[open]") && banner("refused", text.refused({ count: failed }), look()),
       isElsewhere && hasForeign && banner("foreign", text.foreignChanges(), look()),
-      this.#refreshError !== "" && banner("error", this.#refreshError, button(text.retry(), () => this.#refresh(), { class: "s-secondary" })),
+      this.#refreshError !== "" &&
+        banner(
+          "error",
+          this.#refreshError,
+          button(text.retry(), () => this.#refresh(), { class: "s-secondary" }),
+        ),
       ...deviceBanners(this.#route),
-      hasNewVersion() && banner("version", text.newVersion(), button(text.reload(), () => location.reload(), { class: "s-secondary" })),
+      hasNewVersion() &&
+        banner(
+          "version",
+          text.newVersion(),
+          button(text.reload(), () => location.reload(), { class: "s-secondary" }),
+        ),
     ]);
   }
 
@@ -288,7 +336,12 @@ class StoreView {
     const { screen, context } = this.#current();
     clearTimeout(this.#refreshTimer);
     [this.#isRefreshing, this.#isStale, this.#refreshDueAt] = [true, false, Infinity];
-    const failure = isOnline() ? await screen.refresh?.(context).then(() => null, (/** @type {Error} */ error) => error) : null;
+    const failure = isOnline()
+      ? await screen.refresh?.(context).then(
+          () => null,
+          (/** @type {Error} */ error) => error,
+        )
+      : null;
     if (generation !== this.#generation) return;
     this.#isRefreshing = false;
     this.#refreshError = failure && !isOutage(failure) ? text.outOfDate({ cause: errorText(failure) }) : "";

@@ -1,33 +1,28 @@
 // Questions to this node, with the key of this tab. Nobody else is asked.
 
+import { RequestError, open } from "../../../client/web/shared/transport.js";
 import { authorization, key } from "./key.js";
 
 /** How long an answer may take, in milliseconds. */
 const PATIENCE_MS = 6000;
 
 /** What went wrong, as the node says it. */
-export class Failed extends Error {
+export class Failed extends RequestError {
   constructor(message, code, status) {
-    super(message);
-    this.code = code;
-    this.status = status;
+    super(status, { code, detail: message });
   }
 }
 
 /** Nothing more is asked by itself: who looks has to sign in first. */
 let isClosed = false;
 
-/** An answer that is good, of which the body has yet to come. `options` are those of `fetch`, and a `key` in place of the tab's. */
+/** An answer that is good, of which the body has yet to come. `options` are those of `open`, and a `key` in place of the tab's. */
 export async function asked(path, { key: shown = key(), headers, ...options }) {
   if (isClosed && shown === key()) throw new Failed("Nobody is signed in.", "unauthenticated", 401);
-  let response;
-  try {
-    response = await fetch(path, { ...options, headers: { ...authorization(shown), ...headers } });
-  } catch {
-    throw new Failed("This node does not answer.", "unreachable", 0);
-  }
+  const response = await open(path, { signal: null, ...options, headers: { ...authorization(shown), ...headers } }).catch((error) => error);
   if (response.ok) return response;
-  const body = await response.json().catch(() => null);
+  if (!response.status) throw new Failed("This node does not answer.", "unreachable", 0);
+  const body = response.problem;
   if (response.status === 401 && shown === key()) {
     isClosed = true;
     document.dispatchEvent(new CustomEvent("unauthenticated"));

@@ -1,12 +1,13 @@
 // Questions that are put before something is done. What was asked for is done once, however often a button is pressed.
 
+import { randomHex } from "../../../client/web/shared/ids.js";
+import { showModal } from "../../../client/web/shared/modal.js";
 import { Failed } from "./api.js";
 import { h } from "./dom.js";
 
 /** A name for one attempt, by which the cluster knows it again. It needs no secure connection, as `crypto.randomUUID` does. */
 function attempt() {
-  const bytes = crypto.getRandomValues(new Uint8Array(16));
-  return `dashboard-${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+  return `dashboard-${randomHex(16)}`;
 }
 
 /** What is answered because of who asks, or how often: it says nothing of what an earlier attempt did. */
@@ -31,21 +32,17 @@ export function openDialog({ title, text, aside, fields = [], go, dismiss = "Can
   const element = h("dialog", { "aria-labelledby": "dialog-title", "aria-describedby": "dialog-text" }, form);
   const step = steps({ form, inputs: inputs.map(([, input]) => input), said, confirm, cancel, go, waiting, review, act });
   form.addEventListener("submit", step.next);
-  element.addEventListener("cancel", (event) => step.isBusy() && event.preventDefault());
-  once(form, confirm);
-  element.addEventListener("close", () => {
-    element.remove();
+  once(form);
+  const onClose = () => {
     // What opened it may have been drawn anew meanwhile.
     if (opener) document.querySelector(`[data-key="${CSS.escape(opener)}"]`)?.focus();
-  });
-  document.body.append(element);
-  element.showModal();
+  };
+  showModal(element, { isBusy: step.isBusy, onClose });
   (inputs[0]?.[1] ?? cancel).focus();
 }
 
-/** The second press of a double press is none, nor is what a key that is held down repeats. */
-function once(form, button) {
-  button.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
+/** A key that is held down submits once. */
+function once(form) {
   form.addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault());
 }
 

@@ -1,33 +1,22 @@
 // Elements and words.
 
-/** An element with properties and children. Text is never read as markup. */
-export function h(name, properties = {}, ...children) {
-  const element = document.createElement(name);
-  for (const [key, value] of Object.entries(properties)) {
-    if (value === undefined || value === null || value === false) continue;
-    if (key.startsWith("on")) element.addEventListener(key.slice(2), value);
-    else element.setAttribute(key, value === true ? "" : value);
-  }
-  element.append(...children.flat().filter((child) => child !== null && child !== undefined && child !== false));
-  return element;
-}
+import { h } from "../../../client/web/shared/elements.js";
 
-const SVG = "http://www.w3.org/2000/svg";
+export { byId, h, s } from "../../../client/web/shared/elements.js";
+export { tail } from "../../../client/web/shared/ids.js";
 
-/** An element of a drawing. */
-export function s(name, properties = {}, ...children) {
-  const element = document.createElementNS(SVG, name);
-  for (const [key, value] of Object.entries(properties)) element.setAttribute(key, value);
-  element.append(...children);
-  return element;
-}
+/** No event marks the end of `:active`, which outlasts a touch, so a postponed redraw checks this often. */
+const PRESS_CHECK_MS = 50;
+/** The timer of each element's postponed redraw. */
+const postponed = new WeakMap();
 
-/** An element of the page. */
-export const byId = (id) => document.getElementById(id);
-
-/** Puts children in place of what is there. The focus stays on what has the same key; a button that is being pressed stays, too. */
+/** Puts children in place of what is there. The focus stays on what has the same key; while a button is pressed, the redraw waits. */
 export function fill(element, ...children) {
-  if (element.querySelector("button:active")) return;
+  clearTimeout(postponed.get(element));
+  if (element.querySelector("button:active")) {
+    postponed.set(element, setTimeout(fill, PRESS_CHECK_MS, element, ...children));
+    return;
+  }
   const focused = element.contains(document.activeElement) ? document.activeElement.dataset.key : undefined;
   element.replaceChildren(...children.flat().filter((child) => child !== null && child !== undefined));
   if (focused) element.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
@@ -92,9 +81,6 @@ export function clock(at) {
   const date = new Date(at);
   return Number.isNaN(date.getTime()) ? at : date.toLocaleTimeString("en-GB");
 }
-
-/** The end of an id that was made of time and chance: its beginning is nearly the same for all of an hour. */
-export const tail = (id) => `…${[...id].slice(-8).join("")}`;
 
 /** One, or many. */
 export const count = (value, one, many) => `${number(value)} ${value === 1 ? one : many}`;

@@ -1,17 +1,18 @@
 // @ts-check
 // What surrounds every screen: the navigation, the search box and the viewer's menu.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
 import { startTheme } from "../../../../node/src/dashboard/theme.js";
 import { button, icon, languageSwitch, userText } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
 import { language } from "../../shared/locale.js";
 import { text as sessionText } from "../../shared/messages/messages-session.js";
 import { text as viewText } from "../../shared/messages/messages-view.js";
+import { url } from "../../shared/navigation.js";
 import { toast } from "../../shared/store-toast.js";
 import { signOut } from "../data/credential.js";
 import { may, settings, viewer } from "../data/viewer.js";
 import { text } from "../messages/messages-office.js";
-import { go, url } from "./router.js";
+import { go } from "./router.js";
 
 /** @returns {[path: string, icon: import("../../shared/components.js").IconName, label: string, isShown?: boolean][]} */
 const sections = () => [
@@ -34,7 +35,14 @@ export const brand = () => [h("img", { src: "/assets/icon.svg", alt: "", width: 
 export function showFrame() {
   const main = h("main", { id: "main", tabindex: -1 });
   const skip = button(text.skip(), () => main.focus(), { class: "skip s-secondary" });
-  const header = h("header", { class: "o-top" }, skip, h("a", { class: "o-brand", href: "/", "aria-label": "Holdfast" }, brand()), searchBox(), viewerMenu());
+  const header = h(
+    "header",
+    { class: "o-top" },
+    skip,
+    h("a", { class: "o-brand", href: "/", "aria-label": "Holdfast" }, brand()),
+    searchBox(),
+    viewerMenu(),
+  );
   document.body.replaceChildren(header, navigation(), main, toast);
   return main;
 }
@@ -52,7 +60,14 @@ function navigation() {
 
 function searchBox() {
   /** @type {HTMLInputElement} */
-  const field = h("input", { id: "search", type: "search", "aria-label": text.search(), placeholder: text.searchHint(), autocomplete: "off", spellcheck: "false" });
+  const field = h("input", {
+    id: "search",
+    type: "search",
+    "aria-label": text.search(),
+    placeholder: text.searchHint(),
+    autocomplete: "off",
+    spellcheck: "false",
+  });
   const form = h("form", { class: "o-search", role: "search" }, icon("search"), field, h("kbd", { "aria-hidden": "true" }, "/"));
   form.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();
@@ -72,7 +87,8 @@ function searchBox() {
 function viewerMenu() {
   const theme = h("button", { type: "button", class: "s-secondary" });
   startTheme(theme);
-  const external = (/** @type {string} */ fragment, /** @type {string} */ label) => settings.nodeUrl && h("a", { href: settings.nodeUrl + fragment, target: "_blank" }, label);
+  const external = (/** @type {string} */ fragment, /** @type {string} */ label) =>
+    settings.nodeUrl && h("a", { href: settings.nodeUrl + fragment, target: "_blank" }, label);
   const rights = [[...viewer.roles, ...(viewer.limitedRoles ?? [])].join(", "), viewer.stores?.join(", ") ?? text.allStores()].join(" · ");
   const menu = h(
     "div",
@@ -85,6 +101,11 @@ function viewerMenu() {
     theme,
     viewer.name !== null && button(sessionText.signOut(), signOut, { class: "s-secondary", "data-action": "sign-out" }),
   );
-  const opener = h("button", { type: "button", class: "o-viewer", popovertarget: "viewer-menu" }, icon("person"), userText(viewer.displayName ?? viewText.menu()));
+  const opener = h(
+    "button",
+    { type: "button", class: "o-viewer", popovertarget: "viewer-menu" },
+    icon("person"),
+    userText(viewer.displayName ?? viewText.menu()),
+  );
   return [opener, menu];
 }

@@ -1,11 +1,12 @@
 // @ts-check
-// Shows the screen that the URL names, and keeps Back, reload and bookmarks working.
+// Shows the screen that the URL names.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
 import { button, emptyState } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
+import { matchPath, startNavigation, url, visit } from "../../shared/navigation.js";
+import { RequestError } from "../../shared/transport.js";
 import { forgetItems } from "../data/catalog.js";
 import { failureText } from "../data/failures.js";
-import { RequestError } from "../data/transport.js";
 import { text } from "../messages/messages-office.js";
 
 /**
@@ -27,20 +28,13 @@ let current = new AbortController();
 /** @type {(known: Route[], element: HTMLElement) => void} */
 export function startRouter(known, element) {
   [routes, main] = [known, element];
-  addEventListener("popstate", () => show());
-  document.addEventListener("click", (event) => {
-    const link = event.target instanceof Element ? event.target.closest("a") : null;
-    const isPlain = event.button === 0 && !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey);
-    if (!link?.getAttribute("href")?.startsWith("/") || !isPlain) return;
-    event.preventDefault();
-    go(link.pathname + link.search);
-  });
+  startNavigation("/", { onLink: (link) => go(link.pathname + link.search), onTraverse: show });
   show({ keepsFocus: true });
 }
 
 /** @type {(target: string, options?: { replace?: boolean }) => Promise<void>} */
 export function go(target, { replace = false } = {}) {
-  history[replace || target === location.pathname + location.search ? "replaceState" : "pushState"](null, "", target);
+  visit(target, { replace });
   return show();
 }
 
@@ -52,36 +46,24 @@ export const refresh = () => show({ keepsScroll: true });
  * @param {Record<string, string>} changes
  */
 export function filterBy(changes) {
-  history.pushState(null, "", withFilters(changes));
+  visit(withFilters(changes));
   return show({ keepsScroll: true });
 }
 
 /** @param {Record<string, string>} changes */
 export const withFilters = (changes) => url(location.pathname, { ...Object.fromEntries(new URLSearchParams(location.search)), ...changes });
 
-/** @type {(path: string, parameters?: Record<string, string | null | undefined>) => string} Leaves out empty parameters. */
-export function url(path, parameters = {}) {
-  const query = String(new URLSearchParams(Object.entries(parameters).flatMap(([name, value]) => (value ? [[name, value]] : []))));
-  return query ? `${path}?${query}` : path;
-}
-
-/** @type {(pattern: string) => string[] | null} */
-function match(pattern) {
-  const [wanted, given] = [pattern, location.pathname].map((path) => path.split("/").filter(Boolean));
-  if (wanted.length !== given.length || wanted.some((part, at) => part !== "*" && part !== given[at])) return null;
-  return given.filter((_, at) => wanted[at] === "*").map((id) => decodeURIComponent(id).normalize("NFC"));
-}
-
 /** @type {(signal: AbortSignal) => Promise<Page>} */
 async function load(signal) {
   try {
     for (const [pattern, screen] of routes) {
-      const ids = match(pattern);
+      const ids = matchPath(pattern, location.pathname);
       if (ids) return await screen({ ids, query: new URLSearchParams(location.search), signal });
     }
     return problemPage(text.notFound(), text.notFoundHint());
   } catch (error) {
-    if (error instanceof URIError || (error instanceof RequestError && error.status === 404)) return problemPage(text.notFound(), text.notFoundHint());
+    if (error instanceof URIError || (error instanceof RequestError && error.status === 404))
+      return problemPage(text.notFound(), text.notFoundHint());
     if (!(error instanceof RequestError)) reportError(error);
     const isFinal = error instanceof RequestError && [400, 403, 422].includes(error.status);
     return problemPage(text.cannotShow(), failureText(error), !isFinal && button(text.tryAgain(), refresh));

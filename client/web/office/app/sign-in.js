@@ -1,14 +1,14 @@
 // @ts-check
 // Gets the viewer's credential: from a one-time link, from the identity provider, from another tab, or from the sign-in page.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
 import { button, languageSwitch } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
 import { around } from "../../shared/locale.js";
 import { text as sessionText } from "../../shared/messages/messages-session.js";
+import { RequestError, send } from "../../shared/transport.js";
 import { request } from "../data/client.js";
 import { borrowCredential, credential, keep, ofTokens, takeSignOutReason } from "../data/credential.js";
 import { failureText } from "../data/failures.js";
-import { RequestError, send } from "../data/transport.js";
 import { settings, viewer } from "../data/viewer.js";
 import { text } from "../messages/messages-office.js";
 import { InputError, field } from "../parts/fields.js";
@@ -76,7 +76,8 @@ async function finishWithProvider() {
   // Without this check, a link could sign somebody in as its sender.
   if (!attempt || given.get("state") !== attempt.state) throw new InputError(text.signInNotStarted());
   if (given.get("error") === "access_denied" && !given.has("error_description")) throw new InputError(text.providerDenied());
-  if (!given.has("code")) throw new InputError(text.providerRefused({ detail: given.get("error_description") ?? given.get("error") ?? "" }));
+  if (!given.has("code"))
+    throw new InputError(text.providerRefused({ detail: given.get("error_description") ?? given.get("error") ?? "" }));
   const body = { code: given.get("code"), nonce: attempt.nonce, verifier: attempt.verifier };
   const tokens = await send("/office/sign-in/finish", { body }).catch((error) => {
     throw new InputError(text.providerRefused({ detail: error.message }));
@@ -87,20 +88,43 @@ async function finishWithProvider() {
 /** @type {(problem: string | null, isDown: boolean) => void} */
 function showSignIn(problem, isDown) {
   const status = h("p", { class: "o-status", role: "alert", "data-state": "bad" }, problem);
-  const fail = (/** @type {unknown} */ error) => (status.textContent = error instanceof RequestError && error.status === 401 ? sessionText.unknownKey() : failureText(error));
+  const fail = (/** @type {unknown} */ error) =>
+    (status.textContent = error instanceof RequestError && error.status === 401 ? sessionText.unknownKey() : failureText(error));
   const key = h("input", { id: "key", type: "password", required: true, autocomplete: "current-password" });
-  const where = settings.keyFile ? around((path) => text.keyIsIn({ path }), h("code", {}, settings.keyFile)) : settings.hasProvider ? undefined : sessionText.whereIsKey();
-  const form = h("form", {}, field(sessionText.apiKey(), key, where), h("button", { class: settings.hasProvider && "s-secondary" }, sessionText.signIn()));
+  const where = settings.keyFile
+    ? around((path) => text.keyIsIn({ path }), h("code", {}, settings.keyFile))
+    : settings.hasProvider
+      ? undefined
+      : sessionText.whereIsKey();
+  const form = h(
+    "form",
+    {},
+    field(sessionText.apiKey(), key, where),
+    h("button", { class: settings.hasProvider && "s-secondary" }, sessionText.signIn()),
+  );
   form.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();
     signInWithKey(key.value.trim()).catch(fail);
   });
-  const provider = settings.hasProvider && button(text.signInWithProvider(), () => startWithProvider().catch(fail), { "data-action": "provider" });
+  const provider =
+    settings.hasProvider && button(text.signInWithProvider(), () => startWithProvider().catch(fail), { "data-action": "provider" });
   const choices = isDown ? button(text.tryAgain(), () => location.reload()) : [provider, form];
   // Somebody without a role can choose another account only after signing out at the provider.
-  const otherAccount = credential()?.signOutUrl && h("a", { href: credential()?.signOutUrl, onclick: () => sessionStorage.clear() }, sessionText.signOut());
+  const otherAccount =
+    credential()?.signOutUrl && h("a", { href: credential()?.signOutUrl, onclick: () => sessionStorage.clear() }, sessionText.signOut());
   document.title = `${sessionText.signIn()} · Holdfast`;
-  document.body.replaceChildren(h("main", { class: "o-sign-in o-card" }, h("p", { class: "o-brand" }, brand()), h("h1", {}, text.backOffice()), status, choices, otherAccount, languageSwitch()));
+  document.body.replaceChildren(
+    h(
+      "main",
+      { class: "o-sign-in o-card" },
+      h("p", { class: "o-brand" }, brand()),
+      h("h1", {}, text.backOffice()),
+      status,
+      choices,
+      otherAccount,
+      languageSwitch(),
+    ),
+  );
   if (!settings.hasProvider) key.focus();
 }
 

@@ -2,6 +2,7 @@
 // The names and units of the items on the current screen, and searching for an item.
 
 import { amountIn } from "../../shared/amounts.js";
+import { canBeId } from "../../shared/ids.js";
 import { isMeasure } from "../../shared/store-measures.js";
 import { PAGE_SIZE, at, find, request } from "./client.js";
 
@@ -9,7 +10,6 @@ import { PAGE_SIZE, at, find, request } from "./client.js";
 
 /** This many ids of the greatest length, percent-encoded, fit in a request line. */
 const IDS_PER_REQUEST = 50;
-const MAX_ID_BYTES = 128;
 
 /** @type {Map<string, CatalogItem | null>} Null for an item without an entry. */
 let known = new Map();
@@ -56,12 +56,6 @@ export const amount = (qty, item) => amountIn(qty, unitOf(item));
 export const signed = (qty, item) => `${qty > 0 ? "+" : ""}${amount(qty, item)}`;
 
 /**
- * Whether text can be an id in a path. A browser resolves "." and ".." even when they are percent-encoded.
- * @param {string} text
- */
-export const canBeId = (text) => !["", ".", ".."].includes(text) && new TextEncoder().encode(text).length <= MAX_ID_BYTES;
-
-/**
  * The item that a barcode or an id names, and the units of one scan. An item with rows is found even if it has no entry.
  * @type {(typed: string) => Promise<{ entry: CatalogItem, qty: number } | null>}
  */
@@ -80,7 +74,9 @@ export async function identify(typed) {
 export async function searchItems(typed, limit = PAGE_SIZE) {
   const [exact, page] = await Promise.all([identify(typed), find("/catalog", { q: typed, limit })]);
   /** @type {CatalogItem[]} */
-  const byName = (page?.items ?? []).filter((/** @type {CatalogItem} */ { itemId, mergedInto }) => !mergedInto && itemId !== exact?.entry.itemId);
+  const byName = (page?.items ?? []).filter(
+    (/** @type {CatalogItem} */ { itemId, mergedInto }) => !mergedInto && itemId !== exact?.entry.itemId,
+  );
   rememberItems(byName);
   return exact ? [exact.entry, ...byName] : byName;
 }

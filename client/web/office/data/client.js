@@ -1,29 +1,28 @@
 // @ts-check
 // Reads from and writes to the cluster, through the back office's server and with the viewer's credential.
 
+import { url } from "../../shared/navigation.js";
+import { RequestError, open, unreachable } from "../../shared/transport.js";
 import { credential, expire, renew } from "./credential.js";
-import { RequestError, open, unreachable } from "./transport.js";
 
 export const PAGE_SIZE = 50;
 /** A filtered list can have short or empty pages. After this many, the viewer decides whether to search further. */
 const MAX_SHORT_PAGES = 4;
 
-/** @typedef {Record<string, string | number | boolean | string[] | null | undefined>} Parameters Empty ones are left out. */
+/** @typedef {import("../../shared/navigation.js").Parameters} Parameters */
 
 /** @type {(strings: TemplateStringsArray, ...ids: string[]) => string} A tag that percent-encodes the ids in a path. */
 export const at = (strings, ...ids) => String.raw({ raw: strings }, ...ids.map(encodeURIComponent));
 
-/** @type {(path: string, parameters: Parameters) => string} */
-export function withQuery(path, parameters) {
-  const pairs = Object.entries(parameters).flatMap(([name, value]) => [value].flat().flatMap((one) => (one || one === 0 ? [[name, String(one)]] : [])));
-  return pairs.length > 0 ? `${path}?${new URLSearchParams(pairs)}` : path;
-}
-
-/** @type {(path: string, options?: import("./transport.js").Options & { endsSession?: boolean }) => Promise<Response>} */
+/** @type {(path: string, options?: import("../../shared/transport.js").Options & { endsSession?: boolean }) => Promise<Response>} */
 export async function openAsViewer(path, { endsSession = true, ...options } = {}) {
   await renew();
   const held = credential();
-  const headers = { ...options.headers, ...(held && { authorization: `Bearer ${held.token}` }), ...(held?.name && { "holdfast-staff": encodeURIComponent(held.name) }) };
+  const headers = {
+    ...options.headers,
+    ...(held && { authorization: `Bearer ${held.token}` }),
+    ...(held?.name && { "holdfast-staff": encodeURIComponent(held.name) }),
+  };
   try {
     return await open(path, { ...options, headers });
   } catch (error) {
@@ -33,7 +32,8 @@ export async function openAsViewer(path, { endsSession = true, ...options } = {}
 }
 
 /** @type {(path: string, parameters?: Parameters, options?: { endsSession?: boolean }) => Promise<any>} */
-export const request = async (path, parameters = {}, options = {}) => (await openAsViewer(withQuery(`/api${path}`, parameters), options)).json().catch(unreachable);
+export const request = async (path, parameters = {}, options = {}) =>
+  (await openAsViewer(url(`/api${path}`, parameters), options)).json().catch(unreachable);
 
 /** @type {(path: string, parameters?: Parameters) => Promise<any>} Resolves to null if there is no such record, or the id is none. */
 export const find = (path, parameters) =>
@@ -43,7 +43,8 @@ export const find = (path, parameters) =>
   });
 
 /** @type {(key: string, method: string, path: string, body: object) => Promise<any>} A retry with the same key takes effect once. */
-export const write = async (key, method, path, body) => (await openAsViewer(`/api${path}`, { method, body, headers: { "idempotency-key": key } })).json().catch(unreachable);
+export const write = async (key, method, path, body) =>
+  (await openAsViewer(`/api${path}`, { method, body, headers: { "idempotency-key": key } })).json().catch(unreachable);
 
 /**
  * Reads up to `limit` records from `cursor` on. `next` is null at the end.
@@ -77,10 +78,12 @@ export function listOf(path, member, filters = {}, direction = "after") {
  * @param {T[]} all
  * @returns {Source<T>}
  */
-export const arrayOf = (all) => async (cursor = 0, limit) => {
-  const end = Number(cursor) + limit;
-  return { records: all.slice(Number(cursor), end), next: end < all.length ? end : null };
-};
+export const arrayOf =
+  (all) =>
+  async (cursor = 0, limit) => {
+    const end = Number(cursor) + limit;
+    return { records: all.slice(Number(cursor), end), next: end < all.length ? end : null };
+  };
 
 /**
  * Reads a list to its end, or until it has more than `most` records.

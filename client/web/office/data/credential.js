@@ -2,8 +2,8 @@
 // The viewer's key or tokens. They stay in the tab's `sessionStorage`, so closing the last tab signs out. Tabs pass them to each other,
 // so that a link opens in a new tab without another sign-in.
 
+import { RequestError, send } from "../../shared/transport.js";
 import { text } from "../messages/messages-office.js";
-import { RequestError, send } from "./transport.js";
 
 /** @typedef {{ token: string, refreshToken?: string, expiresAt?: number, name?: string, signOutUrl?: string }} Credential */
 

@@ -3,12 +3,20 @@
 
 import { errorText } from "../../shared/errors.js";
 import { text as common } from "../../shared/messages/messages-errors.js";
+import { RequestError } from "../../shared/transport.js";
 import { text } from "../messages/messages-office-errors.js";
 import { amount, nameOf } from "./catalog.js";
-import { RequestError } from "./transport.js";
 
 /** The codes that say that the record is no longer as the page shows it. */
-const STALE = ["version_conflict", "record_changed", "order_conflict", "transfer_conflict", "stocktake_closed", "exceeds_order", "item_merged"];
+const STALE = [
+  "version_conflict",
+  "record_changed",
+  "order_conflict",
+  "transfer_conflict",
+  "stocktake_closed",
+  "exceeds_order",
+  "item_merged",
+];
 
 /** @type {Record<string, (problem: Record<string, any>) => string | null>} Null leaves the wording to the store view's catalogue. */
 const WORDINGS = {
@@ -22,12 +30,14 @@ const WORDINGS = {
   unit_conflict: text.unitConflict,
   refund_exceeds_payment: text.refundExceedsPayment,
   insufficient_stock: ({ lines }) => lines?.map(shortLine).join(" ") ?? null,
-  unknown_item: ({ rows }) => rows?.map((/** @type {any} */ row) => text.notStocked({ store: row.storeId, item: nameOf(row.itemId) })).join(" ") ?? null,
+  unknown_item: ({ rows }) =>
+    rows?.map((/** @type {any} */ row) => text.notStocked({ store: row.storeId, item: nameOf(row.itemId) })).join(" ") ?? null,
   batch_aborted: ({ failures }) => [text.nothingSaved(), ...failures.slice(0, 5).map(problemText)].join(" "),
 };
 
 /** @param {{ storeId: string, itemId: string, available: number }} line */
-const shortLine = ({ storeId, itemId, available }) => text.tooFew({ store: storeId, item: nameOf(itemId), amount: amount(Math.max(available, 0), itemId) });
+const shortLine = ({ storeId, itemId, available }) =>
+  text.tooFew({ store: storeId, item: nameOf(itemId), amount: amount(Math.max(available, 0), itemId) });
 
 /** @type {(problem: Record<string, any>) => boolean} */
 const isStaleProblem = ({ code, failures }) => STALE.includes(code) || (code === "batch_aborted" && failures.every(isStaleProblem));

@@ -1,11 +1,12 @@
 // @ts-check
 // Runs a job on the back office's server, and follows its progress.
 
+import { newUuid } from "../../shared/ids.js";
+import { url } from "../../shared/navigation.js";
+import { RequestError, unreachable } from "../../shared/transport.js";
 import { text } from "../messages/messages-office-errors.js";
-import { openAsViewer, withQuery } from "./client.js";
+import { openAsViewer } from "./client.js";
 import { renew } from "./credential.js";
-import { newUuid } from "./ids.js";
-import { RequestError, unreachable } from "./transport.js";
 import { settings } from "./viewer.js";
 
 /**
@@ -22,7 +23,7 @@ export async function runJob(kind, options, { onProgress, onRun, file, signal } 
   // The job cannot renew the token that it gets.
   await renew(settings.jobTimeoutSeconds * 1000);
   const request = { method: "POST", body: file, signal: signal ?? null, headers: { "idempotency-key": newUuid() } };
-  const response = await openAsViewer(withQuery(`/office/jobs/${kind}`, options), request);
+  const response = await openAsViewer(url(`/office/jobs/${kind}`, options), request);
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   for (let rest = ""; ; ) {
     const chunk = (await reader?.read().catch(unreachable))?.value ?? unreachable();

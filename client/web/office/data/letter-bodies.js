@@ -23,5 +23,7 @@ export async function lettersAbout(orderId, stores) {
   const pages = await Promise.all(stores.filter(may.floor).map((storeId) => find("/dead-letters", { storeId, limit: SEARCHED_LETTERS })));
   /** @type {DeadLetter[]} */
   const letters = pages.flatMap((page) => page?.deadLetters ?? []);
-  return letters.filter((letter) => letter.direction === "FROM_STORE" && (bodyOf(letter).orderId === orderId || letter.reason.includes(orderId)));
+  return letters.filter(
+    (letter) => letter.direction === "FROM_STORE" && (bodyOf(letter).orderId === orderId || letter.reason.includes(orderId)),
+  );
 }

@@ -111,7 +111,11 @@ export const text = messages({
   notDelivered: { en: "Not delivered", es: "Sin entregar", pt: "Não entregue" },
   clusterSays: { en: "Details", es: "Detalles (en inglés)", pt: "Detalhes (em inglês)" },
   settled: { en: "All settled", es: "Todo resuelto", pt: "Tudo resolvido" },
-  settledHint: { en: "No dead letter with this cause is left.", es: "No queda ningún evento con esta causa.", pt: "Não resta nenhum evento com esta causa." },
+  settledHint: {
+    en: "No dead letter with this cause is left.",
+    es: "No queda ningún evento con esta causa.",
+    pt: "Não resta nenhum evento com esta causa.",
+  },
   whatToDo: { en: "What to do", es: "Qué hacer", pt: "O que fazer" },
   failureExplained: {
     en: "These events happened in the stores, but the stock does not show them yet.",
@@ -176,7 +180,11 @@ export const text = messages({
     es: { one: "Registrar {count} evento", other: "Registrar {count} eventos" },
     pt: { one: "Registrar {count} evento", other: "Registrar {count} eventos" },
   },
-  alreadySettled: { en: "These events have been settled.", es: "Estos eventos ya se resolvieron.", pt: "Estes eventos já foram resolvidos." },
+  alreadySettled: {
+    en: "These events have been settled.",
+    es: "Estos eventos ya se resolvieron.",
+    pt: "Estes eventos já foram resolvidos.",
+  },
   booked: {
     en: { one: "{count} event was booked.", other: "{count} events were booked." },
     es: { one: "Se registró {count} evento.", other: "Se registraron {count} eventos." },
@@ -187,7 +195,11 @@ export const text = messages({
     es: "Registrados: {settled}. Rechazados de nuevo: {count}. El primer motivo es: {reason}",
     pt: "Registrados: {settled}. Rejeitados de novo: {count}. O primeiro motivo é: {reason}",
   },
-  catalogIsChanged: { en: "The change of the catalog has been saved.", es: "El cambio del catálogo quedó guardado.", pt: "A alteração do catálogo foi salva." },
+  catalogIsChanged: {
+    en: "The change of the catalog has been saved.",
+    es: "El cambio del catálogo quedó guardado.",
+    pt: "A alteração do catálogo foi salva.",
+  },
   redeliver: { en: "Deliver them again", es: "Volver a enviarlos", pt: "Enviar de novo" },
   redeliverExplained: {
     en: "Send these movements to the store again, now that its system works.",
@@ -201,7 +213,10 @@ export const text = messages({
   },
   discard: { en: "Discard", es: "Descartar", pt: "Descartar" },
   discardExplained: {
-    en: { one: "Delete this event for good, without acting on it.", other: "Delete these {count} events for good, without acting on them." },
+    en: {
+      one: "Delete this event for good, without acting on it.",
+      other: "Delete these {count} events for good, without acting on them.",
+    },
     es: { one: "Elimine este evento para siempre, sin procesarlo.", other: "Elimine estos {count} eventos para siempre, sin procesarlos." },
     pt: { one: "Exclua este evento para sempre, sem processá-lo.", other: "Exclua estes {count} eventos para sempre, sem processá-los." },
   },
@@ -215,7 +230,10 @@ export const text = messages({
   dismissed: { en: "The notice was dismissed.", es: "Se descartó el aviso.", pt: "O aviso foi dispensado." },
   dismissAll: { en: "Dismiss all", es: "Descartar todos", pt: "Dispensar todos" },
   dismissAllExplained: {
-    en: { one: "Remove this notice, because it has been dealt with.", other: "Remove these {count} notices, because they have been dealt with." },
+    en: {
+      one: "Remove this notice, because it has been dealt with.",
+      other: "Remove these {count} notices, because they have been dealt with.",
+    },
     es: { one: "Quite este aviso, porque ya está resuelto.", other: "Quite estos {count} avisos, porque ya están resueltos." },
     pt: { one: "Remova este aviso, porque já foi resolvido.", other: "Remova estes {count} avisos, porque já foram resolvidos." },
   },
@@ -251,7 +269,11 @@ export const causes = messages({
   refunded_and_charged_back: { en: "Refunded and charged back", es: "Reembolsado y con contracargo", pt: "Reembolsado e contestado" },
   refund_capped: { en: "A refund may be too small", es: "Un reembolso puede ser insuficiente", pt: "Um reembolso pode ser insuficiente" },
   count_in_future: { en: "Counted with a wrong clock", es: "Contado con un reloj incorrecto", pt: "Contado com um relógio errado" },
-  delivery_failed: { en: "The store did not accept a movement", es: "La tienda no aceptó un movimiento", pt: "A loja não aceitou um movimento" },
+  delivery_failed: {
+    en: "The store did not accept a movement",
+    es: "La tienda no aceptó un movimiento",
+    pt: "A loja não aceitou um movimento",
+  },
   row_changed: { en: "A till changed a sale", es: "Una caja modificó una venta", pt: "Um caixa alterou uma venda" },
   row_vanished: { en: "A till deleted a sale", es: "Una caja borró una venta", pt: "Um caixa apagou uma venda" },
   rows_vanished: { en: "A till deleted many sales", es: "Una caja borró muchas ventas", pt: "Um caixa apagou muitas vendas" },

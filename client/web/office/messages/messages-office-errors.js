@@ -47,9 +47,18 @@ export const text = messages({
     pt: "A mesma tarefa ainda está em andamento. Tente de novo quando terminar.",
   },
   tooManyJobs: {
-    en: { one: "The back office runs one upload or plan at a time, and is busy. Try again in a minute.", other: "The back office runs {count} uploads or plans at a time, and is busy. Try again in a minute." },
-    es: { one: "El servidor ejecuta una carga o un plan a la vez, y está ocupado. Reintente en un minuto.", other: "El servidor ejecuta {count} cargas o planes a la vez, y está ocupado. Reintente en un minuto." },
-    pt: { one: "O servidor executa um envio ou plano por vez, e está ocupado. Tente de novo em um minuto.", other: "O servidor executa {count} envios ou planos por vez, e está ocupado. Tente de novo em um minuto." },
+    en: {
+      one: "The back office runs one upload or plan at a time, and is busy. Try again in a minute.",
+      other: "The back office runs {count} uploads or plans at a time, and is busy. Try again in a minute.",
+    },
+    es: {
+      one: "El servidor ejecuta una carga o un plan a la vez, y está ocupado. Reintente en un minuto.",
+      other: "El servidor ejecuta {count} cargas o planes a la vez, y está ocupado. Reintente en un minuto.",
+    },
+    pt: {
+      one: "O servidor executa um envio ou plano por vez, e está ocupado. Tente de novo em um minuto.",
+      other: "O servidor executa {count} envios ou planos por vez, e está ocupado. Tente de novo em um minuto.",
+    },
   },
   jobTimeLimit: {
     en: "The job was stopped at its limit of {minutes} min. What it has saved stays saved. Run it again, or store by store.",

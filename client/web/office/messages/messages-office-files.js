@@ -50,7 +50,11 @@ export const text = messages({
     pt: "As diferenças aparecem então no relatório de perdas.",
   },
   zeroAbsent: { en: "Set what the file lacks to zero", es: "Poner en cero lo que falta en el archivo", pt: "Zerar o que falta no arquivo" },
-  zeroAbsentHint: { en: "Only in the stores that the file names.", es: "Solo en las tiendas que nombra el archivo.", pt: "Só nas lojas que o arquivo cita." },
+  zeroAbsentHint: {
+    en: "Only in the stores that the file names.",
+    es: "Solo en las tiendas que nombra el archivo.",
+    pt: "Só nas lojas que o arquivo cita.",
+  },
   readDifferently: { en: "Read the file differently", es: "Leer el archivo de otra forma", pt: "Ler o arquivo de outra forma" },
   storeOfAllRows: { en: "Store of all rows", es: "Tienda de todas las filas", pt: "Loja de todas as linhas" },
   columnFor: { en: "Column for: {field}", es: "Columna de: {field}", pt: "Coluna de: {field}" },
@@ -66,8 +70,16 @@ export const text = messages({
     es: "Sumar las filas de la misma tienda y artículo",
     pt: "Somar as linhas da mesma loja e item",
   },
-  noCatalog: { en: "Leave names and barcodes as they are", es: "No cambiar nombres ni códigos de barras", pt: "Não alterar nomes nem códigos de barras" },
-  catalogOnly: { en: "Take only names and barcodes", es: "Tomar solo nombres y códigos de barras", pt: "Usar só nomes e códigos de barras" },
+  noCatalog: {
+    en: "Leave names and barcodes as they are",
+    es: "No cambiar nombres ni códigos de barras",
+    pt: "Não alterar nomes nem códigos de barras",
+  },
+  catalogOnly: {
+    en: "Take only names and barcodes",
+    es: "Tomar solo nombres y códigos de barras",
+    pt: "Usar só nomes e códigos de barras",
+  },
   wholeNumbers: {
     en: "Weights are whole numbers, such as grams",
     es: "Los pesos son números enteros, como gramos",
@@ -101,7 +113,11 @@ export const text = messages({
   field_place: { en: "Stock location", es: "Ubicación de stock", pt: "Local de estoque" },
   preview: { en: "Preview", es: "Vista previa", pt: "Prévia" },
   previewHint: { en: "Nothing has been saved yet.", es: "Aún no se guardó nada.", pt: "Nada foi salvo ainda." },
-  nothingWouldChange: { en: "This file would change nothing.", es: "Este archivo no cambiaría nada.", pt: "Este arquivo não mudaria nada." },
+  nothingWouldChange: {
+    en: "This file would change nothing.",
+    es: "Este archivo no cambiaría nada.",
+    pt: "Este arquivo não mudaria nada.",
+  },
   acceptLarge: {
     en: "I have checked this large change: {units} units, of {before} in stock",
     es: "Revisé este cambio grande: {units} unidades, de {before} en stock",
@@ -186,15 +202,30 @@ export const text = messages({
   },
   absentRows: { en: "Not in the file", es: "No están en el archivo", pt: "Não estão no arquivo" },
   absentAbout: {
-    en: { one: "The file lacks {count} item that its stores have in stock.", other: "The file lacks {count} items that its stores have in stock." },
-    es: { one: "Al archivo le falta {count} artículo que sus tiendas tienen en stock.", other: "Al archivo le faltan {count} artículos que sus tiendas tienen en stock." },
-    pt: { one: "Falta no arquivo {count} item que as lojas têm em estoque.", other: "Faltam no arquivo {count} itens que as lojas têm em estoque." },
+    en: {
+      one: "The file lacks {count} item that its stores have in stock.",
+      other: "The file lacks {count} items that its stores have in stock.",
+    },
+    es: {
+      one: "Al archivo le falta {count} artículo que sus tiendas tienen en stock.",
+      other: "Al archivo le faltan {count} artículos que sus tiendas tienen en stock.",
+    },
+    pt: {
+      one: "Falta no arquivo {count} item que as lojas têm em estoque.",
+      other: "Faltam no arquivo {count} itens que as lojas têm em estoque.",
+    },
   },
   catalogChanges: { en: "Names and barcodes", es: "Nombres y códigos de barras", pt: "Nomes e códigos de barras" },
   newItem: { en: "New item", es: "Artículo nuevo", pt: "Item novo" },
   newStores: {
-    en: { one: "This creates {count} store: {stores}. Check its spelling.", other: "This creates {count} stores: {stores}. Check their spelling." },
-    es: { one: "Esto crea {count} tienda: {stores}. Revise cómo está escrita.", other: "Esto crea {count} tiendas: {stores}. Revise cómo están escritas." },
+    en: {
+      one: "This creates {count} store: {stores}. Check its spelling.",
+      other: "This creates {count} stores: {stores}. Check their spelling.",
+    },
+    es: {
+      one: "Esto crea {count} tienda: {stores}. Revise cómo está escrita.",
+      other: "Esto crea {count} tiendas: {stores}. Revise cómo están escritas.",
+    },
     pt: { one: "Isto cria {count} loja: {stores}. Confira a grafia.", other: "Isto cria {count} lojas: {stores}. Confira a grafia." },
   },
   skipped: {
@@ -202,10 +233,18 @@ export const text = messages({
     es: { one: "Se omite {count} línea:", other: "Se omiten {count} líneas:" },
     pt: { one: "{count} linha é ignorada:", other: "{count} linhas são ignoradas:" },
   },
-  recentUploads: { en: "Your recent uploads in this browser", es: "Sus cargas recientes en este navegador", pt: "Seus envios recentes neste navegador" },
+  recentUploads: {
+    en: "Your recent uploads in this browser",
+    es: "Sus cargas recientes en este navegador",
+    pt: "Seus envios recentes neste navegador",
+  },
   undoUpload: { en: "Review or undo", es: "Revisar o deshacer", pt: "Revisar ou desfazer" },
   undo: { en: "Undo", es: "Deshacer", pt: "Desfazer" },
-  checkingUndo: { en: "Checking what an undo would change", es: "Comprobando qué cambiaría al deshacer", pt: "Verificando o que mudaria ao desfazer" },
+  checkingUndo: {
+    en: "Checking what an undo would change",
+    es: "Comprobando qué cambiaría al deshacer",
+    pt: "Verificando o que mudaria ao desfazer",
+  },
   undoExplained: {
     en: "This takes back the changes of stock. Later sales are kept, and so are names and barcodes.",
     es: "Esto revierte los cambios de stock. Se conservan las ventas posteriores, los nombres y los códigos de barras.",

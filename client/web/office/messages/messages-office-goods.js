@@ -34,7 +34,11 @@ export const text = messages({
     pt: "Em cada linha, um ID ou um código de barras e depois a quantidade. Duas colunas de uma planilha servem.",
   },
   addLines: { en: "Add these lines", es: "Agregar estas líneas", pt: "Adicionar estas linhas" },
-  badLine: { en: "“{line}” is not an item and a quantity.", es: "“{line}” no es un artículo y una cantidad.", pt: "“{line}” não é um item e uma quantidade." },
+  badLine: {
+    en: "“{line}” is not an item and a quantity.",
+    es: "“{line}” no es un artículo y una cantidad.",
+    pt: "“{line}” não é um item e uma quantidade.",
+  },
   pastedLeft: {
     en: "Some pasted lines have not been added. Add or delete them first.",
     es: "Hay líneas pegadas sin agregar. Agréguelas o bórrelas primero.",
@@ -87,7 +91,11 @@ export const text = messages({
     pt: "A mercadoria destas {count} linhas nunca saiu, e volta ao estoque de {store}.",
   },
   linesCancelled: { en: "{count} lines were cancelled.", es: "Se cancelaron {count} líneas.", pt: "{count} linhas foram canceladas." },
-  noTransfers: { en: "No such transfers or deliveries.", es: "No hay transferencias ni entregas así.", pt: "Não há transferências nem entregas assim." },
+  noTransfers: {
+    en: "No such transfers or deliveries.",
+    es: "No hay transferencias ni entregas así.",
+    pt: "Não há transferências nem entregas assim.",
+  },
   transferOf: { en: "Transfer of {item}", es: "Transferencia de {item}", pt: "Transferência de {item}" },
   deliveryOf: { en: "Delivery of {item}", es: "Entrega de {item}", pt: "Entrega de {item}" },
   allLinesOf: { en: "All lines of {reference}", es: "Todas las líneas de {reference}", pt: "Todas as linhas de {reference}" },
@@ -145,16 +153,34 @@ export const text = messages({
   movedWhileCounted: { en: "Moved during the count", es: "Tuvo movimientos durante el conteo", pt: "Teve movimentos durante a contagem" },
   stillCounting: { en: "Still counting: {names}", es: "Siguen contando: {names}", pt: "Ainda contando: {names}" },
   failedItems: {
-    en: { one: "{count} item could not be posted, and must be counted again.", other: "{count} items could not be posted, and must be counted again." },
-    es: { one: "{count} artículo no se pudo aplicar y debe volver a contarse.", other: "{count} artículos no se pudieron aplicar y deben volver a contarse." },
-    pt: { one: "{count} item não pôde ser lançado e deve ser recontado.", other: "{count} itens não puderam ser lançados e devem ser recontados." },
+    en: {
+      one: "{count} item could not be posted, and must be counted again.",
+      other: "{count} items could not be posted, and must be counted again.",
+    },
+    es: {
+      one: "{count} artículo no se pudo aplicar y debe volver a contarse.",
+      other: "{count} artículos no se pudieron aplicar y deben volver a contarse.",
+    },
+    pt: {
+      one: "{count} item não pôde ser lançado e deve ser recontado.",
+      other: "{count} itens não puderam ser lançados e devem ser recontados.",
+    },
   },
   post: { en: "Post", es: "Aplicar", pt: "Lançar" },
   postStocktake: { en: "Post the stocktake", es: "Aplicar el inventario", pt: "Lançar o inventário" },
   postExplained: {
-    en: { one: "This corrects {count} item in {store}. Sales and deliveries since the count are kept.", other: "This corrects {count} items in {store}. Sales and deliveries since the count are kept." },
-    es: { one: "Esto corrige {count} artículo en {store}. Se conservan las ventas y entregas posteriores al conteo.", other: "Esto corrige {count} artículos en {store}. Se conservan las ventas y entregas posteriores al conteo." },
-    pt: { one: "Isto corrige {count} item em {store}. As vendas e entregas posteriores à contagem são mantidas.", other: "Isto corrige {count} itens em {store}. As vendas e entregas posteriores à contagem são mantidas." },
+    en: {
+      one: "This corrects {count} item in {store}. Sales and deliveries since the count are kept.",
+      other: "This corrects {count} items in {store}. Sales and deliveries since the count are kept.",
+    },
+    es: {
+      one: "Esto corrige {count} artículo en {store}. Se conservan las ventas y entregas posteriores al conteo.",
+      other: "Esto corrige {count} artículos en {store}. Se conservan las ventas y entregas posteriores al conteo.",
+    },
+    pt: {
+      one: "Isto corrige {count} item em {store}. As vendas e entregas posteriores à contagem são mantidas.",
+      other: "Isto corrige {count} itens em {store}. As vendas e entregas posteriores à contagem são mantidas.",
+    },
   },
   uncountedRows: {
     en: { one: "{count} item with stock was not counted", other: "{count} items with stock were not counted" },
@@ -163,13 +189,26 @@ export const text = messages({
   },
   keepUncounted: { en: "Leave their stock as it is", es: "Dejar su stock como está", pt: "Deixar o estoque como está" },
   zeroUncounted: { en: "Set their stock to zero", es: "Poner su stock en cero", pt: "Zerar o estoque" },
-  zeroUncountedHint: { en: "Only if everything in the store was counted.", es: "Solo si se contó toda la tienda.", pt: "Só se a loja inteira foi contada." },
+  zeroUncountedHint: {
+    en: "Only if everything in the store was counted.",
+    es: "Solo si se contó toda la tienda.",
+    pt: "Só se a loja inteira foi contada.",
+  },
   stocktakePosted: { en: "The stocktake was posted.", es: "Se aplicó el inventario.", pt: "O inventário foi lançado." },
   postLate: { en: "Post the late counts", es: "Aplicar los conteos tardíos", pt: "Lançar as contagens atrasadas" },
   postLateExplained: {
-    en: { one: "The count of {count} item arrived after the posting. This books it too.", other: "The counts of {count} items arrived after the posting. This books them too." },
-    es: { one: "El conteo de {count} artículo llegó después de aplicar. Esto también lo registra.", other: "Los conteos de {count} artículos llegaron después de aplicar. Esto también los registra." },
-    pt: { one: "A contagem de {count} item chegou depois do lançamento. Isto também a registra.", other: "As contagens de {count} itens chegaram depois do lançamento. Isto também as registra." },
+    en: {
+      one: "The count of {count} item arrived after the posting. This books it too.",
+      other: "The counts of {count} items arrived after the posting. This books them too.",
+    },
+    es: {
+      one: "El conteo de {count} artículo llegó después de aplicar. Esto también lo registra.",
+      other: "Los conteos de {count} artículos llegaron después de aplicar. Esto también los registra.",
+    },
+    pt: {
+      one: "A contagem de {count} item chegou depois do lançamento. Isto também a registra.",
+      other: "As contagens de {count} itens chegaram depois do lançamento. Isto também as registra.",
+    },
   },
   discardStocktake: { en: "Discard", es: "Descartar", pt: "Descartar" },
   discardExplained: {

@@ -6,7 +6,11 @@ import { messages } from "../../shared/locale.js";
 export const text = messages({
   from: { en: "From", es: "Desde", pt: "De" },
   to: { en: "To", es: "Hasta", pt: "Até" },
-  daysIn: { en: "Days are in the time zone {zone}.", es: "Los días usan la zona horaria {zone}.", pt: "Os dias usam o fuso horário {zone}." },
+  daysIn: {
+    en: "Days are in the time zone {zone}.",
+    es: "Los días usan la zona horaria {zone}.",
+    pt: "Os dias usam o fuso horário {zone}.",
+  },
   keptShare: { en: "Promises kept", es: "Promesas cumplidas", pt: "Promessas cumpridas" },
   exactShare: { en: "Counts that were exact", es: "Conteos exactos", pt: "Contagens exatas" },
   promiseExplained: {
@@ -107,13 +111,28 @@ export const text = messages({
   expectedOn: { en: "Expected on", es: "Fecha prevista", pt: "Data prevista" },
   shipsTransfers: {
     en: { one: "{count} transfer leaves its store's stock now.", other: "{count} transfers leave their stores' stock now." },
-    es: { one: "{count} transferencia sale ahora del stock de su tienda.", other: "{count} transferencias salen ahora del stock de sus tiendas." },
-    pt: { one: "{count} transferência sai agora do estoque da sua loja.", other: "{count} transferências saem agora do estoque das suas lojas." },
+    es: {
+      one: "{count} transferencia sale ahora del stock de su tienda.",
+      other: "{count} transferencias salen ahora del stock de sus tiendas.",
+    },
+    pt: {
+      one: "{count} transferência sai agora do estoque da sua loja.",
+      other: "{count} transferências saem agora do estoque das suas lojas.",
+    },
   },
   announcesDeliveries: {
-    en: { one: "{count} delivery will be expected. Holdfast does not order it from the supplier.", other: "{count} deliveries will be expected. Holdfast does not order them from the supplier." },
-    es: { one: "Se esperará {count} entrega. Holdfast no la pide al proveedor.", other: "Se esperarán {count} entregas. Holdfast no las pide al proveedor." },
-    pt: { one: "{count} entrega será esperada. O Holdfast não a pede ao fornecedor.", other: "{count} entregas serão esperadas. O Holdfast não as pede ao fornecedor." },
+    en: {
+      one: "{count} delivery will be expected. Holdfast does not order it from the supplier.",
+      other: "{count} deliveries will be expected. Holdfast does not order them from the supplier.",
+    },
+    es: {
+      one: "Se esperará {count} entrega. Holdfast no la pide al proveedor.",
+      other: "Se esperarán {count} entregas. Holdfast no las pide al proveedor.",
+    },
+    pt: {
+      one: "{count} entrega será esperada. O Holdfast não a pede ao fornecedor.",
+      other: "{count} entregas serão esperadas. O Holdfast não as pede ao fornecedor.",
+    },
   },
   safetyStock: { en: "Safety stock", es: "Stock de seguridad", pt: "Estoque de segurança" },
   safetyStockAbout: {
@@ -131,9 +150,18 @@ export const text = messages({
     pt: "Cerca de {sold} vendidos e {lost} perdidos antes da separação",
   },
   setsBuffers: {
-    en: { one: "This sets the safety stock of {count} item. A minimum that somebody has set by hand is kept.", other: "This sets the safety stock of {count} items. A minimum that somebody has set by hand is kept." },
-    es: { one: "Esto fija el stock de seguridad de {count} artículo. Se conserva un mínimo fijado a mano.", other: "Esto fija el stock de seguridad de {count} artículos. Se conserva un mínimo fijado a mano." },
-    pt: { one: "Isto define o estoque de segurança de {count} item. Um mínimo definido à mão é mantido.", other: "Isto define o estoque de segurança de {count} itens. Um mínimo definido à mão é mantido." },
+    en: {
+      one: "This sets the safety stock of {count} item. A minimum that somebody has set by hand is kept.",
+      other: "This sets the safety stock of {count} items. A minimum that somebody has set by hand is kept.",
+    },
+    es: {
+      one: "Esto fija el stock de seguridad de {count} artículo. Se conserva un mínimo fijado a mano.",
+      other: "Esto fija el stock de seguridad de {count} artículos. Se conserva un mínimo fijado a mano.",
+    },
+    pt: {
+      one: "Isto define o estoque de segurança de {count} item. Um mínimo definido à mão é mantido.",
+      other: "Isto define o estoque de segurança de {count} itens. Um mínimo definido à mão é mantido.",
+    },
   },
   countsToDo: { en: "Counts", es: "Conteos", pt: "Contagens" },
   countsAbout: {
@@ -144,9 +172,18 @@ export const text = messages({
   rowsPerStore: { en: "Items per store", es: "Artículos por tienda", pt: "Itens por loja" },
   daysUncounted: { en: "Days since a count", es: "Días sin contar", pt: "Dias sem contar" },
   opensStocktakes: {
-    en: { one: "This opens a stocktake in {count} store, which its staff see on their phones.", other: "This opens a stocktake in each of {count} stores, which their staff see on their phones." },
-    es: { one: "Esto abre un inventario en {count} tienda, que el personal ve en sus teléfonos.", other: "Esto abre un inventario en cada una de {count} tiendas, que el personal ve en sus teléfonos." },
-    pt: { one: "Isto abre um inventário em {count} loja, que a equipe vê nos celulares.", other: "Isto abre um inventário em cada uma de {count} lojas, que a equipe vê nos celulares." },
+    en: {
+      one: "This opens a stocktake in {count} store, which its staff see on their phones.",
+      other: "This opens a stocktake in each of {count} stores, which their staff see on their phones.",
+    },
+    es: {
+      one: "Esto abre un inventario en {count} tienda, que el personal ve en sus teléfonos.",
+      other: "Esto abre un inventario en cada una de {count} tiendas, que el personal ve en sus teléfonos.",
+    },
+    pt: {
+      one: "Isto abre um inventário em {count} loja, que a equipe vê nos celulares.",
+      other: "Isto abre um inventário em cada uma de {count} lojas, que a equipe vê nos celulares.",
+    },
   },
   newestFirst: { en: "Newest first", es: "Los más recientes primero", pt: "Os mais recentes primeiro" },
   whoDidWhat: { en: "See what somebody did", es: "Ver qué hizo alguien", pt: "Ver o que alguém fez" },
@@ -164,7 +201,11 @@ export const text = messages({
     es: "Lo que se hizo con este nombre, en cualquier dispositivo",
     pt: "O que foi feito com este nome, em qualquer dispositivo",
   },
-  aDevice: { en: "What was done with this key or account", es: "Lo que se hizo con esta clave o cuenta", pt: "O que foi feito com esta chave ou conta" },
+  aDevice: {
+    en: "What was done with this key or account",
+    es: "Lo que se hizo con esta clave o cuenta",
+    pt: "O que foi feito com esta chave ou conta",
+  },
   notInLedger: {
     en: "Changes of stock and orders. Edits of names and barcodes are not listed.",
     es: "Cambios de stock y de pedidos. No figuran los cambios de nombres ni de códigos de barras.",

@@ -113,7 +113,11 @@ export const text = messages({
     es: "{store} ({amount} para vender, cajas sin señal)",
     pt: "{store} ({amount} para vender, caixas sem sinal)",
   },
-  nowhereElse: { en: "No other store has enough.", es: "Ninguna otra tienda tiene suficiente.", pt: "Nenhuma outra loja tem o suficiente." },
+  nowhereElse: {
+    en: "No other store has enough.",
+    es: "Ninguna otra tienda tiene suficiente.",
+    pt: "Nenhuma outra loja tem o suficiente.",
+  },
   noneOfYours: {
     en: "None of your other stores has enough.",
     es: "Ninguna de sus otras tiendas tiene suficiente.",
@@ -125,7 +129,11 @@ export const text = messages({
     es: "{store} informó algo que no coincide con este pedido. Revíselo antes de reembolsar.",
     pt: "{store} informou algo que não confere com este pedido. Verifique antes de reembolsar.",
   },
-  alreadyPicked: { en: "The store has already picked some of these.", es: "La tienda ya preparó parte de esto.", pt: "A loja já separou parte disto." },
+  alreadyPicked: {
+    en: "The store has already picked some of these.",
+    es: "La tienda ya preparó parte de esto.",
+    pt: "A loja já separou parte disto.",
+  },
   nothingToMove: {
     en: "Choose another store for at least one line.",
     es: "Elija otra tienda para al menos una línea.",
@@ -140,7 +148,11 @@ export const text = messages({
     es: "Esto registra que se debe el dinero, y no mueve mercadería. Su sistema de pagos lo devuelve.",
     pt: "Isto registra que o dinheiro é devido, e não move mercadoria. Seu sistema de pagamentos faz a devolução.",
   },
-  refundRequested: { en: "A refund of {amount} is now due.", es: "Queda pendiente un reembolso de {amount}.", pt: "Um reembolso de {amount} ficou pendente." },
+  refundRequested: {
+    en: "A refund of {amount} is now due.",
+    es: "Queda pendiente un reembolso de {amount}.",
+    pt: "Um reembolso de {amount} ficou pendente.",
+  },
   markRefunded: { en: "Mark as paid out", es: "Marcar como devuelto", pt: "Marcar como devolvido" },
   markRefundedExplained: {
     en: "Do this once your payment provider has returned the money of {payment}. Holdfast itself sends no money.",
@@ -178,7 +190,11 @@ export const paymentStatuses = messages({
 
 export const orderEvents = messages({
   ORDER_PLACED: { en: "Order placed", es: "Pedido realizado", pt: "Pedido feito" },
-  ORDER_COMMITTED: { en: "Order confirmed before payment", es: "Pedido confirmado antes del pago", pt: "Pedido confirmado antes do pagamento" },
+  ORDER_COMMITTED: {
+    en: "Order confirmed before payment",
+    es: "Pedido confirmado antes del pago",
+    pt: "Pedido confirmado antes do pagamento",
+  },
   ORDER_PAID: { en: "Order paid", es: "Pedido pagado", pt: "Pedido pago" },
   ORDER_PARTLY_PAID: { en: "Order partly paid", es: "Pedido pagado en parte", pt: "Pedido pago em parte" },
   ORDER_PAYMENT_FAILED: { en: "Payment failed", es: "Pago rechazado", pt: "Pagamento recusado" },

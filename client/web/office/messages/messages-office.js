@@ -26,14 +26,22 @@ export const text = messages({
     es: "La seguridad está desactivada: todos pueden hacer todo.",
     pt: "A segurança está desativada: todos podem fazer tudo.",
   },
-  signInWithProvider: { en: "Sign in with your company account", es: "Entrar con la cuenta de la empresa", pt: "Entrar com a conta da empresa" },
+  signInWithProvider: {
+    en: "Sign in with your company account",
+    es: "Entrar con la cuenta de la empresa",
+    pt: "Entrar com a conta da empresa",
+  },
   keyIsIn: { en: "The key is in {path}.", es: "La clave está en {path}.", pt: "A chave está em {path}." },
   linkUsed: {
     en: "This link has been used or has expired. Run holdfast dev up again for a new one, or sign in with the key.",
     es: "Este enlace ya se usó o venció. Ejecute holdfast dev up de nuevo para obtener otro, o entre con la clave.",
     pt: "Este link já foi usado ou expirou. Execute holdfast dev up de novo para obter outro, ou entre com a chave.",
   },
-  sessionEnded: { en: "Your session has ended. Sign in again.", es: "Su sesión terminó. Vuelva a entrar.", pt: "Sua sessão terminou. Entre de novo." },
+  sessionEnded: {
+    en: "Your session has ended. Sign in again.",
+    es: "Su sesión terminó. Vuelva a entrar.",
+    pt: "Sua sessão terminou. Entre de novo.",
+  },
   noReadRole: {
     en: "This account has no role that may read stock. Ask an administrator for one.",
     es: "Esta cuenta no tiene un rol que permita ver el stock. Pídalo a un administrador.",
@@ -49,7 +57,11 @@ export const text = messages({
     es: "Se canceló el inicio de sesión, o su cuenta no tiene acceso a esta aplicación.",
     pt: "O login foi cancelado, ou sua conta não tem acesso a este aplicativo.",
   },
-  providerRefused: { en: "The sign-in failed: {detail}", es: "No se pudo iniciar sesión: {detail}", pt: "Não foi possível entrar: {detail}" },
+  providerRefused: {
+    en: "The sign-in failed: {detail}",
+    es: "No se pudo iniciar sesión: {detail}",
+    pt: "Não foi possível entrar: {detail}",
+  },
   search: { en: "Search", es: "Buscar", pt: "Buscar" },
   searchHint: {
     en: "Search items, barcodes, orders and stores",
@@ -113,7 +125,11 @@ export const text = messages({
   unknownStore: { en: "There is no store “{store}”.", es: "No existe la tienda “{store}”.", pt: "Não existe a loja “{store}”." },
   itemHint: { en: "Name, barcode or id", es: "Nombre, código de barras o ID", pt: "Nome, código de barras ou ID" },
   noItemFound: { en: "No item matches “{text}”.", es: "Ningún artículo coincide con “{text}”.", pt: "Nenhum item corresponde a “{text}”." },
-  pickAnItem: { en: "Choose an item from the suggestions.", es: "Elija un artículo de las sugerencias.", pt: "Escolha um item das sugestões." },
+  pickAnItem: {
+    en: "Choose an item from the suggestions.",
+    es: "Elija un artículo de las sugerencias.",
+    pt: "Escolha um item das sugestões.",
+  },
   badQuantity: {
     en: "{label}: enter a quantity such as {example}.",
     es: "{label}: ingrese una cantidad como {example}.",

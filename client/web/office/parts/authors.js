@@ -1,7 +1,7 @@
 // @ts-check
 // Who did something. The ledger has an `actor`, which is a key or a company account, and on most movements a person's name as `staff`.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { at, find } from "../data/client.js";
 import { viewer } from "../data/viewer.js";
 import { link } from "./links.js";
@@ -24,13 +24,18 @@ export const actorName = (actor) => (actor === viewer.name && viewer.displayName
 export async function loadAuthors(records) {
   const learn = (/** @type {Authored} */ { actor, staff }) => isAccount(actor) && staff && accountNames.set(actor, staff);
   records.forEach(learn);
-  const unnamed = new Map(records.flatMap(({ actor, storeId }) => (isAccount(actor) && !accountNames.has(actor) ? [[actor, storeId]] : [])));
-  const lookUps = [...unnamed].map(([actor, storeId]) => find("/movements", { actor, storeId: viewer.stores && storeId, before: Number.MAX_SAFE_INTEGER, limit: SEARCHED_RECORDS }));
+  const unnamed = new Map(
+    records.flatMap(({ actor, storeId }) => (isAccount(actor) && !accountNames.has(actor) ? [[actor, storeId]] : [])),
+  );
+  const lookUps = [...unnamed].map(([actor, storeId]) =>
+    find("/movements", { actor, storeId: viewer.stores && storeId, before: Number.MAX_SAFE_INTEGER, limit: SEARCHED_RECORDS }),
+  );
   for (const page of await Promise.all(lookUps)) page?.movements.toReversed().forEach(learn);
 }
 
 /** @param {Authored} record A company account is one person, and has all their records. A key may be shared. */
-export const authorUrl = ({ actor, staff }) => (staff && !isAccount(actor) ? at`/activity/people/${staff}` : at`/activity/devices/${actor ?? ""}`);
+export const authorUrl = ({ actor, staff }) =>
+  staff && !isAccount(actor) ? at`/activity/people/${staff}` : at`/activity/devices/${actor ?? ""}`;
 
 /** @type {(record: Authored) => HTMLElement | null} */
 export function authorLinks({ actor, staff }) {

@@ -1,7 +1,7 @@
 // @ts-check
 // Downloads a whole list as an xlsx workbook, in which every cell keeps its type.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { notify } from "../../shared/store-toast.js";
 import { loadItems } from "../data/catalog.js";
 import { openAsViewer, readAll } from "../data/client.js";
@@ -43,7 +43,10 @@ export function downloadButton({ name, source, columns: all, items }) {
     // Another screen has replaced the names and units by now.
     if (!element.isConnected) throw new Error(text.downloadAbandoned());
     const rows = records.map((record) => columns.map(({ value }) => cell(value?.(record))));
-    const response = await openAsViewer("/office/spreadsheet", { body: { columns: columns.map(({ title }) => title), rows }, signal: null });
+    const response = await openAsViewer("/office/spreadsheet", {
+      body: { columns: columns.map(({ title }) => title), rows },
+      signal: null,
+    });
     const href = URL.createObjectURL(await response.blob());
     h("a", { href, download: `holdfast-${name}-${localTime(new Date()).slice(0, 10)}.xlsx` }).click();
     setTimeout(() => URL.revokeObjectURL(href), URL_LIFETIME_MS);

@@ -1,7 +1,7 @@
 // @ts-check
 // The fields of forms and filters, and reading what was typed into them.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { number, parseNumber } from "../../shared/locale.js";
 import { filterBy } from "../app/router.js";
 import { decimalsOf, unitOf } from "../data/catalog.js";
@@ -38,10 +38,16 @@ export function field(label, control, hint) {
 export const input = (name, attributes = {}) => h("input", { name, autocomplete: "off", spellcheck: "false", ...attributes });
 
 /** @type {(name: string, options: [value: string, label: string][], chosen?: string) => HTMLSelectElement} */
-export const select = (name, options, chosen) => h("select", { name }, options.map(([value, label]) => h("option", { value, selected: value === chosen }, label)));
+export const select = (name, options, chosen) =>
+  h(
+    "select",
+    { name },
+    options.map(([value, label]) => h("option", { value, selected: value === chosen }, label)),
+  );
 
 /** @type {(control: HTMLInputElement, label: string, hint?: string) => HTMLElement} A checkbox or a radio button. */
-export const choice = (control, label, hint) => h("label", { class: "o-choice" }, control, h("span", {}, label, hint && h("small", {}, hint)));
+export const choice = (control, label, hint) =>
+  h("label", { class: "o-choice" }, control, h("span", {}, label, hint && h("small", {}, hint)));
 
 /** @type {(name: string, isChecked?: boolean) => HTMLInputElement} */
 export const checkbox = (name, isChecked = false) => input(name, { type: "checkbox", checked: isChecked });
@@ -52,15 +58,20 @@ export const radio = (name, value, isChecked = false) => input(name, { type: "ra
 /** @type {(control: HTMLInputElement) => string | undefined} */
 export const optional = (control) => control.value.trim() || undefined;
 
-/** @type {(item: string, qty: number | null, label: string) => { element: HTMLElement, control: HTMLInputElement, read: (least?: number) => number, set: (qty: number) => void }} */
+/**
+ * @type {(item: string, qty: number | null, label: string) => { element: HTMLElement, control: HTMLInputElement, read: (least?: number) =>
+ *   number, set: (qty: number) => void }}
+ */
 export function quantityInput(item, qty, label) {
   const [decimals, control] = [decimalsOf(item), input("qty", { inputmode: "decimal", "aria-label": label, required: true })];
   const set = (/** @type {number} */ value) => void (control.value = number(value, decimals, { isGrouped: false }));
   if (qty !== null) set(qty);
   function read(least = 1) {
     const value = parseNumber(control.value, decimals);
-    if (value === null && /^\d+[.,]\d{3}$/.test(control.value.trim())) throw new InputError(text.ambiguousNumber({ text: control.value.trim() }), control);
-    if (value === null || value < least) throw new InputError(text.badQuantity({ label, example: number(decimals > 0 ? 25 * 10 ** (decimals - 1) : 12, decimals) }), control);
+    if (value === null && /^\d+[.,]\d{3}$/.test(control.value.trim()))
+      throw new InputError(text.ambiguousNumber({ text: control.value.trim() }), control);
+    if (value === null || value < least)
+      throw new InputError(text.badQuantity({ label, example: number(decimals > 0 ? 25 * 10 ** (decimals - 1) : 12, decimals) }), control);
     return value;
   }
   return { element: h("span", { class: "o-quantity" }, control, unitOf(item)?.name), control, read, set };
@@ -69,7 +80,10 @@ export function quantityInput(item, qty, label) {
 /** @param {Date} date As `2026-11-24T09:30:00`, in the viewer's zone. */
 export const localTime = (date) => new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
 
-/** @type {(control: HTMLInputElement) => string | undefined} Goods are due by the end of the working day, which is the same date in nearby zones. */
+/**
+ * Goods are due by the end of the working day, which is the same date in nearby zones.
+ * @type {(control: HTMLInputElement) => string | undefined}
+ */
 export const endOfDay = (control) => (control.value ? new Date(`${control.value}T18:00:00`).toISOString() : undefined);
 
 /**
@@ -94,9 +108,22 @@ export async function storeInput(name, { chosen = "", none } = {}) {
     return { element: control, control, read: async () => control.value };
   }
   const suggestions = h("datalist", { id: newId() });
-  const control = input(name, { list: suggestions.id, value: chosen, placeholder: none ?? text.chooseStore(), required: none === undefined });
+  const control = input(name, {
+    list: suggestions.id,
+    value: chosen,
+    placeholder: none ?? text.chooseStore(),
+    required: none === undefined,
+  });
   // Without suggestions the id can still be typed, and `read` reports the failure.
-  control.addEventListener("focus", () => allStores().then((ids) => suggestions.append(...ids.map((value) => h("option", { value }))), () => {}), { once: true });
+  control.addEventListener(
+    "focus",
+    () =>
+      allStores().then(
+        (ids) => suggestions.append(...ids.map((value) => h("option", { value }))),
+        () => {},
+      ),
+    { once: true },
+  );
   async function read() {
     const typed = control.value.trim();
     if (!typed) return "";
@@ -121,7 +148,10 @@ export async function storeFilter(chosen, { isRequired = false } = {}) {
   return field(text.store(), element);
 }
 
-/** @type {(name: string, label: string, query: URLSearchParams, attributes?: Record<string, unknown>) => HTMLElement} Sets the URL's parameter `name`. */
+/**
+ * Sets the URL's parameter `name`.
+ * @type {(name: string, label: string, query: URLSearchParams, attributes?: Record<string, unknown>) => HTMLElement}
+ */
 export function textFilter(name, label, query, attributes = {}) {
   const control = input(name, { value: query.get(name), ...attributes });
   control.addEventListener("change", () => filterBy({ [name]: control.value.trim() }));

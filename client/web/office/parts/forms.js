@@ -1,12 +1,13 @@
 // @ts-check
 // Forms that write to the cluster. Each acts once, however often it is submitted.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
+import { newUuid } from "../../shared/ids.js";
+import { showModal } from "../../shared/modal.js";
 import { notify } from "../../shared/store-toast.js";
+import { RequestError } from "../../shared/transport.js";
 import { go, refresh } from "../app/router.js";
 import { failureText, isStale } from "../data/failures.js";
-import { newUuid } from "../data/ids.js";
-import { RequestError } from "../data/transport.js";
 import { text } from "../messages/messages-office.js";
 import { InputError, newId } from "./fields.js";
 import { action } from "./layout.js";
@@ -26,7 +27,8 @@ import { action } from "./layout.js";
  * @property {(Child | Child[])[]} content
  * @property {string} submit The label of the button.
  * @property {boolean} [isDangerous]
- * @property {(attempt: Attempt) => Promise<{ message: string, url?: string, keepsScreen?: boolean }>} act Afterwards the screen is read again, or
+ * @property {(attempt: Attempt) => Promise<{ message: string, url?: string, keepsScreen?: boolean }>} act Afterwards the screen is read
+ *   again, or
  *   `url` is shown. It must derive its request from the fields and the attempt alone.
  */
 
@@ -37,7 +39,8 @@ function newAttempt() {
 }
 
 /** @param {unknown} error Whether the write may have been applied all the same. */
-export const isUnknown = (error) => error instanceof RequestError && (error.status === 0 || (error.status >= 500 && !error.problem.maxJobs));
+export const isUnknown = (error) =>
+  error instanceof RequestError && (error.status === 0 || (error.status >= 500 && !error.problem.maxJobs));
 
 /**
  * @param {Form} form
@@ -84,25 +87,37 @@ export function writeForm({ content, submit, isDangerous, act }, cancel = null) 
   return form;
 }
 
-/** @type {(title: string, form: Form, options?: { refreshes?: boolean }) => void} `refreshes` reads the screen again if the dialog is closed after a failure. */
+/**
+ * `refreshes` reads the screen again if the dialog is closed after a failure.
+ * @type {(title: string, form: Form, options?: { refreshes?: boolean }) => void}
+ */
 export function openDialog(title, form, { refreshes = true } = {}) {
   if (document.querySelector("dialog")) return;
   const heading = h("h2", { id: newId() }, title);
-  const element = writeForm(form, action("close", text.close(), () => element.hasAttribute("aria-busy") || dialog.close()));
+  const element = writeForm(
+    form,
+    action("close", text.close(), () => element.hasAttribute("aria-busy") || dialog.close()),
+  );
   const dialog = h("dialog", { class: "o-dialog", "aria-labelledby": heading.id }, heading, element);
-  dialog.addEventListener("cancel", (/** @type {Event} */ event) => element.hasAttribute("aria-busy") && event.preventDefault());
-  // The second click of the double click that opened the dialog must not confirm it.
-  dialog.addEventListener("click", (/** @type {MouseEvent} */ event) => event.detail > 1 && event.target instanceof HTMLButtonElement && event.preventDefault());
-  dialog.addEventListener("close", () => {
-    dialog.remove();
-    if (refreshes && element.dataset.wasSubmitted) refresh();
+  showModal(dialog, {
+    isBusy: () => element.hasAttribute("aria-busy"),
+    onClose() {
+      if (refreshes && element.dataset.wasSubmitted) refresh();
+    },
   });
-  document.body.append(dialog);
-  dialog.showModal();
 }
 
 /**
  * A button whose dialog needs something from the cluster before it can open.
  * @type {(name: string, label: string, open: () => unknown, style?: "primary" | "secondary") => HTMLElement}
  */
-export const dialogAction = (name, label, open, style) => action(name, label, () => Promise.resolve().then(open).catch((error) => notify(failureText(error), "bad")), style);
+export const dialogAction = (name, label, open, style) =>
+  action(
+    name,
+    label,
+    () =>
+      Promise.resolve()
+        .then(open)
+        .catch((error) => notify(failureText(error), "bad")),
+    style,
+  );

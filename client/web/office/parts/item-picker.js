@@ -1,8 +1,8 @@
 // @ts-check
 // A field that finds an item by name, barcode or id: an ARIA combobox. Enter after a scan takes the scanned item.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
 import { userText } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
 import { identify, nameOf, searchItems } from "../data/catalog.js";
 import { failureText } from "../data/failures.js";
 import { text } from "../messages/messages-office.js";
@@ -21,7 +21,13 @@ const DEBOUNCE_MS = 200;
 export function itemPicker(onPick) {
   const list = h("ul", { id: newId(), role: "listbox", "aria-label": text.items(), hidden: true });
   const status = h("small", { role: "status" });
-  const control = input("item", { role: "combobox", "aria-autocomplete": "list", "aria-controls": list.id, "aria-expanded": "false", placeholder: text.itemHint() });
+  const control = input("item", {
+    role: "combobox",
+    "aria-autocomplete": "list",
+    "aria-controls": list.id,
+    "aria-expanded": "false",
+    placeholder: text.itemHint(),
+  });
   /** @type {{ found: CatalogItem[], active: number, picked: CatalogItem | null, timer: number }} */
   const state = { found: [], active: -1, picked: null, timer: 0 };
 
@@ -29,7 +35,12 @@ export function itemPicker(onPick) {
   function suggest(found, active = -1) {
     Object.assign(state, { found, active });
     const option = (/** @type {CatalogItem} */ entry, /** @type {number} */ at) =>
-      h("li", { id: `${list.id}-${at}`, role: "option", "aria-selected": String(at === active), onclick: () => pick(entry, 1) }, userText(nameOf(entry.itemId)), h("small", {}, userText(entry.itemId)));
+      h(
+        "li",
+        { id: `${list.id}-${at}`, role: "option", "aria-selected": String(at === active), onclick: () => pick(entry, 1) },
+        userText(nameOf(entry.itemId)),
+        h("small", {}, userText(entry.itemId)),
+      );
     list.replaceChildren(...found.map(option));
     list.hidden = found.length === 0;
     control.ariaExpanded = String(!list.hidden);

@@ -1,8 +1,8 @@
 // @ts-check
 // The building blocks of a screen.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
 import { button, icon } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
 import { text } from "../messages/messages-office.js";
 
 /** @typedef {import("../../shared/components.js").Child | undefined} Child */
@@ -14,9 +14,21 @@ import { text } from "../messages/messages-office.js";
  * @returns {import("../app/router.js").Page}
  */
 export function page(title, { back, badges = [], detail, actions = [] }, ...content) {
-  const titles = h("div", {}, h("div", { class: "o-title" }, h("h1", { tabindex: -1, dir: "auto" }, title), badges), detail ? h("p", {}, detail) : null);
+  const titles = h(
+    "div",
+    {},
+    h("div", { class: "o-title" }, h("h1", { tabindex: -1, dir: "auto" }, title), badges),
+    detail ? h("p", {}, detail) : null,
+  );
   const backLink = back ? h("a", { class: "o-back", href: back[0] }, icon("back"), back[1]) : null;
-  return { title, content: [backLink, h("div", { class: "o-heading" }, titles, h("div", { class: "o-actions" }, actions)), ...content.map((child) => child ?? null)] };
+  return {
+    title,
+    content: [
+      backLink,
+      h("div", { class: "o-heading" }, titles, h("div", { class: "o-actions" }, actions)),
+      ...content.map((child) => child ?? null),
+    ],
+  };
 }
 
 /** @type {(title: string, ...content: (Child | Child[])[]) => HTMLElement} */
@@ -32,14 +44,28 @@ export const hint = (...content) => h("p", { class: "o-hint" }, ...content);
 export const banner = (state, ...content) => h("div", { class: "o-banner", "data-state": state }, ...content);
 
 /** @type {(entries: [label: string, value: Child | Child[]][]) => HTMLElement} Leaves out those without a value. */
-export const facts = (entries) => h("dl", { class: "o-facts" }, entries.map(([label, value]) => (value ? h("div", {}, h("dt", {}, label), h("dd", {}, value)) : null)));
+export const facts = (entries) =>
+  h(
+    "dl",
+    { class: "o-facts" },
+    entries.map(([label, value]) => (value ? h("div", {}, h("dt", {}, label), h("dd", {}, value)) : null)),
+  );
 
 /** @type {(entries: [label: string, value: string, state?: "bad" | "warn" | false][]) => HTMLElement} */
-export const figures = (entries) => h("dl", { class: "o-figures" }, entries.map(([label, value, state]) => h("div", { "data-state": state }, h("dt", {}, label), h("dd", {}, value))));
+export const figures = (entries) =>
+  h(
+    "dl",
+    { class: "o-figures" },
+    entries.map(([label, value, state]) => h("div", { "data-state": state }, h("dt", {}, label), h("dd", {}, value))),
+  );
 
 /** @type {(entries: [href: string, label: string, isCurrent: boolean][]) => HTMLElement} */
 export const tabs = (entries) =>
-  h("nav", { class: "o-tabs", "aria-label": text.views() }, entries.map(([href, label, isCurrent]) => h("a", { href, "aria-current": isCurrent && "page" }, label)));
+  h(
+    "nav",
+    { class: "o-tabs", "aria-label": text.views() },
+    entries.map(([href, label, isCurrent]) => h("a", { href, "aria-current": isCurrent && "page" }, label)),
+  );
 
 /** @type {(...controls: Child[]) => HTMLElement} */
 export const filterBar = (...controls) => h("div", { class: "o-filters" }, controls);

@@ -1,8 +1,9 @@
 // @ts-check
 // The URL of each kind of record, and links that show a name rather than an id.
 
-import { h, tail } from "../../../../node/src/dashboard/dom.js";
 import { userText } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
+import { tail } from "../../shared/ids.js";
 import { entryOf, nameOf } from "../data/catalog.js";
 import { at, find } from "../data/client.js";
 import { sees } from "../data/viewer.js";
@@ -19,7 +20,12 @@ export const balanceUrl = (store, item) => at`/stores/${store}/items/${item}`;
 
 /** @type {(item: string, store?: string) => HTMLElement} With a store, it leads to the item's balance there. */
 export const itemLink = (item, store) =>
-  h("span", { class: "o-item" }, link(store && sees(store) ? balanceUrl(store, item) : itemUrl(item), nameOf(item)), entryOf(item)?.name ? h("small", {}, userText(item)) : null);
+  h(
+    "span",
+    { class: "o-item" },
+    link(store && sees(store) ? balanceUrl(store, item) : itemUrl(item), nameOf(item)),
+    entryOf(item)?.name ? h("small", {}, userText(item)) : null,
+  );
 
 /** @param {string} store */
 export const storeLink = (store) => (sees(store) ? link(at`/stores/${store}`, store) : userText(store));
@@ -37,4 +43,5 @@ export async function loadOrderReferences(ids) {
 }
 
 /** @param {string} orderId */
-export const orderLink = (orderId) => link(at`/orders/${orderId}`, text.orderNamed({ name: orderName({ orderId, reference: references.get(orderId) }) }));
+export const orderLink = (orderId) =>
+  link(at`/orders/${orderId}`, text.orderNamed({ name: orderName({ orderId, reference: references.get(orderId) }) }));

@@ -11,13 +11,19 @@ const WITH_CENTS = ["AFN", "ALL", "COP", "HUF", "IDR", "IRR", "LAK", "LBP", "MGA
 /** @param {string} currency */
 export function minorDigits(currency) {
   if (currency === "IQD") return 3;
-  return WITH_CENTS.includes(currency) ? 2 : (new Intl.NumberFormat("en", { style: "currency", currency }).resolvedOptions().maximumFractionDigits ?? 2);
+  return WITH_CENTS.includes(currency)
+    ? 2
+    : (new Intl.NumberFormat("en", { style: "currency", currency }).resolvedOptions().maximumFractionDigits ?? 2);
 }
 
 /** @type {(priced: { amountMinor?: number | null, currency?: string | null }) => string | null} */
-export const money = ({ amountMinor, currency }) => (typeof amountMinor === "number" && currency ? `${number(amountMinor, minorDigits(currency))} ${currency}` : null);
+export const money = ({ amountMinor, currency }) =>
+  typeof amountMinor === "number" && currency ? `${number(amountMinor, minorDigits(currency))} ${currency}` : null;
 
-/** @type {(isRequired: boolean) => { control: HTMLInputElement, set: (amountMinor: number, currency: string) => void, read: (currency: string) => number | undefined }} */
+/**
+ * @type {(isRequired: boolean) => { control: HTMLInputElement, set: (amountMinor: number, currency: string) => void,
+ *   read: (currency: string) => number | undefined }}
+ */
 export function moneyInput(isRequired) {
   const control = input("amount", { inputmode: "decimal", required: isRequired });
   return {
@@ -26,7 +32,11 @@ export function moneyInput(isRequired) {
     read(currency) {
       if (!control.value.trim()) return undefined;
       const [digits, amountMinor] = [minorDigits(currency), parseNumber(control.value, minorDigits(currency))];
-      if (!amountMinor) throw new InputError(text.badAmount({ example: number(digits > 0 ? 125 * 10 ** (digits - 1) : 1250, digits, { isGrouped: false }) }), control);
+      if (!amountMinor)
+        throw new InputError(
+          text.badAmount({ example: number(digits > 0 ? 125 * 10 ** (digits - 1) : 1250, digits, { isGrouped: false }) }),
+          control,
+        );
       return amountMinor;
     },
   };

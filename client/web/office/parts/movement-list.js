@@ -1,8 +1,8 @@
 // @ts-check
 // Ledger records as a table: when, what, who, why and which document.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
 import { userText } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
 import { dateTime } from "../../shared/locale.js";
 import { text as movementText } from "../../shared/messages/messages-movements.js";
 import { describe } from "../../shared/movement-labels.js";
@@ -42,19 +42,33 @@ export function labelOf(record) {
 /** @param {LedgerRecord} record */
 function when(record) {
   const isLate = Date.parse(record.at) - Date.parse(occurredAt(record)) > LATE_MS;
-  return h("span", { class: "o-item" }, h("time", { datetime: occurredAt(record) }, dateTime(occurredAt(record))), isLate && h("small", {}, movementText.booked({ time: dateTime(record.at) })));
+  return h(
+    "span",
+    { class: "o-item" },
+    h("time", { datetime: occurredAt(record) }, dateTime(occurredAt(record))),
+    isLate && h("small", {}, movementText.booked({ time: dateTime(record.at) })),
+  );
 }
 
 /** @param {LedgerRecord} record */
 function what(record) {
-  const quantity = !isMovement(record) ? money(record) : describe(record).factor === 0 && record.qty !== 0 && amount(Math.abs(record.qty), record.itemId);
-  return h("span", { class: "o-item" }, quantity ? `${labelOf(record)}: ${quantity}` : labelOf(record), why(record) && h("small", {}, userText(why(record))));
+  const quantity = !isMovement(record)
+    ? money(record)
+    : describe(record).factor === 0 && record.qty !== 0 && amount(Math.abs(record.qty), record.itemId);
+  return h(
+    "span",
+    { class: "o-item" },
+    quantity ? `${labelOf(record)}: ${quantity}` : labelOf(record),
+    why(record) && h("small", {}, userText(why(record))),
+  );
 }
 
 /** @param {LedgerRecord} record */
 function why(record) {
   if (!record.reason || (isMovement(record) && record.alreadyCounted)) return "";
-  return isMovement(record) && record.reasonCode === "MERGED" ? record.reason.replace(" was merged into ", " → ") : reasonText(record.reason).replace(/^undo of RUN-.*/, text.undoOfRun());
+  return isMovement(record) && record.reasonCode === "MERGED"
+    ? record.reason.replace(" was merged into ", " → ")
+    : reasonText(record.reason).replace(/^undo of RUN-.*/, text.undoOfRun());
 }
 
 /** @param {LedgerRecord} record */
@@ -89,7 +103,10 @@ export function movementList({ hasStore = true, hasItem = true } = {}) {
   /** @type {import("./table.js").Column<Movement>[]} */
   const row = [
     { ...storeColumn((/** @type {Movement} */ { storeId }) => storeId), isHidden: !hasStore },
-    ...itemColumns((/** @type {Movement} */ { itemId }) => itemId, ({ storeId }) => storeId).map((column) => (hasItem ? column : { ...column, isHidden: true })),
+    ...itemColumns(
+      (/** @type {Movement} */ { itemId }) => itemId,
+      ({ storeId }) => storeId,
+    ).map((column) => (hasItem ? column : { ...column, isHidden: true })),
   ];
   /** @type {import("./table.js").Column<Movement>[]} */
   const balance = [
@@ -106,7 +123,12 @@ export function movementList({ hasStore = true, hasItem = true } = {}) {
       { title: text.who(), value: (record) => (isMovement(record) ? record.staff : null), show: authorLinks },
       { title: text.device(), value: ({ actor }) => actor, isHidden: true },
       { title: text.reason(), value: why, isHidden: true },
-      { title: text.document(), value: (record) => record.reference ?? record.orderId ?? (isMovement(record) ? (record.transferId ?? record.runId ?? record.holdId) : null), show: documentOf },
+      {
+        title: text.document(),
+        value: (record) =>
+          record.reference ?? record.orderId ?? (isMovement(record) ? (record.transferId ?? record.runId ?? record.holdId) : null),
+        show: documentOf,
+      },
       { ...timeColumn(text.booked(), (record) => record.at), isHidden: true },
       { title: text.sequence(), value: ({ seq }) => seq, isHidden: true },
     ],

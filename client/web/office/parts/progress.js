@@ -1,7 +1,7 @@
 // @ts-check
 // The progress of a job.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { steps, text } from "../messages/messages-office.js";
 
 export function progressBar() {

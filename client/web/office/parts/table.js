@@ -1,8 +1,9 @@
 // @ts-check
 // Lists of records: a table that loads page by page, and downloads as a workbook.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { scrollingTable, tableHead, tableRow } from "../../shared/columns.js";
 import { emptyState, userText } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
 import { dateTime, number } from "../../shared/locale.js";
 import { notify } from "../../shared/store-toast.js";
 import { amount, decimalsOf, entryOf, loadItems, signed, unitOf } from "../data/catalog.js";
@@ -19,7 +20,8 @@ import { itemLink, storeLink } from "./links.js";
 /**
  * A column with only `show` is not downloaded, and one with `isHidden` is only downloaded.
  * @template T
- * @typedef {{ title: string, value?: (record: T) => Value, show?: (record: T) => Child | Child[], isNumber?: boolean, isHidden?: boolean }} Column
+ * @typedef {{ title: string, value?: (record: T) => Value, show?: (record: T) => Child | Child[], isNumber?: boolean,
+ *   isHidden?: boolean }} Column
  */
 
 /**
@@ -38,23 +40,26 @@ import { itemLink, storeLink } from "./links.js";
  */
 
 /** @param {Value} value */
-const shown = (value) => (value instanceof Date ? h("time", { datetime: value.toISOString() }, dateTime(value.getTime())) : typeof value === "number" ? number(value) : value && userText(value));
+const shown = (value) =>
+  value instanceof Date
+    ? h("time", { datetime: value.toISOString() }, dateTime(value.getTime()))
+    : typeof value === "number"
+      ? number(value)
+      : value && userText(value);
 
 /**
  * @template T
  * @param {(Column<T> | false)[]} all
  */
 export function tableParts(all) {
-  const columns = all.flatMap((column) => (column && !column.isHidden ? [column] : []));
-  return {
-    head: h("thead", {}, h("tr", {}, columns.map(({ title, isNumber }) => h("th", { scope: "col", class: isNumber && "number" }, title)))),
-    /** @type {(record: T) => HTMLElement} */
-    row: (record) => h("tr", {}, columns.map(({ show, value, isNumber }) => h("td", { class: isNumber && "number" }, show ? show(record) : shown(value?.(record))))),
-  };
+  const visible = all.flatMap((column) => (column && !column.isHidden ? [column] : []));
+  /** @type {import("../../shared/columns.js").Column<T>[]} */
+  const columns = visible.map((column) => ({ ...column, cell: column.show ?? ((record) => shown(column.value?.(record))) }));
+  return { head: tableHead(columns), row: (/** @type {T} */ record) => tableRow(columns, record) };
 }
 
-/** @type {(title: string, ...parts: Child[]) => HTMLElement} A narrow window scrolls it, which must work by keyboard too. */
-export const tableFrame = (title, ...parts) => h("div", { class: "o-table", role: "group", "aria-label": title, tabindex: 0 }, h("table", {}, parts));
+/** @type {(title: string, ...parts: Child[]) => HTMLElement} */
+export const tableFrame = (title, ...parts) => scrollingTable("o-table", title, ...parts);
 
 /**
  * Resolves once the first page is there.

@@ -1,10 +1,12 @@
 // @ts-check
 // The results of the search box. A barcode, an id or a reference that names one record opens it.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
 import { emptyState } from "../../shared/components.js";
-import { go, url } from "../app/router.js";
-import { canBeId, identify, searchItems } from "../data/catalog.js";
+import { h } from "../../shared/elements.js";
+import { canBeId } from "../../shared/ids.js";
+import { url } from "../../shared/navigation.js";
+import { go } from "../app/router.js";
+import { identify, searchItems } from "../data/catalog.js";
 import { at, find } from "../data/client.js";
 import { allStores, folded } from "../data/stores.js";
 import { text } from "../messages/messages-office.js";
@@ -28,11 +30,15 @@ export async function searchScreen({ query, signal }) {
     return page(title, {});
   }
   const [, kind = "", uuid] = /^([a-z]+)-([\da-f-]{36})$/i.exec(typed) ?? [];
-  if (Object.hasOwn(SCREENS, kind.toUpperCase())) return open(`/${SCREENS[kind.toUpperCase()]}/${kind.toUpperCase()}-${uuid.toLowerCase()}`);
+  if (Object.hasOwn(SCREENS, kind.toUpperCase()))
+    return open(`/${SCREENS[kind.toUpperCase()]}/${kind.toUpperCase()}-${uuid.toLowerCase()}`);
   if (!typed) return open("/items");
 
   /** @type {(path: string, member: string, filter: string) => Promise<any[]>} People rarely type a reference's capitals. */
-  const exactly = async (path, member, filter) => (await Promise.all([...new Set([typed, typed.toUpperCase()])].map((value) => find(path, { [filter]: value })))).flatMap((found) => found?.[member] ?? []);
+  const exactly = async (path, member, filter) =>
+    (await Promise.all([...new Set([typed, typed.toUpperCase()])].map((value) => find(path, { [filter]: value })))).flatMap(
+      (found) => found?.[member] ?? [],
+    );
   const [exact, items, byReference, byOwner, transfers, stores] = await Promise.all([
     identify(typed),
     searchItems(typed),
@@ -45,18 +51,34 @@ export async function searchScreen({ query, signal }) {
   const orders = [...new Map([...byReference, ...byOwner].map((order) => [order.orderId, order])).values()];
   const total = items.length + orders.length + transfers.length + stores.length;
   if (total === 1 && items.length === 1) return open(itemUrl((exact?.entry ?? items[0]).itemId));
-  if (total === 1) return open(orders[0] ? at`/orders/${orders[0].orderId}` : stores[0] ? at`/stores/${stores[0]}` : at`/transfers/${transfers[0].transferId}`);
+  if (total === 1)
+    return open(
+      orders[0] ? at`/orders/${orders[0].orderId}` : stores[0] ? at`/stores/${stores[0]}` : at`/transfers/${transfers[0].transferId}`,
+    );
 
   const lists = await Promise.all([
     items.length > 0 && listCard({ ...catalogList(items), isDownloadable: false }),
     orders.length > 0 && listCard({ ...orderList(), title: text.orders(), source: orders, isDownloadable: false }),
     transfers.length > 0 && listCard({ ...transferList(), title: text.transfers(), source: transfers, isDownloadable: false }),
-    stores.length > 0 && listCard({ name: "stores", title: text.stores(), source: stores, columns: [storeColumn((/** @type {string} */ id) => id)], isDownloadable: false }),
+    stores.length > 0 &&
+      listCard({
+        name: "stores",
+        title: text.stores(),
+        source: stores,
+        columns: [storeColumn((/** @type {string} */ id) => id)],
+        isDownloadable: false,
+      }),
   ]);
   const further = [
     items.length > 1 && link(url("/items", { q: typed }), text.allItemsNamed({ text: typed })),
     link(url("/movements", { reference: typed }), text.movementsWithReference({ text: typed })),
     canBeId(typed) && link(url("/activity", { who: typed }), text.whatTheyDid({ name: typed })),
   ];
-  return page(title, {}, total === 0 && h("div", { class: "o-card" }, emptyState(text.noResults(), text.noResultsHint())), ...lists, hint(further.flatMap((one) => (one ? [one, " · "] : [])).slice(0, -1)));
+  return page(
+    title,
+    {},
+    total === 0 && h("div", { class: "o-card" }, emptyState(text.noResults(), text.noResultsHint())),
+    ...lists,
+    hint(further.flatMap((one) => (one ? [one, " · "] : [])).slice(0, -1)),
+  );
 }

@@ -20,8 +20,16 @@ export const text = messages({
     es: "Esta clave no existe o ya no es válida.",
     pt: "Esta chave não existe ou não é mais válida.",
   },
-  forbidden: { en: "This key may not do this.", es: "Esta clave no tiene permiso para esto.", pt: "Esta chave não tem permissão para isso." },
-  unknownItem: { en: "The store does not carry this item.", es: "La tienda no tiene este artículo.", pt: "A loja não trabalha com este item." },
+  forbidden: {
+    en: "This key may not do this.",
+    es: "Esta clave no tiene permiso para esto.",
+    pt: "Esta chave não tem permissão para isso.",
+  },
+  unknownItem: {
+    en: "The store does not carry this item.",
+    es: "La tienda no tiene este artículo.",
+    pt: "A loja não trabalha com este item.",
+  },
   unknownRecord: { en: "This record does not exist.", es: "Este registro no existe.", pt: "Este registro não existe." },
   retired: { en: "This item is off sale.", es: "Este artículo está fuera de venta.", pt: "Este item está fora de venda." },
   insufficient: {

@@ -33,7 +33,11 @@ export const text = messages({
   receiptUndone: { en: "Receipt undone", es: "Recepción deshecha", pt: "Recebimento desfeito" },
   correctionUndone: { en: "Correction undone", es: "Corrección deshecha", pt: "Correção desfeita" },
   shipmentUndone: { en: "Shipment undone", es: "Envío deshecho", pt: "Remessa desfeita" },
-  transferReceiptUndone: { en: "Transfer receipt undone", es: "Recepción de transferencia deshecha", pt: "Recebimento de transferência desfeito" },
+  transferReceiptUndone: {
+    en: "Transfer receipt undone",
+    es: "Recepción de transferencia deshecha",
+    pt: "Recebimento de transferência desfeito",
+  },
   writeOffUndone: { en: "Write-off undone", es: "Baja deshecha", pt: "Baixa desfeita" },
   countUndone: { en: "Count undone", es: "Conteo deshecho", pt: "Contagem desfeita" },
   returnUndone: { en: "Return undone", es: "Devolución deshecha", pt: "Devolução desfeita" },
@@ -55,7 +59,11 @@ export const text = messages({
   undo: { en: "Undo", es: "Deshacer", pt: "Desfazer" },
   undoEntry: { en: "Undo: {description}", es: "Deshacer: {description}", pt: "Desfazer: {description}" },
   activity: { en: "Activity", es: "Actividad", pt: "Atividade" },
-  activityHint: { en: "The latest changes, as they happen", es: "Los últimos cambios, al instante", pt: "As últimas alterações, em tempo real" },
+  activityHint: {
+    en: "The latest changes, as they happen",
+    es: "Los últimos cambios, al instante",
+    pt: "As últimas alterações, em tempo real",
+  },
   noActivity: { en: "No recent activity", es: "Sin actividad reciente", pt: "Nenhuma atividade recente" },
   noActivityHint: {
     en: "Sales, deliveries and counts appear here as they happen.",

@@ -1,7 +1,7 @@
 // @ts-check
 // What the page shows about the device itself: who is using it, its conflicts, and whether its storage is safe.
 
-import { h, s } from "../../../../node/src/dashboard/dom.js";
+import { h, s } from "../../shared/elements.js";
 import { isStreamed, redraw } from "../data/store-copy.js";
 import { conflicts } from "../data/store-outbox.js";
 import { SHIFT_HOURS, staffName, startShift } from "../data/store-staff.js";
@@ -47,6 +47,8 @@ export function deviceBanners({ store, tab, item, q }) {
   const hasSpace = !item && !q && ["stock", "pending"].includes(tab);
   return [
     count > 0 && h("div", { class: "s-banner", "data-key": "conflicts" }, h("p", {}, text.conflictCount({ count })), look),
-    hasSpace && mayBeEvicted() && h("p", { class: "aside s-storage", "data-key": "storage" }, isSecureContext ? text.notPersistent() : text.notPersistentOverHttp()),
+    hasSpace &&
+      mayBeEvicted() &&
+      h("p", { class: "aside s-storage", "data-key": "storage" }, isSecureContext ? text.notPersistent() : text.notPersistentOverHttp()),
   ];
 }

@@ -1,15 +1,16 @@
 // @ts-check
 // Enrols this device with the code from an administrator's QR code, and tells a revoked device what to do. `main.js` calls it.
 
-import { Failed, ask } from "../../../../node/src/dashboard/api.js";
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { ask } from "../../../../node/src/dashboard/api.js";
 import { device, setDevice, useDevice } from "../../../../node/src/dashboard/key.js";
 import { languageSwitch } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
+import { randomHex } from "../../shared/ids.js";
 import { around } from "../../shared/locale.js";
+import { RequestError } from "../../shared/transport.js";
 import { isTransient, sleep } from "../data/store-connection.js";
 import { storedEntries } from "../data/store-outbox.js";
-import { randomHex } from "../data/store-write.js";
 import { text } from "../messages/messages-device.js";
 import { Camera } from "../scan/store-camera.js";
 import { button, heading, notice, userText } from "../store-dom.js";
@@ -38,7 +39,11 @@ function restartAt(fragment) {
 export const openEnrolment = (code) => restartAt(`#${new URLSearchParams({ enrol: code })}`);
 
 /** @type {(title: string, ...content: import("../store-dom.js").Child[]) => void} */
-const show = (title, ...content) => replacePage([h("h1", {}, "Holdfast"), languageSwitch()], h("main", {}, h("div", { class: "s-enrolment", id: "store-enrolment" }, heading(title), content)));
+const show = (title, ...content) =>
+  replacePage(
+    [h("h1", {}, "Holdfast"), languageSwitch()],
+    h("main", {}, h("div", { class: "s-enrolment", id: "store-enrolment" }, heading(title), content)),
+  );
 
 /** @param {string} code */
 export async function enrol(code) {
@@ -54,7 +59,7 @@ export async function enrol(code) {
     localStorage.removeItem(ATTEMPT);
     openStore();
   } catch (error) {
-    const isRefused = error instanceof Failed;
+    const isRefused = error instanceof RequestError;
     const why = isRefused && [400, 403].includes(error.status) ? text.badCode() : isRefused ? errorText(error) : text.noStorage();
     const back = enrolled && !enrolled.isRevoked && button(text.backToStore(), openStore, { class: "s-secondary" });
     show(text.notEnrolled(), h("p", {}, why, " ", text.askForNewCode()), codeForm(), back ?? null);
@@ -70,7 +75,10 @@ function openStore() {
 async function redeem(attempt) {
   for (;;) {
     try {
-      return await ask("/enrolments/redeem", /** @type {any} */ ({ key: null, method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(attempt) }));
+      return await ask(
+        "/enrolments/redeem",
+        /** @type {any} */ ({ key: null, method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(attempt) }),
+      );
     } catch (error) {
       if (!isTransient(error)) throw error;
       show(text.enrolling(), h("p", { role: "status" }, text.keepsTrying()));
@@ -92,7 +100,14 @@ function codeForm() {
   }
   const camera = new Camera(use, (why) => (problem.textContent = why));
   const label = h("label", { for: field.id }, text.scanCode());
-  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, label, h("div", { class: "s-code" }, field, camera.button)), camera.element, problem, h("button", {}, text.enrol()));
+  const form = h(
+    "form",
+    { class: "s-card s-choose" },
+    h("div", { class: "s-field" }, label, h("div", { class: "s-code" }, field, camera.button)),
+    camera.element,
+    problem,
+    h("button", {}, text.enrol()),
+  );
   form.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();
     use(field.value);
@@ -108,7 +123,12 @@ export function showWelcome() {
   reloadOnceEnrolled();
   const signIn = /** @type {HTMLElement} */ (document.getElementById("sign"));
   document.querySelector("dialog")?.close();
-  show(text.enrolTitle(), h("p", {}, text.askForCode()), codeForm(), button(text.signIn(), () => signIn.click(), { class: "s-secondary" }));
+  show(
+    text.enrolTitle(),
+    h("p", {}, text.askForCode()),
+    codeForm(),
+    button(text.signIn(), () => signIn.click(), { class: "s-secondary" }),
+  );
 }
 
 export async function showRevoked() {
@@ -121,14 +141,21 @@ export async function showRevoked() {
   }
   show(
     text.revokedTitle(),
-    h("p", {}, around((name) => text.revoked({ name }), userText(enrolled.caller.name ?? ""))),
+    h(
+      "p",
+      {},
+      around((name) => text.revoked({ name }), userText(enrolled.caller.name ?? "")),
+    ),
     unsent > 0 && notice(text.unsent({ count: unsent })),
     codeForm(),
     button(text.signIn(), signIn, { class: "s-secondary" }),
   );
   for (const delayMs of RECHECKS_MS) {
     await sleep(delayMs);
-    const isAccepted = await ask("/whoami", /** @type {any} */ ({ key: enrolled.secret })).then(() => true, () => false);
+    const isAccepted = await ask("/whoami", /** @type {any} */ ({ key: enrolled.secret })).then(
+      () => true,
+      () => false,
+    );
     if (isAccepted && device()?.secret === enrolled.secret) setDevice({ ...enrolled, isRevoked: false });
     if (device()?.isRevoked !== true) return location.reload();
   }

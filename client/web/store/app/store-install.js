@@ -73,7 +73,14 @@ export async function install(caller) {
       isOutdated = hadWorker;
       redraw();
     });
-    const register = () => workers.register("/dashboard/store-worker.js", { scope: "/" }).then((registration) => registration.update(), () => {}).catch(() => {});
+    const register = () =>
+      workers
+        .register("/dashboard/store-worker.js", { scope: "/" })
+        .then(
+          (registration) => registration.update(),
+          () => {},
+        )
+        .catch(() => {});
     setInterval(register, UPDATE_CHECK_MS);
     // The first attempt may have been cut off.
     document.addEventListener("store-connection", () => workers.controller ?? register());

@@ -9,7 +9,10 @@ import { copy, isStreamed } from "./store-copy.js";
 /** @typedef {import("./store-api.js").Movement} Movement */
 
 const KEPT_MOVEMENTS = 100;
-/** Below model version 8 the ledger is only read forwards, so its end is searched in windows of these sizes until there are enough movements. */
+/**
+ * Below model version 8 the ledger is only read forwards, so its end is searched in windows of these sizes until there are enough
+ * movements.
+ */
 const BACKLOG_WINDOWS = [200, 5000, 50_000];
 const ENOUGH_BACKLOG = 20;
 

@@ -1,7 +1,9 @@
 // @ts-check
 // The store view's reads, and the types of the responses that it uses.
 
-import { Failed, rowPath } from "../../../../node/src/dashboard/api.js";
+import { rowPath } from "../../../../node/src/dashboard/api.js";
+import { canBeId } from "../../shared/ids.js";
+import { RequestError } from "../../shared/transport.js";
 import { request } from "./store-connection.js";
 
 /**
@@ -9,12 +11,14 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, itemId: string, onHand: number, reserved: number, committed: number, blocked: number,
  *   available: number, sellable: number, incoming: number, safetyStock: number, backorderLimit: number, lowStockAt?: number,
  *   preordered?: number, signalBasis?: string, oversold: boolean, retired: boolean, lastSeq: number }} Row
- * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[], mergedInto?: string, unit?: import("../../shared/store-measures.js").Unit }} CatalogItem
+ * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[], mergedInto?: string,
+ *   unit?: import("../../shared/store-measures.js").Unit }} CatalogItem
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, createdAt?: string, lines: Line[],
  *   ready?: { storeId: string, readyAt: string }[], version?: number, rerouteGroupId?: string,
- *   edits?: { editId: string, added: import("./store-write.js").Units[], removed: import("./store-write.js").Units[] }[], refunds?: { refundId: string, lines?: object[] }[],
+ *   edits?: { editId: string, added: import("./store-write.js").Units[], removed: import("./store-write.js").Units[] }[],
+ *   refunds?: { refundId: string, lines?: object[] }[],
  *   payments?: { paymentId: string, chargedBack?: boolean }[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
@@ -29,9 +33,11 @@ import { request } from "./store-connection.js";
  *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number, submitted?: boolean, heldItems?: number,
  *   uncounted?: string, counters?: { counterId: string, name?: string, by?: string, status: string, at: string }[] }} Stocktake
  * @typedef {{ tallyId: string, qty: number, place?: string, occurredAt: string, revision: number, by?: string, withdrawn?: boolean }} Tally
- * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number, result?: string,
+ * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number,
+ *   result?: string,
  *   held?: boolean, tallies: Tally[] }} StocktakeLine
- * @typedef {{ cursor: string, resume: string, now: string, loading?: boolean, totalRows?: number, current?: boolean, catalogDigest?: string,
+ * @typedef {{ cursor: string, resume: string, now: string, loading?: boolean, totalRows?: number, current?: boolean,
+ *   catalogDigest?: string,
  *   scaleLabels?: import("../scan/store-labels.js").ScaleLabel[],
  *   rows?: (Partial<Row> & Pick<Row, "itemId" | "lastSeq">)[], removedRows?: string[], items?: CatalogItem[], removedItems?: string[],
  *   orders?: Order[], removedOrders?: string[], transfers?: Transfer[], removedTransfers?: string[], blocks?: Block[],
@@ -45,7 +51,6 @@ import { request } from "./store-connection.js";
 
 /** Keeps each response small enough to arrive within the request timeout on a slow connection. */
 const MAX_PAGE_SIZE = 1000;
-export const MAX_ID_BYTES = 128;
 
 /**
  * Reads the first `wanted` records of a list, across as many pages as that takes.
@@ -72,7 +77,9 @@ export async function list(path, field, filters, wanted, cursorName = "after") {
 
 /** @type {(store: string, item: string, wanted: number) => Promise<Listing<Movement>>} */
 export const listHistory = (store, item, wanted) =>
-  list(`${rowPath(store, item)}/movements`, "movements", {}, wanted, "before").catch(recover([400, 404, 410], { items: [], hasMore: false }));
+  list(`${rowPath(store, item)}/movements`, "movements", {}, wanted, "before").catch(
+    recover([400, 404, 410], { items: [], hasMore: false }),
+  );
 
 /** @type {(storeId: string, wanted: number) => Promise<Listing<Order>>} */
 export const listOrdersToPick = (storeId, wanted) => list("/orders", "orders", { storeId, status: "AWAITING_FULFILLMENT" }, wanted);
@@ -92,28 +99,20 @@ export const listStocktakeLines = (stocktakeId, filters, wanted) => list(stockta
  */
 export function recover(statuses, value) {
   return (error) => {
-    if (error instanceof Failed && error.code !== "unreadable" && statuses.includes(error.status)) return value;
+    if (error instanceof RequestError && error.code !== "unreadable" && statuses.includes(error.status)) return value;
     throw error;
   };
 }
-
-/** @param {string} text */
-export const byteLength = (text) => new TextEncoder().encode(text).length;
-
-/**
- * A browser resolves "." and ".." as path segments, even when they are percent-encoded.
- * @param {string} text
- */
-export const fitsInPath = (text) => !["", ".", ".."].includes(text) && byteLength(text) <= MAX_ID_BYTES;
 
 /**
  * Null if the store has no such item, which includes text that is not a valid id.
  * @type {(store: string, item: string) => Promise<Row | null>}
  */
-export const findRow = async (store, item) => (fitsInPath(item) ? request(rowPath(store, item)).catch(recover([400, 404], null)) : null);
+export const findRow = async (store, item) => (canBeId(item) ? request(rowPath(store, item)).catch(recover([400, 404], null)) : null);
 
 /** @type {(item: string) => Promise<CatalogItem | null>} */
-export const findCatalogItem = async (item) => (fitsInPath(item) ? request(`/catalog/${encodeURIComponent(item)}`).catch(recover([400, 404], null)) : null);
+export const findCatalogItem = async (item) =>
+  canBeId(item) ? request(`/catalog/${encodeURIComponent(item)}`).catch(recover([400, 404], null)) : null;
 
 /**
  * The item's stock in the other stores that the caller may see.
@@ -157,6 +156,7 @@ export async function hasOpenUnits(path, lines) {
   /** @type {{ lines: Line[] }} */
   const record = await request(path);
   /** @type {(line: Line, seen: Line) => boolean} */
-  const isAsSeen = (line, seen) => line.itemId === seen.itemId && line.reserved === seen.reserved && unitsInStore(line) >= unitsInStore(seen);
+  const isAsSeen = (line, seen) =>
+    line.itemId === seen.itemId && line.reserved === seen.reserved && unitsInStore(line) >= unitsInStore(seen);
   return lines.every((seen) => openLines(record, seen.storeId).some((line) => isAsSeen(line, seen)));
 }

@@ -23,7 +23,13 @@ export const units = (qty, item) => `${times(qty, item)} ${nameOf(item)}`;
 export const isKit = (item) => (copy.catalog.items.get(item)?.components.length ?? 0) > 0;
 
 /** @param {string} text */
-const wordsOf = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase().split(/[^\p{L}\p{N}]+/u).filter(Boolean);
+const wordsOf = (text) =>
+  text
+    .normalize("NFD")
+    .replace(/\p{M}/gu, "")
+    .toLowerCase()
+    .split(/[^\p{L}\p{N}]+/u)
+    .filter(Boolean);
 
 function indexed() {
   if (index.of === copy.catalog) return index;
@@ -48,7 +54,9 @@ function putCatalogItem(item) {
  */
 export function matchInCopy(code) {
   const isItem = (/** @type {string} */ id) => copy.rows.has(id);
-  return isItem(code) ? { itemId: code, qty: 1 } : identify(code, { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
+  return isItem(code)
+    ? { itemId: code, qty: 1 }
+    : identify(code, { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
 }
 
 /** @type {(code: string) => Promise<Match | null>} */
@@ -85,5 +93,8 @@ export async function readItem(item) {
 export function matcher(text) {
   const [prefix, starts, coded] = [text.toLowerCase(), wordsOf(text).map((word) => ` ${word}`), matchInCopy(text)?.itemId];
   const { words } = indexed();
-  return (item) => item === coded || item.toLowerCase().startsWith(prefix) || (starts.length > 0 && starts.every((start) => words.get(item)?.includes(start)));
+  return (item) =>
+    item === coded ||
+    item.toLowerCase().startsWith(prefix) ||
+    (starts.length > 0 && starts.every((start) => words.get(item)?.includes(start)));
 }

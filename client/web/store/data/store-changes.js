@@ -8,7 +8,19 @@ import { announceChange, changed, copy, dropArrivedWrites, idOf, merged, pruneDe
 /** @typedef {import("./store-api.js").StoreChanges} StoreChanges */
 
 /** The members of a row that the stream leaves out when they have these values. */
-const ROW_DEFAULTS = { onHand: 0, available: 0, sellable: 0, reserved: 0, committed: 0, blocked: 0, incoming: 0, safetyStock: 0, backorderLimit: 0, oversold: false, retired: false };
+const ROW_DEFAULTS = {
+  onHand: 0,
+  available: 0,
+  sellable: 0,
+  reserved: 0,
+  committed: 0,
+  blocked: 0,
+  incoming: 0,
+  safetyStock: 0,
+  backorderLimit: 0,
+  oversold: false,
+  retired: false,
+};
 const LISTS = /** @type {const} */ ([
   ["orders", "removedOrders"],
   ["transfers", "removedTransfers"],
@@ -64,7 +76,11 @@ function applyLine(line) {
   applyLists(line);
   if (rows.length > 0 && !line.current) markGap();
   remember(movements);
-  announceChange({ items: [...rows.map(({ itemId }) => itemId), ...removedRows, ...droppedEntries], movements, stocktakes: Boolean(line.stocktakes) });
+  announceChange({
+    items: [...rows.map(({ itemId }) => itemId), ...removedRows, ...droppedEntries],
+    movements,
+    stocktakes: Boolean(line.stocktakes),
+  });
 }
 
 /**

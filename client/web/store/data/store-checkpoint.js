@@ -32,7 +32,10 @@ export class Checkpoint {
     return { parts, staged: [...this.#staged] };
   }
 
-  /** @param {(isWhole: boolean) => { status: object, parts: [string, unknown][], staged: StoreChanges[] }} collect Returns what has changed, or all. */
+  /**
+   * @param {(isWhole: boolean) => { status: object, parts: [string, unknown][], staged: StoreChanges[] }} collect Returns what has changed,
+   *   or all.
+   */
   async save(collect) {
     if (performance.now() < this.#retryAt) return;
     try {

@@ -1,7 +1,8 @@
 // @ts-check
 // The store view's requests, and whether the cluster can be reached, judged by their outcome.
 
-import { Failed, ask, asked } from "../../../../node/src/dashboard/api.js";
+import { ask, asked } from "../../../../node/src/dashboard/api.js";
+import { RequestError } from "../../shared/transport.js";
 
 /** The longest pause before the first retry, and before any. */
 const FIRST_RETRY_MS = 2000;
@@ -54,21 +55,22 @@ export class Backoff {
   }
 }
 
-export const unreachable = () => new Failed("This node does not answer.", "unreachable", 0);
+export const unreachable = () => new RequestError(0, { detail: "This node does not answer." });
 
 /**
  * "unreadable" is a response from something other than a node, such as a load balancer or a Wi-Fi login page.
  * @param {unknown} error
  */
-export const isOutage = (error) => error instanceof Failed && ["unreachable", "unreadable", "no_leader", "stopped"].includes(error.code);
+export const isOutage = (error) =>
+  error instanceof RequestError && ["unreachable", "unreadable", "no_leader", "stopped"].includes(error.code);
 
 /**
  * Whether the same request may succeed later.
  * @param {unknown} error
  */
 export function isTransient(error) {
-  if (!(error instanceof Failed)) return false;
-  return isOutage(error) || error.status >= 500 || [408, 429].includes(error.status) || /** @type {any} */ (error).problem?.retryable === true;
+  if (!(error instanceof RequestError)) return false;
+  return isOutage(error) || error.status >= 500 || [408, 429].includes(error.status) || error.problem.retryable === true;
 }
 
 /**
@@ -77,11 +79,10 @@ export function isTransient(error) {
  * @param {{ method?: string, body?: unknown, headers?: Record<string, string>, patienceMs?: number }} options
  * @returns {Promise<any>}
  */
-export async function request(path, { body, headers, ...options } = {}) {
+export async function request(path, options = {}) {
   const startedAt = performance.now();
-  const content = body === undefined ? { headers } : { body: JSON.stringify(body), headers: { "content-type": "application/json", ...headers } };
   try {
-    const response = await ask(path, /** @type {any} */ ({ ...options, ...content }));
+    const response = await ask(path, /** @type {any} */ (options));
     setOnline(true);
     return response;
   } catch (error) {
@@ -115,7 +116,7 @@ export async function* readLines(path, silenceMs, connection = new AbortControll
       yield lines.filter(Boolean).map((line) => JSON.parse(line));
     }
   } catch (error) {
-    throw error instanceof Failed ? error : unreachable();
+    throw error instanceof RequestError ? error : unreachable();
   } finally {
     clearTimeout(silence);
     close();

@@ -38,7 +38,10 @@ export const copy = {
   store: "",
   /** @type {Map<string, Row>} */
   rows: new Map(),
-  /** @type {{ digest: string, items: Map<string, import("./store-api.js").CatalogItem>, scaleLabels?: import("../scan/store-labels.js").ScaleLabel[] }} */
+  /**
+   * @type {{ digest: string, items: Map<string, import("./store-api.js").CatalogItem>,
+   *   scaleLabels?: import("../scan/store-labels.js").ScaleLabel[] }}
+   */
   catalog: { digest: "", items: new Map() },
   /** `cursor` is the feed position of the rows below model version 8, and `seenAt` the last time at which the node responded. */
   status: { modelVersion: 0, clockOffsetMs: 0, seenAt: 0, snapshotAt: 0, cursor: "" },
@@ -268,9 +271,13 @@ export function absorb(id, { tally, ...lists }, seq) {
 /** Forgets the confirmed writes that the lists include. A stocktake has no ledger record, but it is only ever opened and then ended. */
 export function dropArrivedWrites() {
   /** @param {Records["stocktakes"]} written */
-  const isListed = (written) => copy.lists.stocktakes?.some(({ stocktakeId, status }) => stocktakeId === written.stocktakeId && (written.status === "OPEN" || status !== "OPEN"));
+  const isListed = (written) =>
+    copy.lists.stocktakes?.some(
+      ({ stocktakeId, status }) => stocktakeId === written.stocktakeId && (written.status === "OPEN" || status !== "OPEN"),
+    );
   /** @param {ConfirmedWrite} write */
-  const hasArrived = ({ seq, at, lists: { stocktakes = [] } }) => seq <= copy.position.seq && (stocktakes.every(isListed) || nodeTimeMs() - at > STOCKTAKE_LAG_MS);
+  const hasArrived = ({ seq, at, lists: { stocktakes = [] } }) =>
+    seq <= copy.position.seq && (stocktakes.every(isListed) || nodeTimeMs() - at > STOCKTAKE_LAG_MS);
   copy.confirmed = copy.confirmed.filter((write) => !hasArrived(write));
   changed("status");
 }

@@ -18,9 +18,13 @@ import { listOrdersToPick } from "./store-api.js";
 function outlineOf({ orderId, lines, refunds = [], payments = [] }, store) {
   const open = lines.filter(({ reserved }) => reserved > 0);
   return JSON.stringify([
-    open.map(({ storeId, itemId, reserved, picked = 0 }) => JSON.stringify([storeId, itemId, reserved, storeId === store ? picked : 0])).sort(),
+    open
+      .map(({ storeId, itemId, reserved, picked = 0 }) => JSON.stringify([storeId, itemId, reserved, storeId === store ? picked : 0]))
+      .sort(),
     // The cluster derives such an id for another payment's share of a refund, which may be that of this device's short pick.
-    refunds.filter((refund) => !refund.lines?.length && !refund.refundId.startsWith(`R-${orderId.slice(2)}-`)).map(({ refundId }) => refundId),
+    refunds
+      .filter((refund) => !refund.lines?.length && !refund.refundId.startsWith(`R-${orderId.slice(2)}-`))
+      .map(({ refundId }) => refundId),
     payments.filter(({ chargedBack }) => chargedBack).map(({ paymentId }) => paymentId),
   ]);
 }
@@ -29,7 +33,8 @@ function outlineOf({ orderId, lines, refunds = [], payments = [] }, store) {
  * Undefined below model version 8, where an order has no version.
  * @type {(order: Order, store: string) => Basis | undefined}
  */
-export const basisOf = (order, store) => (order.version === undefined ? undefined : { orderId: order.orderId, outline: outlineOf(order, store) });
+export const basisOf = (order, store) =>
+  order.version === undefined ? undefined : { orderId: order.orderId, outline: outlineOf(order, store) };
 
 /**
  * The batch with the order's current version, or as it is if the order has changed, so that the cluster refuses it.
@@ -39,5 +44,8 @@ export async function withCurrentVersion(body, { orderId, outline }, store) {
   // Only the list shows an order that spans stores as the picker saw it.
   const order = (await listOrdersToPick(store, Infinity)).items.find((listed) => listed.orderId === orderId);
   if (!order || outlineOf(order, store) !== outline) return body;
-  return { ...body, commands: body.commands.map((command) => (command.ifVersion === undefined ? command : { ...command, ifVersion: order.version })) };
+  return {
+    ...body,
+    commands: body.commands.map((command) => (command.ifVersion === undefined ? command : { ...command, ifVersion: order.version })),
+  };
 }

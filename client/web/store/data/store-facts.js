@@ -11,7 +11,8 @@ import { request } from "./store-connection.js";
 /**
  * @typedef {import("./store-outbox.js").Entry} Entry
  * @typedef {import("./store-write.js").Units} Units
- * @typedef {{ itemId: string, qty: number, duplicates: number }} Goods `duplicates` were booked by others since the device saw the document.
+ * @typedef {{ itemId: string, qty: number, duplicates: number }} Goods `duplicates` were booked by others since the device saw the
+ *   document.
  */
 
 /** Sending one of these again changes nothing, even without an idempotency key. */
@@ -31,7 +32,10 @@ const EVENTS = {
   async fulfilOrder({ orderId, lines }, { orders }) {
     const order = await findDocument(`/orders/${orderId}`);
     /** @param {Units} units */
-    const goods = (units) => ({ ...units, duplicates: (lineOf(order, units)?.confirmed ?? 0) - (lineOf(orders?.[0], units).confirmed - units.qty) });
+    const goods = (units) => ({
+      ...units,
+      duplicates: (lineOf(order, units)?.confirmed ?? 0) - (lineOf(orders?.[0], units).confirmed - units.qty),
+    });
     return { event: { type: "FULFILLMENT", orderId }, goods: lines.map(goods) };
   },
   // Colleagues may share a delivery or a block, so units that still fit it are no duplicates.
@@ -56,13 +60,23 @@ async function converted(command, eventId, { store, createdAt, effects = {} }) {
   const { event, goods } = await EVENTS[op](command, effects);
   const lines = goods.map(({ itemId, qty, duplicates }) => ({ itemId, qty: qty - Math.max(0, duplicates) })).filter(({ qty }) => qty > 0);
   return {
-    command: lines.length > 0 && { op: "storeEvent", storeId: store, eventId, occurredAt, reason, reference, ...event, ...(op === "fulfilOrder" ? { lines } : lines[0]) },
+    command: lines.length > 0 && {
+      op: "storeEvent",
+      storeId: store,
+      eventId,
+      occurredAt,
+      reason,
+      reference,
+      ...event,
+      ...(op === "fulfilOrder" ? { lines } : lines[0]),
+    },
     duplicated: goods.filter(({ duplicates }) => duplicates > 0).map(({ itemId }) => itemId),
   };
 }
 
 /** @type {(command: any) => boolean} */
-const movesGoods = ({ op, fromBlockId, occurredAt }) => op in EVENTS || op === "storeEvent" || op === "receive" || Boolean(fromBlockId && occurredAt);
+const movesGoods = ({ op, fromBlockId, occurredAt }) =>
+  op in EVENTS || op === "storeEvent" || op === "receive" || Boolean(fromBlockId && occurredAt);
 
 /** @type {(entry: Entry) => boolean} */
 export const hasFacts = ({ body }) => Boolean(body.atomic) && body.commands.some(movesGoods);
@@ -70,7 +84,8 @@ export const hasFacts = ({ body }) => Boolean(body.atomic) && body.commands.some
 /**
  * What to send in place of a refused write. The batch is not atomic, so no other command can hold the facts back. It is empty if all of
  * the goods are duplicates.
- * @type {(entry: Entry, refusal: import("./store-write.js").Refusal) => Promise<Pick<Entry, "body" | "entered" | "caveat" | "hasOwnIds" | "isByLine">>}
+ * @type {(entry: Entry, refusal: import("./store-write.js").Refusal) => Promise<Pick<Entry, "body" | "entered" | "caveat" | "hasOwnIds" |
+ *   "isByLine">>}
  */
 export async function asFacts(entry, { code, detail }) {
   /** @type {any[]} */
@@ -79,9 +94,19 @@ export async function asFacts(entry, { code, detail }) {
   // One read at a time, because a long delivery would take every connection.
   for (const [at, command] of entered.entries()) parts.push(await converted(command, `${entry.id}-${at}`, entry));
   const [commands, duplicated] = [parts.flatMap(({ command }) => command || []), parts.flatMap((part) => part.duplicated ?? [])];
-  const facts = { entered: entry.body, body: { commands }, hasOwnIds: entry.hasOwnIds || commands.every(({ op }) => REPEATABLE.includes(op)), isByLine: false };
-  if (entered.some(({ fromBlockId }) => fromBlockId)) return { ...facts, caveat: { code, detail: `shipped without its block: ${detail}`, isBooked: true } };
+  const facts = {
+    entered: entry.body,
+    body: { commands },
+    hasOwnIds: entry.hasOwnIds || commands.every(({ op }) => REPEATABLE.includes(op)),
+    isByLine: false,
+  };
+  if (entered.some(({ fromBlockId }) => fromBlockId))
+    return { ...facts, caveat: { code, detail: `shipped without its block: ${detail}`, isBooked: true } };
   if (duplicated.length === 0) return facts;
-  const caveat = { code: "reported_twice", detail: `units that somebody else had booked were not booked again: check ${duplicated.join(", ")}`, isBooked: true };
+  const caveat = {
+    code: "reported_twice",
+    detail: `units that somebody else had booked were not booked again: check ${duplicated.join(", ")}`,
+    isBooked: true,
+  };
   return { ...facts, caveat, body: { commands: commands.some(movesGoods) ? commands : [] } };
 }

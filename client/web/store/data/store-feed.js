@@ -1,7 +1,7 @@
 // @ts-check
 // Keeps the copy's rows current below model version 8, from a snapshot and then from the store's movements. `store-poll` starts it.
 
-import { Failed } from "../../../../node/src/dashboard/api.js";
+import { RequestError } from "../../shared/transport.js";
 import { forgetMovements, markGap, remember } from "./store-activity.js";
 import { readItem } from "./store-catalog.js";
 import { nodeTimeMs } from "./store-clock.js";
@@ -46,7 +46,7 @@ export async function followStore(onMovements, onSnapshot) {
         await nextTurn();
         continue;
       }
-      const status = error instanceof Failed ? error.status : 0;
+      const status = error instanceof RequestError ? error.status : 0;
       if (status === 401) return;
       if (isStreamed()) break;
       // The ledger was trimmed past the cursor, or the cluster was restored.
@@ -88,7 +88,11 @@ async function readSnapshot() {
 
 /** @type {(onMovements: (movements: Movement[]) => void, connection: AbortController) => Promise<void>} */
 async function readFeed(onMovements, connection) {
-  for await (const lines of readLines(`/feed?${new URLSearchParams({ storeId: copy.store, after: copy.status.cursor })}`, SILENCE_MS, connection)) {
+  for await (const lines of readLines(
+    `/feed?${new URLSearchParams({ storeId: copy.store, after: copy.status.cursor })}`,
+    SILENCE_MS,
+    connection,
+  )) {
     if (!isLeader()) setTimeout(() => connection.abort(TURN_OVER), TURN_MS);
     if (isStreamed()) throw new Error("the stream has taken over");
     /** @type {Movement[]} */
@@ -113,6 +117,8 @@ function apply({ seq, kind, itemId, onHand, available, reserved, committed = 0, 
   if (row && row.lastSeq >= seq) return true;
   if (!row || INCOMPLETE_KINDS.includes(kind) || preordered || row.preordered) return false;
   const sellable = row.retired ? row.sellable : row.sellable + available - row.available;
-  putRows([{ ...row, onHand, available, reserved, committed, blocked, sellable, oversold: available + row.backorderLimit < 0, lastSeq: seq }]);
+  putRows([
+    { ...row, onHand, available, reserved, committed, blocked, sellable, oversold: available + row.backorderLimit < 0, lastSeq: seq },
+  ]);
   return true;
 }

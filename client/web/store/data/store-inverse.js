@@ -44,17 +44,27 @@ const INVERSES = {
   },
   storeEvent({ storeId, eventId, lines }, { body }, { isPacked, effects }) {
     const order = isPacked && lines && !body.conflict && effects?.orders?.[0];
-    const repicks = order ? [repickCommand(order, lines.map((/** @type {Units} */ line) => ({ ...line, storeId })))] : [];
+    const repicks = order
+      ? [
+          repickCommand(
+            order,
+            lines.map((/** @type {Units} */ line) => ({ ...line, storeId })),
+          ),
+        ]
+      : [];
     return [fact("VOID", { storeId, voidsEventId: eventId, reason: REASON }), ...repicks];
   },
   block: ({ holdId, lines }) => [{ op: "releaseBlock", holdId, lines, reason: REASON }],
   count: (_, { seq }) => [{ op: "reverse", seq, reason: REASON, withdrawCount: true }],
-  pickOrder: (command) => [{ ...command, lines: command.lines.map((/** @type {any} */ line) => ({ ...line, qty: line.ifPicked, ifPicked: line.qty })) }],
+  pickOrder: (command) => [
+    { ...command, lines: command.lines.map((/** @type {any} */ line) => ({ ...line, qty: line.ifPicked, ifPicked: line.qty })) },
+  ],
   createSku: () => [],
 };
 
 /** @type {(write: Write) => boolean} */
-export const hasInverse = ({ body }) => body.commands?.every((/** @type {{ op: string, type?: string }} */ { op, type }) => op in INVERSES && type !== "SUBSTITUTION") ?? false;
+export const hasInverse = ({ body }) =>
+  body.commands?.every((/** @type {{ op: string, type?: string }} */ { op, type }) => op in INVERSES && type !== "SUBSTITUTION") ?? false;
 
 /** @type {(write: Write, response: any) => Write} */
 export function inverseOf(write, { outcomes }) {

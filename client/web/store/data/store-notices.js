@@ -45,8 +45,22 @@ export function noticesOf({ id, store, owner, staff, createdAt, summary, body, e
   /** @param {Finding} finding */
   function notice(finding) {
     const request = finding.index === undefined ? entered : body.commands[finding.index];
-    const { eventId = `${id}-${finding.index ?? "all"}`, itemId = items.length === 1 ? items[0] : undefined, orderId, transferId } = request;
-    const details = { change: summary, device: owner ?? undefined, staff, occurredAt: new Date(createdAt).toISOString(), itemId, orderId, transferId, request: JSON.stringify(request) };
+    const {
+      eventId = `${id}-${finding.index ?? "all"}`,
+      itemId = items.length === 1 ? items[0] : undefined,
+      orderId,
+      transferId,
+    } = request;
+    const details = {
+      change: summary,
+      device: owner ?? undefined,
+      staff,
+      occurredAt: new Date(createdAt).toISOString(),
+      itemId,
+      orderId,
+      transferId,
+      request: JSON.stringify(request),
+    };
     return { op: "notice", storeId: store, eventId, reason: reasonOf(finding), details };
   }
   return { path: "/batch", body: { commands: findings.map(notice) }, summary, hasOwnIds: true, isNotice: true };

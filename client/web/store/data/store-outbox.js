@@ -15,11 +15,12 @@ import { withCurrentVersion } from "./store-decision.js";
 import { asFacts, hasFacts } from "./store-facts.js";
 import { hasInverse, inverseOf } from "./store-inverse.js";
 import { findingsOf, isPhysical, noticesOf } from "./store-notices.js";
+import { appended, isSafeToSend, mayHaveApplied, nextRequest } from "./store-queue.js";
 import { staffName } from "./store-staff.js";
 import { readVersion } from "./store-status.js";
 import { load, update } from "./store-storage.js";
 import { isRelayed } from "./store-tabs.js";
-import { conflictText, randomId, refusalText, replacingBody } from "./store-write.js";
+import { conflictText, randomId, refusalText } from "./store-write.js";
 
 /**
  * `attempts` counts those that may have been applied, of which `sentBy` made the first at `sentAt`. An entry with `isUndone` is
@@ -38,11 +39,8 @@ import { conflictText, randomId, refusalText, replacingBody } from "./store-writ
 const TIMEOUT_MS = 15_000;
 /** The mean pause between attempts, which is jittered. */
 const RETRY_MS = 1000;
-/** By default the cluster remembers an idempotency key for a day. A later retry could apply the write twice. */
-const RETRY_WINDOW_MS = 23 * 3600 * 1000;
 /** The queue is stored as one value, which every change rewrites. */
 const MAX_ENTRIES = 5000;
-const MAX_TALLIES_PER_REQUEST = 500;
 const UNKNOWN = { code: "outcome_unknown", detail: "the device cannot tell whether this was booked: check the item's history" };
 
 /** @type {import("./store-api.js").Caller} */
@@ -63,7 +61,8 @@ let delay = "";
  * A device that is enrolled again continues its queue. Work that was entered with another key waits until the user adopts it.
  * @param {Entry} entry
  */
-const isOwn = (entry) => (entry.owner === caller.name || (entry.isFromDevice && isDevice())) && (caller.stores?.includes(entry.store) ?? true);
+const isOwn = (entry) =>
+  (entry.owner === caller.name || (entry.isFromDevice && isDevice())) && (caller.stores?.includes(entry.store) ?? true);
 
 /** This caller's writes that the cluster has not confirmed, oldest first. */
 export const waiting = () => [...stored, ...unstored].filter((entry) => !entry.refusal && isOwn(entry));
@@ -117,19 +116,22 @@ function publish() {
 export function enqueue(write) {
   const id = randomId();
   /** @type {Entry} */
-  const entry = { ...write, id, store: copy.store, owner: caller.name, staff: staffName() || undefined, isFromDevice: isDevice(), createdAt: nodeTimeMs(), attempts: 0 };
-  /** @param {Entry[]} entries */
-  function append(entries) {
-    const last = entries.at(-1);
-    const isReplaced = write.slot && last?.slot === write.slot && last.attempts === 0 && !last.refusal && isOwn(last);
-    return isReplaced ? [...entries.slice(0, -1), { ...entry, body: replacingBody(last, write) }] : [...entries, entry];
-  }
+  const entry = {
+    ...write,
+    id,
+    store: copy.store,
+    owner: caller.name,
+    staff: staffName() || undefined,
+    isFromDevice: isDevice(),
+    createdAt: nodeTimeMs(),
+    attempts: 0,
+  };
   async function keep() {
     if (stored.length >= MAX_ENTRIES) throw new Error(text.queueFull({ count: MAX_ENTRIES }));
     unstored.push(entry);
     redraw();
     try {
-      await change(append);
+      await change((entries) => appended(entries, entry, isOwn));
     } catch {
       unstored = unstored.filter((other) => other !== entry);
       redraw();
@@ -169,7 +171,16 @@ const undoId = (id) => `${id}-undo`;
 export const undoOutcome = (id) => new Promise((resolve) => listeners.set(undoId(id), resolve));
 
 /** @type {(entry: Entry, id: string, write: Write) => Entry} */
-const successor = ({ store, owner, staff, isFromDevice }, id, write) => ({ ...write, id, store, owner, staff, isFromDevice, createdAt: nodeTimeMs(), attempts: 0 });
+const successor = ({ store, owner, staff, isFromDevice }, id, write) => ({
+  ...write,
+  id,
+  store,
+  owner,
+  staff,
+  isFromDevice,
+  createdAt: nodeTimeMs(),
+  attempts: 0,
+});
 
 /** A page that is about to unload waits for this. An attempt whose result is not stored counts as one that may have been applied. */
 export const attemptInFlight = () => attempt;
@@ -194,17 +205,6 @@ async function sendAll() {
 }
 
 /**
- * The oldest write, and if that is a tally, the tallies of its stocktake that follow it.
- * @param {Entry[]} entries
- */
-function nextRequest(entries) {
-  const own = entries.filter((entry) => !entry.refusal && isOwn(entry));
-  if (!own[0]?.effects?.tally) return own.slice(0, 1);
-  const end = own.findIndex((entry, at) => at === MAX_TALLIES_PER_REQUEST || entry.path !== own[0].path || entry.staff !== own[0].staff);
-  return end < 0 ? own : own.slice(0, end);
-}
-
-/**
  * Brings the `ifVersion` of a write up to date. A retry must repeat the body of its first attempt.
  * @param {Entry} entry
  */
@@ -219,21 +219,22 @@ async function updateVersion({ id, body, basis, store, attempts }) {
 async function sendOldest() {
   // The cluster may have been upgraded while the write waited.
   await readVersion();
-  const [expected] = nextRequest(stored);
+  const [expected] = nextRequest(stored, isOwn);
   if (expected) await updateVersion(expected);
   /** @type {Entry[]} As they were before this attempt. */
   let group = [];
   await change((entries) => {
-    group = nextRequest(entries);
+    group = nextRequest(entries, isOwn);
     // Another tab has moved the queue on, to a write whose version is yet to be updated.
     if (group[0]?.basis && group[0].id !== expected?.id) group = [];
     const first = { sentAt: nodeTimeMs(), sentBy: caller.name };
-    return entries.map((entry) => (group.includes(entry) ? { ...entry, ...(entry.attempts === 0 ? first : {}), attempts: entry.attempts + 1 } : entry));
+    return entries.map((entry) =>
+      group.includes(entry) ? { ...entry, ...(entry.attempts === 0 ? first : {}), attempts: entry.attempts + 1 } : entry,
+    );
   });
   const [head] = group;
   if (!head) return true;
-  const isKeyKnown = head.sentBy === caller.name && nodeTimeMs() - (head.sentAt ?? 0) < RETRY_WINDOW_MS;
-  if (head.attempts > 0 && !head.hasOwnIds && !isKeyKnown) return refuse([head], [UNKNOWN]);
+  if (!isSafeToSend(head, caller.name, nodeTimeMs())) return refuse([head], [UNKNOWN]);
   let response;
   try {
     response = await request(head.path, { method: "POST", patienceMs: TIMEOUT_MS, ...contentOf(group) });
@@ -246,9 +247,13 @@ async function sendOldest() {
   if (transient) return postpone(head, errorText(transient));
   if (failures.length > 0 && failures.length === response.outcomes.length) return refuse(group, failures);
   // The stored copy takes over the effects before the outbox drops them. Otherwise a reload in between would show the work as not done.
-  absorbEffects(stored.filter((entry) => group.some(({ id }) => id === entry.id)), response);
+  absorbEffects(
+    stored.filter((entry) => group.some(({ id }) => id === entry.id)),
+    response,
+  );
   await flush();
-  const conflict = failures.length > 0 ? text.partlySaved({ why: refusalText(failures, head) }) : findings[0] && conflictText(findings[0], head);
+  const conflict =
+    failures.length > 0 ? text.partlySaved({ why: refusalText(failures, head) }) : findings[0] && conflictText(findings[0], head);
   return settle(group, { state: "saved", response, conflict, inverse: hasInverse(head) ? inverseOf(head, response) : undefined }, findings);
 }
 
@@ -270,11 +275,18 @@ function absorbEffects(entries, { outcomes = [] }) {
   for (const { id, store, effects } of entries) if (store === copy.store && effects) absorb(id, effects, lastSeq);
 }
 
-/** @type {(group: Entry[], error: import("../../../../node/src/dashboard/api.js").Failed & { problem?: import("./store-write.js").Refusal }) => Promise<boolean>} */
+/**
+ * @param {Entry[]} group
+ * @param {Error & { code: string, status: number, problem?: import("./store-write.js").Refusal }} error
+ * @returns {Promise<boolean>}
+ */
 async function fail(group, error) {
   if (error.status === 401 || isTransient(error)) {
-    const mayHaveApplied = ["unreachable", "unreadable", "outcome_unknown"].includes(error.code) || (error.status >= 500 && error.status !== 503);
-    if (!mayHaveApplied) await changeEach(group.map(({ id }) => id), (entry) => ({ ...entry, attempts: entry.attempts - 1 }));
+    if (!mayHaveApplied(error))
+      await changeEach(
+        group.map(({ id }) => id),
+        (entry) => ({ ...entry, attempts: entry.attempts - 1 }),
+      );
     return postpone(group[0], isOutage(error) ? "" : errorText(error));
   }
   const [head] = group;
@@ -295,14 +307,16 @@ async function fail(group, error) {
 /** @type {(head: Entry, reason: string) => Promise<boolean>} */
 async function postpone({ id, isNotice }, reason) {
   // A notice for which the centre has no space must not hold up the store's work.
-  if (isNotice && reason) await change((entries) => [...entries.filter((entry) => entry.id !== id), ...entries.filter((entry) => entry.id === id)]);
+  if (isNotice && reason)
+    await change((entries) => [...entries.filter((entry) => entry.id !== id), ...entries.filter((entry) => entry.id === id)]);
   delay = reason;
   document.dispatchEvent(new CustomEvent("store-delayed"));
   return false;
 }
 
 /** @type {(entries: Entry[], failures: Finding[]) => Promise<boolean>} */
-const refuse = (entries, failures) => settle(entries, { state: "refused", message: refusalText(failures, entries[0]) }, [{ ...failures[0], index: undefined }]);
+const refuse = (entries, failures) =>
+  settle(entries, { state: "refused", message: refusalText(failures, entries[0]) }, [{ ...failures[0], index: undefined }]);
 
 /**
  * What takes the place of a write in the queue once its outcome is known.
@@ -322,11 +336,14 @@ async function settle(entries, outcome, findings) {
   delay = "";
   /** @type {Entry[]} Those that no other tab has settled or converted. */
   const settled = [];
-  await changeEach(entries.map(({ id }) => id), (entry) => {
-    if (entry.refusal || (entry.entered && !entries[0].entered)) return entry;
-    settled.push(entry);
-    return remainsOf(entry, outcome, findings);
-  });
+  await changeEach(
+    entries.map(({ id }) => id),
+    (entry) => {
+      if (entry.refusal || (entry.entered && !entries[0].entered)) return entry;
+      settled.push(entry);
+      return remainsOf(entry, outcome, findings);
+    },
+  );
   announce(settled, outcome);
   otherTabs.postMessage({ entries: settled, outcome });
   return true;

@@ -3,7 +3,17 @@
 
 import { list, listOrdersToPick } from "./store-api.js";
 import { isOnline, sleep } from "./store-connection.js";
-import { announceChange, changed, copy, forgetPosition, hasShopFloorFeatures, isStreamed, pruneDetails, putList, refreshScreen } from "./store-copy.js";
+import {
+  announceChange,
+  changed,
+  copy,
+  forgetPosition,
+  hasShopFloorFeatures,
+  isStreamed,
+  pruneDetails,
+  putList,
+  refreshScreen,
+} from "./store-copy.js";
 import { followStore } from "./store-feed.js";
 
 /**
@@ -26,7 +36,8 @@ const READS = {
   orders: (storeId) => listOrdersToPick(storeId, MAX_RECORDS),
   transfers: (toStoreId) => list("/transfers", "transfers", { toStoreId, status: "SHIPPED", withReference: "true" }, MAX_RECORDS),
   blocks: (storeId) => list("/holds", "holds", { storeId, kind: "BLOCK" }, MAX_RECORDS),
-  stocktakes: async (storeId) => (hasShopFloorFeatures() ? list("/stocktakes", "stocktakes", { storeId }, MAX_RECORDS) : { items: [], hasMore: false }),
+  stocktakes: async (storeId) =>
+    hasShopFloorFeatures() ? list("/stocktakes", "stocktakes", { storeId }, MAX_RECORDS) : { items: [], hasMore: false },
 };
 const LIST_NAMES = /** @type {ListName[]} */ (Object.keys(READS));
 

@@ -11,7 +11,10 @@ import { waiting } from "./store-outbox.js";
  * @returns {import("./store-copy.js").Records[Name][]}
  */
 function current(name) {
-  return listed(name, waiting().flatMap(({ store, effects }) => (store === copy.store && effects) || []));
+  return listed(
+    name,
+    waiting().flatMap(({ store, effects }) => (store === copy.store && effects) || []),
+  );
 }
 
 export const orders = () => current("orders").filter((order) => openLines(order, copy.store).length > 0);

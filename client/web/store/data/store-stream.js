@@ -1,7 +1,7 @@
 // @ts-check
 // The connection that loads the copy and then follows its changes, from model version 8 on. `store-changes` applies what arrives.
 
-import { Failed } from "../../../../node/src/dashboard/api.js";
+import { RequestError } from "../../shared/transport.js";
 import { forgetMovements } from "./store-activity.js";
 import { applyChanges, loadProgress } from "./store-changes.js";
 import { agreesWithClock, sampleClock } from "./store-clock.js";
@@ -46,7 +46,7 @@ export async function followStream(onProgress) {
       if (!isLeader()) break;
     }
   } catch (error) {
-    if (!(error instanceof Failed)) throw error;
+    if (!(error instanceof RequestError)) throw error;
     if (error.code === "model_version") recheckVersion();
     else if (NOT_RESUMABLE.includes(error.status) && copy.position.resume) {
       forgetPosition();
@@ -90,8 +90,8 @@ async function readStream(onProgress) {
 
 /** @type {(line: any) => StoreChanges} */
 function checked(line) {
-  if (line.error) throw new Failed(line.error.detail ?? line.error.title, line.error.code, line.error.status);
-  if (!line.resume) throw new Failed("This node is of an older release.", "model_version", 0);
+  if (line.error) throw new RequestError(line.error.status, { code: line.error.code, detail: line.error.detail ?? line.error.title });
+  if (!line.resume) throw new RequestError(0, { code: "model_version", detail: "This node is of an older release." });
   return line;
 }
 

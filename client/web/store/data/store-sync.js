@@ -1,8 +1,8 @@
 // @ts-check
 // Keeps the copy current for as long as the page is open: through `store-stream` from model version 8 on, and `store-poll` below it.
 
-import { Failed } from "../../../../node/src/dashboard/api.js";
 import { errorText } from "../../shared/errors.js";
+import { RequestError } from "../../shared/transport.js";
 import { Backoff, connectionChange, isOnline, isOutage, setOnline, sleep } from "./store-connection.js";
 import { isStreamed } from "./store-copy.js";
 import { POLL_MS, poll, pollList } from "./store-poll.js";
@@ -51,7 +51,7 @@ export async function startSync() {
       }
     } catch (error) {
       for (const { reject } of waiters.splice(0)) reject(error);
-      if (error instanceof Failed && error.status === 401) return;
+      if (error instanceof RequestError && error.status === 401) return;
       setSyncState({ isLive: syncState.isLive && !isStreamed(), failure: isOutage(error) ? "" : errorText(/** @type {Error} */ (error)) });
       await backoff.wait();
     }

@@ -9,7 +9,8 @@ import { blocks } from "./store-records.js";
 /** @type {(onHand: number, item: string, command: any, effects?: import("./store-copy.js").Effects) => number} */
 function afterCommand(onHand, item, command, effects) {
   const { op, type, transferId, lines = [command] } = command;
-  if (op === "receiveTransfer") return effects?.transfers?.some((line) => line.transferId === transferId && line.itemId === item) ? onHand + command.qty : onHand;
+  if (op === "receiveTransfer")
+    return effects?.transfers?.some((line) => line.transferId === transferId && line.itemId === item) ? onHand + command.qty : onHand;
   const units = lines.find((/** @type {{ itemId?: string }} */ line) => line.itemId === item);
   if (!units) return onHand;
   if (op === "count" || type === "COUNT") return units.counted;
@@ -31,7 +32,8 @@ export function onHandWithUnsent(item) {
 /** @param {string} item */
 export function blockedWithUnsent(item) {
   /** @param {import("./store-api.js").Block[]} all */
-  const unitsIn = (all) => all.flatMap((block) => openLines(block, copy.store)).reduce((sum, line) => sum + (line.itemId === item ? line.reserved : 0), 0);
+  const unitsIn = (all) =>
+    all.flatMap((block) => openLines(block, copy.store)).reduce((sum, line) => sum + (line.itemId === item ? line.reserved : 0), 0);
   // Without the stream, the list may be older than the row.
   const unlisted = isStreamed() ? 0 : (copy.rows.get(item)?.blocked ?? 0) - unitsIn(listed("blocks"));
   return Math.max(0, unitsIn(blocks()) + unlisted);

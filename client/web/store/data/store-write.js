@@ -2,6 +2,7 @@
 // What a write consists of, and how its refusal is worded. Tasks build writes, and `store-outbox` sends them.
 
 import { errorText } from "../../shared/errors.js";
+import { newUuid, randomHex } from "../../shared/ids.js";
 import { text } from "../messages/messages-outbox.js";
 import { nameOf } from "./store-catalog.js";
 import { now } from "./store-clock.js";
@@ -26,7 +27,10 @@ import { copy, hasShopFloorFeatures } from "./store-copy.js";
  */
 
 /** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
-/** @typedef {{ code: string, detail: string, retryable?: boolean, index?: number, tallyId?: string, lines?: { itemId: string }[], failures?: Refusal[] }} Refusal */
+/**
+ * @typedef {{ code: string, detail: string, retryable?: boolean, index?: number, tallyId?: string, lines?: { itemId: string }[],
+ *   failures?: Refusal[] }} Refusal
+ */
 
 export const CHANGED = text.changed();
 /** @type {Record<string, string>} */
@@ -52,26 +56,26 @@ const REFUSALS = {
   stocktake_limit: text.stocktakeLimit(),
 };
 
-/** @param {number} bytes */
-export const randomHex = (bytes) => Array.from(crypto.getRandomValues(new Uint8Array(bytes)), (byte) => byte.toString(16).padStart(2, "0")).join("");
-
 export const randomId = () => `store-${randomHex(16)}`;
 
 /**
- * An id with a UUIDv7, which spares the cluster a look-up in its archive. `crypto.randomUUID` makes none, and needs TLS.
+ * An id with a UUIDv7, which spares the cluster a look-up in its archive.
  * @param {"H" | "T" | "ST"} prefix
  */
-export function recordId(prefix) {
-  const [time, random] = [Date.parse(now()).toString(16).padStart(12, "0"), randomHex(9)];
-  return `${prefix}-${time.slice(0, 8)}-${time.slice(8)}-7${random.slice(0, 3)}-8${random.slice(3, 6)}-${random.slice(6)}`;
-}
+export const recordId = (prefix) => `${prefix}-${newUuid(Date.parse(now()))}`;
 
 /**
  * Changes of stock are atomic batches, even of one command, because only a batch's response has the `seq` that an undo needs.
  * An atomic batch takes no store event.
  * @param {(object | false | null | undefined)[]} commands
  */
-export const batch = (...commands) => ({ path: "/batch", body: { atomic: !commands.some((command) => command && "op" in command && command.op === "storeEvent"), commands: commands.filter(Boolean) } });
+export const batch = (...commands) => ({
+  path: "/batch",
+  body: {
+    atomic: !commands.some((command) => command && "op" in command && command.op === "storeEvent"),
+    commands: commands.filter(Boolean),
+  },
+});
 
 /**
  * The members of a command that make the cluster refuse it if its record has changed. An older cluster gets none.
@@ -86,7 +90,14 @@ export const dated = () => (hasShopFloorFeatures() ? { occurredAt: now() } : {})
  * A store event of this moment, for a batch from model version 8 on.
  * @type {(type: string, members: object) => object}
  */
-export const fact = (type, members) => ({ op: "storeEvent", storeId: copy.store, eventId: randomId(), occurredAt: now(), type, ...members });
+export const fact = (type, members) => ({
+  op: "storeEvent",
+  storeId: copy.store,
+  eventId: randomId(),
+  occurredAt: now(),
+  type,
+  ...members,
+});
 
 /**
  * The body of a write that replaces an unsent one in its slot. The cluster never sees the earlier pick, so its conditions carry over.
@@ -108,7 +119,8 @@ export function refusalText(failures, { body, refusals, isByLine, items = [] }) 
   const [cause] = failures;
   if (cause.code === "stock_blocked") return takesBlockedUnits(cause.lines?.map((line) => line.itemId) ?? []);
   const names = isByLine ? failures.flatMap(({ index }) => (index === undefined ? [] : nameOf(items[index]))) : [];
-  const lines = names.length > 0 ? [text.concerns({ names: names.join("; ") }), body.atomic && names.length < items.length && text.otherLines()] : [];
+  const lines =
+    names.length > 0 ? [text.concerns({ names: names.join("; ") }), body.atomic && names.length < items.length && text.otherLines()] : [];
   return [{ ...REFUSALS, ...refusals }[cause.code] ?? errorText(cause), ...lines].filter(Boolean).join(" ");
 }
 

@@ -32,9 +32,21 @@ export const text = messages({
     es: "No se contó {name}: el inventario ya terminó.",
     pt: "Não foi possível contar {name}: o inventário já terminou.",
   },
-  notWeighed: { en: "{name} was not counted: its weight is missing.", es: "No se contó {name}: falta el peso.", pt: "Não foi possível contar {name}: falta o peso." },
-  isKit: { en: "{name} is a kit. Scan its parts.", es: "{name} es un kit. Escanee sus componentes.", pt: "{name} é um kit. Escaneie os componentes." },
-  outOfScope: { en: "{name} is not part of this stocktake.", es: "{name} no forma parte de este inventario.", pt: "{name} não faz parte deste inventário." },
+  notWeighed: {
+    en: "{name} was not counted: its weight is missing.",
+    es: "No se contó {name}: falta el peso.",
+    pt: "Não foi possível contar {name}: falta o peso.",
+  },
+  isKit: {
+    en: "{name} is a kit. Scan its parts.",
+    es: "{name} es un kit. Escanee sus componentes.",
+    pt: "{name} é um kit. Escaneie os componentes.",
+  },
+  outOfScope: {
+    en: "{name} is not part of this stocktake.",
+    es: "{name} no forma parte de este inventario.",
+    pt: "{name} não faz parte deste inventário.",
+  },
   beingCounted: { en: "Item being counted", es: "Artículo que se está contando", pt: "Item em contagem" },
   alreadyCounted: {
     en: "Already counted: {earlier}. Together {total}.",
@@ -98,16 +110,33 @@ export const text = messages({
   removed: { en: "Removed {tally} of {name}.", es: "Se quitó el conteo de {name}: {tally}.", pt: "Contagem de {name} removida: {tally}." },
   incomplete: { en: "May be incomplete", es: "Puede estar incompleto", pt: "Pode estar incompleto" },
   large: { en: "Large difference", es: "Diferencia grande", pt: "Diferença grande" },
-  moved: { en: "{amount} moved while counting", es: "Movimiento de {amount} durante el conteo", pt: "Movimento de {amount} durante a contagem" },
+  moved: {
+    en: "{amount} moved while counting",
+    es: "Movimiento de {amount} durante el conteo",
+    pt: "Movimento de {amount} durante a contagem",
+  },
   superseded: { en: "Counted again since", es: "Se volvió a contar después", pt: "Recontado depois" },
   failed: { en: "Not booked: count it again", es: "Sin contabilizar: cuéntelo de nuevo", pt: "Não lançado: conte de novo" },
   held: { en: "Late: not posted yet", es: "Tardío: sin contabilizar", pt: "Atrasado: ainda não lançado" },
   heldItems: {
-    en: { one: "{count} item has late tallies, which wait for a supervisor.", other: "{count} items have late tallies, which wait for a supervisor." },
-    es: { one: "{count} artículo tiene conteos tardíos, que esperan a un supervisor.", other: "{count} artículos tienen conteos tardíos, que esperan a un supervisor." },
-    pt: { one: "{count} item tem contagens atrasadas, que aguardam um supervisor.", other: "{count} itens têm contagens atrasadas, que aguardam um supervisor." },
+    en: {
+      one: "{count} item has late tallies, which wait for a supervisor.",
+      other: "{count} items have late tallies, which wait for a supervisor.",
+    },
+    es: {
+      one: "{count} artículo tiene conteos tardíos, que esperan a un supervisor.",
+      other: "{count} artículos tienen conteos tardíos, que esperan a un supervisor.",
+    },
+    pt: {
+      one: "{count} item tem contagens atrasadas, que aguardam um supervisor.",
+      other: "{count} itens têm contagens atrasadas, que aguardam um supervisor.",
+    },
   },
-  line: { en: "Counted {counted} · records {expected}", es: "Contado {counted} · sistema {expected}", pt: "Contado {counted} · sistema {expected}" },
+  line: {
+    en: "Counted {counted} · records {expected}",
+    es: "Contado {counted} · sistema {expected}",
+    pt: "Contado {counted} · sistema {expected}",
+  },
   notFound: { en: "Not found", es: "No encontrado", pt: "Não encontrado" },
   notFoundHint: {
     en: "An ended stocktake is kept for seven days.",
@@ -121,9 +150,18 @@ export const text = messages({
     pt: "Continue a contagem e escaneie o primeiro item.",
   },
   totals: {
-    en: { one: "{counted}, of which {count} differs from the records.", other: "{counted}, of which {count} differ from the records. The largest differences come first." },
-    es: { one: "{counted}; {count} difiere del sistema.", other: "{counted}; {count} difieren del sistema. Las mayores diferencias aparecen primero." },
-    pt: { one: "{counted}; {count} difere do sistema.", other: "{counted}; {count} diferem do sistema. As maiores diferenças aparecem primeiro." },
+    en: {
+      one: "{counted}, of which {count} differs from the records.",
+      other: "{counted}, of which {count} differ from the records. The largest differences come first.",
+    },
+    es: {
+      one: "{counted}; {count} difiere del sistema.",
+      other: "{counted}; {count} difieren del sistema. Las mayores diferencias aparecen primero.",
+    },
+    pt: {
+      one: "{counted}; {count} difere do sistema.",
+      other: "{counted}; {count} diferem do sistema. As maiores diferenças aparecem primeiro.",
+    },
   },
   offline: {
     en: "Without a connection, tallies from other phones may be missing. Do not count an item again because it looks short: tallies add up.",

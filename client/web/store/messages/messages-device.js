@@ -82,7 +82,11 @@ export const text = messages({
     es: "Eso no es un código de registro. Debe empezar con hfe_.",
     pt: "Isso não é um código de cadastro. Ele começa com hfe_.",
   },
-  scanCode: { en: "Scan the QR code, or paste its link", es: "Escanee el código QR o pegue su enlace", pt: "Escaneie o código QR ou cole o link" },
+  scanCode: {
+    en: "Scan the QR code, or paste its link",
+    es: "Escanee el código QR o pegue su enlace",
+    pt: "Escaneie o código QR ou cole o link",
+  },
   enrol: { en: "Enrol", es: "Registrar", pt: "Cadastrar" },
   enrolTitle: { en: "Enrol this device", es: "Registrar este dispositivo", pt: "Cadastrar este dispositivo" },
   askForCode: {

@@ -20,7 +20,11 @@ export const text = messages({
     es: "Cuente ahora e incluya las unidades {kinds} que sigan en la tienda.",
     pt: "Conte agora e inclua as unidades {kinds} que ainda estão na loja.",
   },
-  setAsideKinds: { en: "held, committed and blocked", es: "reservadas, comprometidas y bloqueadas", pt: "reservadas, comprometidas e bloqueadas" },
+  setAsideKinds: {
+    en: "held, committed and blocked",
+    es: "reservadas, comprometidas y bloqueadas",
+    pt: "reservadas, comprometidas e bloqueadas",
+  },
   recordsSetAside: {
     en: "The records have {units} of that kind.",
     es: "El sistema tiene {units} en esa situación.",

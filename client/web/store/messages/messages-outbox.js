@@ -110,7 +110,11 @@ export const text = messages({
     pt: "Recusado e, por isso, não desfeito: {summary}. {why}",
   },
   notUndone: { en: "Not undone: {summary}. {why}", es: "No se deshizo: {summary}. {why}", pt: "Não foi desfeito: {summary}. {why}" },
-  undoInHistory: { en: "Undo it in the item's history.", es: "Deshágalo en el historial del artículo.", pt: "Desfaça no histórico do item." },
+  undoInHistory: {
+    en: "Undo it in the item's history.",
+    es: "Deshágalo en el historial del artículo.",
+    pt: "Desfaça no histórico do item.",
+  },
   maybeSaved: {
     en: "This may have been saved already. Check the item's history afterwards.",
     es: "Puede que esto ya se haya guardado. Revise después el historial del artículo.",
@@ -158,9 +162,18 @@ export const text = messages({
   },
   adopt: { en: "Send them with this key", es: "Enviarlos con esta clave", pt: "Enviar com esta chave" },
   otherStore: {
-    en: { one: "This device also holds {count} change for another store.", other: "This device also holds {count} changes for another store." },
-    es: { one: "Este dispositivo también tiene {count} cambio de otra tienda.", other: "Este dispositivo también tiene {count} cambios de otra tienda." },
-    pt: { one: "Este dispositivo também tem {count} alteração de outra loja.", other: "Este dispositivo também tem {count} alterações de outra loja." },
+    en: {
+      one: "This device also holds {count} change for another store.",
+      other: "This device also holds {count} changes for another store.",
+    },
+    es: {
+      one: "Este dispositivo también tiene {count} cambio de otra tienda.",
+      other: "Este dispositivo también tiene {count} cambios de otra tienda.",
+    },
+    pt: {
+      one: "Este dispositivo também tem {count} alteração de outra loja.",
+      other: "Este dispositivo também tem {count} alterações de outra loja.",
+    },
   },
   noticeOf: { en: "Notice to head office: {summary}", es: "Aviso a la central: {summary}", pt: "Aviso à central: {summary}" },
   conflicts: { en: "Saved with a conflict", es: "Guardados con un conflicto", pt: "Salvas com conflito" },

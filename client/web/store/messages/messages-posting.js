@@ -20,11 +20,21 @@ export const text = messages({
     es: "Este teléfono tiene cambios sin enviar. Reintente cuando se hayan enviado.",
     pt: "Este celular tem alterações não enviadas. Tente de novo após o envio.",
   },
-  needsConnection: { en: "Posting needs a connection.", es: "Para contabilizar se necesita conexión.", pt: "É preciso ter conexão para lançar." },
+  needsConnection: {
+    en: "Posting needs a connection.",
+    es: "Para contabilizar se necesita conexión.",
+    pt: "É preciso ter conexão para lançar.",
+  },
   unfinished: {
-    en: { one: "{names} has not finished, and may have tallies that are not sent yet.", other: "{names} have not finished, and may have tallies that are not sent yet." },
+    en: {
+      one: "{names} has not finished, and may have tallies that are not sent yet.",
+      other: "{names} have not finished, and may have tallies that are not sent yet.",
+    },
     es: { one: "{names} no terminó y puede tener conteos sin enviar.", other: "{names} no terminaron y pueden tener conteos sin enviar." },
-    pt: { one: "{names} não terminou e pode ter contagens não enviadas.", other: "{names} não terminaram e podem ter contagens não enviadas." },
+    pt: {
+      one: "{names} não terminou e pode ter contagens não enviadas.",
+      other: "{names} não terminaram e podem ter contagens não enviadas.",
+    },
   },
   notWaiting: { en: "This posts without waiting.", es: "Esto contabiliza sin esperar.", pt: "Isto lança sem esperar." },
   lateKept: {
@@ -39,9 +49,18 @@ export const text = messages({
   },
   noChange: { en: "This changes no stock.", es: "Esto no cambia el stock.", pt: "Isto não altera o estoque." },
   corrects: {
-    en: { one: "This corrects {count} item: it adds {added} and removes {removed}.", other: "This corrects {count} items: it adds {added} and removes {removed}." },
-    es: { one: "Esto corrige {count} artículo: suma {added} y resta {removed}.", other: "Esto corrige {count} artículos: suma {added} y resta {removed}." },
-    pt: { one: "Isto corrige {count} item: soma {added} e retira {removed}.", other: "Isto corrige {count} itens: soma {added} e retira {removed}." },
+    en: {
+      one: "This corrects {count} item: it adds {added} and removes {removed}.",
+      other: "This corrects {count} items: it adds {added} and removes {removed}.",
+    },
+    es: {
+      one: "Esto corrige {count} artículo: suma {added} y resta {removed}.",
+      other: "Esto corrige {count} artículos: suma {added} y resta {removed}.",
+    },
+    pt: {
+      one: "Isto corrige {count} item: soma {added} e retira {removed}.",
+      other: "Isto corrige {count} itens: soma {added} e retira {removed}.",
+    },
   },
   largeList: { en: "Large corrections", es: "Correcciones grandes", pt: "Correções grandes" },
   moreLarge: {
@@ -55,9 +74,18 @@ export const text = messages({
     pt: { one: "Isto faz {count} correção grande.", other: "Isto faz {count} correções grandes." },
   },
   superseded: {
-    en: { one: "{count} item is superseded by a later count, which stands: {names}", other: "{count} items are superseded by a later count, which stands: {names}" },
-    es: { one: "{count} artículo tiene un conteo posterior, que prevalece: {names}", other: "{count} artículos tienen un conteo posterior, que prevalece: {names}" },
-    pt: { one: "{count} item tem uma contagem posterior, que prevalece: {names}", other: "{count} itens têm uma contagem posterior, que prevalece: {names}" },
+    en: {
+      one: "{count} item is superseded by a later count, which stands: {names}",
+      other: "{count} items are superseded by a later count, which stands: {names}",
+    },
+    es: {
+      one: "{count} artículo tiene un conteo posterior, que prevalece: {names}",
+      other: "{count} artículos tienen un conteo posterior, que prevalece: {names}",
+    },
+    pt: {
+      one: "{count} item tem uma contagem posterior, que prevalece: {names}",
+      other: "{count} itens têm uma contagem posterior, que prevalece: {names}",
+    },
   },
   alsoOpen: {
     en: "Also open in this store: {names}. Tallies of different stocktakes do not add up: an item's later count stands.",
@@ -74,11 +102,24 @@ export const text = messages({
     es: "Poner en 0 todos los artículos sin contar de toda la tienda",
     pt: "Zerar todos os itens não contados da loja inteira",
   },
-  readingUncounted: { en: "Working out what that would remove…", es: "Calculando cuánto se restaría…", pt: "Calculando quanto seria retirado…" },
+  readingUncounted: {
+    en: "Working out what that would remove…",
+    es: "Calculando cuánto se restaría…",
+    pt: "Calculando quanto seria retirado…",
+  },
   empties: {
-    en: { one: "This removes {removed} of {count} item that nobody counted.", other: "This removes {removed} of {count} items that nobody counted." },
-    es: { one: "Esto resta {removed} de {count} artículo que nadie contó.", other: "Esto resta {removed} de {count} artículos que nadie contó." },
-    pt: { one: "Isto retira {removed} de {count} item que ninguém contou.", other: "Isto retira {removed} de {count} itens que ninguém contou." },
+    en: {
+      one: "This removes {removed} of {count} item that nobody counted.",
+      other: "This removes {removed} of {count} items that nobody counted.",
+    },
+    es: {
+      one: "Esto resta {removed} de {count} artículo que nadie contó.",
+      other: "Esto resta {removed} de {count} artículos que nadie contó.",
+    },
+    pt: {
+      one: "Isto retira {removed} de {count} item que ninguém contou.",
+      other: "Isto retira {removed} de {count} itens que ninguém contou.",
+    },
   },
   mostUncounted: {
     en: "Most items were not counted, and a stocktake's name does not limit it to an aisle. Items to be emptied: {count}.",

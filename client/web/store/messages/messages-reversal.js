@@ -37,7 +37,10 @@ export const text = messages({
       one: "{units} is no longer blocked. Undo any write-off or shipment of it first.",
       other: "{units} are no longer blocked. Undo any write-off or shipment of them first.",
     },
-    es: { one: "{units} ya no tiene bloqueo. Primero deshaga su baja o envío.", other: "{units} ya no tienen bloqueo. Primero deshaga su baja o envío." },
+    es: {
+      one: "{units} ya no tiene bloqueo. Primero deshaga su baja o envío.",
+      other: "{units} ya no tienen bloqueo. Primero deshaga su baja o envío.",
+    },
     pt: {
       one: "{units} não está mais em bloqueio. Desfaça primeiro a baixa ou remessa.",
       other: "{units} não estão mais em bloqueio. Desfaça primeiro a baixa ou remessa.",
@@ -53,5 +56,9 @@ export const text = messages({
     es: "El faltante de {missing} también se volverá a esperar, en una línea aparte.",
     pt: "A falta de {missing} também voltará a ser esperada, em uma linha separada.",
   },
-  undid: { en: "undid “{description}” for {name}", es: "se deshizo “{description}” de {name}", pt: "“{description}” de {name} foi desfeito" },
+  undid: {
+    en: "undid “{description}” for {name}",
+    es: "se deshizo “{description}” de {name}",
+    pt: "“{description}” de {name} foi desfeito",
+  },
 });

@@ -10,7 +10,11 @@ export const text = messages({
   goOn: { en: "Go on", es: "Continuar", pt: "Continuar" },
   isThatRight: { en: "{question} Is that right?", es: "{question} ¿Es correcto?", pt: "{question} Está certo?" },
   yesSave: { en: "Yes, save", es: "Sí, guardar", pt: "Sim, salvar" },
-  notPossible: { en: "This cannot be done now. {cause}", es: "No se puede hacer ahora. {cause}", pt: "Não é possível fazer isso agora. {cause}" },
+  notPossible: {
+    en: "This cannot be done now. {cause}",
+    es: "No se puede hacer ahora. {cause}",
+    pt: "Não é possível fazer isso agora. {cause}",
+  },
   needsConnection: { en: "It needs a connection.", es: "Se necesita conexión.", pt: "É preciso ter conexão." },
   nothingSaved: { en: "Nothing was saved. {cause}", es: "No se guardó nada. {cause}", pt: "Nada foi salvo. {cause}" },
   notSaved: { en: "Not saved: {summary}. {cause}", es: "No se guardó: {summary}. {cause}", pt: "Não foi salvo: {summary}. {cause}" },

@@ -6,7 +6,11 @@ import { messages } from "../../shared/locale.js";
 export const text = messages({
   whatIsLeft: { en: "What is left", es: "Lo que queda", pt: "O que resta" },
   fewLeft: { en: "Only a few left?", es: "¿Queda poco?", pt: "Resta pouco?" },
-  howManyLeft: { en: "What was left, back room included?", es: "¿Cuánto quedó, incluido el depósito?", pt: "Quanto restou, incluindo o depósito?" },
+  howManyLeft: {
+    en: "What was left, back room included?",
+    es: "¿Cuánto quedó, incluido el depósito?",
+    pt: "Quanto restou, incluindo o depósito?",
+  },
   checkHint: {
     en: "Optional. The records say {qty}, without picked and blocked units.",
     es: "Opcional. El registro indica {qty}, sin lo preparado ni lo bloqueado.",
@@ -21,7 +25,11 @@ export const text = messages({
     pt: "O estoque mudou depois. Toque no que restava logo após a separação.",
   },
   left: { en: "On the shelf and in the back room", es: "En el estante y en el depósito", pt: "Na prateleira e no depósito" },
-  leftHint: { en: "Without picked and blocked units.", es: "Sin lo preparado ni lo bloqueado.", pt: "Sem o que está separado ou bloqueado." },
+  leftHint: {
+    en: "Without picked and blocked units.",
+    es: "Sin lo preparado ni lo bloqueado.",
+    pt: "Sem o que está separado ou bloqueado.",
+  },
   setAside: { en: "Picked or blocked", es: "Preparado o bloqueado", pt: "Separado ou bloqueado" },
   maybePicked: {
     en: "Orders need {qty} more. Add any that a colleague has already picked.",
@@ -38,9 +46,17 @@ export const text = messages({
   back: { en: "Count", es: "Contar", pt: "Contar" },
   gaps: { en: "Empty shelves", es: "Estantes vacíos", pt: "Prateleiras vazias" },
   scanGaps: { en: "Scan empty shelves", es: "Escanear estantes vacíos", pt: "Escanear prateleiras vazias" },
-  gapsToCheck: { en: "Empty shelves: {count} to check", es: "Estantes vacíos: {count} por revisar", pt: "Prateleiras vazias: {count} a conferir" },
+  gapsToCheck: {
+    en: "Empty shelves: {count} to check",
+    es: "Estantes vacíos: {count} por revisar",
+    pt: "Prateleiras vazias: {count} a conferir",
+  },
   toCheck: { en: "{count} to check", es: "{count} por revisar", pt: "{count} a conferir" },
-  scanEach: { en: "Scan the label of each empty shelf", es: "Escanee la etiqueta de cada estante vacío", pt: "Escaneie a etiqueta de cada prateleira vazia" },
+  scanEach: {
+    en: "Scan the label of each empty shelf",
+    es: "Escanee la etiqueta de cada estante vacío",
+    pt: "Escaneie a etiqueta de cada prateleira vazia",
+  },
   gapsHint: {
     en: "A scan changes no stock. Afterwards, look for the listed items in the back room and on any other display.",
     es: "Escanear no cambia el stock. Después, busque los artículos de la lista en el depósito y en otros exhibidores.",
@@ -52,7 +68,11 @@ export const text = messages({
     es: "{name} está en la lista de Contar, para revisar en el depósito.",
     pt: "{name} está na lista de Contar, para conferir no depósito.",
   },
-  agrees: { en: "{name}: the records have none left either.", es: "{name}: en el registro tampoco queda nada.", pt: "{name}: no registro também não resta nada." },
+  agrees: {
+    en: "{name}: the records have none left either.",
+    es: "{name}: en el registro tampoco queda nada.",
+    pt: "{name}: no registro também não resta nada.",
+  },
   inBackRoom: {
     en: "What did you find? The records say {qty}.",
     es: "¿Cuánto encontró? El registro indica {qty}.",
@@ -75,7 +95,15 @@ export const text = messages({
     es: "Es posible que hayan repuesto el estante desde el escaneo. Vuelva a mirarlo.",
     pt: "A prateleira pode ter sido reposta desde a leitura. Confira de novo.",
   },
-  isKit: { en: "{name} is a kit. Scan its parts.", es: "{name} es un kit. Escanee sus componentes.", pt: "{name} é um kit. Escaneie os componentes." },
+  isKit: {
+    en: "{name} is a kit. Scan its parts.",
+    es: "{name} es un kit. Escanee sus componentes.",
+    pt: "{name} é um kit. Escaneie os componentes.",
+  },
   notCarried: { en: "This store does not carry {name}.", es: "Esta tienda no vende {name}.", pt: "Esta loja não vende {name}." },
-  cannotCount: { en: "This key cannot correct the stock.", es: "Esta clave no puede corregir el stock.", pt: "Esta chave não pode corrigir o estoque." },
+  cannotCount: {
+    en: "This key cannot correct the stock.",
+    es: "Esta clave no puede corregir el stock.",
+    pt: "Esta chave não pode corrigir o estoque.",
+  },
 });

@@ -80,7 +80,11 @@ export const text = messages({
     es: "Un kit no tiene stock propio. Escanee sus componentes.",
     pt: "Um kit não tem estoque próprio. Escaneie os componentes.",
   },
-  merged: { en: "This item was merged into {name}.", es: "Este artículo se unificó con {name}.", pt: "Este item foi unificado com {name}." },
+  merged: {
+    en: "This item was merged into {name}.",
+    es: "Este artículo se unificó con {name}.",
+    pt: "Este item foi unificado com {name}.",
+  },
   notHere: { en: "Not in this store", es: "No está en esta tienda", pt: "Não está nesta loja" },
   notCarried: {
     en: "This store does not carry an item with this code.",

@@ -11,7 +11,8 @@ const FIXED_FIELD = /^(00.{18}|1[123567].{6}|20.{2}|3[1-6].{8})/;
 export const withoutSymbology = (code) => code.replace(/^\][ -~]{2}/, "");
 
 /** @param {string} gtin */
-export const hasCheckDigit = (gtin) => GTIN.test(gtin) && [...gtin].reverse().reduce((sum, digit, at) => sum + Number(digit) * (at % 2 === 0 ? 1 : 3), 0) % 10 === 0;
+export const hasCheckDigit = (gtin) =>
+  GTIN.test(gtin) && [...gtin].reverse().reduce((sum, digit, at) => sum + Number(digit) * (at % 2 === 0 ? 1 : 3), 0) % 10 === 0;
 
 /**
  * The 14 digits of the GTIN that the code is or contains, and otherwise the code itself.

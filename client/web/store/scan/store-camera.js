@@ -1,7 +1,7 @@
 // @ts-check
 // Scans with the device's camera. The decoder is zxing-wasm, in ../../vendor, and is loaded when the camera is first used.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { text } from "../messages/messages-device.js";
 import { button, icon } from "../store-dom.js";
 import { codeKey } from "./store-barcode.js";
@@ -39,7 +39,8 @@ function failureText(error) {
  * The code to scan, unless several products are in view. Of an EAN and a QR code with one GTIN, the longer one may also have the weight.
  * @param {string[]} codes
  */
-const soleProduct = (codes) => (new Set(codes.map(codeKey)).size === 1 ? codes.reduce((best, code) => (code.length > best.length ? code : best)) : null);
+const soleProduct = (codes) =>
+  new Set(codes.map(codeKey)).size === 1 ? codes.reduce((best, code) => (code.length > best.length ? code : best)) : null;
 
 export class Camera {
   /** @type {HTMLVideoElement} */
@@ -59,7 +60,11 @@ export class Camera {
     /** @type {HTMLElement} */
     this.element = h("div", { class: "s-camera", hidden: true }, this.#video);
     const toggle = () => (this.#session ? this.close() : this.#open());
-    this.button = button("", toggle, { class: "s-secondary s-camera-button", "aria-label": text.scanWithCamera(), "aria-pressed": "false" });
+    this.button = button("", toggle, {
+      class: "s-secondary s-camera-button",
+      "aria-label": text.scanWithCamera(),
+      "aria-pressed": "false",
+    });
     this.button.append(icon("camera"));
     document.addEventListener("visibilitychange", () => document.hidden && this.close());
   }

@@ -1,5 +1,6 @@
 // @ts-check
-// Finds the item and the quantity in a scan, as cluster/model/src/types/scans does. tests/data/barcodes.json holds both to the same results.
+// Finds the item and the quantity in a scan, as cluster/model/src/types/scans does. tests/data/barcodes.json holds both to the
+// same results.
 
 import { convert, isMeasure } from "../../shared/store-measures.js";
 import { GROUP_SEPARATOR, codeKey, hasCheckDigit, inElements, inLink, withoutSymbology } from "./store-barcode.js";
@@ -8,7 +9,8 @@ import { GROUP_SEPARATOR, codeKey, hasCheckDigit, inElements, inLink, withoutSym
  * @typedef {import("../../shared/store-measures.js").Unit} Unit
  * @typedef {{ pattern: string, unit?: Unit | null }} ScaleLabel
  * @typedef {{ itemId: string, qty: number }} Match An item, and the units that one scan stands for. They are 0 if it has to be weighed.
- * @typedef {{ codes: Map<string, Match>, isItem: (id: string) => boolean, unitOf: (id: string) => Unit | undefined, scaleLabels: ScaleLabel[] }} Index
+ * @typedef {{ codes: Map<string, Match>, isItem: (id: string) => boolean, unitOf: (id: string) => Unit | undefined,
+ *   scaleLabels: ScaleLabel[] }} Index
  * @typedef {{ names: string[], measure?: { qty: number, unit: Unit }, pieces?: number, packs?: number, hasPrice?: boolean }} Reading
  */
 
@@ -16,7 +18,12 @@ import { GROUP_SEPARATOR, codeKey, hasCheckDigit, inElements, inLink, withoutSym
 const MIN_DIGITS = 7;
 /** A GS1 field of a fixed length, or else the rest up to the next separator. */
 const GS1_FIELD = /00.{18}|(?:0[12]|41).{14}|1[1-9].{6}|20.{2}|3[1-6].{8}|.+/g;
-const GS1_MEASURES = [["310", "kg"], ["320", "lb"], ["315", "l"], ["311", "m"]];
+const GS1_MEASURES = [
+  ["310", "kg"],
+  ["320", "lb"],
+  ["315", "l"],
+  ["311", "m"],
+];
 
 /** @param {string} digits */
 const withoutZeros = (digits) => digits.replace(/^0+/, "");
@@ -42,10 +49,14 @@ export function identify(text, index) {
 function readings(text, labels) {
   const data = withoutSymbology(text);
   const [literal, gs1] = [{ names: [text, data] }, readGs1(data)];
-  const beforeAddOn = [13, 12].map((length) => data.slice(0, length)).find((gtin) => hasCheckDigit(gtin) && /^[ +-]?(\d{2}|\d{5})$/.test(data.slice(gtin.length)));
+  const beforeAddOn = [13, 12]
+    .map((length) => data.slice(0, length))
+    .find((gtin) => hasCheckDigit(gtin) && /^[ +-]?(\d{2}|\d{5})$/.test(data.slice(gtin.length)));
   const respelled = { names: [data, beforeAddOn ?? ""].flatMap(spellings) };
   // The key of a GS1 label is its GTIN, so the literal reading would find the item and lose the weight.
-  return [...(gs1?.packs ? [literal, gs1] : [gs1, literal]), respelled, ...labels.map((rule) => readScaleLabel(data, rule))].filter((reading) => reading !== null);
+  return [...(gs1?.packs ? [literal, gs1] : [gs1, literal]), respelled, ...labels.map((rule) => readScaleLabel(data, rule))].filter(
+    (reading) => reading !== null,
+  );
 }
 
 /** @type {(reading: Reading, perCode: number, unit?: Unit) => number} */
@@ -61,20 +72,32 @@ function spellings(number) {
   if (!/^\d{7,14}$/.test(number)) return [];
   const digits = withoutZeros(number);
   const other = expandUpcE(digits.padStart(8, "0")) ?? compressUpcA(digits.padStart(12, "0"));
-  return (other ? [digits, other] : [digits]).flatMap((form) => droppingZeros(form.padStart(14, "0"))).filter(({ length }) => length >= MIN_DIGITS);
+  return (other ? [digits, other] : [digits])
+    .flatMap((form) => droppingZeros(form.padStart(14, "0")))
+    .filter(({ length }) => length >= MIN_DIGITS);
 }
 
 /** @param {string} code */
 function expandUpcE(code) {
   if (!/^[01]\d{7}$/.test(code)) return undefined;
   const last = Number(code[6]);
-  const data = last <= 2 ? `${code.slice(0, 3)}${last}0000${code.slice(3, 6)}` : last <= 4 ? `${code.slice(0, last + 1)}00000${code.slice(last + 1, 6)}` : `${code.slice(0, 6)}0000${last}`;
+  const data =
+    last <= 2
+      ? `${code.slice(0, 3)}${last}0000${code.slice(3, 6)}`
+      : last <= 4
+        ? `${code.slice(0, last + 1)}00000${code.slice(last + 1, 6)}`
+        : `${code.slice(0, 6)}0000${last}`;
   return [data + code[7]].find(hasCheckDigit);
 }
 
 /** @param {string} code */
 function compressUpcA(code) {
-  const candidates = [code.slice(0, 3) + code.slice(8, 11) + code[3], `${code.slice(0, 4)}${code.slice(9, 11)}3`, `${code.slice(0, 5)}${code[10]}4`, code.slice(0, 6) + code[10]];
+  const candidates = [
+    code.slice(0, 3) + code.slice(8, 11) + code[3],
+    `${code.slice(0, 4)}${code.slice(9, 11)}3`,
+    `${code.slice(0, 5)}${code[10]}4`,
+    code.slice(0, 6) + code[10],
+  ];
   return candidates.map((data) => data + code.slice(11)).find((short) => expandUpcE(short) === code);
 }
 
@@ -108,5 +131,7 @@ function readScaleLabel(text, { pattern, unit }) {
   // Shops store such an item as a label with a value of zero, as the label's start, or as its number.
   const blank = [..."0123456789"].map((check) => head.padEnd(12, "0") + check).filter(hasCheckDigit);
   const names = [...blank.flatMap(spellings), head.padEnd(13, "0"), ...[head, digits("I")].flatMap(droppingZeros)];
-  return digits("W") ? { names, measure: { qty: Number(digits("W")), unit: unit ?? { name: "kg", decimals: 3 } } } : { names, hasPrice: true };
+  return digits("W")
+    ? { names, measure: { qty: Number(digits("W")), unit: unit ?? { name: "kg", decimals: 3 } } }
+    : { names, hasPrice: true };
 }

@@ -69,7 +69,10 @@ export class Scans {
       let isChecked = false;
       if (!match && !recordWith(input.code) && isOnline()) {
         redraw();
-        const lists = catchUp("orders", "transfers").then(() => true, () => false);
+        const lists = catchUp("orders", "transfers").then(
+          () => true,
+          () => false,
+        );
         const [item] = await Promise.allSettled([matchInCluster(input.code)]);
         match = item.status === "fulfilled" ? item.value : null;
         // An item opens without the lists, which a first load brings last.

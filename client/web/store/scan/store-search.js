@@ -1,7 +1,7 @@
 // @ts-check
 // The search field, which also receives every scan that is made outside a dialog.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { text } from "../../shared/messages/messages-view.js";
 import { matchInCopy } from "../data/store-catalog.js";
 import { icon } from "../store-dom.js";
@@ -13,7 +13,8 @@ const DEBOUNCE_MS = 180;
 /**
  * `onCode` gets a scan, or text that was ended with Enter. `onText` gets text while it is being typed, and `onInterrupted` text that
  * a scan ended, such as a quantity that was keyed without Enter.
- * @param {{ onCode: (code: string, isScan: boolean) => void, onText: (query: string) => void, onInterrupted: (typed: string) => void }} handlers
+ * @param {{ onCode: (code: string, isScan: boolean) => void, onText: (query: string) => void, onInterrupted: (typed: string) =>
+ *   void }} handlers
  * @returns {{ form: HTMLFormElement, reset: (query: string) => void }}
  */
 export function searchForm({ onCode, onText, onInterrupted }) {

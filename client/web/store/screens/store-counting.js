@@ -1,7 +1,7 @@
 // @ts-check
 // Counting in a stocktake. What is scanned and keyed for an item in one go is one tally, which is saved at every change.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { NOTHING, totalOf } from "../../shared/quantity.js";
 import { beep, hideToast, notify, rejectScan } from "../../shared/store-toast.js";
 import { amount } from "../data/store-amounts.js";
@@ -98,7 +98,11 @@ function tallyCard(tally) {
   const line = stocktakeLines(tally.stocktakeId).get(tally.itemId) ?? { itemId: tally.itemId, tallies: [tally] };
   const others = line.tallies.filter(({ tallyId }) => tallyId !== tally.tallyId);
   const { expected, change, isLarge } = difference(line);
-  const earlier = others.map(({ qty, place, by }) => `${amount(qty, tally.itemId)} (${[place && placeName(place).toLowerCase(), by].filter(Boolean).join(", ")})`).join(" + ");
+  const earlier = others
+    .map(
+      ({ qty, place, by }) => `${amount(qty, tally.itemId)} (${[place && placeName(place).toLowerCase(), by].filter(Boolean).join(", ")})`,
+    )
+    .join(" + ");
   // While units are scanned one by one, the count is always short at first.
   const isSuspect = isLarge && (change > 0 || quantity.source === "stated");
   const note = [
@@ -121,7 +125,9 @@ async function prefetchLines({ stocktakeId, scopeItems }) {
   const startedAt = performance.now();
   const pauseMs = (linesDueAt.get(stocktakeId) ?? 0) - startedAt;
   if (pauseMs > 0) return refreshScreen(pauseMs);
-  const reading = scopeItems ? listStocktakeLines(stocktakeId, {}, Infinity) : listStocktakeLines(stocktakeId, { filter: "counted" }, MAX_PREFETCHED_LINES);
+  const reading = scopeItems
+    ? listStocktakeLines(stocktakeId, {}, Infinity)
+    : listStocktakeLines(stocktakeId, { filter: "counted" }, MAX_PREFETCHED_LINES);
   const read = await reading.catch(recover([400, 404], null));
   if (!read) return;
   linesDueAt.set(stocktakeId, performance.now() + PAUSE_PER_LINE_MS * read.items.length);
@@ -156,11 +162,20 @@ function stillToCount({ route }) {
       showTally();
     }
     const choice = button("", countAsZero, { class: "s-row s-choice" });
-    choice.append(h("div", {}, h("span", { class: "s-label" }, userText(name)), h("small", {}, userText(itemId))), badge(text.countAsZero()));
+    choice.append(
+      h("div", {}, h("span", { class: "s-label" }, userText(name)), h("small", {}, userText(itemId))),
+      badge(text.countAsZero()),
+    );
     return h("li", { "data-key": itemId }, choice);
   });
   const hint = h("small", {}, text.countAsZeroHint());
-  return card("uncounted", text.leftToCount({ count: left.length }), hint, h("ul", { class: "s-rows", id: "store-uncounted" }, entries), moreButton(route, { hasMore: left.length > route.shown }));
+  return card(
+    "uncounted",
+    text.leftToCount({ count: left.length }),
+    hint,
+    h("ul", { class: "s-rows", id: "store-uncounted" }, entries),
+    moreButton(route, { hasMore: left.length > route.shown }),
+  );
 }
 
 /** @param {import("../store-route.js").Context} context */
@@ -221,8 +236,14 @@ export const countingScreen = {
     const { store, stocktake: stocktakeId } = context.route;
     const stocktake = findStocktake(stocktakeId);
     if (!stocktake || !mayCount(context)) return reviewScreen.render(context);
-    const places = Object.entries(PLACES).map(([place, name]) => button(name, () => moveTo(place), { "data-place": place, "aria-pressed": String(place === copy.notes.place) }));
-    const review = linkButton(text.review(), { store, tab: "count", stocktake: stocktakeId, filter: "review" }, { class: "s-secondary", "data-open": "review" });
+    const places = Object.entries(PLACES).map(([place, name]) =>
+      button(name, () => moveTo(place), { "data-place": place, "aria-pressed": String(place === copy.notes.place) }),
+    );
+    const review = linkButton(
+      text.review(),
+      { store, tab: "count", stocktake: stocktakeId, filter: "review" },
+      { class: "s-secondary", "data-open": "review" },
+    );
     return [
       backLink(text.stocktakes(), { store, tab: "count" }),
       heading(userText(stocktakeName(stocktake)), countedText(stocktake)),

@@ -1,7 +1,7 @@
 // @ts-check
 // Goods to receive: the list, and one delivery, which is all the open transfers that share a sender and a reference.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { around, dateTime } from "../../shared/locale.js";
 import { beep, rejectScan } from "../../shared/store-toast.js";
 import { amount, times, totalAmount } from "../data/store-amounts.js";
@@ -11,7 +11,21 @@ import { copy } from "../data/store-copy.js";
 import { pollList } from "../data/store-poll.js";
 import { transfers } from "../data/store-records.js";
 import { text } from "../messages/messages-receipts.js";
-import { actions, backLink, badge, button, emptyState, heading, itemLink, itemName, linkButton, loading, moreButton, notice, userText } from "../store-dom.js";
+import {
+  actions,
+  backLink,
+  badge,
+  button,
+  emptyState,
+  heading,
+  itemLink,
+  itemName,
+  linkButton,
+  loading,
+  moreButton,
+  notice,
+  userText,
+} from "../store-dom.js";
 import { address, navigate } from "../store-route.js";
 import { deliveryId, endDelivery, receiveGoods, receiveUnannounced, sender, senderId } from "../tasks/store-receipts.js";
 
@@ -29,7 +43,8 @@ function byDelivery(lines) {
 }
 
 /** @param {{ delivery: string, sender?: string }} route Without a sender, it can name several deliveries. */
-const deliveriesAt = (route) => byDelivery(transfers().filter((line) => line.reference === route.delivery && (!route.sender || senderId(line) === route.sender)));
+const deliveriesAt = (route) =>
+  byDelivery(transfers().filter((line) => line.reference === route.delivery && (!route.sender || senderId(line) === route.sender)));
 
 /** @param {Transfer} line */
 const placeOf = (line) => ({ store: copy.store, tab: "receive", delivery: line.reference ?? "", sender: senderId(line) });
@@ -44,7 +59,10 @@ export function deliveryWithCode(code) {
 }
 
 /** @param {Transfer} line */
-const origin = (line) => [...around((name) => text.from({ sender: name }), userText(sender(line))), line.expectedAt ? ` · ${text.expectedAt({ time: dateTime(line.expectedAt) })}` : ""];
+const origin = (line) => [
+  ...around((name) => text.from({ sender: name }), userText(sender(line))),
+  line.expectedAt ? ` · ${text.expectedAt({ time: dateTime(line.expectedAt) })}` : "",
+];
 
 /** @param {Transfer} line */
 const receivedNote = ({ received, itemId }) => received > 0 && ` · ${text.alreadyReceived({ qty: amount(received, itemId) })}`;
@@ -53,7 +71,11 @@ const receivedNote = ({ received, itemId }) => received > 0 && ` · ${text.alrea
 function receiveButton(transfer, attributes) {
   const label = text.receiveLine({ name: nameOf(transfer.itemId), sender: sender(transfer) });
   // On an item's screen, the scan that opened it is the first of the receipt.
-  return button(text.receive(), () => receiveGoods(transfer, { scanned: history.state?.scannedUnits }), { "data-action": "receive", "aria-label": label, ...attributes });
+  return button(text.receive(), () => receiveGoods(transfer, { scanned: history.state?.scannedUnits }), {
+    "data-action": "receive",
+    "aria-label": label,
+    ...attributes,
+  });
 }
 
 /** @type {(context: Context, transfer: Transfer) => HTMLElement} */
@@ -62,7 +84,13 @@ export function transferCard({ caller, route }, transfer) {
   return h(
     "li",
     { class: "s-card", "data-key": transfer.transferId },
-    h("div", { class: "s-line" }, h("b", { class: "s-qty" }, times(inTransit, itemId)), itemLink(route.store, itemId), transfer.fromBlockId ? badge(text.blocked(), "warn") : null),
+    h(
+      "div",
+      { class: "s-line" },
+      h("b", { class: "s-qty" }, times(inTransit, itemId)),
+      itemLink(route.store, itemId),
+      transfer.fromBlockId ? badge(text.blocked(), "warn") : null,
+    ),
     h("small", {}, origin(transfer), reference ? [" · ", userText(reference)] : null, receivedNote(transfer)),
     hasRole(caller, "floor") && actions(receiveButton(transfer)),
   );
@@ -77,7 +105,12 @@ function deliveryCard(lines) {
     { class: "s-card", "data-key": deliveryId(first) },
     h("div", { class: "s-card-top" }, h("h3", {}, userText(place.delivery)), h("small", {}, text.lines({ count: lines.length }))),
     h("small", {}, origin(first), ` · ${totalAmount(lines, (line) => line.inTransit)}`),
-    actions(linkButton(text.open(), place, { "data-open": "delivery", "aria-label": text.openDelivery({ reference: place.delivery, sender: sender(first) }) })),
+    actions(
+      linkButton(text.open(), place, {
+        "data-open": "delivery",
+        "aria-label": text.openDelivery({ reference: place.delivery, sender: sender(first) }),
+      }),
+    ),
   );
 }
 
@@ -103,7 +136,8 @@ export const deliveryScreen = {
 
   scan({ caller, route }, scan) {
     const [lines = [], other] = deliveriesAt(route);
-    if (lines.length === 0 || !hasRole(caller, "floor")) return navigate(address({ store: route.store, item: scan.itemId }), { scannedUnits: scan.qty });
+    if (lines.length === 0 || !hasRole(caller, "floor"))
+      return navigate(address({ store: route.store, item: scan.itemId }), { scannedUnits: scan.qty });
     if (other) return rejectScan(text.chooseSender());
     const line = lines.find(({ itemId }) => itemId === scan.itemId);
     if (!line && isKit(scan.itemId)) return rejectScan(text.isKit({ name: nameOf(scan.itemId) }));
@@ -115,7 +149,8 @@ export const deliveryScreen = {
   render({ caller, route }) {
     const { store, delivery } = route;
     const [deliveries, back] = [deliveriesAt(route), backLink(text.goodsToReceive(), { store, tab: "receive" })];
-    if (deliveries.length > 1) return [back, heading(userText(delivery)), notice(text.chooseSender()), h("ul", { class: "s-cards" }, deliveries.map(deliveryCard))];
+    if (deliveries.length > 1)
+      return [back, heading(userText(delivery)), notice(text.chooseSender()), h("ul", { class: "s-cards" }, deliveries.map(deliveryCard))];
     const [lines = []] = deliveries;
     const top = [back, heading(userText(delivery), lines.length > 0 ? text.linesToReceive({ count: lines.length }) : "")];
     if (lines.length === 0) return [...top, copy.lists.transfers ? emptyState(text.nothingLeft(), text.nothingLeftHint()) : loading()];
@@ -125,7 +160,18 @@ export const deliveryScreen = {
       h(
         "li",
         { class: "s-row", "data-key": line.transferId },
-        h("div", {}, h("span", { class: "s-label" }, itemName(line.itemId)), h("small", {}, text.expected({ qty: amount(line.inTransit, line.itemId) }), receivedNote(line), line.fromBlockId && badge(text.blocked(), "warn"))),
+        h(
+          "div",
+          {},
+          h("span", { class: "s-label" }, itemName(line.itemId)),
+          h(
+            "small",
+            {},
+            text.expected({ qty: amount(line.inTransit, line.itemId) }),
+            receivedNote(line),
+            line.fromBlockId && badge(text.blocked(), "warn"),
+          ),
+        ),
         mayReceive && receiveButton(line, { class: "s-secondary" }),
       );
     return [
@@ -133,7 +179,11 @@ export const deliveryScreen = {
       h("p", { class: "s-hint" }, origin(lines[0]), ". ", text.deliveryHint()),
       mayReceive && actions(button(text.receiveAll(), () => endDelivery(delivery, lines, "received"), { "data-action": "receive-all" })),
       h("div", { class: "s-card s-flush", "data-key": "lines" }, h("ul", { class: "s-rows", id: "store-lines" }, lines.map(entry))),
-      mayReceive && button(text.restMissing(), () => endDelivery(delivery, lines, "missing"), { class: "s-secondary s-more", "data-action": "close-all" }),
+      mayReceive &&
+        button(text.restMissing(), () => endDelivery(delivery, lines, "missing"), {
+          class: "s-secondary s-more",
+          "data-action": "close-all",
+        }),
     ];
   },
 };

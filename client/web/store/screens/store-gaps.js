@@ -1,7 +1,7 @@
 // @ts-check
 // The scan of empty shelves. A scan only lists the item, and the answer from the back room books the count.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { REASONS } from "../../shared/store-reasons.js";
 import { beep, notify, rejectScan } from "../../shared/store-toast.js";
 import { amount } from "../data/store-amounts.js";
@@ -17,7 +17,11 @@ import { enterRemainder, remainderOf, saveRemainder } from "../tasks/store-remai
 
 export function gapsButton() {
   const count = gaps().length;
-  return linkButton(count > 0 ? text.gapsToCheck({ count }) : text.scanGaps(), { store: copy.store, tab: "count", filter: "gaps" }, { class: "s-secondary", "data-action": "gaps" });
+  return linkButton(
+    count > 0 ? text.gapsToCheck({ count }) : text.scanGaps(),
+    { store: copy.store, tab: "count", filter: "gaps" },
+    { class: "s-secondary", "data-action": "gaps" },
+  );
 }
 
 /** @param {import("../data/store-copy.js").Gap} gap */
@@ -37,13 +41,18 @@ function gapCard(gap) {
     notify(text.removed({ name }), "good", reopen);
   }
   /** @type {(label: string, action: string, onClick: () => void, look?: string) => HTMLElement} */
-  const control = (label, action, onClick, look = "s-secondary") => button(label, onClick, { class: look, "data-action": action, "data-key": label, "aria-label": `${label}: ${name}` });
+  const control = (label, action, onClick, look = "s-secondary") =>
+    button(label, onClick, { class: look, "data-action": action, "data-key": label, "aria-label": `${label}: ${name}` });
   return h(
     "li",
     { class: "s-card", "data-key": itemId },
     h("div", { class: "s-line" }, itemLink(copy.store, itemId), control(text.remove(), "gap-remove", remove, "s-secondary s-undo")),
     h("small", {}, text.inBackRoom({ qty: amount(left, itemId) }), setAside > 0 && ` ${text.leaveOut({ qty: amount(setAside, itemId) })}`),
-    actions(control(text.none(), "gap-none", () => answer(0)), left > 0 && control(amount(left, itemId), "gap-all", () => answer(left)), control(text.otherAmount(), "gap-other", () => answer())),
+    actions(
+      control(text.none(), "gap-none", () => answer(0)),
+      left > 0 && control(amount(left, itemId), "gap-all", () => answer(left)),
+      control(text.otherAmount(), "gap-other", () => answer()),
+    ),
   );
 }
 
@@ -66,11 +75,19 @@ export const gapsScreen = {
 
   render({ caller, route }) {
     const all = gaps();
-    const top = [backLink(text.back(), { store: route.store, tab: "count" }), heading(text.gaps(), all.length > 0 ? text.toCheck({ count: all.length }) : undefined)];
+    const top = [
+      backLink(text.back(), { store: route.store, tab: "count" }),
+      heading(text.gaps(), all.length > 0 ? text.toCheck({ count: all.length }) : undefined),
+    ];
     if (!hasRole(caller, "floor")) return [...top, notice(text.cannotCount())];
     // Without the orders, a count would drop their picked units.
     if (!copy.lists.orders) return [...top, loading()];
     if (all.length === 0) return [...top, emptyState(text.scanEach(), text.gapsHint())];
-    return [...top, h("p", { class: "s-hint" }, text.gapsHint()), h("ul", { class: "s-cards", id: "store-gaps" }, all.slice(0, route.shown).map(gapCard)), moreButton(route, { hasMore: all.length > route.shown })];
+    return [
+      ...top,
+      h("p", { class: "s-hint" }, text.gapsHint()),
+      h("ul", { class: "s-cards", id: "store-gaps" }, all.slice(0, route.shown).map(gapCard)),
+      moreButton(route, { hasMore: all.length > route.shown }),
+    ];
   },
 };

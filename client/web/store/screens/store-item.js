@@ -1,10 +1,11 @@
 // @ts-check
 // One item: what can be done with it, its balance as a sum, its blocks and incoming goods, other stores' stock, and its history.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
+import { canBeId } from "../../shared/ids.js";
 import { around } from "../../shared/locale.js";
 import { amount } from "../data/store-amounts.js";
-import { fitsInPath, hasRole, listHistory, stockElsewhere } from "../data/store-api.js";
+import { hasRole, listHistory, stockElsewhere } from "../data/store-api.js";
 import { isKit, nameOf, readItem } from "../data/store-catalog.js";
 import { isOnline } from "../data/store-connection.js";
 import { copy, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
@@ -45,7 +46,7 @@ export const itemScreen = {
   async refresh({ caller, route: { store, item, shown } }) {
     if (details.itemId !== item) details = { itemId: item };
     const mine = details;
-    if (!fitsInPath(item)) return void (mine.history = { items: [], hasMore: false });
+    if (!canBeId(item)) return void (mine.history = { items: [], hasMore: false });
     const [history] = await Promise.all([listHistory(store, item, shown), readItem(item), pollList("transfers")]);
     mine.history = history;
     redraw();
@@ -57,24 +58,52 @@ export const itemScreen = {
     const { store, item: itemId } = route;
     const row = copy.rows.get(itemId);
     const { history, elsewhere } = details.itemId === itemId ? details : {};
-    const back = h("a", { class: "s-back", "data-back": true, href: address({ store, q: route.q, filter: route.filter }) }, icon("back"), text.back());
+    const back = h(
+      "a",
+      { class: "s-back", "data-back": true, href: address({ store, q: route.q, filter: route.filter }) },
+      icon("back"),
+      text.back(),
+    );
     const id = nameOf(itemId) === itemId ? null : h("p", {}, userText(itemId));
-    const title = h("div", { class: "s-heading", id: row && "store-item" }, h("h2", { tabindex: -1 }, itemName(itemId)), id, row && stockBadge(row));
+    const title = h(
+      "div",
+      { class: "s-heading", id: row && "store-item" },
+      h("h2", { tabindex: -1 }, itemName(itemId)),
+      id,
+      row && stockBadge(row),
+    );
     const unsent = waiting().filter((entry) => entry.store === store && entry.items?.includes(itemId));
-    const unsentNote = unsent.length > 0 && notice(...around((changes) => text.unsent({ changes }), userText(unsent.map(({ summary }) => summary).join("; "))));
+    const unsentNote =
+      unsent.length > 0 &&
+      notice(...around((changes) => text.unsent({ changes }), userText(unsent.map(({ summary }) => summary).join("; "))));
     if (!row) return [back, title, unsentNote, ...(history || !isOnline() ? notCarried(context) : [loading()])];
 
     const blocked = blocks().flatMap((block) => blockCards(context, block));
     const incoming = transfers().filter((transfer) => transfer.itemId === itemId);
     /** @type {(key: string, label: string, cards: HTMLElement[]) => HTMLElement | null} */
-    const group = (key, label, cards) => (cards.length > 0 ? h("section", { class: "s-section", "data-key": key }, h("h3", {}, label), h("ul", { class: "s-cards" }, cards)) : null);
+    const group = (key, label, cards) =>
+      cards.length > 0
+        ? h("section", { class: "s-section", "data-key": key }, h("h3", {}, label), h("ul", { class: "s-cards" }, cards))
+        : null;
     /** @param {import("../data/store-api.js").Movement} movement */
-    const mayUndo = ({ actor }) => hasRole(caller, actor === caller.name ? "floor" : "stock") && hasShopFloorFeatures() && unsent.length === 0;
+    const mayUndo = ({ actor }) =>
+      hasRole(caller, actor === caller.name ? "floor" : "stock") && hasShopFloorFeatures() && unsent.length === 0;
     const movements = history?.items.length ? movementList(history.items, { mayUndo }) : h("small", {}, text.historyTrimmed());
     const left = [
-      h("section", { class: "s-card", "data-key": "balance", "aria-label": text.balance() }, headline(row), hasRole(caller, "floor") && tasks(context, row), unsentNote, balance(row)),
+      h(
+        "section",
+        { class: "s-card", "data-key": "balance", "aria-label": text.balance() },
+        headline(row),
+        hasRole(caller, "floor") && tasks(context, row),
+        unsentNote,
+        balance(row),
+      ),
       group("blocks", text.blocked(), blocked),
-      group("incoming", text.onItsWay(), incoming.map((transfer) => transferCard(context, transfer))),
+      group(
+        "incoming",
+        text.onItsWay(),
+        incoming.map((transfer) => transferCard(context, transfer)),
+      ),
       elsewhere && caller.stores?.length !== 1 ? otherStores(elsewhere, route.item) : null,
     ];
     const right = card("history", text.history(), history ? movements : loading(), history ? moreButton(route, history) : null);
@@ -122,8 +151,14 @@ function notCarried({ caller, route }) {
 
 /** @param {Row} row */
 function headline(row) {
-  const [message, qty] = row.oversold ? [text.moreNeeded, -(row.available + row.backorderLimit)] : [text.canBeSold, Math.max(0, row.sellable)];
-  return h("p", { class: "s-headline", "data-state": row.oversold && "bad" }, around((figure) => message({ figure }), h("b", {}, amount(qty, row.itemId))));
+  const [message, qty] = row.oversold
+    ? [text.moreNeeded, -(row.available + row.backorderLimit)]
+    : [text.canBeSold, Math.max(0, row.sellable)];
+  return h(
+    "p",
+    { class: "s-headline", "data-state": row.oversold && "bad" },
+    around((figure) => message({ figure }), h("b", {}, amount(qty, row.itemId))),
+  );
 }
 
 /** @param {Row} row */
@@ -134,7 +169,12 @@ function balance(row) {
       "div",
       { "data-key": key, class: sign === "=" ? "s-total" : key === "incoming" ? "s-apart" : undefined },
       h("dt", {}, label, hint ? h("small", {}, ` ${hint}`) : null),
-      h("dd", { "data-state": value < 0 ? "bad" : value === 0 && sign !== "=" ? "quiet" : undefined }, h("span", { class: "s-sign" }, `${sign} `), amount(value, row.itemId)),
+      h(
+        "dd",
+        { "data-state": value < 0 ? "bad" : value === 0 && sign !== "=" ? "quiet" : undefined },
+        h("span", { class: "s-sign" }, `${sign} `),
+        amount(value, row.itemId),
+      ),
     );
   const ifOnSale = row.available - row.safetyStock + row.backorderLimit;
   return h(
@@ -162,7 +202,12 @@ function otherStores(stores, item) {
       "li",
       { class: "s-row", "data-key": storeId },
       h("span", { class: "s-label" }, userText(storeId)),
-      h("div", { class: "s-figure" }, h("b", { "data-state": sellable > 0 ? undefined : "quiet" }, amount(Math.max(0, sellable), item)), h("small", {}, text.toSell())),
+      h(
+        "div",
+        { class: "s-figure" },
+        h("b", { "data-state": sellable > 0 ? undefined : "quiet" }, amount(Math.max(0, sellable), item)),
+        h("small", {}, text.toSell()),
+      ),
     );
   function showAll() {
     showsAllStores = true;

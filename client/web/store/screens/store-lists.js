@@ -1,7 +1,7 @@
 // @ts-check
 // The lists of stock and of blocked goods.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { reasonText } from "../../shared/store-reasons.js";
 import { amount, times } from "../data/store-amounts.js";
 import { hasRole, openLines } from "../data/store-api.js";
@@ -21,7 +21,8 @@ import { endBlock } from "../tasks/store-tasks.js";
  */
 
 /** @param {Row} row */
-const isLow = (row) => !row.retired && row.lowStockAt !== undefined && row.sellable - (row.signalBasis === "SHELF" ? row.backorderLimit : 0) <= row.lowStockAt;
+const isLow = (row) =>
+  !row.retired && row.lowStockAt !== undefined && row.sellable - (row.signalBasis === "SHELF" ? row.backorderLimit : 0) <= row.lowStockAt;
 
 /** @type {{ filter: string, label: string, keeps: (row: Row) => boolean, none: string }[]} */
 const FILTERS = [
@@ -51,7 +52,8 @@ export function searchRows(query, wanted, keeps = () => true) {
 }
 
 /** @param {string} query */
-export const noMatches = (query, isFiltered = false) => emptyState(text.nothingFound(), (isFiltered ? text.noFilteredMatch : text.noMatch)({ query }));
+export const noMatches = (query, isFiltered = false) =>
+  emptyState(text.nothingFound(), (isFiltered ? text.noFilteredMatch : text.noMatch)({ query }));
 
 /** @type {import("../store-route.js").Screen} */
 export const stockScreen = {
@@ -61,24 +63,48 @@ export const stockScreen = {
     const active = FILTERS.find(({ filter }) => filter === route.filter) ?? FILTERS[0];
     const rows = searchRows(q, route.shown, active.keeps);
     const chips = FILTERS.map(({ filter, label }) =>
-      h("a", { href: address({ store, q, filter }), "data-key": `filter-${filter}`, "aria-current": filter === active.filter ? "true" : undefined }, label),
+      h(
+        "a",
+        {
+          href: address({ store, q, filter }),
+          "data-key": `filter-${filter}`,
+          "aria-current": filter === active.filter ? "true" : undefined,
+        },
+        label,
+      ),
     );
     const incoming = new Map();
-    for (const { itemId, inTransit, fromBlockId } of transfers()) if (!fromBlockId) incoming.set(itemId, (incoming.get(itemId) ?? 0) + inTransit);
+    for (const { itemId, inTransit, fromBlockId } of transfers())
+      if (!fromBlockId) incoming.set(itemId, (incoming.get(itemId) ?? 0) + inTransit);
     /** @param {Row} row */
     function entry(row) {
       const { itemId } = row;
-      const details = [nameOf(itemId) !== itemId && [userText(itemId), " · "], text.amountOnHand({ amount: amount(row.onHand, itemId) }), incoming.has(itemId) && ` · ${text.amountIncoming({ amount: amount(incoming.get(itemId), itemId) })}`].flat();
+      const details = [
+        nameOf(itemId) !== itemId && [userText(itemId), " · "],
+        text.amountOnHand({ amount: amount(row.onHand, itemId) }),
+        incoming.has(itemId) && ` · ${text.amountIncoming({ amount: amount(incoming.get(itemId), itemId) })}`,
+      ].flat();
       const label = h("div", {}, h("span", { class: "s-label" }, itemName(itemId)), h("small", {}, details, " ", stockBadge(row)));
-      const figure = h("div", { class: "s-figure" }, h("b", { "data-state": row.oversold ? "bad" : undefined }, amount(row.sellable, itemId)), h("small", {}, text.toSell()));
-      return h("li", { "data-key": itemId }, h("a", { class: "s-row", href: address({ store, q, filter: active.filter, item: itemId }) }, label, figure));
+      const figure = h(
+        "div",
+        { class: "s-figure" },
+        h("b", { "data-state": row.oversold ? "bad" : undefined }, amount(row.sellable, itemId)),
+        h("small", {}, text.toSell()),
+      );
+      return h(
+        "li",
+        { "data-key": itemId },
+        h("a", { class: "s-row", href: address({ store, q, filter: active.filter, item: itemId }) }, label, figure),
+      );
     }
     const empty = q ? noMatches(q, active.filter !== "") : emptyState(text.nothingFound(), active.none);
     const total = (rows.hasMore ? text.moreItems : text.items)({ count: rows.items.length });
     return [
       heading(text.stock(), total),
       h("nav", { class: "s-chips", "aria-label": text.filter() }, chips),
-      rows.items.length === 0 ? empty : h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-rows" }, rows.items.map(entry))),
+      rows.items.length === 0
+        ? empty
+        : h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-rows" }, rows.items.map(entry))),
       moreButton(route, rows),
     ];
   },
@@ -93,14 +119,20 @@ export function blockCards({ caller, route }, block) {
   return lines.map((line) => {
     const name = nameOf(line.itemId);
     /** @type {(label: string, ending: "release" | "write-off") => HTMLElement} */
-    const action = (label, ending) => button(label, () => endBlock(block, line, ending), { class: "s-secondary", "data-action": ending, "aria-label": `${label} ${name}` });
-    const send = button(text.send(), () => sendBlock(caller, block, line), { class: "s-secondary", "data-action": "send", "aria-label": text.sendItem({ name }) });
+    const action = (label, ending) =>
+      button(label, () => endBlock(block, line, ending), { class: "s-secondary", "data-action": ending, "aria-label": `${label} ${name}` });
+    const send = button(text.send(), () => sendBlock(caller, block, line), {
+      class: "s-secondary",
+      "data-action": "send",
+      "aria-label": text.sendItem({ name }),
+    });
     return h(
       "li",
       { class: "s-card", "data-key": `${block.holdId}/${line.itemId}` },
       h("div", { class: "s-line" }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(route.store, line.itemId)),
       h("small", {}, userText(reasonText(block.reason))),
-      hasRole(caller, "floor") && actions(action(text.release(), "release"), action(text.writeOff(), "write-off"), hasShopFloorFeatures() && send),
+      hasRole(caller, "floor") &&
+        actions(action(text.release(), "release"), action(text.writeOff(), "write-off"), hasShopFloorFeatures() && send),
     );
   });
 }
@@ -112,6 +144,14 @@ export const blockedScreen = {
     const title = heading(text.blockedGoods(), text.notForSale());
     const [all, { shown }] = [blocks(), context.route];
     if (all.length === 0) return [title, copy.lists.blocks ? emptyState(text.nothingBlocked(), text.howToBlock()) : loading()];
-    return [title, h("ul", { class: "s-cards" }, all.slice(0, shown).flatMap((block) => blockCards(context, block))), moreButton(context.route, { hasMore: all.length > shown })];
+    return [
+      title,
+      h(
+        "ul",
+        { class: "s-cards" },
+        all.slice(0, shown).flatMap((block) => blockCards(context, block)),
+      ),
+      moreButton(context.route, { hasMore: all.length > shown }),
+    ];
   },
 };

@@ -1,7 +1,7 @@
 // @ts-check
 // Movements in plain words, for an item's history and the store's activity.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { dateTime } from "../../shared/locale.js";
 import { text } from "../../shared/messages/messages-movements.js";
 import { REVERSALS, describe } from "../../shared/movement-labels.js";
@@ -29,7 +29,12 @@ function byline({ at, occurredAt = at, actor, staff, reason, reasonCode, already
     reference,
     Date.parse(at) - Date.parse(occurredAt) > LATE_MS && text.booked({ time: dateTime(at) }),
   ];
-  return h("small", {}, h("time", { datetime: occurredAt }, dateTime(occurredAt)), details.flatMap((detail) => (detail ? [" · ", userText(detail)] : [])));
+  return h(
+    "small",
+    {},
+    h("time", { datetime: occurredAt }, dateTime(occurredAt)),
+    details.flatMap((detail) => (detail ? [" · ", userText(detail)] : [])),
+  );
 }
 
 /**
@@ -44,24 +49,47 @@ export function movementList(movements, { store, mayUndo }) {
   const takenAt = (/** @type {Movement} */ { occurredAt, at }) => Date.parse(occurredAt ?? at);
   const inEffect = counts.find(({ superseded }) => !superseded);
   // A count that arrived late takes effect once the later ones are undone.
-  const lastCount = counts.reduce((last, count) => (count.superseded && (!last || takenAt(count) > takenAt(last)) ? count : last), inEffect);
+  const lastCount = counts.reduce(
+    (last, count) => (count.superseded && (!last || takenAt(count) > takenAt(last)) ? count : last),
+    inEffect,
+  );
   /** @param {Movement} movement */
   function entry(movement) {
     const { label, factor } = describe(movement);
     const change = factor * movement.qty;
-    const moved = factor === 0 ? (movement.qty === 0 ? "" : amount(Math.abs(movement.qty), movement.itemId)) : signed(change || 0, movement.itemId);
+    const moved =
+      factor === 0 ? (movement.qty === 0 ? "" : amount(Math.abs(movement.qty), movement.itemId)) : signed(change || 0, movement.itemId);
     const isReversed = reversed.has(movement.seq);
     const description = `${label}, ${moved}, ${dateTime(takenAt(movement))}`;
     const undo =
-      mayUndo?.(movement) && !isReversed && movement.reasonCode !== "MATCHED" && movement.reasonCode !== "MERGED" && (movement.kind in REVERSALS || movement === lastCount)
-        ? button(text.undo(), () => undoMovement(movement, description, movements), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": text.undoEntry({ description }) })
+      mayUndo?.(movement) &&
+      !isReversed &&
+      movement.reasonCode !== "MATCHED" &&
+      movement.reasonCode !== "MERGED" &&
+      (movement.kind in REVERSALS || movement === lastCount)
+        ? button(text.undo(), () => undoMovement(movement, description, movements), {
+            class: "s-secondary s-undo",
+            "data-action": "undo",
+            "aria-label": text.undoEntry({ description }),
+          })
         : null;
     return h(
       "li",
       { class: "s-row", "data-key": movement.seq },
-      h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label, isReversed ? badge(matched.has(movement.seq) ? text.matched() : text.undone()) : null), byline(movement)),
+      h(
+        "div",
+        {},
+        store ? itemLink(store, movement.itemId) : null,
+        h("span", { class: "s-label" }, label, isReversed ? badge(matched.has(movement.seq) ? text.matched() : text.undone()) : null),
+        byline(movement),
+      ),
       undo,
-      h("div", { class: "s-figure" }, h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, moved), h("small", {}, text.onHand({ amount: amount(movement.onHand, movement.itemId) }))),
+      h(
+        "div",
+        { class: "s-figure" },
+        h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, moved),
+        h("small", {}, text.onHand({ amount: amount(movement.onHand, movement.itemId) })),
+      ),
     );
   }
   return h("ul", { class: "s-rows s-movements" }, movements.map(entry));

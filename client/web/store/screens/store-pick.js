@@ -1,7 +1,7 @@
 // @ts-check
 // Orders to pick: the list, and one order, whose lines are checked by scanning them. Backordered units are shown, and never picked.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { dateTime } from "../../shared/locale.js";
 import { NOTHING, totalOf, withCount } from "../../shared/quantity.js";
 import { beep, notify, rejectScan } from "../../shared/store-toast.js";
@@ -12,10 +12,36 @@ import { copy, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
 import { pollList } from "../data/store-poll.js";
 import { orders } from "../data/store-records.js";
 import { text } from "../messages/messages-orders.js";
-import { actions, backLink, badge, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "../store-dom.js";
+import {
+  actions,
+  backLink,
+  badge,
+  button,
+  emptyState,
+  heading,
+  itemLink,
+  linkButton,
+  loading,
+  moreButton,
+  notice,
+  userText,
+} from "../store-dom.js";
 import { address, navigate } from "../store-route.js";
 import { forgetPickChecks, pickCheck } from "../tasks/store-pick-check.js";
-import { findOrder, handOver, isUnpaid, markReady, mayPick, openUnits, orderName, picked, readySince, shortPick, unitsToHandOver, withCurrentLine } from "../tasks/store-picking.js";
+import {
+  findOrder,
+  handOver,
+  isUnpaid,
+  markReady,
+  mayPick,
+  openUnits,
+  orderName,
+  picked,
+  readySince,
+  shortPick,
+  unitsToHandOver,
+  withCurrentLine,
+} from "../tasks/store-picking.js";
 import { quantityPad, withScan, withText } from "../tasks/store-quantity.js";
 import { isTooHeavy, ordered, pickTotal, substitute, weigh } from "../tasks/store-substitutes.js";
 
@@ -55,14 +81,27 @@ function badges(order) {
 const lineNotes = ({ itemId, confirmed, backordered, expectedAt }) => [
   confirmed > 0 && badge(text.qtyHandedOver({ qty: amount(confirmed, itemId) })),
   copy.rows.get(itemId)?.oversold && badge(text.short(), "bad"),
-  backordered ? h("p", { class: "s-waiting" }, expectedAt ? text.waitingUntil({ qty: amount(backordered, itemId), time: dateTime(expectedAt) }) : text.waitingUndated({ qty: amount(backordered, itemId) })) : null,
+  backordered
+    ? h(
+        "p",
+        { class: "s-waiting" },
+        expectedAt
+          ? text.waitingUntil({ qty: amount(backordered, itemId), time: dateTime(expectedAt) })
+          : text.waitingUndated({ qty: amount(backordered, itemId) }),
+      )
+    : null,
 ];
 
 /** @param {Order} order */
 function handOverButton(order) {
   const { parts, isPart } = unitsToHandOver(order);
   const label = isPart ? text.handOverPart() : text.handOver();
-  const attributes = { class: readySince(order) ? undefined : "s-secondary", "data-action": "fulfil", "data-key": "fulfil", "aria-label": `${label} ${orderName(order)}` };
+  const attributes = {
+    class: readySince(order) ? undefined : "s-secondary",
+    "data-action": "fulfil",
+    "data-key": "fulfil",
+    "aria-label": `${label} ${orderName(order)}`,
+  };
   return parts.length > 0 && button(label, () => handOver(order), attributes);
 }
 
@@ -71,13 +110,33 @@ function orderCard({ caller, route: { store } }, order) {
   const [lines, name] = [openLines(order, store), orderName(order)];
   /** @param {Line} line */
   const entry = (line) =>
-    h("li", { "data-key": line.itemId }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(store, line.itemId), line.picked ? badge(text.qtyPicked({ qty: amount(picked(order, line), line.itemId) }), "good") : null, lineNotes(line));
+    h(
+      "li",
+      { "data-key": line.itemId },
+      h("b", { class: "s-qty" }, times(line.reserved, line.itemId)),
+      itemLink(store, line.itemId),
+      line.picked ? badge(text.qtyPicked({ qty: amount(picked(order, line), line.itemId) }), "good") : null,
+      lineNotes(line),
+    );
   const verb = readySince(order) ? text.open() : text.pick();
-  const open = linkButton(verb, { store, tab: "pick", order: order.orderId }, { class: readySince(order) ? "s-secondary" : undefined, "data-action": "pick", "data-key": "pick", "aria-label": `${verb} ${name}` });
+  const open = linkButton(
+    verb,
+    { store, tab: "pick", order: order.orderId },
+    { class: readySince(order) ? "s-secondary" : undefined, "data-action": "pick", "data-key": "pick", "aria-label": `${verb} ${name}` },
+  );
   return h(
     "li",
     { class: "s-card", "data-key": order.orderId },
-    h("div", { class: "s-card-top" }, h("h3", { title: order.orderId }, userText(name)), h("small", {}, totalAmount(lines, (line) => line.reserved))),
+    h(
+      "div",
+      { class: "s-card-top" },
+      h("h3", { title: order.orderId }, userText(name)),
+      h(
+        "small",
+        {},
+        totalAmount(lines, (line) => line.reserved),
+      ),
+    ),
     badges(order),
     h("ul", { class: "s-lines" }, lines.map(entry)),
     mayPick(caller) && actions(handOverButton(order), open),
@@ -96,7 +155,13 @@ export const pickScreen = {
     return [
       heading(text.ordersToPick(), text.oldestFirst()),
       q ? backLink(text.allOrders(), { store, tab: "pick" }) : null,
-      all.length === 0 ? none : h("ul", { class: "s-cards" }, all.slice(0, shown).map((order) => orderCard(context, order))),
+      all.length === 0
+        ? none
+        : h(
+            "ul",
+            { class: "s-cards" },
+            all.slice(0, shown).map((order) => orderCard(context, order)),
+          ),
       moreButton(context.route, { hasMore: all.length > shown }),
     ];
   },
@@ -112,7 +177,10 @@ function replace(item) {
  * How the picks of the selected line were entered, unless something else has changed them since.
  * @type {(order: Order, line: Line) => Quantity | null}
  */
-const entered = (order, line) => (selected?.orderId === order.orderId && selected.itemId === line.itemId && totalOf(selected.quantity) === picked(order, line) ? selected.quantity : null);
+const entered = (order, line) =>
+  selected?.orderId === order.orderId && selected.itemId === line.itemId && totalOf(selected.quantity) === picked(order, line)
+    ? selected.quantity
+    : null;
 
 /** @type {(caller: Caller, order: Order, line: Line, quantity: Quantity) => void} */
 function pick(caller, order, line, quantity) {
@@ -137,29 +205,47 @@ function keypad(caller, order, line) {
   if (!quantity || unitOf(line.itemId) || line.reserved === 1) return null;
   /** @param {Quantity} next */
   const onChange = (next) => withCurrentLine(order.orderId, line.itemId, (latest, own) => pick(caller, latest, own, next));
-  return h("div", { class: "s-tally", "data-key": "keypad" }, quantityPad(line.itemId, quantity, { onChange, onRemove: () => onChange(NOTHING) }));
+  return h(
+    "div",
+    { class: "s-tally", "data-key": "keypad" },
+    quantityPad(line.itemId, quantity, { onChange, onRemove: () => onChange(NOTHING) }),
+  );
 }
 
 /** @type {(caller: Caller, order: Order, line: Line, mayChange: boolean) => HTMLElement} */
 function checkedLine(caller, order, line, mayChange) {
   const [have, name] = [picked(order, line), nameOf(line.itemId)];
   /** @type {(face: string, action: string, label: string, isPossible: boolean, onClick: () => void) => HTMLElement} */
-  const control = (face, action, label, isPossible, onClick) => button(face, onClick, { class: "s-secondary", "data-action": action, "aria-label": `${label} ${name}`, disabled: isPossible ? undefined : "" });
+  const control = (face, action, label, isPossible, onClick) =>
+    button(face, onClick, {
+      class: "s-secondary",
+      "data-action": action,
+      "aria-label": `${label} ${name}`,
+      disabled: isPossible ? undefined : "",
+    });
   const isWeighed = unitOf(line.itemId) !== undefined;
   const controls = [
     control(text.substitute(), "substitute", text.substitute(), have < line.reserved, () => replace(line.itemId)),
-    control("−", "unpick", isWeighed ? text.putBackAll() : text.putBackOne(), have > 0, () => pickTotal(caller, order, line, isWeighed ? 0 : have - 1)),
+    control("−", "unpick", isWeighed ? text.putBackAll() : text.putBackOne(), have > 0, () =>
+      pickTotal(caller, order, line, isWeighed ? 0 : have - 1),
+    ),
     isWeighed
       ? control(text.weigh(), "weigh", text.weigh(), unitsInStore(line) > 0, () => weigh(caller, order, line, have))
       : control("+", "pick-one", text.pickOne(), have < unitsInStore(line), () => pickTotal(caller, order, line, have + 1)),
   ];
-  const progress = h("b", { class: "s-qty", "data-state": have === line.reserved ? "done" : "open" }, text.progress({ have: amount(have, line.itemId), wanted: amount(ordered(order, line), line.itemId) }));
+  const progress = h(
+    "b",
+    { class: "s-qty", "data-state": have === line.reserved ? "done" : "open" },
+    text.progress({ have: amount(have, line.itemId), wanted: amount(ordered(order, line), line.itemId) }),
+  );
   const prompt = [h("p", { role: "status" }, text.scanSubstitute()), button(text.cancel(), () => replace(""), { class: "s-secondary" })];
   return h(
     "li",
     { class: "s-card", "data-key": line.itemId },
     h("div", { class: "s-line" }, progress, itemLink(line.storeId, line.itemId), lineNotes(line)),
-    replaced === line.itemId ? h("div", { class: "s-banner", "data-key": "prompt" }, prompt) : mayChange && h("div", { class: "s-pick-controls" }, controls),
+    replaced === line.itemId
+      ? h("div", { class: "s-banner", "data-key": "prompt" }, prompt)
+      : mayChange && h("div", { class: "s-pick-controls" }, controls),
     have >= unitsInStore(line) && pickCheck(line.itemId),
     keypad(caller, order, line),
   );
@@ -171,8 +257,12 @@ function checkedLine(caller, order, line, mayChange) {
  */
 function progressText(order, lines) {
   const isMixed = new Set(lines.map(({ itemId }) => amount(1, itemId))).size > 1;
-  if (isMixed) return text.linesPicked({ have: lines.filter((line) => picked(order, line) === line.reserved).length, wanted: lines.length });
-  return text.totalProgress({ have: totalAmount(lines, (line) => picked(order, line), amount), wanted: totalAmount(lines, (line) => ordered(order, line)) });
+  if (isMixed)
+    return text.linesPicked({ have: lines.filter((line) => picked(order, line) === line.reserved).length, wanted: lines.length });
+  return text.totalProgress({
+    have: totalAmount(lines, (line) => picked(order, line), amount),
+    wanted: totalAmount(lines, (line) => ordered(order, line)),
+  });
 }
 
 /** @type {import("../store-route.js").Screen} */
@@ -186,22 +276,27 @@ export const orderScreen = {
 
   scan({ caller, route }, { itemId, qty }) {
     const order = findOrder(route.order);
-    if (!order || !mayPick(caller) || !hasShopFloorFeatures()) return navigate(address({ store: route.store, item: itemId }), { scannedUnits: qty });
+    if (!order || !mayPick(caller) || !hasShopFloorFeatures())
+      return navigate(address({ store: route.store, item: itemId }), { scannedUnits: qty });
     const [lines, name] = [openLines(order, route.store), nameOf(itemId)];
     const original = lines.find((line) => line.itemId === replaced && line.itemId !== itemId && picked(order, line) < line.reserved);
     const line = lines.find((other) => other.itemId === itemId);
     const before = line && entered(order, line);
     replace("");
     if (isKit(itemId)) return rejectScan(text.isKit({ name }));
-    if (original) return copy.rows.has(itemId) ? substitute(caller, order, original, { itemId, qty }) : rejectScan(text.notCarried({ name }));
+    if (original)
+      return copy.rows.has(itemId) ? substitute(caller, order, original, { itemId, qty }) : rejectScan(text.notCarried({ name }));
     if (!line) return rejectScan(text.notOnOrder({ name }));
     const have = picked(order, line);
     const isTooMuch = unitOf(itemId) ? isTooHeavy(order, line, have + qty) : have + qty > line.reserved;
     if (isTooMuch && have === line.reserved) return rejectScan(text.allPicked({ qty: amount(have, itemId), name }));
-    if (isTooMuch && !unitOf(itemId)) return rejectScan(text.packTooLarge({ goods: units(qty, itemId), qty: amount(line.reserved - have, itemId) }));
+    if (isTooMuch && !unitOf(itemId))
+      return rejectScan(text.packTooLarge({ goods: units(qty, itemId), qty: amount(line.reserved - have, itemId) }));
     if (qty === 0) return unitsInStore(line) > 0 ? weigh(caller, order, line, have) : rejectScan(text.noMoreInRecords({ name }));
     pick(caller, order, line, withScan(before ?? withCount(NOTHING, have), { itemId, qty }));
-    requestAnimationFrame(() => document.querySelector(`#store-lines [data-key="${CSS.escape(itemId)}"]`)?.scrollIntoView({ block: "center" }));
+    requestAnimationFrame(() =>
+      document.querySelector(`#store-lines [data-key="${CSS.escape(itemId)}"]`)?.scrollIntoView({ block: "center" }),
+    );
   },
 
   enter({ caller, route }, typed) {
@@ -221,14 +316,27 @@ export const orderScreen = {
     const have = lines.reduce((sum, line) => sum + picked(order, line), 0);
     const isComplete = have === openUnits(lines);
     const mayScan = mayPick(caller) && hasShopFloorFeatures();
-    const short = button(text.shortPick(), () => shortPick(caller, order), { class: "s-secondary", "data-action": "short-pick", "data-key": "short-pick" });
+    const short = button(text.shortPick(), () => shortPick(caller, order), {
+      class: "s-secondary",
+      "data-action": "short-pick",
+      "data-key": "short-pick",
+    });
     const ready = button(text.markReady(), () => markReady(order), { "data-action": "ready", "data-key": "ready" });
     const first = isComplete ? !readySince(order) && ready : lines.some((line) => unitsInStore(line) > 0) && short;
     return [
       back,
       heading(userText(orderName(order)), progressText(order, lines)),
-      h("div", { class: "s-progress", "data-key": "progress" }, badges(order), mayScan && have === 0 && h("p", { class: "s-hint" }, text.scanEach())),
-      h("ul", { class: "s-cards", id: "store-lines" }, lines.map((line) => checkedLine(caller, order, line, mayScan))),
+      h(
+        "div",
+        { class: "s-progress", "data-key": "progress" },
+        badges(order),
+        mayScan && have === 0 && h("p", { class: "s-hint" }, text.scanEach()),
+      ),
+      h(
+        "ul",
+        { class: "s-cards", id: "store-lines" },
+        lines.map((line) => checkedLine(caller, order, line, mayScan)),
+      ),
       mayScan && isComplete && !readySince(order) && notice(text.pressReady()),
       mayPick(caller) && h("div", { class: "s-dock", "data-key": "dock" }, actions(handOverButton(order), first)),
     ];

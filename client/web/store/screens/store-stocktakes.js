@@ -1,7 +1,7 @@
 // @ts-check
 // Stocktakes: the list, and the review of one.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { around, dateTime } from "../../shared/locale.js";
 import { notify } from "../../shared/store-toast.js";
 import { amount, signed } from "../data/store-amounts.js";
@@ -13,7 +13,20 @@ import { pollList } from "../data/store-poll.js";
 import { stocktakeLines, stocktakes } from "../data/store-records.js";
 import { randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-counting.js";
-import { actions, backLink, badge, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "../store-dom.js";
+import {
+  actions,
+  backLink,
+  badge,
+  button,
+  emptyState,
+  heading,
+  itemLink,
+  linkButton,
+  loading,
+  moreButton,
+  notice,
+  userText,
+} from "../store-dom.js";
 import { address, navigate } from "../store-route.js";
 import { countersCard, ownStatus, reportStatus } from "../tasks/store-counters.js";
 import { cancelStocktake, postLateTallies, postStocktake, submitStocktake } from "../tasks/store-posting.js";
@@ -26,13 +39,20 @@ import { gapsButton } from "./store-gaps.js";
  */
 
 /** @type {Record<string, [string, "good" | "warn" | undefined]>} */
-const STATUSES = { OPEN: [text.open(), "warn"], POSTING: [text.posting(), "warn"], POSTED: [text.posted(), "good"], CANCELLED: [text.discarded(), undefined] };
+const STATUSES = {
+  OPEN: [text.open(), "warn"],
+  POSTING: [text.posting(), "warn"],
+  POSTED: [text.posted(), "good"],
+  CANCELLED: [text.discarded(), undefined],
+};
 
 /** @param {Stocktake} stocktake */
 function statusBadge(stocktake) {
   const { status, submitted, heldItems } = stocktake;
   if (heldItems) return badge(text.lateTallies(), "bad");
-  return status === "OPEN" && (submitted || ownStatus(stocktake) === "SUBMITTED") ? badge(text.submitted(), "warn") : badge(...(STATUSES[status] ?? [status]));
+  return status === "OPEN" && (submitted || ownStatus(stocktake) === "SUBMITTED")
+    ? badge(text.submitted(), "warn")
+    : badge(...(STATUSES[status] ?? [status]));
 }
 
 /** @type {(stocktake: Stocktake) => number} Those that wait for a supervisor come first, and then the open ones. */
@@ -50,12 +70,17 @@ export function finishButton(stocktake) {
     reportStatus(stocktake, "FINISHED");
     navigate(address({ store: copy.store, tab: "count", stocktake: stocktake.stocktakeId, filter: "review" }));
   }
-  return ownStatus(stocktake) === "COUNTING" && button(text.finish(), finish, { class: "s-secondary s-more", "data-action": "finish", "data-key": "finish" });
+  return (
+    ownStatus(stocktake) === "COUNTING" &&
+    button(text.finish(), finish, { class: "s-secondary s-more", "data-action": "finish", "data-key": "finish" })
+  );
 }
 
 /** @param {Stocktake} stocktake */
 export const countedText = ({ stocktakeId, countedItems }) =>
-  text.itemsCounted({ count: Math.max(countedItems, [...stocktakeLines(stocktakeId).values()].filter(({ tallies }) => tallies.length > 0).length) });
+  text.itemsCounted({
+    count: Math.max(countedItems, [...stocktakeLines(stocktakeId).values()].filter(({ tallies }) => tallies.length > 0).length),
+  });
 
 /** @type {import("../store-route.js").Screen} */
 export const stocktakesScreen = {
@@ -71,10 +96,22 @@ export const stocktakesScreen = {
         "li",
         { class: "s-card", "data-key": stocktakeId },
         h("div", { class: "s-card-top" }, h("h3", {}, userText(name)), statusBadge(stocktake)),
-        h("small", {}, countedText(stocktake), " · ", openedBy ? around((who) => text.startedBy({ time, who }), userText(openedBy)) : text.startedAt({ time })),
+        h(
+          "small",
+          {},
+          countedText(stocktake),
+          " · ",
+          openedBy ? around((who) => text.startedBy({ time, who }), userText(openedBy)) : text.startedAt({ time }),
+        ),
         actions(
-          linkButton(text.review(), { ...target, filter: "review" }, { class: "s-secondary", "data-open": "review", "aria-label": text.reviewNamed({ name }) }),
-          mayCount && status === "OPEN" && button(text.count(), () => join(stocktake), { "data-action": "join", "aria-label": text.countNamed({ name }) }),
+          linkButton(
+            text.review(),
+            { ...target, filter: "review" },
+            { class: "s-secondary", "data-open": "review", "aria-label": text.reviewNamed({ name }) },
+          ),
+          mayCount &&
+            status === "OPEN" &&
+            button(text.count(), () => join(stocktake), { "data-action": "join", "aria-label": text.countNamed({ name }) }),
         ),
       );
     }
@@ -82,7 +119,13 @@ export const stocktakesScreen = {
     const none = copy.lists.stocktakes ? emptyState(text.none(), text.noneHint()) : loading();
     return [
       heading(text.stocktakes()),
-      mayCount && actions(button(text.startTitle(), startStocktake, { class: all[0]?.status === "OPEN" ? "s-secondary" : undefined, "data-action": "start" })),
+      mayCount &&
+        actions(
+          button(text.startTitle(), startStocktake, {
+            class: all[0]?.status === "OPEN" ? "s-secondary" : undefined,
+            "data-action": "start",
+          }),
+        ),
       mayCount && actions(gapsButton()),
       all.length === 0 ? none : h("ul", { class: "s-cards" }, all.slice(0, shown).map(entry)),
       moreButton(route, { hasMore: all.length > shown }),
@@ -99,10 +142,21 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
     const label = `${amount(tally.qty, itemId)}${tally.place ? ` · ${placeName(tally.place)}` : ""}`;
     function remove() {
       saveTally({ ...tally, stocktakeId, itemId, revision: tally.revision + 1, withdrawn: true });
-      notify(text.removed({ tally: label, name: nameOf(itemId) }), "good", () => saveTally({ ...tally, stocktakeId, itemId, tallyId: randomId(), revision: 0 }));
+      notify(text.removed({ tally: label, name: nameOf(itemId) }), "good", () =>
+        saveTally({ ...tally, stocktakeId, itemId, tallyId: randomId(), revision: 0 }),
+      );
     }
-    const attributes = { class: "s-secondary s-undo", "data-action": "withdraw", "aria-label": text.removeTally({ tally: label, name: nameOf(itemId) }) };
-    return h("li", { "data-key": tally.tallyId }, h("small", {}, userText(label), tally.by ? [" · ", userText(tally.by)] : null), mayChange && button(text.remove(), remove, attributes));
+    const attributes = {
+      class: "s-secondary s-undo",
+      "data-action": "withdraw",
+      "aria-label": text.removeTally({ tally: label, name: nameOf(itemId) }),
+    };
+    return h(
+      "li",
+      { "data-key": tally.tallyId },
+      h("small", {}, userText(label), tally.by ? [" · ", userText(tally.by)] : null),
+      mayChange && button(text.remove(), remove, attributes),
+    );
   }
   const marks = [
     isLarge && (mayChange && change < 0 && !isOnline() ? badge(text.incomplete(), "warn") : badge(text.large(), "bad")),
@@ -111,11 +165,25 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
     result === "SUPERSEDED" && badge(text.superseded()),
     result === "FAILED" && badge(text.failed(), "bad"),
   ];
-  const figure = h("div", { class: "s-figure" }, h("b", { "data-state": change === 0 ? "quiet" : change < 0 ? "bad" : "good" }, change === 0 ? "0" : signed(change, itemId)));
+  const figure = h(
+    "div",
+    { class: "s-figure" },
+    h("b", { "data-state": change === 0 ? "quiet" : change < 0 ? "bad" : "good" }, change === 0 ? "0" : signed(change, itemId)),
+  );
   return h(
     "li",
     { "data-key": itemId },
-    h("div", { class: "s-row" }, h("div", {}, itemLink(store, itemId), h("small", {}, text.line({ counted: amount(total(line), itemId), expected: amount(expected, itemId) }), " ", marks)), figure),
+    h(
+      "div",
+      { class: "s-row" },
+      h(
+        "div",
+        {},
+        itemLink(store, itemId),
+        h("small", {}, text.line({ counted: amount(total(line), itemId), expected: amount(expected, itemId) }), " ", marks),
+      ),
+      figure,
+    ),
     h("ul", { class: "s-tallies" }, line.tallies.map(tallyEntry)),
   );
 }
@@ -128,33 +196,48 @@ const isShort = ({ stocktake, shown }) => (findStocktake(stocktake)?.countedItem
 
 /** @type {import("../store-route.js").Screen} */
 export const reviewScreen = {
-  follows: (change, route) => (change.stocktakes && isShort(route)) || change.movements.some(({ kind, reversedKind }) => (reversedKind ?? kind) === "COUNTED"),
-  followsSlowly: (change, route) => change.stocktakes || change.items.some((item) => !isShort(route) || copy.tallies[route.stocktake]?.has(item)),
+  follows: (change, route) =>
+    (change.stocktakes && isShort(route)) || change.movements.some(({ kind, reversedKind }) => (reversedKind ?? kind) === "COUNTED"),
+  followsSlowly: (change, route) =>
+    change.stocktakes || change.items.some((item) => !isShort(route) || copy.tallies[route.stocktake]?.has(item)),
 
   /** Reads every line that needs attention, and as many of the others as are shown. */
   async refresh({ route: { stocktake: stocktakeId, shown } }) {
     const startedAt = performance.now();
     /** @type {(filter: string, wanted: number) => Promise<import("../data/store-api.js").Listing<StocktakeLine>>} */
-    const read = (filter, wanted) => listStocktakeLines(stocktakeId, { filter }, wanted).catch(recover([400, 404], { items: [], hasMore: false }));
+    const read = (filter, wanted) =>
+      listStocktakeLines(stocktakeId, { filter }, wanted).catch(recover([400, 404], { items: [], hasMore: false }));
     const [counted] = await Promise.all([read("counted", shown), pollList("stocktakes")]);
     const others = counted.hasMore ? await Promise.all(["variance", "moved", "failed"].map((filter) => read(filter, Infinity))) : [];
     const lines = [counted, ...others].flatMap(({ items }) => items);
     // A line that is beyond those shown, and in none of the other lists, agrees with the records.
     const outdated = [...(copy.tallies[stocktakeId]?.values() ?? [])].filter((line) => !counted.hasMore || difference(line).change !== 0);
-    putStocktakeLines(stocktakeId, lines, outdated.map(({ itemId }) => itemId), startedAt);
+    putStocktakeLines(
+      stocktakeId,
+      lines,
+      outdated.map(({ itemId }) => itemId),
+      startedAt,
+    );
   },
 
   render({ caller, route }) {
     const { store, stocktake: stocktakeId, shown } = route;
     const stocktake = findStocktake(stocktakeId);
     const back = backLink(text.stocktakes(), { store, tab: "count" });
-    if (!stocktake) return [back, heading(text.stocktake()), copy.lists.stocktakes ? emptyState(text.notFound(), text.notFoundHint()) : loading()];
+    if (!stocktake)
+      return [back, heading(text.stocktake()), copy.lists.stocktakes ? emptyState(text.notFound(), text.notFoundHint()) : loading()];
     const mayChange = stocktake.status === "OPEN" && hasRole(caller, "floor");
     const [isSupervisor, { heldItems = 0 }] = [hasRole(caller, "stock"), stocktake];
-    const weight = (/** @type {StocktakeLine} */ line) => (line.result === "FAILED" || line.held ? Number.MAX_SAFE_INTEGER : Math.abs(difference(line).change) + (line.moved ? 0.5 : 0));
-    const lines = [...stocktakeLines(stocktakeId).values()].filter(({ tallies }) => tallies.length > 0).sort((a, b) => weight(b) - weight(a) || a.itemId.localeCompare(b.itemId));
+    const weight = (/** @type {StocktakeLine} */ line) =>
+      line.result === "FAILED" || line.held ? Number.MAX_SAFE_INTEGER : Math.abs(difference(line).change) + (line.moved ? 0.5 : 0);
+    const lines = [...stocktakeLines(stocktakeId).values()]
+      .filter(({ tallies }) => tallies.length > 0)
+      .sort((a, b) => weight(b) - weight(a) || a.itemId.localeCompare(b.itemId));
     const differing = lines.filter((line) => difference(line).change !== 0).length;
-    const none = stocktake.countedItems > 0 && stocktake.status === "OPEN" ? loading() : emptyState(text.noCounts(), mayChange ? text.noCountsHint() : "");
+    const none =
+      stocktake.countedItems > 0 && stocktake.status === "OPEN"
+        ? loading()
+        : emptyState(text.noCounts(), mayChange ? text.noCountsHint() : "");
     return [
       back,
       heading(userText(stocktakeName(stocktake)), statusBadge(stocktake)),
@@ -166,13 +249,31 @@ export const reviewScreen = {
         actions(
           button(text.countMore(), () => join(stocktake), { class: "s-secondary", "data-action": "join" }),
           isSupervisor && button(text.post(), () => postStocktake(stocktake), { "data-action": "post" }),
-          !isSupervisor && ownStatus(stocktake) !== "SUBMITTED" && button(text.submit(), () => submitStocktake(stocktake), { "data-action": "submit" }),
+          !isSupervisor &&
+            ownStatus(stocktake) !== "SUBMITTED" &&
+            button(text.submit(), () => submitStocktake(stocktake), { "data-action": "submit" }),
         ),
       mayChange && finishButton(stocktake),
       stocktake.status === "OPEN" && countersCard(stocktake),
-      lines.length === 0 ? none : h("div", { class: "s-card s-flush", "data-key": "lines" }, h("ul", { class: "s-rows", id: "store-lines" }, lines.slice(0, shown).map((line) => reviewEntry(store, stocktakeId, line, mayChange)))),
+      lines.length === 0
+        ? none
+        : h(
+            "div",
+            { class: "s-card s-flush", "data-key": "lines" },
+            h(
+              "ul",
+              { class: "s-rows", id: "store-lines" },
+              lines.slice(0, shown).map((line) => reviewEntry(store, stocktakeId, line, mayChange)),
+            ),
+          ),
       moreButton(route, { hasMore: Math.max(lines.length, lines.length > 0 ? stocktake.countedItems : 0) > shown }),
-      mayChange && isSupervisor && button(text.discard(), () => cancelStocktake(stocktake), { class: "s-secondary s-more", "data-action": "discard", "data-key": "discard" }),
+      mayChange &&
+        isSupervisor &&
+        button(text.discard(), () => cancelStocktake(stocktake), {
+          class: "s-secondary s-more",
+          "data-action": "discard",
+          "data-key": "discard",
+        }),
     ];
   },
 };

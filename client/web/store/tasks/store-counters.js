@@ -1,13 +1,13 @@
 // @ts-check
 // Who counts in a stocktake. A device's reports queue behind its tallies, so one that has finished has also sent everything.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
+import { randomHex } from "../../shared/ids.js";
 import { notify } from "../../shared/store-toast.js";
 import { stocktakePath } from "../data/store-api.js";
 import { isStreamed } from "../data/store-copy.js";
 import { enqueue, waiting } from "../data/store-outbox.js";
 import { staffName } from "../data/store-staff.js";
-import { randomHex } from "../data/store-write.js";
 import { text } from "../messages/messages-counting.js";
 import { badge, card, userText } from "../store-dom.js";
 import { stocktakeName } from "./store-stocktaking.js";
@@ -38,7 +38,9 @@ const reportPath = (stocktakeId) => `${stocktakePath(stocktakeId)}/counters`;
 
 /** @type {(stocktake: Stocktake) => Status | undefined} */
 export const ownStatus = ({ stocktakeId, counters = [] }) =>
-  waiting().findLast(({ path }) => path === reportPath(stocktakeId))?.body.status ?? reported.get(stocktakeId) ?? counters.find(({ counterId }) => counterId === ownId())?.status;
+  waiting().findLast(({ path }) => path === reportPath(stocktakeId))?.body.status ??
+  reported.get(stocktakeId) ??
+  counters.find(({ counterId }) => counterId === ownId())?.status;
 
 /** @type {(stocktake: Stocktake, status: Status) => { write: () => import("../data/store-write.js").Write, done: () => void }} */
 export const statusReport = (stocktake, status) => ({
@@ -62,7 +64,10 @@ export function reportStatus(stocktake, status) {
 const otherCounters = ({ counters = [] }) =>
   counters
     .filter(({ counterId }) => counterId !== ownId())
-    .map(({ counterId, name, by, status }) => ({ status, name: name && by ? `${name} (${by})` : (name ?? by ?? text.device({ id: counterId.slice(-4) })) }));
+    .map(({ counterId, name, by, status }) => ({
+      status,
+      name: name && by ? `${name} (${by})` : (name ?? by ?? text.device({ id: counterId.slice(-4) })),
+    }));
 
 /** @param {Stocktake} stocktake */
 export const unfinishedNames = (stocktake) => otherCounters(stocktake).flatMap(({ name, status }) => (status === "COUNTING" ? name : []));
@@ -70,6 +75,8 @@ export const unfinishedNames = (stocktake) => otherCounters(stocktake).flatMap((
 /** @param {Stocktake} stocktake */
 export function countersCard(stocktake) {
   const counters = [{ name: text.thisDevice(), status: ownStatus(stocktake) }, ...otherCounters(stocktake)].filter(({ status }) => status);
-  const entries = counters.map(({ name, status }) => h("li", {}, userText(name), status === "COUNTING" ? badge(text.counting(), "warn") : badge(text.finished(), "good")));
+  const entries = counters.map(({ name, status }) =>
+    h("li", {}, userText(name), status === "COUNTING" ? badge(text.counting(), "warn") : badge(text.finished(), "good")),
+  );
   return entries.length > 0 && card("counters", text.counters(), h("ul", { class: "s-lines", id: "store-counters" }, entries));
 }

@@ -1,10 +1,10 @@
 // @ts-check
 // The fields of a sheet, and the preview of what they do to the stock.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
+import { byteLength } from "../../shared/ids.js";
 import { NOTHING, suggested, totalOf, withCount } from "../../shared/quantity.js";
 import { amount, decimalsOf, signed, toDecimal, toWhole, unitOf, unitsOf } from "../data/store-amounts.js";
-import { byteLength } from "../data/store-api.js";
 import { nameOf } from "../data/store-catalog.js";
 import { text } from "../messages/messages-sheet.js";
 import { button, patch } from "../store-dom.js";
@@ -37,13 +37,20 @@ export const quantityInputs = new WeakMap();
  * A quantity of an item, which is scanned, typed or stepped. `read` throws `InvalidInput`, and `peek` returns null instead.
  * It starts with what was `scanned`, or else suggests `value`, or else is empty and counts packs of `pack`.
  * @param {string} item
- * @param {{ name: string, label: string, hint?: string, scanned?: number, value?: number, pack?: number, min: number, max?: number }} options
+ * @param {{ name: string, label: string, hint?: string, scanned?: number, value?: number, pack?: number, min: number,
+ *   max?: number }} options
  */
 export function quantityField(item, { name, label, hint, scanned, value, pack, min, max = MAX_TYPED_QUANTITY * 10 ** decimalsOf(item) }) {
   const [id, unit] = [`sheet-${name}`, unitOf(item)];
   const describedBy = hint ? `${id}-hint` : undefined;
   /** @type {HTMLInputElement} */
-  const input = h("input", { id, name, inputmode: decimalsOf(item) > 0 ? "decimal" : "numeric", autocomplete: "off", "aria-describedby": describedBy });
+  const input = h("input", {
+    id,
+    name,
+    inputmode: decimalsOf(item) > 0 ? "decimal" : "numeric",
+    autocomplete: "off",
+    "aria-describedby": describedBy,
+  });
   const [caption, total] = [h("label", { for: id }), h("div", { class: "s-running" })];
   let quantity = NOTHING;
   const typed = () => toWhole(input.value.trim(), keyedAs(quantity, item));
@@ -106,7 +113,8 @@ export function quantityField(item, { name, label, hint, scanned, value, pack, m
 /**
  * `read` trims the text, and throws `InvalidInput` with the message `ifEmpty` or `ifTooLong`. Without `ifEmpty`, the text is optional.
  * `choices` are buttons that fill it in.
- * @param {{ name: string, label: string, value?: string, choices?: string[], maxBytes?: number, ifEmpty?: string, ifTooLong?: string }} options
+ * @param {{ name: string, label: string, value?: string, choices?: string[], maxBytes?: number, ifEmpty?: string,
+ *   ifTooLong?: string }} options
  */
 export function textField({ name, label, value, choices = [], maxBytes = MAX_TEXT_BYTES, ifEmpty, ifTooLong = text.tooLong() }) {
   /** @type {HTMLInputElement} */
@@ -124,7 +132,13 @@ export function textField({ name, label, value, choices = [], maxBytes = MAX_TEX
   }
   const buttons = choices.map((entry) => button(entry, () => choose(entry), { class: "s-secondary" }));
   /** @type {HTMLElement} */
-  const element = h("div", { class: "s-field" }, h("label", { for: input.id }, label), input, choices.length > 0 && h("div", { class: "s-choices" }, buttons));
+  const element = h(
+    "div",
+    { class: "s-field" },
+    h("label", { for: input.id }, label),
+    input,
+    choices.length > 0 && h("div", { class: "s-choices" }, buttons),
+  );
   return { element, input, read };
 }
 
@@ -141,7 +155,8 @@ export function isLarge(before, change, item) {
 }
 
 /** @type {(before: number, change: number, item: string) => string} */
-export const changeText = (before, change, item) => `${amount(before, item)} → ${amount(before + change, item)} (${change === 0 ? text.noChange() : signed(change, item)})`;
+export const changeText = (before, change, item) =>
+  `${amount(before, item)} → ${amount(before + change, item)} (${change === 0 ? text.noChange() : signed(change, item)})`;
 
 /**
  * Shows how the units on hand change. `change` returns null while the fields are incomplete. `question` words a large change.
@@ -159,7 +174,12 @@ export function stockPreview(item, before, change) {
   }
   function question() {
     const units = change() ?? 0;
-    const values = { units: unitsOf(Math.abs(units), item), name: nameOf(item), before: amount(before, item), after: amount(before + units, item) };
+    const values = {
+      units: unitsOf(Math.abs(units), item),
+      name: nameOf(item),
+      before: amount(before, item),
+      after: amount(before + units, item),
+    };
     return isLarge(before, units, item) ? (units > 0 ? text.thisAdds : text.thisRemoves)(values) : null;
   }
   update();

@@ -1,10 +1,11 @@
 // @ts-check
 // The sheets for goods that leave without a sale: waste, and shipments to another store.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
+import { MAX_ID_BYTES } from "../../shared/ids.js";
 import { REASONS, reasonText, wasteReason } from "../../shared/store-reasons.js";
 import { amount } from "../data/store-amounts.js";
-import { MAX_ID_BYTES, hasOpenUnits } from "../data/store-api.js";
+import { hasOpenUnits } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { isOnline, request } from "../data/store-connection.js";
 import { changed, copy } from "../data/store-copy.js";
@@ -40,7 +41,14 @@ export function recordWaste(row, scanned) {
   function form() {
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
     const choices = [REASONS.DAMAGED, REASONS.OUT_OF_DATE, REASONS.STORE_USE].map(reasonText);
-    const reason = textField({ name: "reason", label: text.reason(), value: choices[0], choices, maxBytes: MAX_WASTE_REASON_BYTES, ifEmpty: text.whyWaste() });
+    const reason = textField({
+      name: "reason",
+      label: text.reason(),
+      value: choices[0],
+      choices,
+      maxBytes: MAX_WASTE_REASON_BYTES,
+      ifEmpty: text.whyWaste(),
+    });
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
     const write = () => ({
       ...batch({ op: "adjust", storeId, itemId, delta: -qty.read(), reason: wasteReason(reason.read()), ...dated() }),
@@ -64,7 +72,14 @@ export function recordWaste(row, scanned) {
  * @type {(itemId: string, toStoreId: string) => Promise<string>}
  */
 function probeDestination(itemId, toStoreId) {
-  const everything = () => ({ op: "transfer", transferId: recordId("T"), itemId, qty: Number.MAX_SAFE_INTEGER, fromStoreId: copy.store, toStoreId });
+  const everything = () => ({
+    op: "transfer",
+    transferId: recordId("T"),
+    itemId,
+    qty: Number.MAX_SAFE_INTEGER,
+    fromStoreId: copy.store,
+    toStoreId,
+  });
   const { path, body } = batch(everything(), everything());
   return request(path, { method: "POST", body }).catch((error) => error.problem?.failures?.[0].code ?? error.code);
 }
@@ -76,9 +91,18 @@ function probeDestination(itemId, toStoreId) {
  */
 function destinationField(caller, itemId) {
   const senders = transfers().map(({ fromStoreId }) => fromStoreId);
-  const known = [...new Set([...copy.notes.destinations, ...(caller.stores ?? []), ...senders])].filter((store) => store && store !== copy.store);
+  const known = [...new Set([...copy.notes.destinations, ...(caller.stores ?? []), ...senders])].filter(
+    (store) => store && store !== copy.store,
+  );
   const choices = known.slice(0, MAX_DESTINATIONS);
-  const field = textField({ name: "to", label: text.destination(), choices, maxBytes: MAX_ID_BYTES, ifEmpty: text.enterDestination(), ifTooLong: text.noSuchStore() });
+  const field = textField({
+    name: "to",
+    label: text.destination(),
+    choices,
+    maxBytes: MAX_ID_BYTES,
+    ifEmpty: text.enterDestination(),
+    ifTooLong: text.noSuchStore(),
+  });
   field.input.setAttribute("autocapitalize", "off");
   let isChecked = false;
   function read() {
@@ -121,8 +145,15 @@ export function sendGoods(caller, row, scanned) {
       refusals: SHIPMENT_REFUSALS,
       hasOwnIds: true,
     });
-    const question = async () => [await to.question(), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") || null;
-    return { body: [qty.element, to.element, reference.element, preview.element], onInput: preview.update, question, write, saved: to.saved };
+    const question = async () =>
+      [await to.question(), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") || null;
+    return {
+      body: [qty.element, to.element, reference.element, preview.element],
+      onInput: preview.update,
+      question,
+      write,
+      saved: to.saved,
+    };
   }
   openSheet({ title: text.sendTitle(), subject: nameOf(itemId), submit: text.send(), form });
 }
@@ -142,7 +173,13 @@ export function sendBlock(caller, block, line) {
       hasOwnIds: true,
     });
     const intro = h("p", {}, text.sendBlockIntro());
-    return { body: [intro, qty.element, to.element], question: to.question, write, saved: to.saved, isCurrent: () => hasOpenUnits(`/holds/${block.holdId}`, [line]) };
+    return {
+      body: [intro, qty.element, to.element],
+      question: to.question,
+      write,
+      saved: to.saved,
+      isCurrent: () => hasOpenUnits(`/holds/${block.holdId}`, [line]),
+    };
   }
   openSheet({ title: text.sendTitle(), subject: nameOf(itemId), submit: text.send(), form });
 }

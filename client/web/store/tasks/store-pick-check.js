@@ -1,7 +1,7 @@
 // @ts-check
 // The optional question under a picked line whose row is nearly empty: how many are left?
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { REASONS } from "../../shared/store-reasons.js";
 import { notify } from "../../shared/store-toast.js";
 import { amount, decimalsOf, unitOf } from "../data/store-amounts.js";
@@ -17,7 +17,10 @@ import { enterRemainder, remainderOf, saveRemainder } from "./store-remainder.js
 /** A picker sees this many units at a glance. */
 const MAX_LEFT = 5;
 
-/** @type {Map<string, import("./store-remainder.js").Remainder & { isAsked: boolean }>} By item, the records just after its pick for the open order. */
+/**
+ * By item, the records just after its pick for the open order.
+ * @type {Map<string, import("./store-remainder.js").Remainder & { isAsked: boolean }>}
+ */
 let offered = new Map();
 
 /** A new map, so that a late undo cannot bring a question into another order. */
@@ -48,7 +51,11 @@ export function pickCheck(item) {
       remainder.isAsked = true;
       redraw();
     };
-    return h("div", { class: "s-remainder", "data-key": "few-left" }, actions(button(text.fewLeft(), ask, { class: "s-secondary", "data-action": "few-left" })));
+    return h(
+      "div",
+      { class: "s-remainder", "data-key": "few-left" },
+      actions(button(text.fewLeft(), ask, { class: "s-secondary", "data-action": "few-left" })),
+    );
   }
   const check = {
     remainder,
@@ -71,7 +78,11 @@ export function pickCheck(item) {
   const answers = unitOf(item) ? [...new Set([0, expected])] : [...Array(MAX_LEFT + 1).keys()];
   /** @param {number} qty */
   const answer = (qty) =>
-    button(amount(qty, item), () => saveRemainder(check, qty), { class: qty === expected ? undefined : "s-secondary", "data-action": `left-${qty}`, "aria-label": text.answer({ goods: units(qty, item) }) });
+    button(amount(qty, item), () => saveRemainder(check, qty), {
+      class: qty === expected ? undefined : "s-secondary",
+      "data-action": `left-${qty}`,
+      "aria-label": text.answer({ goods: units(qty, item) }),
+    });
   return h(
     "div",
     { class: "s-remainder", role: "group", "aria-label": `${text.whatIsLeft()}: ${nameOf(item)}`, "data-key": "pick-check" },
@@ -79,7 +90,10 @@ export function pickCheck(item) {
     h("div", { class: "s-answers" }, answers.map(answer)),
     actions(
       expected > 0 && button(text.shelfIsEmpty(), listAsGap, { class: "s-secondary", "data-action": "left-later" }),
-      button(text.otherAmount(), () => enterRemainder({ ...check, remainder: remainderOf(item) }), { class: "s-secondary", "data-action": "left-other" }),
+      button(text.otherAmount(), () => enterRemainder({ ...check, remainder: remainderOf(item) }), {
+        class: "s-secondary",
+        "data-action": "left-other",
+      }),
     ),
     remainderOf(item).left !== remainder.left && notice(text.movedSincePick()),
   );

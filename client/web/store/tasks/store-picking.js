@@ -1,7 +1,8 @@
 // @ts-check
 // What a picker records for an order: picked units, readiness, a short pick, and the hand-over.
 
-import { h, tail } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
+import { tail } from "../../shared/ids.js";
 import { around } from "../../shared/locale.js";
 import { REASONS } from "../../shared/store-reasons.js";
 import { notify, rejectScan } from "../../shared/store-toast.js";
@@ -105,7 +106,8 @@ function withLines(order, change) {
 }
 
 /** @type {(order: Order, lines: object[]) => object | false} */
-export const pickCommand = ({ orderId, holdId }, lines) => hasShopFloorFeatures() && { op: "pickOrder", orderId, lines, ifHoldId: isStreamed() ? undefined : holdId };
+export const pickCommand = ({ orderId, holdId }, lines) =>
+  hasShopFloorFeatures() && { op: "pickOrder", orderId, lines, ifHoldId: isStreamed() ? undefined : holdId };
 
 /** @param {Order} order */
 function forgetDraft(order) {
@@ -162,7 +164,8 @@ export function setPicked(order, line, qty, mayMove = isReroutable(order) && cop
 export function recordDrafts(item) {
   for (const { orderId } of orders().filter(isReroutable)) {
     withCurrentLine(orderId, item, (order, line) => {
-      if (copy.notes.picks[orderId]?.has(item) && picked(order, line) > (line.picked ?? 0)) setPicked(order, line, picked(order, line), true);
+      if (copy.notes.picks[orderId]?.has(item) && picked(order, line) > (line.picked ?? 0))
+        setPicked(order, line, picked(order, line), true);
     });
   }
 }
@@ -186,7 +189,9 @@ export async function markReady(order) {
 export function unitsToHandOver(order) {
   const own = openLines(order, copy.store);
   const isPicked = own.some((line) => picked(order, line) > 0);
-  const parts = own.map((line) => ({ line, qty: Math.min(unitsInStore(line), isPicked ? picked(order, line) : Infinity) })).filter(({ qty }) => qty > 0);
+  const parts = own
+    .map((line) => ({ line, qty: Math.min(unitsInStore(line), isPicked ? picked(order, line) : Infinity) }))
+    .filter(({ qty }) => qty > 0);
   return { parts, isPicked, isPart: parts.reduce((sum, { qty }) => sum + qty, 0) < openUnits(own) };
 }
 
@@ -197,7 +202,12 @@ export function unitsToHandOver(order) {
 function afterRerouting(seen) {
   const latest = isReroutable(seen) && findOrder(seen.orderId);
   /** @param {Order} order */
-  const outline = (order) => JSON.stringify(unitsToHandOver(order).parts.map(({ line, qty }) => [line.itemId, line.confirmed, qty]).sort());
+  const outline = (order) =>
+    JSON.stringify(
+      unitsToHandOver(order)
+        .parts.map(({ line, qty }) => [line.itemId, line.confirmed, qty])
+        .sort(),
+    );
   return latest && outline(latest) === outline(seen) ? latest : seen;
 }
 
@@ -212,7 +222,9 @@ export function handOver(seen) {
   /** @param {{ line: Line, qty: number }} wanted */
   function takesBlocked({ line: { itemId }, qty }) {
     const row = copy.rows.get(itemId);
-    return row !== undefined && row.blocked > 0 && qty > row.onHand - row.blocked && !waiting().some((entry) => entry.items?.includes(itemId));
+    return (
+      row !== undefined && row.blocked > 0 && qty > row.onHand - row.blocked && !waiting().some((entry) => entry.items?.includes(itemId))
+    );
   }
   function write() {
     order = afterRerouting(seen);
@@ -228,7 +240,14 @@ export function handOver(seen) {
     // Without lines, the command would also fulfil other stores' units.
     const given = parts.map(({ line, qty }) => part(line, qty));
     return {
-      ...batch({ op: "fulfilOrder", orderId, fulfillmentId: randomId(), lines: given, ...conditions({ ifHoldId, ifOpenQty: openUnits(parts.map(({ line }) => line)) }), ...dated() }),
+      ...batch({
+        op: "fulfilOrder",
+        orderId,
+        fulfillmentId: randomId(),
+        lines: given,
+        ...conditions({ ifHoldId, ifOpenQty: openUnits(parts.map(({ line }) => line)) }),
+        ...dated(),
+      }),
       effects: { orders: [withLines(order, rest)] },
       summary: (isPart ? text.handedOverPart : text.handedOver)({ order: orderName(order) }),
       handsOver: orderId,
@@ -242,10 +261,18 @@ export function handOver(seen) {
       unpaidNote(order),
       short.length > 0 && !isPicked && notice(...around((names) => text.storeIsShort({ names }), userText(short.map(nameOf).join(", ")))),
       h("p", {}, [!isPicked && text.nothingScanned(), text.confirmLeaving(), isPart && text.restStays()].filter(Boolean).join(" ")),
-      h("ul", { class: "s-lines" }, parts.map(({ line, qty }) => h("li", {}, h("b", { class: "s-qty" }, times(qty, line.itemId)), itemName(line.itemId)))),
+      h(
+        "ul",
+        { class: "s-lines" },
+        parts.map(({ line, qty }) => h("li", {}, h("b", { class: "s-qty" }, times(qty, line.itemId)), itemName(line.itemId))),
+      ),
     ],
     write,
-    isCurrent: () => hasOpenUnits(`/orders/${orderId}`, parts.map(({ line, qty }) => needing(line, qty))),
+    isCurrent: () =>
+      hasOpenUnits(
+        `/orders/${orderId}`,
+        parts.map(({ line, qty }) => needing(line, qty)),
+      ),
     done: () => forgetDraft(order),
   });
   openSheet({ title: isPart ? text.handOverPartTitle() : text.handOverTitle(), subject: orderName(order), submit: text.handOver(), form });
@@ -276,7 +303,13 @@ export function emptyShelfFields({ itemId, reserved }, index, found) {
   // The picker may have some of these at hand, so no default is safe.
   const forOthers = committed - reserved;
   const hint = forOthers > 0 ? `${text.othersHint()} ${text.otherOrders({ qty: amount(forOthers, itemId) })}` : text.othersHint();
-  const others = quantityField(itemId, { name: `others-${index}`, label: text.others(), hint, value: forOthers > 0 ? undefined : blocked, min: 0 });
+  const others = quantityField(itemId, {
+    name: `others-${index}`,
+    label: text.others(),
+    hint,
+    value: forOthers > 0 ? undefined : blocked,
+    min: 0,
+  });
   const preview = stockPreview(itemId, onHand, () => (others.peek() === null ? null : (found() ?? 0) + others.read() - onHand));
   /** @type {HTMLElement} */
   const element = h("div", { class: "s-stack" }, isEmpty.element, others.element, preview.element);
@@ -297,7 +330,9 @@ export function emptyShelfFields({ itemId, reserved }, index, found) {
       if (!isOn()) return false;
       const [counted, reason] = [(found() ?? 0) + others.read(), REASONS.SHORT_PICK];
       // As an event, the count stands even if the order has changed.
-      return isStreamed() ? fact("COUNT", { itemId, counted, occurredAt: startedAt, reason }) : countCommand(itemId, counted, startedAt, reason);
+      return isStreamed()
+        ? fact("COUNT", { itemId, counted, occurredAt: startedAt, reason })
+        : countCommand(itemId, counted, startedAt, reason);
     },
     summary: () => isOn() && text.countedInstead({ goods: units((found() ?? 0) + others.read(), itemId), qty: amount(onHand, itemId) }),
   };
@@ -317,7 +352,14 @@ export function shortPick(caller, order) {
     const entries = lines.map((line, index) => {
       const wanted = unitsInStore(line);
       const value = hasBegun ? Math.min(wanted, picked(order, line)) : wanted;
-      const found = quantityField(line.itemId, { name: `found-${index}`, label: nameOf(line.itemId), hint: text.found({ qty: amount(wanted, line.itemId) }), value, min: 0, max: wanted });
+      const found = quantityField(line.itemId, {
+        name: `found-${index}`,
+        label: nameOf(line.itemId),
+        hint: text.found({ qty: amount(wanted, line.itemId) }),
+        value,
+        min: 0,
+        max: wanted,
+      });
       return { line, found, missing: () => wanted - (found.peek() ?? wanted), shelf: emptyShelfFields(line, index, found.peek) };
     });
     const cancel = checkboxField("cancel", isUnpaid(order) ? text.cancelMissing() : text.cancelAndRefund());
@@ -333,13 +375,23 @@ export function shortPick(caller, order) {
       if (!isNews && !hasBegun && short.every(({ shelf }) => !shelf.isOn())) throw new InvalidInput(text.changesNothing(), firstInput);
       const missing = short.map((entry) => part(entry.line, entry.missing()));
       const ifOpenQty = openUnits(short.map(({ line }) => line));
-      const cancellation = cancel.input.checked && { op: "cancelOrder", orderId, refundId: randomId(), lines: missing, reason: REASONS.SHORT_PICK, ...(isStreamed() ? { ifVersion: order.version } : conditions({ ifHoldId, ifOpenQty })) };
+      const cancellation = cancel.input.checked && {
+        op: "cancelOrder",
+        orderId,
+        refundId: randomId(),
+        lines: missing,
+        reason: REASONS.SHORT_PICK,
+        ...(isStreamed() ? { ifVersion: order.version } : conditions({ ifHoldId, ifOpenQty })),
+      };
       /** @param {Line} line */
       function after(line) {
         const entry = entries.find((other) => other.line === line);
         return entry ? { picked: entry.found.read(), reserved: line.reserved - (cancellation ? entry.missing() : 0) } : {};
       }
-      const missingText = text.shortPicked({ order: orderName(order), goods: missing.map(({ qty, itemId }) => units(qty, itemId)).join(", ") });
+      const missingText = text.shortPicked({
+        order: orderName(order),
+        goods: missing.map(({ qty, itemId }) => units(qty, itemId)).join(", "),
+      });
       const basis = cancellation ? basisOf(order, copy.store) : undefined;
       // The cancellation comes first, because a pick raises the version. It also drops the picks of the units that it cancels.
       const raised = picks.filter(({ qty, ifPicked }) => qty > ifPicked);
@@ -358,7 +410,9 @@ export function shortPick(caller, order) {
 
     function keepsFromMoving() {
       if (cancel.input.checked) return text.cancelsReroutable();
-      const isUncounted = entries.some(({ line, missing, shelf }) => missing() > 0 && !shelf.isOn() && !copy.rows.get(line.itemId)?.oversold);
+      const isUncounted = entries.some(
+        ({ line, missing, shelf }) => missing() > 0 && !shelf.isOn() && !copy.rows.get(line.itemId)?.oversold,
+      );
       return mayCount && isUncounted && text.staysUncounted();
     }
 
@@ -368,9 +422,14 @@ export function shortPick(caller, order) {
     return {
       body: [intro, warning, ...groups, mayCount && hasRole(caller, "sell") && cancel.element],
       onInput: () => entries.forEach(({ shelf, missing }) => shelf.update(mayCount && missing() > 0)),
-      question: () => [isReroutable(order) && keepsFromMoving(), ...entries.map(({ shelf }) => shelf.question())].filter(Boolean).join(" ") || null,
+      question: () =>
+        [isReroutable(order) && keepsFromMoving(), ...entries.map(({ shelf }) => shelf.question())].filter(Boolean).join(" ") || null,
       write,
-      isCurrent: () => hasOpenUnits(`/orders/${orderId}`, lines.map((line) => needing(line, 0))),
+      isCurrent: () =>
+        hasOpenUnits(
+          `/orders/${orderId}`,
+          lines.map((line) => needing(line, 0)),
+        ),
       done: () => forgetDraft(order),
     };
   }

@@ -1,7 +1,7 @@
 // @ts-check
 // The end of a stocktake: staff submit it, and a supervisor posts or discards it.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
 import { parseNumber } from "../../shared/locale.js";
 import { amount, totalAmount, unitOf, unitsOf } from "../data/store-amounts.js";
@@ -32,7 +32,8 @@ const added = ({ variance }) => Math.max(0, variance ?? 0);
 /** @param {StocktakeLine} line */
 const removed = ({ variance }) => Math.max(0, -(variance ?? 0));
 /** @param {StocktakeLine[]} lines */
-const largeOf = (lines) => lines.filter((line) => difference(line).isLarge).sort((a, b) => Math.abs(difference(b).change) - Math.abs(difference(a).change));
+const largeOf = (lines) =>
+  lines.filter((line) => difference(line).isLarge).sort((a, b) => Math.abs(difference(b).change) - Math.abs(difference(a).change));
 
 /** @param {Stocktake} stocktake */
 function unfinishedText(stocktake) {
@@ -51,7 +52,12 @@ async function readReview({ stocktakeId, status }) {
   const { items } = await listStocktakeLines(stocktakeId, { filter: "variance" }, Infinity);
   const lines = items.filter((line) => line.tallies.length > 0 && difference(line).change !== 0 && (status === "OPEN" || line.held));
   const [unfinished, { countedItems }] = [unfinishedText(current), current];
-  return { lines, unfinished, countedItems, fingerprint: JSON.stringify([unfinished, countedItems, lines.map((line) => [line.itemId, total(line)])]) };
+  return {
+    lines,
+    unfinished,
+    countedItems,
+    fingerprint: JSON.stringify([unfinished, countedItems, lines.map((line) => [line.itemId, total(line)])]),
+  };
 }
 
 /** A posting that waited in the queue would book tallies that nobody has reviewed. */
@@ -65,9 +71,18 @@ function describe(lines) {
   if (lines.length === 0) return [h("p", {}, text.noChange())];
   const large = largeOf(lines);
   const hasWeights = lines.some(({ itemId }) => unitOf(itemId));
-  const sums = { added: totalAmount(lines.filter(added), added), removed: totalAmount(lines.filter(removed), removed, hasWeights ? unitsOf : amount) };
+  const sums = {
+    added: totalAmount(lines.filter(added), added),
+    removed: totalAmount(lines.filter(removed), removed, hasWeights ? unitsOf : amount),
+  };
   /** @param {StocktakeLine} line */
-  const entry = (line) => h("li", {}, itemName(line.itemId), h("b", {}, changeText(copy.rows.get(line.itemId)?.onHand ?? 0, difference(line).change, line.itemId)));
+  const entry = (line) =>
+    h(
+      "li",
+      {},
+      itemName(line.itemId),
+      h("b", {}, changeText(copy.rows.get(line.itemId)?.onHand ?? 0, difference(line).change, line.itemId)),
+    );
   return [
     h("p", {}, h("strong", {}, text.corrects({ count: lines.length, ...sums }))),
     large.length > 0 && h("ul", { class: "s-lines s-large", "aria-label": text.largeList() }, large.slice(0, MAX_NAMED).map(entry)),
@@ -91,7 +106,9 @@ function zeroingField({ stocktakeId, prefix, scopeItems }, { lines, countedItems
   function show() {
     const zeroed = emptied();
     summary.replaceChildren(...(zeroed ? describe([...lines, ...zeroed]) : [text.readingUncounted()]));
-    guard.replaceChildren(...(zeroed && zeroed.length > countedItems ? [notice(text.mostUncounted({ count: zeroed.length })), typed.element] : []));
+    guard.replaceChildren(
+      ...(zeroed && zeroed.length > countedItems ? [notice(text.mostUncounted({ count: zeroed.length })), typed.element] : []),
+    );
   }
   input.addEventListener("change", async () => {
     show();
@@ -138,12 +155,24 @@ export function postStocktake(stocktake) {
     function write() {
       checkCanPost();
       const effects = { stocktakes: [{ ...stocktake, status: "POSTING", submitted: false }] };
-      return { path: `${stocktakePath(stocktakeId)}/post`, body: { uncounted: zeroing.read().rule }, effects, summary: text.posted({ name }), hasOwnIds: true };
+      return {
+        path: `${stocktakePath(stocktakeId)}/post`,
+        body: { uncounted: zeroing.read().rule },
+        effects,
+        summary: text.posted({ name }),
+        hasOwnIds: true,
+      };
     }
     const body = [
       review.unfinished && notice(h("strong", {}, review.unfinished)),
       zeroing.summary,
-      superseded.length > 0 && notice(text.superseded({ count: superseded.length, names: superseded.slice(0, MAX_NAMED).join("; ") + (superseded.length > MAX_NAMED ? "…" : "") })),
+      superseded.length > 0 &&
+        notice(
+          text.superseded({
+            count: superseded.length,
+            names: superseded.slice(0, MAX_NAMED).join("; ") + (superseded.length > MAX_NAMED ? "…" : ""),
+          }),
+        ),
       others.length > 0 && notice(text.alsoOpen({ names: others.map(stocktakeName).join("; ") })),
       isStreamed() ? h("p", { class: "s-hint" }, text.lateKept()) : notice(text.lateRefused()),
       ...zeroing.elements,

@@ -1,7 +1,7 @@
 // @ts-check
 // The control for scan, quantity, unit and running total. A sheet shows it with a text field (`quantityField`), and a screen with a keypad.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { decimalSeparator, number } from "../../shared/locale.js";
 import { totalOf, withCount, withLastTerm, withPack, withWeight } from "../../shared/quantity.js";
 import { rejectScan } from "../../shared/store-toast.js";
@@ -42,7 +42,9 @@ export const keyedAs = ({ last }, item) => (last.size === 1 ? item : "");
 /** @type {(quantity: Quantity, item: string, min: number, max: number) => string} */
 export function rangeText(quantity, item, min, max) {
   const [range, decimals] = [{ min: amount(min, item), max: amount(max, item) }, decimalsOf(keyedAs(quantity, item))];
-  return decimals > 0 ? text.enterNumber({ ...range, separator: decimalSeparator, example: toDecimal(15 * 10 ** (decimals - 1), item) }) : text.enterWholeNumber(range);
+  return decimals > 0
+    ? text.enterNumber({ ...range, separator: decimalSeparator, example: toDecimal(15 * 10 ** (decimals - 1), item) })
+    : text.enterWholeNumber(range);
 }
 
 /** @param {string} item */
@@ -68,7 +70,9 @@ function sumText(quantity, item) {
     const first = terms.splice(0, terms.length - MAX_TERMS + 1);
     terms.unshift({ count: first.reduce((sum, { count, size }) => sum + count * size, 0), size: 1 });
   }
-  const written = terms.map(({ count, size }) => (size === 1 ? number(count, decimalsOf(item)) : `${number(count)} × ${number(size, decimalsOf(item))}`));
+  const written = terms.map(({ count, size }) =>
+    size === 1 ? number(count, decimalsOf(item)) : `${number(count)} × ${number(size, decimalsOf(item))}`,
+  );
   return `${written.join(" + ")} = ${amount(totalOf(quantity), item)}`;
 }
 
@@ -83,8 +87,14 @@ export function runningTotal(item, quantity, onChange) {
     const choose = () => size !== last.size && onChange(withLastTerm(quantity, { count, size }));
     return button(label, choose, { "data-unit": size === 1 ? "single" : "case", "aria-pressed": String(size === last.size) });
   }
-  const units = [unit(text.cases(), pack, Math.round(last.count / one)), unit(unitOf(item)?.name ?? text.singleUnits(), 1, last.count * one)];
-  return [h("output", {}, sumText(quantity, item)), pack > 1 && h("div", { class: "s-switch", role: "group", "aria-label": text.unitOfNumber() }, units)];
+  const units = [
+    unit(text.cases(), pack, Math.round(last.count / one)),
+    unit(unitOf(item)?.name ?? text.singleUnits(), 1, last.count * one),
+  ];
+  return [
+    h("output", {}, sumText(quantity, item)),
+    pack > 1 && h("div", { class: "s-switch", role: "group", "aria-label": text.unitOfNumber() }, units),
+  ];
 }
 
 /**
@@ -104,17 +114,27 @@ export function quantityPad(item, quantity, { onChange, onRemove, note = [] }) {
     else rejectScan(rangeText(quantity, item, 0, maxKeyed(item)));
   }
   /** @param {string} key */
-  const digit = (key) => button(key, () => enter((quantity.keys ?? "") + key, quantity.keys === undefined), { class: "s-secondary", "data-digit": key });
+  const digit = (key) =>
+    button(key, () => enter((quantity.keys ?? "") + key, quantity.keys === undefined), { class: "s-secondary", "data-digit": key });
   const erase = () => enter((quantity.keys ?? toDecimal(quantity.last.count, unit)).slice(0, -1), false);
   const keys = [
     ...[..."123456789"].map(digit),
     button(text.remove(), onRemove, { class: "s-secondary s-key-word", "data-action": "withdraw" }),
     digit("0"),
-    h("div", {}, decimalsOf(unit) > 0 && digit(decimalSeparator), button("⌫", erase, { class: "s-secondary", "aria-label": text.deleteDigit() })),
+    h(
+      "div",
+      {},
+      decimalsOf(unit) > 0 && digit(decimalSeparator),
+      button("⌫", erase, { class: "s-secondary", "aria-label": text.deleteDigit() }),
+    ),
   ];
   return [
     h("div", { class: "s-tally-top", role: "status" }, h("h3", {}, itemName(item)), h("b", {}, amount(totalOf(quantity), item))),
-    h("div", { class: "s-running" }, runningTotal(item, quantity, (next) => onChange(next, false))),
+    h(
+      "div",
+      { class: "s-running" },
+      runningTotal(item, quantity, (next) => onChange(next, false)),
+    ),
     h("small", {}, note),
     h("div", { class: "s-keypad" }, keys),
   ];

@@ -1,7 +1,7 @@
 // @ts-check
 // The sheets for goods that arrive: a whole delivery, one item of it, and goods that nobody announced.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { around } from "../../shared/locale.js";
 import { REASONS } from "../../shared/store-reasons.js";
 import { amount, decimalsOf, times, totalAmount } from "../data/store-amounts.js";
@@ -30,7 +30,8 @@ export const sender = (transfer) => transfer.fromStoreId || transfer.supplier ||
 export const senderId = ({ fromStoreId, supplier }) => (fromStoreId ? `store:${fromStoreId}` : `supplier:${supplier ?? ""}`);
 
 /** @param {Transfer} transfer Each sender numbers its own deliveries. A transfer without a number stands alone. */
-export const deliveryId = (transfer) => (transfer.reference ? JSON.stringify([transfer.reference, senderId(transfer)]) : transfer.transferId);
+export const deliveryId = (transfer) =>
+  transfer.reference ? JSON.stringify([transfer.reference, senderId(transfer)]) : transfer.transferId;
 
 /** @param {Transfer[]} lines */
 const unitsInTransit = (lines) => lines.reduce((sum, { inTransit }) => sum + inTransit, 0);
@@ -46,14 +47,22 @@ const receipt = ({ transferId, inTransit }, qty) => ({
 });
 
 /** @type {(transfer: Transfer, missing: number) => object} */
-const closure = ({ transferId }, missing) => ({ op: "closeTransfer", transferId, reason: REASONS.DID_NOT_ARRIVE, ...conditions({ ifOpenQty: missing }) });
+const closure = ({ transferId }, missing) => ({
+  op: "closeTransfer",
+  transferId,
+  reason: REASONS.DID_NOT_ARRIVE,
+  ...conditions({ ifOpenQty: missing }),
+});
 
 /**
  * An older cluster takes no conditions, so its transfers are read again.
  * @param {Transfer[]} lines
  */
 const areCurrent = async (lines) =>
-  hasShopFloorFeatures() || (await Promise.all(lines.map(async ({ transferId, inTransit }) => (await request(`/transfers/${transferId}`)).inTransit === inTransit))).every(Boolean);
+  hasShopFloorFeatures() ||
+  (
+    await Promise.all(lines.map(async ({ transferId, inTransit }) => (await request(`/transfers/${transferId}`)).inTransit === inTransit))
+  ).every(Boolean);
 
 /**
  * The lines as they are now, where the copy is live.
@@ -68,9 +77,13 @@ function latest(lines) {
 const haveChanged = (lines) => latest(lines).some(({ inTransit }, at) => inTransit !== lines[at].inTransit);
 
 /** @param {string} item */
-export const damagedField = (item) => quantityField(item, { name: "damaged", label: text.damagedLabel(), hint: text.damagedHint(), value: 0, min: 0 });
+export const damagedField = (item) =>
+  quantityField(item, { name: "damaged", label: text.damagedLabel(), hint: text.damagedHint(), value: 0, min: 0 });
 
-/** @type {(field: ReturnType<typeof quantityField>, item: string, arrived: number, reason: string) => (ReturnType<typeof newBlock> & { qty: number, text: string }) | null} */
+/**
+ * @type {(field: ReturnType<typeof quantityField>, item: string, arrived: number, reason: string) =>
+ *   (ReturnType<typeof newBlock> & { qty: number, text: string }) | null}
+ */
 export function readDamage(field, item, arrived, reason) {
   const qty = field.read();
   if (qty > arrived) throw new InvalidInput(text.tooManyDamaged({ qty: amount(arrived, item) }), field.input);
@@ -100,15 +113,28 @@ function fillLines(lines, arrived, isClosed) {
  */
 export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
   const { itemId } = transfer;
-  const others = transfers().filter((line) => line.transferId !== transfer.transferId && line.itemId === itemId && deliveryId(line) === deliveryId(transfer));
+  const others = transfers().filter(
+    (line) => line.transferId !== transfer.transferId && line.itemId === itemId && deliveryId(line) === deliveryId(transfer),
+  );
   const lines = [transfer, ...others];
   const expected = unitsInTransit(lines);
   /** @param {number} qty */
   const some = (qty) => ({ qty: amount(qty, itemId) });
   function form() {
     const hint = text.expectedFrom({ ...some(expected), sender: sender(transfer) });
-    const qty = quantityField(itemId, { name: "qty", label: text.arrived(), hint, scanned, value: transfer.inTransit, min: 0, max: hasShopFloorFeatures() ? undefined : expected });
-    const all = button(text.allExpected(some(expected)), () => qty.suggest(expected), { class: "s-secondary", "data-action": "all-expected" });
+    const qty = quantityField(itemId, {
+      name: "qty",
+      label: text.arrived(),
+      hint,
+      scanned,
+      value: transfer.inTransit,
+      min: 0,
+      max: hasShopFloorFeatures() ? undefined : expected,
+    });
+    const all = button(text.allExpected(some(expected)), () => qty.suggest(expected), {
+      class: "s-secondary",
+      "data-action": "all-expected",
+    });
     const damaged = damagedField(itemId);
     const close = checkboxField("close", text.closeRest());
     const excessNote = notice();
@@ -139,7 +165,14 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
     }
     const blocked = lines.filter(({ fromBlockId }) => fromBlockId).length;
     const blockedNote = blocked > 0 && notice(blocked === lines.length ? text.arriveBlocked() : text.someArriveBlocked());
-    const body = [blockedNote, qty.element, scanned !== undefined && all, close.element, excessNote, blocked < lines.length && damaged.element];
+    const body = [
+      blockedNote,
+      qty.element,
+      scanned !== undefined && all,
+      close.element,
+      excessNote,
+      blocked < lines.length && damaged.element,
+    ];
     return { body, onInput, question, write, savesOnNextItem, isCurrent: () => areCurrent(lines) };
   }
   openSheet({ title: text.receiveTitle(), subject: nameOf(itemId), submit: text.receive(), form });
@@ -154,13 +187,18 @@ export function endDelivery(reference, lines, ending) {
   const isReceived = ending === "received";
   const short = lines.filter(({ received }) => isReceived && received > 0);
   function form() {
-    const rest = checkboxField("rest", text.restArrived({ goods: short.map(({ inTransit, itemId }) => units(inTransit, itemId)).join("; ") }));
+    const rest = checkboxField(
+      "rest",
+      text.restArrived({ goods: short.map(({ inTransit, itemId }) => units(inTransit, itemId)).join("; ") }),
+    );
     const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
     const total = () => text.total({ count: chosen().length, units: totalAmount(chosen(), (line) => line.inTransit) });
     const [totalText, list] = [h("strong"), h("ul", { class: "s-lines" })];
     function onInput() {
       totalText.textContent = total();
-      list.replaceChildren(...chosen().map(({ itemId, inTransit }) => h("li", {}, h("b", { class: "s-qty" }, times(inTransit, itemId)), itemName(itemId))));
+      list.replaceChildren(
+        ...chosen().map(({ itemId, inTransit }) => h("li", {}, h("b", { class: "s-qty" }, times(inTransit, itemId)), itemName(itemId))),
+      );
     }
     function write() {
       if (chosen().length === 0) throw new InvalidInput(text.onlyShortLeft(), rest.input);
@@ -173,7 +211,11 @@ export function endDelivery(reference, lines, ending) {
       };
     }
     const body = [
-      h("p", {}, around((sum) => (isReceived ? text.confirmArrived : text.confirmMissing)({ total: sum }), totalText)),
+      h(
+        "p",
+        {},
+        around((sum) => (isReceived ? text.confirmArrived : text.confirmMissing)({ total: sum }), totalText),
+      ),
       isReceived && lines.some(({ fromBlockId }) => fromBlockId) && notice(text.someArriveBlocked()),
       list,
       short.length > 0 && rest.element,
@@ -200,7 +242,16 @@ export function receiveUnannounced(itemId, scanned, reference) {
     const preview = stockPreview(itemId, row?.onHand ?? 0, qty.peek);
     function write() {
       const damage = readDamage(damaged, itemId, qty.read(), REASONS.DAMAGED_ON_DELIVERY);
-      const fact = { op: "receive", storeId, itemId, kind: "DELIVERY", qty: qty.read(), reference: paper.read() || undefined, eventId: randomId(), occurredAt: now() };
+      const fact = {
+        op: "receive",
+        storeId,
+        itemId,
+        kind: "DELIVERY",
+        qty: qty.read(),
+        reference: paper.read() || undefined,
+        eventId: randomId(),
+        occurredAt: now(),
+      };
       // Of two arrivals of a new item, the second must not create the row again.
       const isNew = !copy.rows.has(itemId) && !waiting().some(({ items }) => items?.includes(itemId));
       return {

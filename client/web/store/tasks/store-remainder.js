@@ -2,7 +2,7 @@
 // Counts an item from what is left of it on the shelf and in the back room. A count covers the whole store, so the page adds the units
 // that are picked or blocked. The check after a pick and the scan of empty shelves both use it.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { rejectScan } from "../../shared/store-toast.js";
 import { amount } from "../data/store-amounts.js";
 import { openLines, unitsInStore } from "../data/store-api.js";
@@ -75,9 +75,16 @@ export function enterRemainder(check, { value, warning } = {}) {
     const found = quantityField(itemId, { name: "left", label: text.left(), hint: text.leftHint(), value, min: 0 });
     const hint = maybePicked > 0 ? text.maybePicked({ qty: amount(maybePicked, itemId) }) : undefined;
     const aside = quantityField(itemId, { name: "aside", label: text.setAside(), hint, value: setAside, min: 0 });
-    const preview = stockPreview(itemId, left + setAside, () => (found.peek() === null || aside.peek() === null ? null : found.read() + aside.read() - left - setAside));
+    const preview = stockPreview(itemId, left + setAside, () =>
+      found.peek() === null || aside.peek() === null ? null : found.read() + aside.read() - left - setAside,
+    );
     return {
-      body: [warning ? notice(warning) : null, found.element, setAside + maybePicked > 0 && h("div", { class: "s-group" }, aside.element), preview.element],
+      body: [
+        warning ? notice(warning) : null,
+        found.element,
+        setAside + maybePicked > 0 && h("div", { class: "s-group" }, aside.element),
+        preview.element,
+      ],
       onInput: preview.update,
       question: preview.question,
       write: () => countWrite(check, found.read(), aside.read()),

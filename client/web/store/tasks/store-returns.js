@@ -27,7 +27,9 @@ export function takeBack(itemId, scanned) {
       const damage = readDamage(damaged, itemId, qty.read(), REASONS.RETURNED_DAMAGED);
       const [orderReference, goods] = [order?.read(), units(qty.read(), itemId)];
       const returned = { itemId, qty: qty.read(), reference: receipt.read() || undefined };
-      const command = orderReference ? fact("RETURN", { ...returned, orderReference }) : { op: "receive", storeId, kind: "RETURN", ...returned, eventId: randomId(), occurredAt: now() };
+      const command = orderReference
+        ? fact("RETURN", { ...returned, orderReference })
+        : { op: "receive", storeId, kind: "RETURN", ...returned, eventId: randomId(), occurredAt: now() };
       // From model version 8 on, a fact creates its row.
       const isNew = !isStreamed() && !copy.rows.has(itemId) && !waiting().some(({ items }) => items?.includes(itemId));
       const summary = orderReference ? text.tookBackFrom({ goods, order: orderReference }) : text.tookBack({ goods });

@@ -1,7 +1,7 @@
 // @ts-check
 // The sheet that undoes a movement from an item's history, together with what was booked with it.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { amount, unitOf, unitsOf } from "../data/store-amounts.js";
 import { listHistory, openLines, recover } from "../data/store-api.js";
 import { nameOf } from "../data/store-catalog.js";
@@ -63,10 +63,23 @@ async function expectMissing({ transferId, storeId, itemId, qty }, history) {
   const { supplier, expectedAt } = transfer;
   /** @param {Movement} movement */
   const isAnnouncement = (movement) => movement.transferId === transferId && movement.kind === "EXPECTED" && movement.qty > 0;
-  const { reference } = transfer.reference ? transfer : history.findLast(isAnnouncement) ?? (await listHistory(storeId, itemId, MAX_SEARCHED_MOVEMENTS)).items.findLast(isAnnouncement) ?? {};
+  const { reference } = transfer.reference
+    ? transfer
+    : (history.findLast(isAnnouncement) ??
+      (await listHistory(storeId, itemId, MAX_SEARCHED_MOVEMENTS)).items.findLast(isAnnouncement) ??
+      {});
   return {
     element: notice(text.expectedAgain({ missing })),
-    command: () => ({ op: "transfer", transferId: recordId("T"), itemId, toStoreId: storeId, qty: Math.abs(qty), supplier, expectedAt, reference }),
+    command: () => ({
+      op: "transfer",
+      transferId: recordId("T"),
+      itemId,
+      toStoreId: storeId,
+      qty: Math.abs(qty),
+      supplier,
+      expectedAt,
+      reference,
+    }),
   };
 }
 
@@ -85,10 +98,18 @@ async function keepPicked({ orderId, storeId, itemId, qty }) {
 async function readFollowUps(movement, history) {
   const others = isReceipt(movement) ? bookedWith(movement, history) : [];
   // The cluster itself releases a block that was part of the return's own command.
-  const blocked = others.find(({ kind, reasonCode }) => kind === "BLOCKED" && (!movement.orderId || movement.eventId) && DAMAGE_CODES.includes(reasonCode ?? ""));
-  const shortfall = others.find(({ kind, qty, transferId }) => (kind === "SHORTFALL" || (kind === "EXPECTED" && qty < 0)) && transferId === movement.transferId);
+  const blocked = others.find(
+    ({ kind, reasonCode }) => kind === "BLOCKED" && (!movement.orderId || movement.eventId) && DAMAGE_CODES.includes(reasonCode ?? ""),
+  );
+  const shortfall = others.find(
+    ({ kind, qty, transferId }) => (kind === "SHORTFALL" || (kind === "EXPECTED" && qty < 0)) && transferId === movement.transferId,
+  );
   const isHandOver = movement.kind === "CONFIRMED" && movement.orderId !== undefined;
-  const found = await Promise.all([blocked && releaseDamaged(blocked), shortfall && expectMissing(shortfall, history), isHandOver && keepPicked(movement)]);
+  const found = await Promise.all([
+    blocked && releaseDamaged(blocked),
+    shortfall && expectMissing(shortfall, history),
+    isHandOver && keepPicked(movement),
+  ]);
   return found.flatMap((followUp) => followUp || []);
 }
 
@@ -105,11 +126,18 @@ export function undoMovement(movement, description, history) {
     const reason = reasonField("", text.sayMistake());
     const effects = isCount ? text.countEffects() : text.effects();
     const write = () => ({
-      ...batch({ op: "reverse", seq, reason: reason.read(), withdrawCount: isCount || undefined }, ...followUps.map(({ command }) => command?.(reason.read()))),
+      ...batch(
+        { op: "reverse", seq, reason: reason.read(), withdrawCount: isCount || undefined },
+        ...followUps.map(({ command }) => command?.(reason.read())),
+      ),
       summary: text.undid({ description, name: nameOf(itemId) }),
       items: [itemId],
     });
-    return { body: [h("p", {}, h("strong", {}, description)), h("p", {}, effects), reason.element, ...followUps.map(({ element }) => element)], write, saved: onHandAfter };
+    return {
+      body: [h("p", {}, h("strong", {}, description)), h("p", {}, effects), reason.element, ...followUps.map(({ element }) => element)],
+      write,
+      saved: onHandAfter,
+    };
   }
   openSheet({ title: text.title(), subject: nameOf(itemId), submit: text.undo(), isDestructive: true, form });
 }

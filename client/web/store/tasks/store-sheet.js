@@ -1,8 +1,9 @@
 // @ts-check
 // The dialog in which changes are entered and confirmed. On a phone it is a sheet at the bottom of the screen.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
+import { showModal } from "../../shared/modal.js";
 import { beep, hideToast, notify } from "../../shared/store-toast.js";
 import { matchInCopy } from "../data/store-catalog.js";
 import { connectionChange, isOnline, isTransient } from "../data/store-connection.js";
@@ -19,7 +20,8 @@ import { undoAction } from "./store-undo.js";
 /**
  * @typedef {object} Form
  * @property {import("../store-dom.js").Child[]} body
- * @property {() => import("../data/store-write.js").Write | null} write Builds the request, or throws `InvalidInput`. Null if there is none.
+ * @property {() => import("../data/store-write.js").Write | null} write Builds the request,
+ *   or throws `InvalidInput`. Null if there is none.
  * @property {() => void} [onInput]
  * @property {(code: string) => boolean} [onCode] Is offered a scan that no quantity field takes, and tells whether it took it.
  * @property {boolean} [savesOnNextItem] Whether a scan of another item saves the form, and then goes to the screen.
@@ -65,7 +67,8 @@ export async function openSheet(sheet) {
 
 /**
  * Shows the message for a stored write, with its Undo button, and updates it with the outcome.
- * @type {(write: import("../data/store-write.js").Write, ticket: import("../data/store-outbox.js").Ticket, form: Pick<Form, "saved" | "undone">) => void}
+ * @type {(write: import("../data/store-write.js").Write, ticket: import("../data/store-outbox.js").Ticket, form: Pick<Form, "saved" |
+ *   "undone">) => void}
  */
 export function confirmWrite(write, ticket, { saved, undone }) {
   const [{ summary }, undo] = [write, undoAction(write, ticket)];
@@ -75,7 +78,8 @@ export function confirmWrite(write, ticket, { saved, undone }) {
   }
   const message = notify(text.waiting({ summary }), "good", undo && onUndo);
   ticket.outcome.then((result) => {
-    if (result.state === "saved") message.textContent = text.saved({ summary, remark: result.conflict ?? saved?.(result.response) ?? "" }).trim();
+    if (result.state === "saved")
+      message.textContent = text.saved({ summary, remark: result.conflict ?? saved?.(result.response) ?? "" }).trim();
     else if (message.isConnected) notify(text.refused({ summary, cause: result.message }), "bad");
     if (result.state === "refused") undone?.();
   });
@@ -113,9 +117,20 @@ class SheetDialog {
     /** @type {HTMLButtonElement} */
     this.submit = h("button", { type: "submit", class: isDestructive ? "s-danger" : undefined, disabled: true }, submitText);
     this.cancel = button(text.cancel(), () => this.element.close(), { class: "s-secondary" });
-    const titles = h("div", {}, h("h2", { id: "sheet-title", tabindex: -1, autofocus: true }, title), h("p", { class: "s-subject" }, userText(subject), h("span", {}, " · ", userText(copy.store))));
+    const titles = h(
+      "div",
+      {},
+      h("h2", { id: "sheet-title", tabindex: -1, autofocus: true }, title),
+      h("p", { class: "s-subject" }, userText(subject), h("span", {}, " · ", userText(copy.store))),
+    );
     /** @type {HTMLFormElement} */
-    const form = h("form", { novalidate: true }, titles, this.fields, h("div", { class: "s-sheet-end" }, this.status, h("div", { class: "s-actions" }, this.cancel, this.submit)));
+    const form = h(
+      "form",
+      { novalidate: true },
+      titles,
+      this.fields,
+      h("div", { class: "s-sheet-end" }, this.status, h("div", { class: "s-actions" }, this.cancel, this.submit)),
+    );
     /** @type {HTMLDialogElement} */
     this.element = h("dialog", { class: "s-sheet", "aria-labelledby": "sheet-title" }, form);
 
@@ -130,9 +145,6 @@ class SheetDialog {
         this.#form?.onInput?.();
       });
     }
-    // The second half of a double tap must not confirm what the first half opened or asked.
-    this.submit.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
-    this.element.addEventListener("cancel", (event) => this.cancel.disabled && event.preventDefault());
     const listeners = new AbortController();
     const { signal } = listeners;
     // A sheet belongs to the screen on which it was opened.
@@ -140,14 +152,14 @@ class SheetDialog {
     document.addEventListener("store-navigate", () => this.element.close(), { signal });
     for (const name of ["store-delayed", "store-connection"]) document.addEventListener(name, () => this.#stopWaiting?.(), { signal });
     this.#listenForScans(signal);
-    this.element.addEventListener("close", () => {
-      listeners.abort();
-      this.element.remove();
-      redraw();
-      this.#stopWaiting?.();
+    showModal(this.element, {
+      isBusy: () => this.cancel.disabled,
+      onClose: () => {
+        listeners.abort();
+        redraw();
+        this.#stopWaiting?.();
+      },
     });
-    document.body.append(this.element);
-    this.element.showModal();
   }
 
   /** @param {Form} form */
@@ -232,7 +244,10 @@ class SheetDialog {
         if (!burst.isActive(event)) {
           undoTyping = this.#checkpoint();
           // A handheld's own keys reach the quantity without a tap on its field.
-          if (/\d/.test(event.key) && target instanceof HTMLHeadingElement) this.#visibleInputs().find((input) => quantityInputs.has(input))?.focus();
+          if (/\d/.test(event.key) && target instanceof HTMLHeadingElement)
+            this.#visibleInputs()
+              .find((input) => quantityInputs.has(input))
+              ?.focus();
         }
         return burst.add(event);
       }

@@ -1,10 +1,11 @@
 // @ts-check
 // Opens a stocktake, and adds and corrects its tallies.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
+import { MAX_ID_BYTES } from "../../shared/ids.js";
 import { dateTime } from "../../shared/locale.js";
 import { rejectScan } from "../../shared/store-toast.js";
-import { MAX_ID_BYTES, stocktakePath } from "../data/store-api.js";
+import { stocktakePath } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { copy } from "../data/store-copy.js";
@@ -55,10 +56,20 @@ export function startStocktake() {
     function write() {
       const labels = { stocktakeId, reference: name.read() || undefined, prefix: prefix.read().normalize("NFC") || undefined };
       const stocktake = { ...labels, status: "OPEN", openedAt: now(), countedItems: 0, bookedItems: 0, failedItems: 0 };
-      return { path: "/stocktakes", body: { ...labels, storeId: copy.store }, effects: { stocktakes: [stocktake] }, summary: text.started({ name: stocktakeName(stocktake) }), hasOwnIds: true };
+      return {
+        path: "/stocktakes",
+        body: { ...labels, storeId: copy.store },
+        effects: { stocktakes: [stocktake] },
+        summary: text.started({ name: stocktakeName(stocktake) }),
+        hasOwnIds: true,
+      };
     }
     const intro = h("p", {}, text.startHint());
-    return { body: [intro, name.element, prefix.element], write, done: () => navigate(address({ store: copy.store, tab: "count", stocktake: stocktakeId })) };
+    return {
+      body: [intro, name.element, prefix.element],
+      write,
+      done: () => navigate(address({ store: copy.store, tab: "count", stocktake: stocktakeId })),
+    };
   }
   openSheet({ title: text.startTitle(), subject: text.startSubject(), submit: text.start(), form });
 }
@@ -70,7 +81,8 @@ export function saveTally(tally) {
     path: `${stocktakePath(stocktakeId)}/tallies`,
     body: { tallyId, itemId, qty, place, occurredAt, revision, withdrawn },
     effects: { tally },
-    summary: `${(withdrawn ? text.withdrew : text.tallied)({ units: units(qty, itemId) })}${place ? `, ${placeName(place).toLowerCase()}` : ""}`,
+    summary:
+      (withdrawn ? text.withdrew : text.tallied)({ units: units(qty, itemId) }) + (place ? `, ${placeName(place).toLowerCase()}` : ""),
     slot: tallyId,
     hasOwnIds: true,
   };

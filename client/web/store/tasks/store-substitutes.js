@@ -2,7 +2,8 @@
 // Packing something other than what was ordered: another item, or the real weight of a weighed one. Either changes the order's line,
 // so that every phone hands over what is in the bag.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
+import { randomHex } from "../../shared/ids.js";
 import { REASONS } from "../../shared/store-reasons.js";
 import { amount, unitOf } from "../data/store-amounts.js";
 import { hasOpenUnits, hasRole, openLines, unitsInStore } from "../data/store-api.js";
@@ -10,13 +11,24 @@ import { nameOf, units } from "../data/store-catalog.js";
 import { copy } from "../data/store-copy.js";
 import { basisOf } from "../data/store-decision.js";
 import { sendsFacts } from "../data/store-outbox.js";
-import { batch, fact, randomHex, randomId, recordId } from "../data/store-write.js";
+import { batch, fact, randomId, recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-orders.js";
 import { itemName } from "../store-dom.js";
 import { checkboxField, quantityField } from "./store-fields.js";
 import { beyondAvailable } from "./store-outgoing.js";
 import { offerPickCheck } from "./store-pick-check.js";
-import { emptyShelfFields, needing, orderName, part, pickCommand, pickLine, picked, savePick, setPicked, withCurrentLine } from "./store-picking.js";
+import {
+  emptyShelfFields,
+  needing,
+  orderName,
+  part,
+  pickCommand,
+  pickLine,
+  picked,
+  savePick,
+  setPicked,
+  withCurrentLine,
+} from "./store-picking.js";
 import { openSheet } from "./store-sheet.js";
 
 /**
@@ -41,25 +53,58 @@ const WEIGHING = "store-weight-";
  */
 function replacement(caller, order, line, { replacesQty, itemId, qty }, count) {
   const [{ orderId }, { storeId }, reason] = [order, line, REASONS.SUBSTITUTE];
-  const target = order.lines.find((other) => other.storeId === storeId && other.itemId === itemId) ?? { storeId, itemId, reserved: 0, confirmed: 0 };
+  const target = order.lines.find((other) => other.storeId === storeId && other.itemId === itemId) ?? {
+    storeId,
+    itemId,
+    reserved: 0,
+    confirmed: 0,
+  };
   const lines = [...new Set([...order.lines, target])].map((other) => {
     const reserved = other.reserved + (other === target ? qty : 0);
     return other === line ? { ...line, reserved: reserved - replacesQty, backordered: 0 } : { ...other, reserved };
   });
   const editId = target === line ? WEIGHING + randomHex(16) : randomId();
-  const edited = { ...order, lines, ready: [], edits: [...(order.edits ?? []), { editId, added: [part(target, qty)], removed: [part(line, replacesQty)] }] };
+  const edited = {
+    ...order,
+    lines,
+    ready: [],
+    edits: [...(order.edits ?? []), { editId, added: [part(target, qty)], removed: [part(line, replacesQty)] }],
+  };
   const summary = text.substituted({ goods: units(qty, itemId), replaced: units(replacesQty, line.itemId), order: orderName(order) });
   const common = { summary, items: [itemId, line.itemId] };
   if (sendsFacts()) {
     const event = fact("SUBSTITUTION", { eventId: editId, orderId, replacesItemId: line.itemId, replacesQty, itemId, qty, reason });
-    return { ...batch(event, count), ...common, effects: { orders: [edited] }, refusals: { exceeds_order: text.notSubstituted() }, hasOwnIds: true };
+    return {
+      ...batch(event, count),
+      ...common,
+      effects: { orders: [edited] },
+      refusals: { exceeds_order: text.notSubstituted() },
+      hasOwnIds: true,
+    };
   }
   const [holdId, basis] = [recordId("H"), basisOf(order, storeId)];
   // The goods are in the picker's hands, whatever the records say.
-  const restated = lines.filter(({ reserved }) => reserved > 0).map((other) => ({ ...part(other, other.reserved), force: (hasRole(caller, "stock") && other.storeId === storeId) || undefined }));
-  const edit = { op: "replaceOrderLines", orderId, editId, holdId, lines: restated, reason, ifHoldId: order.holdId, ifVersion: order.version };
-  // An edit restates the open units and takes no `ifOpenQty`. Without a version, this pick refuses it if picked units have been handed over since.
-  const stillOpen = !basis && pickCommand(order, openLines(order, storeId).map((other) => pickLine(other, other.picked ?? 0)));
+  const restated = lines
+    .filter(({ reserved }) => reserved > 0)
+    .map((other) => ({ ...part(other, other.reserved), force: (hasRole(caller, "stock") && other.storeId === storeId) || undefined }));
+  const edit = {
+    op: "replaceOrderLines",
+    orderId,
+    editId,
+    holdId,
+    lines: restated,
+    reason,
+    ifHoldId: order.holdId,
+    ifVersion: order.version,
+  };
+  // An edit restates the open units and takes no `ifOpenQty`. Without a version, this pick refuses it if picked units have been
+  // handed over since.
+  const stillOpen =
+    !basis &&
+    pickCommand(
+      order,
+      openLines(order, storeId).map((other) => pickLine(other, other.picked ?? 0)),
+    );
   return { ...batch(stillOpen, edit, count), ...common, basis, effects: { orders: [{ ...edited, holdId }] } };
 }
 
@@ -73,7 +118,13 @@ export function substitute(caller, order, line, { itemId, qty: scanned }) {
   const [replaced, isSameUnit] = [units(missing, line.itemId), amount(1, itemId) === amount(1, line.itemId)];
   function form() {
     const start = isSameUnit && scanned === 1 ? { value: missing } : { scanned };
-    const qty = quantityField(itemId, { name: "qty", label: text.unitsOf({ name: nameOf(itemId) }), hint: text.inPlaceOf({ goods: replaced }), ...start, min: 1 });
+    const qty = quantityField(itemId, {
+      name: "qty",
+      label: text.unitsOf({ name: nameOf(itemId) }),
+      hint: text.inPlaceOf({ goods: replaced }),
+      ...start,
+      min: 1,
+    });
     const shelf = emptyShelfFields(line, 0, () => found);
     function write() {
       const change = replacement(caller, order, line, { replacesQty: missing, itemId, qty: qty.read() }, shelf.command());
@@ -86,13 +137,23 @@ export function substitute(caller, order, line, { itemId, qty: scanned }) {
     }
     const larger = () => isSameUnit && qty.read() > 2 * missing + 2 && text.givesFor({ goods: units(qty.read(), itemId), replaced });
     return {
-      body: [qty.element, h("div", { class: "s-group" }, h("strong", {}, itemName(line.itemId)), shelf.element), h("p", { class: "s-hint" }, text.samePayment())],
+      body: [
+        qty.element,
+        h("div", { class: "s-group" }, h("strong", {}, itemName(line.itemId)), shelf.element),
+        h("p", { class: "s-hint" }, text.samePayment()),
+      ],
       onInput: () => shelf.update(hasRole(caller, "floor")),
       question: () => [unavailable(), larger(), shelf.question()].filter(Boolean).join(" ") || null,
       write,
-      isCurrent: () => hasOpenUnits(`/orders/${order.orderId}`, (sendsFacts() ? [line] : openLines(order, line.storeId)).map((other) => needing(other, 0))),
+      isCurrent: () =>
+        hasOpenUnits(
+          `/orders/${order.orderId}`,
+          (sendsFacts() ? [line] : openLines(order, line.storeId)).map((other) => needing(other, 0)),
+        ),
       done() {
-        withCurrentLine(order.orderId, itemId, (edited, added) => setPicked(edited, added, Math.min(added.reserved, picked(edited, added) + qty.read())));
+        withCurrentLine(order.orderId, itemId, (edited, added) =>
+          setPicked(edited, added, Math.min(added.reserved, picked(edited, added) + qty.read())),
+        );
         offerPickCheck(caller, order.orderId, itemId);
       },
     };
@@ -107,7 +168,10 @@ export function substitute(caller, order, line, { itemId, qty: scanned }) {
 export function ordered({ edits = [] }, line) {
   /** @param {import("../data/store-write.js").Units[]} parts */
   const onLine = (parts) => parts.find(({ storeId, itemId }) => storeId === line.storeId && itemId === line.itemId)?.qty ?? 0;
-  const changes = edits.map(({ editId, added, removed }) => ({ isWeighing: editId.startsWith(WEIGHING), qty: onLine(added) - onLine(removed) }));
+  const changes = edits.map(({ editId, added, removed }) => ({
+    isWeighing: editId.startsWith(WEIGHING),
+    qty: onLine(added) - onLine(removed),
+  }));
   // Any other edit of the line has stated it anew.
   const weighed = changes.reduce((sum, { isWeighing, qty }) => (isWeighing || qty === 0 ? sum + qty : 0), 0);
   return weighed < line.reserved && line.confirmed === 0 ? line.reserved - weighed : line.reserved;
@@ -131,7 +195,9 @@ export function pickTotal(caller, order, line, qty, isAll = false) {
   } else {
     // A line that shrank to its picks would make the order ready.
     if ((line.picked ?? 0) >= open) setPicked(order, line, 0);
-    withCurrentLine(order.orderId, itemId, (latest, own) => savePick(replacement(caller, latest, own, { replacesQty: reserved, itemId, qty: open })));
+    withCurrentLine(order.orderId, itemId, (latest, own) =>
+      savePick(replacement(caller, latest, own, { replacesQty: reserved, itemId, qty: open })),
+    );
     withCurrentLine(order.orderId, itemId, (latest, own) => setPicked(latest, own, qty));
   }
   offerPickCheck(caller, order.orderId, itemId);
@@ -145,7 +211,14 @@ export function weigh(caller, order, line, total) {
   const [{ itemId }, wanted] = [line, ordered(order, line)];
   function form() {
     const max = line.backordered ? unitsInStore(line) : undefined;
-    const weight = quantityField(itemId, { name: "qty", label: text.weight(), hint: text.ordered({ qty: amount(wanted, itemId) }), ...(total > 0 ? { scanned: total } : { value: max ?? wanted }), min: 1, max });
+    const weight = quantityField(itemId, {
+      name: "qty",
+      label: text.weight(),
+      hint: text.ordered({ qty: amount(wanted, itemId) }),
+      ...(total > 0 ? { scanned: total } : { value: max ?? wanted }),
+      min: 1,
+      max,
+    });
     const isAll = checkboxField("all", text.isAll());
     function write() {
       const qty = weight.read();
@@ -155,7 +228,10 @@ export function weigh(caller, order, line, total) {
     return {
       body: [weight.element, isAll.element, h("p", { class: "s-hint" }, text.samePayment())],
       onInput: () => (isAll.element.hidden = max !== undefined || !isTooLight(order, line, weight.peek() ?? wanted)),
-      question: () => (isTooHeavy(order, line, weight.read()) ? text.givesFor({ goods: units(weight.read(), itemId), replaced: amount(wanted, itemId) }) : null),
+      question: () =>
+        isTooHeavy(order, line, weight.read())
+          ? text.givesFor({ goods: units(weight.read(), itemId), replaced: amount(wanted, itemId) })
+          : null,
       write,
     };
   }

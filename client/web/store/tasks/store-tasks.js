@@ -1,7 +1,7 @@
 // @ts-check
 // The sheets that correct an item's stock: count, block, release and write off.
 
-import { h } from "../../../../node/src/dashboard/dom.js";
+import { h } from "../../shared/elements.js";
 import { around } from "../../shared/locale.js";
 import { NOTHING } from "../../shared/quantity.js";
 import { REASONS, reasonText, storedReason } from "../../shared/store-reasons.js";
@@ -24,14 +24,25 @@ import { openSheet } from "./store-sheet.js";
  */
 
 /** @type {(value: string, ifEmpty: string) => ReturnType<typeof textField>} */
-export const reasonField = (value, ifEmpty) => textField({ name: "reason", label: text.reason(), value, ifEmpty, ifTooLong: text.reasonTooLong() });
+export const reasonField = (value, ifEmpty) =>
+  textField({ name: "reason", label: text.reason(), value, ifEmpty, ifTooLong: text.reasonTooLong() });
 
 /** @type {(block: Block, line: Line) => ReturnType<typeof quantityField>} */
 export const blockedUnitsField = ({ reason }, { itemId, reserved }) =>
-  quantityField(itemId, { name: "qty", label: text.quantity(), hint: text.blockedFor({ qty: amount(reserved, itemId), reason: reasonText(reason) }), value: reserved, min: 1, max: reserved });
+  quantityField(itemId, {
+    name: "qty",
+    label: text.quantity(),
+    hint: text.blockedFor({ qty: amount(reserved, itemId), reason: reasonText(reason) }),
+    value: reserved,
+    min: 1,
+    max: reserved,
+  });
 
 /** @type {(block: Block, line: Line, qty: number) => Block} */
-export const blockWithout = (block, line, qty) => ({ ...block, lines: block.lines.map((other) => (other === line ? { ...line, reserved: line.reserved - qty } : other)) });
+export const blockWithout = (block, line, qty) => ({
+  ...block,
+  lines: block.lines.map((other) => (other === line ? { ...line, reserved: line.reserved - qty } : other)),
+});
 
 /** @type {(response: { outcomes: { body: Row }[] }) => string} */
 export const onHandAfter = ({ outcomes }) => text.onHandAfter({ qty: amount(outcomes[0].body.onHand, outcomes[0].body.itemId) });
@@ -52,7 +63,15 @@ export function newBlock(itemId, qty, reason) {
  * A count has no `asOfSeq`: the copy may be minutes old, and the sales since then would be subtracted from a count that already lacks them.
  * @type {(itemId: string, counted: number, occurredAt: string, reason: string) => object}
  */
-export const countCommand = (itemId, counted, occurredAt, reason) => ({ op: "count", storeId: copy.store, itemId, counted, occurredAt, eventId: randomId(), reason });
+export const countCommand = (itemId, counted, occurredAt, reason) => ({
+  op: "count",
+  storeId: copy.store,
+  itemId,
+  counted,
+  occurredAt,
+  eventId: randomId(),
+  reason,
+});
 
 /**
  * The scan that opened the item gives the unit, but is not counted: the count starts when the sheet opens.
@@ -61,19 +80,35 @@ export const countCommand = (itemId, counted, occurredAt, reason) => ({ op: "cou
 export function countShelf({ itemId, onHand, reserved }, scanned = 1) {
   function form() {
     const startedAt = now();
-    const counted = quantityField(itemId, { name: "counted", label: text.inStore(), pack: withScan(NOTHING, { itemId, qty: scanned }).pack, min: 0 });
+    const counted = quantityField(itemId, {
+      name: "counted",
+      label: text.inStore(),
+      pack: withScan(NOTHING, { itemId, qty: scanned }).pack,
+      min: 0,
+    });
     const preview = stockPreview(itemId, onHand, () => (counted.peek() === null ? null : counted.read() - onHand));
     const setAside = reserved > 0 ? text.recordsSetAside({ units: unitsOf(reserved, itemId) }) : "";
     return {
       body: [
-        h("p", {}, around((kinds) => text.countNow({ kinds }), h("strong", {}, text.setAsideKinds())), " ", setAside),
+        h(
+          "p",
+          {},
+          around((kinds) => text.countNow({ kinds }), h("strong", {}, text.setAsideKinds())),
+          " ",
+          setAside,
+        ),
         counted.element,
         preview.element,
         h("p", { class: "s-hint" }, text.countIsDated()),
       ],
       onInput: preview.update,
       question: preview.question,
-      write: () => ({ ...batch(countCommand(itemId, counted.read(), startedAt, REASONS.SHELF_COUNT)), summary: text.counted({ goods: units(counted.read(), itemId) }), items: [itemId], hasOwnIds: true }),
+      write: () => ({
+        ...batch(countCommand(itemId, counted.read(), startedAt, REASONS.SHELF_COUNT)),
+        summary: text.counted({ goods: units(counted.read(), itemId) }),
+        items: [itemId],
+        hasOwnIds: true,
+      }),
       saved: onHandAfter,
     };
   }
@@ -116,7 +151,13 @@ export function endBlock(block, line, ending) {
     const preview = stockPreview(itemId, onHand, () => -(qty.peek() ?? 0));
     function write() {
       return {
-        ...batch({ op, holdId: block.holdId, lines: [{ storeId, itemId, qty: qty.read() }], ...conditions({ ifOpenQty: reserved }), ...(isLoss ? dated() : {}) }),
+        ...batch({
+          op,
+          holdId: block.holdId,
+          lines: [{ storeId, itemId, qty: qty.read() }],
+          ...conditions({ ifOpenQty: reserved }),
+          ...(isLoss ? dated() : {}),
+        }),
         effects: { blocks: [blockWithout(block, line, qty.read())] },
         summary: done({ goods: units(qty.read(), itemId) }),
         items: [itemId],

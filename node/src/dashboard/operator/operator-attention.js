@@ -33,9 +33,26 @@ export function startAttention() {
     for (const view of all) void view.refresh();
   };
   const refreshIfStale = () => document.hidden || performance.now() - refreshedAt < REFRESH_MS || refresh();
-  const head = h("div", { class: "head" }, h("h2", { id: "attention-title" }, "Needs attention"), h("button", { type: "button", class: "quiet", id: "attention-refresh", onclick: refresh }, "Refresh"));
-  const buttons = h("div", { class: "counters" }, all.map((view) => view.button));
-  byId("figures")?.after(h("section", { class: "panel", id: "attention", "aria-labelledby": "attention-title" }, head, buttons, all.map((view) => view.element)));
+  const head = h(
+    "div",
+    { class: "head" },
+    h("h2", { id: "attention-title" }, "Needs attention"),
+    h("button", { type: "button", class: "quiet", id: "attention-refresh", onclick: refresh }, "Refresh"),
+  );
+  const buttons = h(
+    "div",
+    { class: "counters" },
+    all.map((view) => view.button),
+  );
+  byId("figures")?.after(
+    h(
+      "section",
+      { class: "panel", id: "attention", "aria-labelledby": "attention-title" },
+      head,
+      buttons,
+      all.map((view) => view.element),
+    ),
+  );
   setInterval(refreshIfStale, 1000);
   refreshIfStale();
 }
@@ -104,7 +121,13 @@ class ListView {
     this.element = h("div", { id, class: "worklist", hidden: true }, head, this.#table.element, this.#message);
     const onclick = () => openOnly(this.element.hidden ? name : null);
     /** @type {HTMLElement} */
-    this.button = h("button", { type: "button", class: "counter", "aria-controls": id, "aria-expanded": "false", onclick }, h("span", {}, list.title, this.#scope), " ", this.#total);
+    this.button = h(
+      "button",
+      { type: "button", class: "counter", "aria-controls": id, "aria-expanded": "false", onclick },
+      h("span", {}, list.title, this.#scope),
+      " ",
+      this.#total,
+    );
   }
 
   #ageFilter() {

@@ -62,7 +62,8 @@ export function startDevices() {
   }
   if (!mayAdminister()) return;
   /** @param {string} label @param {object} properties */
-  const field = (label, properties) => h("label", {}, label, h("input", { autocomplete: "off", autocapitalize: "off", spellcheck: "false", ...properties }));
+  const field = (label, properties) =>
+    h("label", {}, label, h("input", { autocomplete: "off", autocapitalize: "off", spellcheck: "false", ...properties }));
   const oninput = () => {
     list();
     table.turnTo(0);
@@ -73,7 +74,16 @@ export function startDevices() {
       { class: "search", "aria-label": "Enrol a device", onsubmit: enrol },
       field("Store", { id: "device-store", required: true }),
       field("Device name, recorded with its changes", { id: "device-name", required: true, placeholder: "leeds-phone-1", ...NAME_RULE }),
-      h("label", {}, "Role", h("select", { id: "device-role" }, Object.entries(ROLES).map(([value, text]) => h("option", { value }, text)))),
+      h(
+        "label",
+        {},
+        "Role",
+        h(
+          "select",
+          { id: "device-role" },
+          Object.entries(ROLES).map(([value, text]) => h("option", { value }, text)),
+        ),
+      ),
       h("button", { type: "submit" }, "Enrol a device"),
     ),
     h("p", { id: "device-status", role: "status" }),
@@ -81,7 +91,11 @@ export function startDevices() {
     h(
       "div",
       { class: "controls" },
-      h("p", { class: "hint" }, "Every key that has only the floor or stock role in one store is listed, also if it was not enrolled here."),
+      h(
+        "p",
+        { class: "hint" },
+        "Every key that has only the floor or stock role in one store is listed, also if it was not enrolled here.",
+      ),
       field("Filter by name or store", { id: "device-filter", type: "search", oninput }),
     ),
     table.element,
@@ -207,7 +221,10 @@ function list() {
   const text = input("device-filter").value.trim().toLowerCase();
   const matches = devices.filter(({ name, storeId }) => name.toLowerCase().includes(text) || storeId.toLowerCase().includes(text));
   table.show(matches);
-  fill(byId("device-message"), matches.length > 0 ? null : note(devices.length > 0 ? "No device matches the filter" : "No device is enrolled", ""));
+  fill(
+    byId("device-message"),
+    matches.length > 0 ? null : note(devices.length > 0 ? "No device matches the filter" : "No device is enrolled", ""),
+  );
 }
 
 /** @param {Device} device */
@@ -233,5 +250,9 @@ function revokeButton({ name, storeId, pending }) {
     ? `Its code for store ${storeId} stops working.`
     : `It loses its access to store ${storeId} at once, and cannot send the work that it has queued offline.`;
   const onclick = () => openDialog({ title: `Revoke ${name}?`, text, aside: null, go: "Revoke", review: null, act });
-  return h("button", { type: "button", class: "quiet", "data-key": `revoke/${name}`, "aria-haspopup": "dialog", "aria-label": `Revoke ${name}`, onclick }, "Revoke");
+  return h(
+    "button",
+    { type: "button", class: "quiet", "data-key": `revoke/${name}`, "aria-haspopup": "dialog", "aria-label": `Revoke ${name}`, onclick },
+    "Revoke",
+  );
 }

@@ -20,8 +20,10 @@ export function enrolmentCard({ name, storeId, code, expiresAt }, isStoreEmpty) 
   const link = `${location.origin}/#enrol=${code}`;
   const warnings = [
     isStoreEmpty && "This store has no stock rows. Check its id.",
-    LOOPBACK.test(location.hostname) && "This link works only on this computer. For another device, open the dashboard at an address that it can reach.",
-    !isSecureContext && "Without HTTPS, the device's key travels in clear text, and it can neither use its camera nor open the page offline.",
+    LOOPBACK.test(location.hostname) &&
+      "This link works only on this computer. For another device, open the dashboard at an address that it can reach.",
+    !isSecureContext &&
+      "Without HTTPS, the device's key travels in clear text, and it can neither use its camera nor open the page offline.",
   ];
   const details = h(
     "div",
@@ -42,6 +44,11 @@ function qrCode(text) {
   /** @type {{ data: boolean[][], size: number }} */
   const { data, size } = encode(text, { ecc: "M", border: QUIET_ZONE });
   const modules = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : "")));
-  const attributes = { viewBox: `0 0 ${size} ${size}`, role: "img", "aria-label": "QR code of the enrolment link", "shape-rendering": "crispEdges" };
+  const attributes = {
+    viewBox: `0 0 ${size} ${size}`,
+    role: "img",
+    "aria-label": "QR code of the enrolment link",
+    "shape-rendering": "crispEdges",
+  };
   return s("svg", attributes, s("rect", { width: size, height: size, fill: "#fff" }), s("path", { d: modules.join(""), fill: "#000" }));
 }

@@ -52,7 +52,10 @@ function show(stores) {
   }
   const listed = stores.toSorted(byUrgency).slice(0, MAX_LISTED);
   const omitted = stores.length - listed.length;
-  const more = omitted > 0 ? h("p", { class: "more" }, `And ${number(omitted)} more. `, h("code", {}, "holdfast store status"), " lists them all.") : null;
+  const more =
+    omitted > 0
+      ? h("p", { class: "more" }, `And ${number(omitted)} more. `, h("code", {}, "holdfast store status"), " lists them all.")
+      : null;
   fill(byId("heartbeats"), h("ul", { class: "list" }, listed.map(entry)), more);
 }
 
@@ -60,7 +63,13 @@ function show(stores) {
 function summary(stores) {
   const silent = stores.filter((store) => store.silent).length;
   const duplicated = stores.filter((store) => store.duplicateAgents).length;
-  const button = { type: "button", class: "tag", "data-state": silent > 0 ? "bad" : "good", "data-key": "silent", onclick: () => openList("silent") };
+  const button = {
+    type: "button",
+    class: "tag",
+    "data-state": silent > 0 ? "bad" : "good",
+    "data-key": "silent",
+    onclick: () => openList("silent"),
+  };
   return [
     duplicated > 0 ? tag("warn", `${number(duplicated)} with duplicate agents`) : null,
     stores.length > 0 ? h("button", button, `${number(silent)} of ${number(stores.length)} silent`) : null,

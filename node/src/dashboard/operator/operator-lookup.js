@@ -89,7 +89,11 @@ async function run(results, step) {
   try {
     await step();
     const summary = results.found.size === 0 ? "Nothing found." : `${count(results.found.size, "record", "records")} found.`;
-    show(results, results.isCut ? `${summary} There are more: at most ${MAX_MATCHES} of each kind are shown.` : summary, ledgerFooter(results));
+    show(
+      results,
+      results.isCut ? `${summary} There are more: at most ${MAX_MATCHES} of each kind are shown.` : summary,
+      ledgerFooter(results),
+    );
   } catch (error) {
     show(results, "", note("The search failed", /** @type {Error} */ (error).message, "error"), ledgerFooter(results));
   }
@@ -107,7 +111,12 @@ function ledgerFooter(results) {
     void run(results, () => searchOlder(results));
   };
   const text = `Blocks, receipts and archived transfers up to ledger record ${number(results.ledgerUpto)} are not searched yet. `;
-  return h("p", { class: "more" }, text, h("button", { type: "button", class: "quiet", id: "record-older", onclick }, "Search older records"));
+  return h(
+    "p",
+    { class: "more" },
+    text,
+    h("button", { type: "button", class: "quiet", id: "record-older", onclick }, "Search older records"),
+  );
 }
 
 /**

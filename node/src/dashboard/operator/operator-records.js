@@ -1,11 +1,14 @@
 // @ts-check
 // Renders an order, a hold, a transfer or a movement that `operator-search.js` has found.
 
+import { tableHead, tableRow } from "../../../../client/web/shared/columns.js";
 import { h, number, rowButton } from "../dom.js";
 import { kindLabel, quantityLabel } from "./operator-movements.js";
 import { itemName } from "./operator-names.js";
 
-/** @typedef {"granted" | "reserved" | "picked" | "backordered" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter */
+/**
+ * @typedef {"granted" | "reserved" | "picked" | "backordered" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter
+ */
 /** @typedef {{ storeId: string, itemId: string, expectedAt?: string } & Partial<Record<Counter, number>>} Line */
 /** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
 /** @typedef {{ amountMinor?: number | null, maxAmountMinor?: number, currency?: string | null }} Amount */
@@ -13,8 +16,10 @@ import { itemName } from "./operator-names.js";
 /** @typedef {Reservation & { kind?: string, reason?: string, orderId?: string }} Hold */
 /**
  * @typedef {Reservation & { orderId: string, reference: string | null, refundDue: boolean, fulfillment?: string,
- *   payments: (Amount & { paymentId: string, status: string, partial?: boolean, chargedBack?: boolean })[], fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
- *   refunds?: (Amount & { refundId: string, status: string, lines?: Units[] })[], returns?: { returnId: string, lines: unknown[] }[], createdAt?: string,
+ *   payments: (Amount & { paymentId: string, status: string, partial?: boolean, chargedBack?: boolean })[],
+ *   fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
+ *   refunds?: (Amount & { refundId: string, status: string, lines?: Units[] })[], returns?: { returnId: string, lines: unknown[] }[],
+ *   createdAt?: string,
  *   committedAt?: string, paidAt?: string, metadata?: Record<string, string>, ready?: { storeId: string, readyAt: string }[],
  *   edits?: { editId: string, added: Units[], removed: Units[] }[], cancellations?: { refundId: string, lines: Units[] }[],
  *   withdrawnRefunds?: { refundId: string }[], withdrawnPayments?: string[] }} Order
@@ -25,7 +30,8 @@ import { itemName } from "./operator-names.js";
  *   returned: number, excess?: number, fromBlockId?: string, blockId?: string, reference?: string }} Transfer
  */
 /**
- * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, staff?: string, reason?: string,
+ * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, staff?: string,
+ *   reason?: string,
  *   holdId?: string, orderId?: string, transferId?: string, reversesSeq?: number, reversedKind?: string, alreadyCounted?: boolean,
  *   corrects?: number, runId?: string }} Movement
  */
@@ -83,7 +89,12 @@ export function recordCard(found, lookUp) {
     case "hold": {
       const hold = found.record;
       /** @type {Fact[]} */
-      const facts = [["Owner", hold.owner], ["Reason", hold.reason], ["Expires", dateTime(hold.expiresAt)], ["Order", link(hold.orderId)]];
+      const facts = [
+        ["Owner", hold.owner],
+        ["Reason", hold.reason],
+        ["Expires", dateTime(hold.expiresAt)],
+        ["Order", link(hold.orderId)],
+      ];
       return card(hold.kind === "BLOCK" ? "Block" : "Hold", id, hold.status, facts, lineTable(hold.lines, id));
     }
     case "transfer":
@@ -115,7 +126,8 @@ const partLabel = (id, lines) => (lines.length === 0 ? `${id} (reversed)` : id);
 const unitLabels = (lines, sign) => lines.map(({ storeId, itemId, qty }) => `${sign}${number(qty)} ${storeId}/${itemId}`);
 
 /** @type {(id: string, added: Units[], removed: Units[]) => string} */
-const changeLabel = (id, added, removed) => `${id} (${[...unitLabels(added, "+"), ...unitLabels(removed, "−")].join(", ") || "same units"})`;
+const changeLabel = (id, added, removed) =>
+  `${id} (${[...unitLabels(added, "+"), ...unitLabels(removed, "−")].join(", ") || "same units"})`;
 
 /**
  * @param {Order} order
@@ -129,16 +141,37 @@ function orderFacts(order) {
     ["Committed", dateTime(order.committedAt)],
     ["Paid", dateTime(order.paidAt)],
     ["Ready", order.ready?.map(({ storeId, readyAt }) => `${storeId} since ${dateTime(readyAt)}`).join("; ")],
-    ["Expected", order.lines.flatMap(({ storeId, itemId, expectedAt }) => (expectedAt ? `${storeId}/${itemId} on ${dateTime(expectedAt)}` : [])).join("; ")],
+    [
+      "Expected",
+      order.lines
+        .flatMap(({ storeId, itemId, expectedAt }) => (expectedAt ? `${storeId}/${itemId} on ${dateTime(expectedAt)}` : []))
+        .join("; "),
+    ],
     ["Pay by", order.status === "PLACED" ? dateTime(order.expiresAt) : null],
-    ["Payments", order.payments.map(({ paymentId, status, partial, chargedBack }) => `${paymentId} (${partial ? "partial, " : ""}${chargedBack ? "charged back" : words(status)})`).join(", ")],
+    [
+      "Payments",
+      order.payments
+        .map(
+          ({ paymentId, status, partial, chargedBack }) =>
+            `${paymentId} (${partial ? "partial, " : ""}${chargedBack ? "charged back" : words(status)})`,
+        )
+        .join(", "),
+    ],
     ["Fulfillments", order.fulfillments?.map(({ fulfillmentId, lines }) => partLabel(fulfillmentId, lines)).join(", ")],
     ["Refunds", order.refunds?.map(({ refundId, status }) => `${refundId} (${words(status)})`).join(", ")],
-    ["Withdrawn refunds", [...(order.withdrawnRefunds ?? []).map(({ refundId }) => refundId), ...(order.withdrawnPayments ?? [])].join(", ")],
+    [
+      "Withdrawn refunds",
+      [...(order.withdrawnRefunds ?? []).map(({ refundId }) => refundId), ...(order.withdrawnPayments ?? [])].join(", "),
+    ],
     ["Returns", order.returns?.map(({ returnId, lines }) => partLabel(returnId, lines)).join(", ")],
     ["Edits", order.edits?.map(({ editId, added, removed }) => changeLabel(editId, added, removed)).join(", ")],
     ["Cancelled without a refund", order.cancellations?.map(({ refundId, lines }) => changeLabel(refundId, [], lines)).join(", ")],
-    ["Metadata", Object.entries(order.metadata ?? {}).map(([key, value]) => `${key}: ${value}`).join("; ")],
+    [
+      "Metadata",
+      Object.entries(order.metadata ?? {})
+        .map(([key, value]) => `${key}: ${value}`)
+        .join("; "),
+    ],
   ];
 }
 
@@ -172,7 +205,9 @@ function transferFacts(transfer) {
  * @returns {HTMLElement}
  */
 function card(title, id, status, facts, lines) {
-  const entries = facts.filter(([, value]) => value).map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", { dir: "auto" }, value)));
+  const entries = facts
+    .filter(([, value]) => value)
+    .map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", { dir: "auto" }, value)));
   return h(
     "article",
     { class: "record", "data-id": id },
@@ -188,11 +223,11 @@ function card(title, id, status, facts, lines) {
  * @returns {HTMLElement}
  */
 function lineTable(lines, id) {
-  const columns = COUNTERS.filter(([counter]) => counter === "granted" || lines.some((line) => line[counter]));
-  const head = columns.map(([, name]) => h("th", { scope: "col", class: "number" }, name));
-  /** @param {Line} line */
-  const row = (line) =>
-    h("tr", {}, h("td", {}, rowButton(line.storeId, line.itemId), " ", itemName(line.itemId)), columns.map(([counter]) => h("td", { class: "number" }, number(line[counter] ?? 0))));
-  const table = h("table", {}, h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "Row"), head)), h("tbody", {}, lines.map(row)));
+  const counters = COUNTERS.filter(([counter]) => counter === "granted" || lines.some((line) => line[counter]));
+  /** @type {import("../../../../client/web/shared/columns.js").Column<Line>[]} */
+  const columns = [{ title: "Row", cell: (line) => [rowButton(line.storeId, line.itemId), " ", itemName(line.itemId)] }];
+  for (const [counter, title] of counters) columns.push({ title, isNumber: true, cell: (line) => number(line[counter] ?? 0) });
+  const rows = lines.map((line) => tableRow(columns, line));
+  const table = h("table", {}, tableHead(columns), h("tbody", {}, rows));
   return h("div", { class: "scroll", role: "group", "aria-label": `Lines of ${id}` }, table);
 }

@@ -9,7 +9,8 @@ import { PagedTable } from "./operator-table.js";
 /**
  * @typedef {Record<"kept" | "broken" | "moved" | "counts" | "exactCounts" | "lostUnits" | "foundUnits", number>} Figures
  * @typedef {Figures & { storeId: string }} StoreFigures
- * @typedef {{ complete: boolean, unreadRecords: number, ledgerStartsAt?: string, timeZone?: string, total: Figures, days: (Figures & { date: string })[],
+ * @typedef {{ complete: boolean, unreadRecords: number, ledgerStartsAt?: string, timeZone?: string, total: Figures,
+ *   days: (Figures & { date: string })[],
  *   stores: StoreFigures[], losses: { reason: string, units: number }[] }} Report
  */
 
@@ -33,19 +34,32 @@ const MEASURES = {
   "Units lost": ({ lostUnits }) => lostUnits,
   "Units found": ({ foundUnits }) => foundUnits,
 };
-const CHARTS = { "Promises kept": { tone: "good" }, "Broken per 1,000": { tone: "bad" }, "Exact counts, %": { tone: "plain", top: 100 }, "Units lost": { tone: "warn" } };
+const CHARTS = {
+  "Promises kept": { tone: "good" },
+  "Broken per 1,000": { tone: "bad" },
+  "Exact counts, %": { tone: "plain", top: 100 },
+  "Units lost": { tone: "warn" },
+};
 
 /** @param {number | null} value */
 const text = (value) => (value === null ? "–" : number(value));
 
-const period = h("select", { id: "report-period", onchange: refresh }, PERIODS_DAYS.map((days) => h("option", { value: days, selected: days === 28 }, `${days} days`)));
+const period = h(
+  "select",
+  { id: "report-period", onchange: refresh },
+  PERIODS_DAYS.map((days) => h("option", { value: days, selected: days === 28 }, `${days} days`)),
+);
 const store = h("select", { id: "report-store", onchange: refresh }, h("option", { value: "" }, "all"));
 const status = h("p", { class: "hint", role: "status" }, "The first report makes this node read its ledger.");
 const body = h("div", { id: "report-body" });
 /** @type {PagedTable<StoreFigures>} */
 const stores = new PagedTable("Stores, with the most broken promises first", [
   { title: "Store", cell: ({ storeId }) => h("bdi", {}, storeId) },
-  ...Object.entries(MEASURES).map(([title, of]) => ({ title, isNumber: true, cell: (/** @type {StoreFigures} */ figures) => text(of(figures)) })),
+  ...Object.entries(MEASURES).map(([title, of]) => ({
+    title,
+    isNumber: true,
+    cell: (/** @type {StoreFigures} */ figures) => text(of(figures)),
+  })),
 ]);
 /** Identifies the latest read. The response to an earlier one is dropped. */
 let turn = 0;
@@ -64,7 +78,12 @@ async function refresh() {
   const own = ++turn;
   const localNow = Date.now() - (timeZone ? new Date().getTimezoneOffset() * MINUTE_MS : 0);
   const from = new Date(localNow - (Number(period.value) - 1) * DAY_MS).toISOString().slice(0, 10);
-  const query = new URLSearchParams({ from, consistency: "local", ...(timeZone && { timeZone }), ...(store.value && { storeId: store.value }) });
+  const query = new URLSearchParams({
+    from,
+    consistency: "local",
+    ...(timeZone && { timeZone }),
+    ...(store.value && { storeId: store.value }),
+  });
   fill(body);
   status.textContent = "Loading…";
   for (;;) {
@@ -89,12 +108,29 @@ async function refresh() {
 function draw(report) {
   const trimmed = report.ledgerStartsAt ? ` The ledger is trimmed, so figures before ${report.ledgerStartsAt} are missing.` : "";
   status.textContent = `A promise is a line of a deferred order. Days are in ${report.timeZone ?? "UTC"}.${trimmed}`;
-  if (!store.value) fill(store, store.options[0], report.stores.map(({ storeId }) => h("option", { value: storeId }, storeId)));
+  if (!store.value)
+    fill(
+      store,
+      store.options[0],
+      report.stores.map(({ storeId }) => h("option", { value: storeId }, storeId)),
+    );
   if (report.stores.length === 0) return fill(body, note("No promise, count or loss in this period", ""));
   const totals = Object.entries(MEASURES).map(([title, of]) => h("div", {}, h("dt", {}, title), h("dd", {}, text(of(report.total)))));
-  const charts = Object.entries(CHARTS).map(([title, options]) => dayChart(title, report.days.map((day) => ({ date: day.date, value: MEASURES[title](day) })), options));
+  const charts = Object.entries(CHARTS).map(([title, options]) =>
+    dayChart(
+      title,
+      report.days.map((day) => ({ date: day.date, value: MEASURES[title](day) })),
+      options,
+    ),
+  );
   const losses = report.losses.map(({ reason, units }) =>
-    h("li", {}, h("bdi", {}, reason), h("progress", { value: units, max: report.total.lostUnits, "aria-hidden": "true" }), h("b", {}, number(units))),
+    h(
+      "li",
+      {},
+      h("bdi", {}, reason),
+      h("progress", { value: units, max: report.total.lostUnits, "aria-hidden": "true" }),
+      h("b", {}, number(units)),
+    ),
   );
   stores.show(report.stores.toSorted((a, b) => b.broken - a.broken));
   const reasons = losses.length > 0 ? [h("h3", {}, "Units lost, by reason"), h("ul", { class: "losses" }, losses)] : null;

@@ -1,14 +1,14 @@
 // @ts-check
 // A table that shows a list of records one page at a time.
 
+import { scrollingTable, tableHead, tableRow } from "../../../../client/web/shared/columns.js";
 import { fill, h, number } from "../dom.js";
 
 const PAGE_SIZE = 25;
 
-/** @typedef {string | Node | null | undefined} Content */
 /**
  * @template Item
- * @typedef {{ title: string, cell: (item: Item) => Content | Content[], isNumber?: boolean }} Column
+ * @typedef {import("../../../../client/web/shared/columns.js").Column<Item>} Column
  */
 
 /** @template Item */
@@ -20,7 +20,11 @@ export class PagedTable {
   #body = h("tbody");
   #range = h("span", { role: "status" });
   // The buttons are never replaced or disabled, so they keep the focus.
-  #previous = h("button", { type: "button", class: "quiet", "data-page": "previous", onclick: () => this.turnTo(this.#page - 1) }, "Previous");
+  #previous = h(
+    "button",
+    { type: "button", class: "quiet", "data-page": "previous", onclick: () => this.turnTo(this.#page - 1) },
+    "Previous",
+  );
   #next = h("button", { type: "button", class: "quiet", "data-page": "next", onclick: () => this.turnTo(this.#page + 1) }, "Next");
 
   /**
@@ -28,14 +32,12 @@ export class PagedTable {
    * @param {Column<Item>[]} columns
    */
   constructor(label, columns) {
-    this.#columns = columns;
-    const head = columns.map(({ title, isNumber }) => h("th", { scope: "col", class: isNumber && "number" }, title));
-    const table = h("table", {}, h("thead", {}, h("tr", {}, head)), this.#body);
+    this.#columns = columns.map((column) => ({ ...column, cell: (/** @type {Item} */ item) => h("div", {}, column.cell(item)) }));
     /** @type {HTMLElement} */
     this.element = h(
       "div",
       { class: "paged", hidden: true },
-      h("div", { class: "scroll", tabindex: 0, role: "group", "aria-label": label }, table),
+      scrollingTable("scroll", label, tableHead(columns), this.#body),
       h("p", { class: "more" }, this.#range, this.#previous, this.#next),
     );
   }
@@ -56,9 +58,7 @@ export class PagedTable {
     this.#page = Math.min(Math.max(page, 0), last);
     const start = this.#page * PAGE_SIZE;
     const shown = this.#items.slice(start, start + PAGE_SIZE);
-    const row = (/** @type {Item} */ item) =>
-      h("tr", {}, this.#columns.map(({ title, cell, isNumber }) => h("td", { class: isNumber && "number", "data-title": title }, h("div", {}, cell(item)))));
-    const rows = shown.map(row);
+    const rows = shown.map((item) => tableRow(this.#columns, item));
     // `fill` restores the focus by key, and several rows can link to one store.
     for (const [index, one] of rows.entries()) for (const link of one.querySelectorAll("a")) link.dataset.key += `:${index}`;
     fill(this.#body, rows);

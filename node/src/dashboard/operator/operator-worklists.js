@@ -52,7 +52,9 @@ const orderCell = (order) => [recordButton(order.orderId, order.reference), orde
 
 /** @param {{ itemId: string, qty: number }[]} lines */
 function unitsCell(lines) {
-  const shown = lines.slice(0, MAX_LINES).map(({ itemId, qty }) => h("div", {}, `${number(qty)} × `, itemName(itemId), " ", h("bdi", { class: "item-id" }, itemId)));
+  const shown = lines
+    .slice(0, MAX_LINES)
+    .map(({ itemId, qty }) => h("div", {}, `${number(qty)} × `, itemName(itemId), " ", h("bdi", { class: "item-id" }, itemId)));
   return [...shown, lines.length > MAX_LINES ? h("small", {}, `and ${number(lines.length - MAX_LINES)} more`) : null];
 }
 
@@ -61,9 +63,17 @@ const storesCell = (stores) => [...new Set(stores)].map((store) => h("div", {}, 
 
 /** @type {(amount: import("./operator-records.js").Amount) => string} */
 function money({ amountMinor, maxAmountMinor, currency }) {
-  if (typeof amountMinor !== "number") return maxAmountMinor === undefined ? "No amount stated" : `No amount stated, at most ${money({ amountMinor: maxAmountMinor, currency })}`;
+  if (typeof amountMinor !== "number")
+    return maxAmountMinor === undefined
+      ? "No amount stated"
+      : `No amount stated, at most ${money({ amountMinor: maxAmountMinor, currency })}`;
   if (!currency) return `${number(amountMinor)} minor units`;
-  const format = new Intl.NumberFormat("en", { style: "currency", currency, currencyDisplay: "code", minimumFractionDigits: ISO_DECIMALS[currency] });
+  const format = new Intl.NumberFormat("en", {
+    style: "currency",
+    currency,
+    currencyDisplay: "code",
+    minimumFractionDigits: ISO_DECIMALS[currency],
+  });
   return format.format(amountMinor / 10 ** (format.resolvedOptions().maximumFractionDigits ?? 2));
 }
 

@@ -17,7 +17,8 @@ import { letterGroupList } from "./letter-screen.js";
 
 /**
  * `count` says how many things some records stand for, if not one each.
- * @typedef {import("../../parts/table.js").List<any> & { source: import("../../data/client.js").Source<any>, summary: string, hasStoreFilter?: boolean, count?: (records: any[]) => number }} AttentionList
+ * @typedef {import("../../parts/table.js").List<any> & { source: import("../../data/client.js").Source<any>, summary: string,
+ *   hasStoreFilter?: boolean, count?: (records: any[]) => number }} AttentionList
  */
 
 const UNCOLLECTED_AFTER_DAYS = 3;
@@ -29,7 +30,14 @@ export function attentionLists(query) {
   const readyBefore = new Date(Date.now() - UNCOLLECTED_AFTER_DAYS * DAY_MS).toISOString();
   /** @type {(AttentionList | false)[]} */
   const lists = [
-    may.floor() && { ...letterGroupList(requiredStore(query)), name: "letters", title: text.letters(), summary: text.lettersSummary(), about: text.lettersAbout(), hasStoreFilter: true },
+    may.floor() && {
+      ...letterGroupList(requiredStore(query)),
+      name: "letters",
+      title: text.letters(),
+      summary: text.lettersSummary(),
+      about: text.lettersAbout(),
+      hasStoreFilter: true,
+    },
     {
       name: "oversold",
       title: text.oversold(),
@@ -37,10 +45,33 @@ export function attentionLists(query) {
       about: text.oversoldAbout(),
       source: listOf("/oversold", "rows"),
       items: (/** @type {Row} */ { itemId }) => [itemId],
-      columns: [...itemColumns((/** @type {Row} */ row) => row.itemId, (row) => row.storeId), storeColumn((/** @type {Row} */ row) => row.storeId), ...balanceColumns()],
+      columns: [
+        ...itemColumns(
+          (/** @type {Row} */ row) => row.itemId,
+          (row) => row.storeId,
+        ),
+        storeColumn((/** @type {Row} */ row) => row.storeId),
+        ...balanceColumns(),
+      ],
     },
-    { ...orderList({ showsDue: true }), name: "refunds", title: text.refunds(), summary: text.refundsSummary(), about: text.refundsAbout(), source: listOf("/orders", "orders", { status: "REFUND_DUE", storeId }), hasStoreFilter: true },
-    { ...stocktakeList(), name: "stocktakes", title: text.stocktakes(), summary: text.stocktakesSummary(), about: text.stocktakesAbout(), source: listOf("/stocktakes", "stocktakes", { submitted: true, storeId }), hasStoreFilter: true },
+    {
+      ...orderList({ showsDue: true }),
+      name: "refunds",
+      title: text.refunds(),
+      summary: text.refundsSummary(),
+      about: text.refundsAbout(),
+      source: listOf("/orders", "orders", { status: "REFUND_DUE", storeId }),
+      hasStoreFilter: true,
+    },
+    {
+      ...stocktakeList(),
+      name: "stocktakes",
+      title: text.stocktakes(),
+      summary: text.stocktakesSummary(),
+      about: text.stocktakesAbout(),
+      source: listOf("/stocktakes", "stocktakes", { submitted: true, storeId }),
+      hasStoreFilter: true,
+    },
     {
       ...transferList(),
       name: "overdue",

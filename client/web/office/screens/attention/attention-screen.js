@@ -1,8 +1,8 @@
 // @ts-check
 // One of the lists that need attention, with tabs for the others.
 
-import { url } from "../../app/router.js";
-import { RequestError } from "../../data/transport.js";
+import { url } from "../../../shared/navigation.js";
+import { RequestError } from "../../../shared/transport.js";
 import { requiredStore, seesChain } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office.js";
 import { storeFilter } from "../../parts/fields.js";
@@ -16,6 +16,15 @@ export async function attentionScreen({ ids: [name], query }) {
   const list = name ? lists.find((known) => known.name === name) : lists[0];
   if (!list) throw new RequestError(404);
   const isRequired = list.name === "letters" && !seesChain();
-  const [filter, table] = await Promise.all([list.hasStoreFilter && storeFilter(isRequired ? requiredStore(query) : (query.get("store") ?? ""), { isRequired }), listCard(list)]);
-  return page(text.attention(), {}, tabs(lists.map((one) => [url(`/attention/${one.name}`, { store: query.get("store") }), one.title, one === list])), filter && filterBar(filter), table);
+  const [filter, table] = await Promise.all([
+    list.hasStoreFilter && storeFilter(isRequired ? requiredStore(query) : (query.get("store") ?? ""), { isRequired }),
+    listCard(list),
+  ]);
+  return page(
+    text.attention(),
+    {},
+    tabs(lists.map((one) => [url(`/attention/${one.name}`, { store: query.get("store") }), one.title, one === list])),
+    filter && filterBar(filter),
+    table,
+  );
 }

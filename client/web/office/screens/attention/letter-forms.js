@@ -1,11 +1,11 @@
 // @ts-check
 // The actions that settle a group of dead letters.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
+import { h } from "../../../shared/elements.js";
+import { newUuid } from "../../../shared/ids.js";
 import { parseNumber } from "../../../shared/locale.js";
 import { write } from "../../data/client.js";
 import { problemText } from "../../data/failures.js";
-import { newUuid } from "../../data/ids.js";
 import { JobError, runJob } from "../../data/jobs.js";
 import { hasVersion8 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
@@ -49,29 +49,54 @@ export function groupActions(group, known, store, listUrl) {
     if (!(error instanceof JobError) || (await readGroup(group, store, 1))) throw error;
   }
 
-  /** @type {(name: string, label: string, detail: string, more?: () => { content: HTMLElement[], read: () => Promise<{ target: CatalogItem, options: object }> }) => Choice} */
+  /**
+   * @type {(name: string, label: string, detail: string, more?: () => { content: HTMLElement[], read: () => Promise<{ target: CatalogItem,
+   *   options: object }> }) => Choice}
+   */
   const settling = (name, label, detail, more) => ({
     name,
     label,
     detail,
     open() {
       const [extra, progress] = [more?.(), progressBar()];
-      const quantities = select("quantities", [["", ""], ["decimal", text.inDecimals()], ["whole", text.inWholeNumbers()]]);
+      const quantities = select("quantities", [
+        ["", ""],
+        ["decimal", text.inDecimals()],
+        ["whole", text.inWholeNumbers()],
+      ]);
       const question = Object.assign(field(text.howTillsWrite(), quantities), { hidden: !known?.unit });
       progress.element.hidden = true;
       async function act() {
         const chosen = await extra?.read();
         question.hidden = !(chosen?.target ?? known)?.unit;
         if (!question.hidden && !quantities.value) throw new InputError(text.howTillsWrite(), quantities);
-        const options = { store, cause, ...(itemId ? { item: itemId } : { code }), quantities: !question.hidden && quantities.value, ...(chosen?.options ?? { [name]: true }) };
+        const options = {
+          store,
+          cause,
+          ...(itemId ? { item: itemId } : { code }),
+          quantities: !question.hidden && quantities.value,
+          ...(chosen?.options ?? { [name]: true }),
+        };
         progress.element.hidden = false;
-        const report = await runJob("settle", options, progress).catch(unlessSettled).finally(() => (progress.element.hidden = true));
+        const report = await runJob("settle", options, progress)
+          .catch(unlessSettled)
+          .finally(() => (progress.element.hidden = true));
         if (!report) return { message: text.alreadySettled(), url: listUrl };
         const { settled, failed } = report;
-        if (failed.length > 0) throw new InputError([isUnknown && name !== "replay" ? text.catalogIsChanged() : "", text.failedAgain({ settled, count: failed.length, reason: failed[0].reason })].join(" "));
+        if (failed.length > 0)
+          throw new InputError(
+            [
+              isUnknown && name !== "replay" ? text.catalogIsChanged() : "",
+              text.failedAgain({ settled, count: failed.length, reason: failed[0].reason }),
+            ].join(" "),
+          );
         return { message: text.booked({ count: settled }), url: listUrl };
       }
-      openDialog(label, { content: [h("p", {}, detail), extra?.content ?? null, question, progress.element], submit: text.book({ count }), act });
+      openDialog(label, {
+        content: [h("p", {}, detail), extra?.content ?? null, question, progress.element],
+        submit: text.book({ count }),
+        act,
+      });
     },
   });
 
@@ -91,7 +116,13 @@ export function groupActions(group, known, store, listUrl) {
     name,
     label,
     detail,
-    open: () => openDialog(label, { content: [h("p", {}, detail)], submit: label, isDangerous: name === "discard", act: async () => ({ message: await act(), url: listUrl }) }),
+    open: () =>
+      openDialog(label, {
+        content: [h("p", {}, detail)],
+        submit: label,
+        isDangerous: name === "discard",
+        act: async () => ({ message: await act(), url: listUrl }),
+      }),
   });
 
   /** Deletes the letters that the page has counted, and none that has arrived since. */
@@ -116,6 +147,11 @@ export function groupActions(group, known, store, listUrl) {
     isBookable && cause === "event_exists" && settling("as-new", text.asNew(), text.asNewExplained()),
     isBookable && settling("replay", text.replay(), text.replayExplained()),
     isFailure && !isBookable && confirming("redeliver", text.redeliver(), text.redeliverExplained(), redeliver),
-    confirming("discard", isFailure ? text.discard() : text.dismissAll(), (isFailure ? text.discardExplained : text.dismissAllExplained)({ count }), discard),
+    confirming(
+      "discard",
+      isFailure ? text.discard() : text.dismissAll(),
+      (isFailure ? text.discardExplained : text.dismissAllExplained)({ count }),
+      discard,
+    ),
   ].flatMap((one) => (one ? [one] : []));
 }

@@ -1,10 +1,11 @@
 // @ts-check
 // Dead letters by cause: the list of groups, and one group with the actions that settle it.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { badge, emptyState, userText } from "../../../shared/components.js";
-import { url } from "../../app/router.js";
-import { canBeId, identify, loadItems, nameOf } from "../../data/catalog.js";
+import { h } from "../../../shared/elements.js";
+import { canBeId } from "../../../shared/ids.js";
+import { url } from "../../../shared/navigation.js";
+import { identify, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, request } from "../../data/client.js";
 import { bodyOf } from "../../data/letter-bodies.js";
 import { may } from "../../data/viewer.js";
@@ -33,10 +34,12 @@ const causeLabel = (cause) => (Object.hasOwn(causes, cause) ? causes[/** @type {
 export const goodsOf = ({ itemId, code }) => (itemId ? nameOf(itemId) : (code ?? ""));
 
 /** @type {(group: Group, store: string) => string} */
-const groupUrl = ({ cause, kind, direction, itemId, code }, store) => url(at`/attention/letters/${cause}`, { kind, direction, item: itemId, code, store });
+const groupUrl = ({ cause, kind, direction, itemId, code }, store) =>
+  url(at`/attention/letters/${cause}`, { kind, direction, item: itemId, code, store });
 
 /** @param {Group} group */
-const kindBadge = ({ kind, direction }) => (kind === "NOTICE" ? badge(text.notice(), "warn") : badge(direction === "TO_STORE" ? text.notDelivered() : text.notBooked(), "bad"));
+const kindBadge = ({ kind, direction }) =>
+  kind === "NOTICE" ? badge(text.notice(), "warn") : badge(direction === "TO_STORE" ? text.notDelivered() : text.notBooked(), "bad");
 
 /** @type {(storeId: string) => Pick<import("./attention-lists.js").AttentionList, "source" | "columns" | "items" | "count">} */
 export const letterGroupList = (storeId) => ({
@@ -49,7 +52,11 @@ export const letterGroupList = (storeId) => ({
   count: (/** @type {Group[]} */ groups) => groups.reduce((total, group) => total + group.count, 0),
   items: (/** @type {Group} */ { itemId }) => [itemId],
   columns: [
-    { title: text.cause(), value: (/** @type {Group} */ { cause }) => causeLabel(cause), show: (/** @type {Group} */ group) => link(groupUrl(group, storeId), causeLabel(group.cause)) },
+    {
+      title: text.cause(),
+      value: (/** @type {Group} */ { cause }) => causeLabel(cause),
+      show: (/** @type {Group} */ group) => link(groupUrl(group, storeId), causeLabel(group.cause)),
+    },
     { title: text.itemOrBarcode(), value: goodsOf },
     { title: common.status(), show: kindBadge },
     { title: text.letterCount(), value: (/** @type {Group} */ { count }) => count, isNumber: true },
@@ -60,12 +67,18 @@ export const letterGroupList = (storeId) => ({
 
 /**
  * Reads one group as it is now, with up to `letters` of its oldest letters.
- * @type {(wanted: Pick<Group, "cause" | "kind" | "direction" | "itemId" | "code">, storeId: string, letters: number) => Promise<Group | undefined>}
+ * @type {(wanted: Pick<Group, "cause" | "kind" | "direction" | "itemId" | "code">, storeId: string, letters: number) => Promise<Group |
+ *   undefined>}
  */
 export async function readGroup({ cause, kind, direction, itemId, code }, storeId, letters) {
   /** @type {(limit: number, count: number) => Promise<Group[]>} */
-  const read = async (limit, count) => (await request("/dead-letter-groups", { storeId, cause, itemId, code, limit, letters: count })).groups;
-  const isWanted = (/** @type {Group} */ group) => group.kind === kind && group.direction === direction && Boolean(group.itemId) === Boolean(itemId) && Boolean(group.code) === Boolean(code);
+  const read = async (limit, count) =>
+    (await request("/dead-letter-groups", { storeId, cause, itemId, code, limit, letters: count })).groups;
+  const isWanted = (/** @type {Group} */ group) =>
+    group.kind === kind &&
+    group.direction === direction &&
+    Boolean(group.itemId) === Boolean(itemId) &&
+    Boolean(group.code) === Boolean(code);
   // A group without an item can rank behind any number of groups with one, which then leaves room for fewer letters of each.
   const rank = itemId || code ? CANDIDATE_GROUPS : (await read(10_000, 1)).findIndex(isWanted) + CANDIDATE_GROUPS;
   return (await read(Math.min(rank, 10_000), Math.max(1, Math.min(letters, Math.floor(10_000 / rank))))).find(isWanted);
@@ -82,18 +95,34 @@ function eventText({ event }) {
   const lines = (Array.isArray(event.lines) ? event.lines : [event]).filter((line) => line?.itemId ?? line?.code);
   const type = Object.hasOwn(eventTypes, event.type) ? eventTypes[/** @type {keyof typeof eventTypes} */ (event.type)]() : event.type;
   const goods = lines.slice(0, 3).map((line) => `${line.qty ?? line.onHand ?? 1} × ${nameOf(String(line.itemId ?? line.code))}`);
-  return h("span", { class: "o-item" }, userText([type, goods.join(", ")].filter(Boolean).join(": ")), h("small", {}, userText(String(event.reference ?? event.eventId ?? ""))));
+  return h(
+    "span",
+    { class: "o-item" },
+    userText([type, goods.join(", ")].filter(Boolean).join(": ")),
+    h("small", {}, userText(String(event.reference ?? event.eventId ?? ""))),
+  );
 }
 
 /** @type {import("../../app/router.js").Screen} */
 export async function letterGroupScreen({ ids: [cause], query }) {
   const store = query.get("store") ?? "";
-  const wanted = { cause, kind: query.get("kind") ?? "FAILURE", direction: query.get("direction") ?? "FROM_STORE", itemId: query.get("item"), code: query.get("code") };
+  const wanted = {
+    cause,
+    kind: query.get("kind") ?? "FAILURE",
+    direction: query.get("direction") ?? "FROM_STORE",
+    itemId: query.get("item"),
+    code: query.get("code"),
+  };
   const [group] = await Promise.all([readGroup(wanted, store, SHOWN_LETTERS), loadItems([wanted.itemId])]);
   const listUrl = url("/attention/letters", { store });
   /** @type {[string, string]} */
   const back = [listUrl, text.letters()];
-  if (!group) return page(causeLabel(cause), { back }, h("div", { class: "o-card o-problem" }, emptyState(text.settled(), text.settledHint()), actionLink(listUrl, text.letters())));
+  if (!group)
+    return page(
+      causeLabel(cause),
+      { back },
+      h("div", { class: "o-card o-problem" }, emptyState(text.settled(), text.settledHint()), actionLink(listUrl, text.letters())),
+    );
 
   const orderOf = (/** @type {ShownLetter} */ { reason, event }) => ORDER_ID.exec(`${event.orderId} ${reason}`)?.[0];
   const shown = await Promise.all(group.letters.map(withEvent));
@@ -102,7 +131,10 @@ export async function letterGroupScreen({ ids: [cause], query }) {
     name: "letters",
     title: group.count > group.letters.length ? text.oldestLetters({ count: group.letters.length }) : text.letters(),
     source: shown,
-    items: ({ event }) => (Array.isArray(event.lines) ? event.lines.slice(0, 3) : []).map((line) => line?.itemId).filter((id) => typeof id === "string" && canBeId(id)),
+    items: ({ event }) =>
+      (Array.isArray(event.lines) ? event.lines.slice(0, 3) : [])
+        .map((line) => line?.itemId)
+        .filter((id) => typeof id === "string" && canBeId(id)),
     prepare: (records) => loadOrderReferences(records.map(orderOf)),
     isDownloadable: false,
     columns: [
@@ -111,20 +143,37 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       shown.some(({ event }) => event.type) && { title: text.event(), show: eventText },
       shown.some(orderOf) && { title: common.document(), show: (letter) => orderOf(letter) && orderLink(orderOf(letter) ?? "") },
       { title: text.clusterSays(), show: ({ reason }) => h("span", { lang: "en" }, userText(reason.replace(/^[a-z_]+: /, ""))) },
-      isNotice && may.administer() && { title: common.actions(), show: (letter) => dialogAction("dismiss", text.dismiss(), () => openDismiss(letter)) },
+      isNotice &&
+        may.administer() && {
+          title: common.actions(),
+          show: (letter) => dialogAction("dismiss", text.dismiss(), () => openDismiss(letter)),
+        },
     ],
   });
-  const explanation = isNotice ? text.noticeExplained() : group.direction === "TO_STORE" ? text.undeliveredExplained() : text.failureExplained();
+  const explanation = isNotice
+    ? text.noticeExplained()
+    : group.direction === "TO_STORE"
+      ? text.undeliveredExplained()
+      : text.failureExplained();
   // The catalog may have learnt the item or the barcode since the letters were stored.
   const named = group.itemId ?? group.code;
   const known = named ? ((await identify(named))?.entry ?? null) : null;
   const choices = may.administer() ? groupActions(group, known, store, listUrl) : [];
-  const entry = (/** @type {(typeof choices)[number]} */ { name, label, detail, open }) => h("li", {}, h("span", { class: "o-item" }, detail), dialogAction(name, label, open));
+  const entry = (/** @type {(typeof choices)[number]} */ { name, label, detail, open }) =>
+    h("li", {}, h("span", { class: "o-item" }, detail), dialogAction(name, label, open));
   const goods = known ? link(at`/items/${known.itemId}`, nameOf(known.itemId)) : goodsOf(group) && userText(goodsOf(group));
   return page(
     causeLabel(cause),
-    { back, badges: [kindBadge(group)], detail: [goods, goods && " · ", text.lettersIn({ count: group.count, stores: text.storeCount({ count: group.stores }) })] },
-    card(text.whatToDo(), hint(explanation), may.administer() ? h("ul", { class: "o-entries" }, choices.map(entry)) : hint(text.needsAdministrator())),
+    {
+      back,
+      badges: [kindBadge(group)],
+      detail: [goods, goods && " · ", text.lettersIn({ count: group.count, stores: text.storeCount({ count: group.stores }) })],
+    },
+    card(
+      text.whatToDo(),
+      hint(explanation),
+      may.administer() ? h("ul", { class: "o-entries" }, choices.map(entry)) : hint(text.needsAdministrator()),
+    ),
     letters,
   );
 }

@@ -1,10 +1,10 @@
 // @ts-check
 // Explains one item's balance in one store: how it adds up, who holds the reserved units, and every movement that led to it.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { url } from "../../../shared/navigation.js";
 import { reasonText } from "../../../shared/store-reasons.js";
-import { url } from "../../app/router.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, listOf, request } from "../../data/client.js";
 import { may } from "../../data/viewer.js";
@@ -28,7 +28,10 @@ const CHARTED_MOVEMENTS = 500;
 /** @param {Row} row */
 function sum({ itemId, onHand, reserved, committed, blocked, safetyStock, backorderLimit, sellable, incoming, retired }) {
   /** @type {(label: string, qty: number, sign?: string) => HTMLElement | null} A term without a sign is a total. */
-  const term = (label, qty, sign) => (sign && qty === 0 ? null : h("div", { class: !sign && "s-total" }, h("dt", {}, label), h("dd", {}, sign ? `${sign} ` : "", amount(qty, itemId))));
+  const term = (label, qty, sign) =>
+    sign && qty === 0
+      ? null
+      : h("div", { class: !sign && "s-total" }, h("dt", {}, label), h("dd", {}, sign ? `${sign} ` : "", amount(qty, itemId)));
   const terms = [
     term(common.onHand(), onHand),
     term(text.forOrders(), committed, "−"),
@@ -38,12 +41,18 @@ function sum({ itemId, onHand, reserved, committed, blocked, safetyStock, backor
     term(text.backorders(), backorderLimit, "+"),
     term(text.forSale(), sellable),
   ];
-  return card(text.balance(), h("dl", { class: "s-sum" }, terms), retired && hint(text.offSaleHint()), incoming > 0 && hint(text.onTheWay({ amount: amount(incoming, itemId) })));
+  return card(
+    text.balance(),
+    h("dl", { class: "s-sum" }, terms),
+    retired && hint(text.offSaleHint()),
+    incoming > 0 && hint(text.onTheWay({ amount: amount(incoming, itemId) })),
+  );
 }
 
 /** @param {Row} row */
 function holders({ storeId, itemId }) {
-  const held = (/** @type {Hold} */ { lines }) => lines.filter((line) => line.storeId === storeId && line.itemId === itemId).reduce((total, line) => total + line.reserved, 0);
+  const held = (/** @type {Hold} */ { lines }) =>
+    lines.filter((line) => line.storeId === storeId && line.itemId === itemId).reduce((total, line) => total + line.reserved, 0);
   return listCard({
     name: "holders",
     title: text.whoHolds(),
@@ -52,7 +61,11 @@ function holders({ storeId, itemId }) {
     isDownloadable: false,
     columns: [
       { title: text.heldBy(), show: (hold) => (hold.orderId ? orderLink(hold.orderId) : link(at`/holds/${hold.holdId}`, holdName(hold))) },
-      { title: common.details(), show: ({ owner, reason, kind }) => userText([kind === "COMMITTED" && text.awaitsPick(), reason && reasonText(reason), owner].filter(Boolean).join(" · ")) },
+      {
+        title: common.details(),
+        show: ({ owner, reason, kind }) =>
+          userText([kind === "COMMITTED" && text.awaitsPick(), reason && reasonText(reason), owner].filter(Boolean).join(" · ")),
+      },
       { title: common.quantity(), isNumber: true, show: (hold) => amount(held(hold), itemId) },
       timeColumn(text.until(), ({ expiresAt }) => expiresAt),
     ],
@@ -70,13 +83,35 @@ export async function balanceScreen({ ids: [store, named] }) {
     request(at`/stores/${store}`),
     history(row.lastSeq + 1, CHARTED_MOVEMENTS),
     // The table starts where the row was read, so that the two agree.
-    listCard({ ...movementList({ hasStore: false, hasItem: false }), name: "history", title: text.history(), source: (cursor, limit) => history(cursor ?? row.lastSeq + 1, limit) }),
+    listCard({
+      ...movementList({ hasStore: false, hasItem: false }),
+      name: "history",
+      title: text.history(),
+      source: (cursor, limit) => history(cursor ?? row.lastSeq + 1, limit),
+    }),
     row.reserved > 0 && holders(row),
-    row.incoming > 0 && listCard({ ...transferList(), title: text.incoming(), source: listOf("/transfers", "transfers", { toStoreId: store, itemId: item, status: "SHIPPED" }), isDownloadable: false }),
+    row.incoming > 0 &&
+      listCard({
+        ...transferList(),
+        title: text.incoming(),
+        source: listOf("/transfers", "transfers", { toStoreId: store, itemId: item, status: "SHIPPED" }),
+        isDownloadable: false,
+      }),
   ]);
-  const actions = [actionLink(itemUrl(item), text.inEveryStore()), may.floor() && actionLink(url("/transfers/new", { item, to: store }), common.newTransfer())];
+  const actions = [
+    actionLink(itemUrl(item), text.inEveryStore()),
+    may.floor() && actionLink(url("/transfers/new", { item, to: store }), common.newTransfer()),
+  ];
   const chart = card(text.onHandOverTime(), balanceChart(records, item) ?? hint(text.noChanges()));
   const top = sideBySide(sum(row), chart);
   top.classList.add("o-narrow-wide");
-  return page(nameOf(item), { back: [at`/stores/${store}`, store], badges: rowBadges(row), detail: [storeLink(store), " · ", userText(item)], actions }, silenceBanner(status), top, held, incoming, movements);
+  return page(
+    nameOf(item),
+    { back: [at`/stores/${store}`, store], badges: rowBadges(row), detail: [storeLink(store), " · ", userText(item)], actions },
+    silenceBanner(status),
+    top,
+    held,
+    incoming,
+    movements,
+  );
 }

@@ -1,13 +1,14 @@
 // @ts-check
 // The dialogs that add, edit and merge an item. Each write is conditional on the entry that the page has shown.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
+import { h } from "../../../shared/elements.js";
+import { canBeId } from "../../../shared/ids.js";
 import { parseNumber } from "../../../shared/locale.js";
-import { canBeId, decimalsOf, loadItems, nameOf } from "../../data/catalog.js";
+import { RequestError } from "../../../shared/transport.js";
+import { decimalsOf, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { allStores, folded } from "../../data/stores.js";
-import { RequestError } from "../../data/transport.js";
 import { hasVersion8 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -49,26 +50,53 @@ function codeFields(codes) {
       if (optional(code) && !qty) throw new InputError(common.badQuantity({ label: text.perScan(), example: 12 }), perScan);
       return optional(code) ? [{ code: optional(code), qty }] : [];
     });
-  return { elements: [list, h("div", {}, action("add-code", text.addBarcode(), () => add().focus()))], read };
+  return {
+    elements: [
+      list,
+      h(
+        "div",
+        {},
+        action("add-code", text.addBarcode(), () => add().focus()),
+      ),
+    ],
+    read,
+  };
 }
 
 /** @param {CatalogItem} entry */
 function entryFields(entry) {
-  const units = [null, ...UNITS, ...(entry.unit && !UNITS.some(({ name, decimals }) => name === entry.unit?.name && decimals === entry.unit.decimals) ? [entry.unit] : [])];
+  const units = [
+    null,
+    ...UNITS,
+    ...(entry.unit && !UNITS.some(({ name, decimals }) => name === entry.unit?.name && decimals === entry.unit.decimals)
+      ? [entry.unit]
+      : []),
+  ];
   const current = String(units.findLastIndex((unit) => unit?.name === entry.unit?.name && unit?.decimals === entry.unit?.decimals));
   const [name, codes] = [input("name", { value: entry.name }), codeFields(entry.codes)];
-  const unit = select("unit", units.map((one, position) => [String(position), one ? text.unitWithDecimals({ name: one.name, count: one.decimals }) : text.pieces()]), current);
+  const unit = select(
+    "unit",
+    units.map((one, position) => [String(position), one ? text.unitWithDecimals({ name: one.name, count: one.decimals }) : text.pieces()]),
+    current,
+  );
   const [keeps, tracked] = [checkbox("keep-quantities"), checkbox("tracked", entry.tracked !== false)];
   const keepChoice = Object.assign(choice(keeps, text.keepQuantities(), text.keepQuantitiesHint()), { hidden: true });
   unit.addEventListener("change", () => (keepChoice.hidden = unit.value === current || !entry.itemId));
   const untracking = Object.assign(banner("warn", text.untrackWarning()), { hidden: true });
   tracked.addEventListener("change", () => (untracking.hidden = tracked.checked || !entry.itemId));
-  const version8 = hasVersion8() ? [field(common.unit(), unit), keepChoice, choice(tracked, text.tracked(), text.trackedHint()), untracking] : [];
+  const version8 = hasVersion8()
+    ? [field(common.unit(), unit), keepChoice, choice(tracked, text.tracked(), text.trackedHint()), untracking]
+    : [];
   const read = () => ({
     name: optional(name),
     codes: codes.read(),
     components: entry.components,
-    ...(hasVersion8() && { unit: units[Number(unit.value)], tracked: tracked.checked, keepQuantities: keeps.checked && !keepChoice.hidden, ifVersion: entry.version }),
+    ...(hasVersion8() && {
+      unit: units[Number(unit.value)],
+      tracked: tracked.checked,
+      keepQuantities: keeps.checked && !keepChoice.hidden,
+      ifVersion: entry.version,
+    }),
   });
   return { elements: [field(common.name(), name), ...codes.elements, ...version8], read, unit: () => units[Number(unit.value)] };
 }
@@ -101,8 +129,12 @@ export async function openNewItem() {
   const [id, fields] = [input("id", { required: true }), entryFields({ itemId: "", name: null, codes: [], components: [], version: 0 })];
   const [store, qty] = [input("store", { list: suggestions.id }), input("qty", { inputmode: "decimal" })];
   const isNew = h("small", { role: "status" });
-  const knownStore = () => stores.find((known) => known === optional(store)) ?? stores.find((known) => folded(known) === folded(store.value.trim()));
-  store.addEventListener("input", () => (isNew.textContent = optional(store) && !knownStore() ? text.createsStore({ store: store.value.trim() }) : ""));
+  const knownStore = () =>
+    stores.find((known) => known === optional(store)) ?? stores.find((known) => folded(known) === folded(store.value.trim()));
+  store.addEventListener(
+    "input",
+    () => (isNew.textContent = optional(store) && !knownStore() ? text.createsStore({ store: store.value.trim() }) : ""),
+  );
   suggestions.append(...stores.map((value) => h("option", { value })));
   /** The item whose entry an earlier attempt has created, before its row was refused. */
   let created = "";
@@ -115,15 +147,31 @@ export async function openNewItem() {
     if (opening === null) throw new InputError(common.badQuantity({ label: common.onHand(), example: 12 }), qty);
     if (opening > 0 && !storeId) throw new InputError(text.stockNeedsStore(), store);
     const version = created === item ? (await find(at`/catalog/${item}`))?.version : 0;
-    await put({ ...attempt, key: `${attempt.key}-${version}` }, item, hasVersion8() ? { ...body, ifVersion: version } : body, version).catch((error) => {
-      throw error instanceof RequestError && ["version_conflict", "record_changed", "item_merged"].includes(error.code) ? new InputError(text.idInUse({ item }), id) : error;
+    await put(
+      { ...attempt, key: `${attempt.key}-${version}` },
+      item,
+      hasVersion8() ? { ...body, ifVersion: version } : body,
+      version,
+    ).catch((error) => {
+      throw error instanceof RequestError && ["version_conflict", "record_changed", "item_merged"].includes(error.code)
+        ? new InputError(text.idInUse({ item }), id)
+        : error;
     });
     created = item;
     if (storeId) await createRow(attempt.key, storeId, item, opening);
     return { message: text.itemAdded(), url: itemUrl(item) };
   }
-  const stock = h("div", { class: "o-pair" }, field(text.firstStore(), h("span", {}, store, suggestions, isNew)), field(common.onHand(), qty));
-  openDialog(common.addItem(), { content: [field(common.itemId(), id, text.idHint()), fields.elements, stock], submit: common.addItem(), act });
+  const stock = h(
+    "div",
+    { class: "o-pair" },
+    field(text.firstStore(), h("span", {}, store, suggestions, isNew)),
+    field(common.onHand(), qty),
+  );
+  openDialog(common.addItem(), {
+    content: [field(common.itemId(), id, text.idHint()), fields.elements, stock],
+    submit: common.addItem(),
+    act,
+  });
 }
 
 /** @param {CatalogItem} entry */
@@ -132,11 +180,17 @@ export async function openAddToStore({ itemId }) {
   async function act(/** @type {import("../../parts/forms.js").Attempt} */ { key }) {
     const storeId = await store.read();
     await createRow(key, storeId, itemId, qty.read(0)).catch((error) => {
-      throw error instanceof RequestError && error.code === "sku_exists" ? new InputError(text.alreadyStocked({ store: storeId }), store.control) : error;
+      throw error instanceof RequestError && error.code === "sku_exists"
+        ? new InputError(text.alreadyStocked({ store: storeId }), store.control)
+        : error;
     });
     return { message: text.addedToStore({ store: storeId }), url: balanceUrl(storeId, itemId) };
   }
-  openDialog(text.addToStore(), { content: [field(common.store(), store.element), field(common.onHand(), qty.element)], submit: text.addToStore(), act });
+  openDialog(text.addToStore(), {
+    content: [field(common.store(), store.element), field(common.onHand(), qty.element)],
+    submit: text.addToStore(),
+    act,
+  });
 }
 
 /** @param {CatalogItem} entry */
@@ -146,7 +200,13 @@ export function openMerge({ itemId, version, mergedInto }) {
   const content = [
     hint(text.mergeExplained({ item: nameOf(itemId) })),
     !mergedInto && field(text.mergeInto(), picker.element),
-    h("fieldset", {}, h("legend", {}, text.whereBoth()), choice(add, text.addBalances(), text.addBalancesHint()), choice(keep, text.keepBalance(), text.keepBalanceHint())),
+    h(
+      "fieldset",
+      {},
+      h("legend", {}, text.whereBoth()),
+      choice(add, text.addBalances(), text.addBalancesHint()),
+      choice(keep, text.keepBalance(), text.keepBalanceHint()),
+    ),
     banner("warn", text.mergeIsFinal()),
   ];
   async function act(/** @type {import("../../parts/forms.js").Attempt} */ { key }) {

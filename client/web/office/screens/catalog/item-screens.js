@@ -1,14 +1,14 @@
 // @ts-check
 // The catalog, and one item in every store.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { badge, userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
 import { around } from "../../../shared/locale.js";
-import { url } from "../../app/router.js";
+import { url } from "../../../shared/navigation.js";
+import { RequestError } from "../../../shared/transport.js";
 import { amount, loadItems, nameOf, rememberItems } from "../../data/catalog.js";
 import { arrayOf, at, find, listOf } from "../../data/client.js";
 import { fewStores } from "../../data/stores.js";
-import { RequestError } from "../../data/transport.js";
 import { hasVersion8, may, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -24,9 +24,15 @@ import { balanceColumns } from "./store-screens.js";
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
 
 /** @param {CatalogItem} entry */
-const badgesOf = ({ tracked, components, mergedInto }) => [tracked === false && badge(text.untracked()), components.length > 0 && badge(text.kit()), Boolean(mergedInto) && badge(text.merged())];
+const badgesOf = ({ tracked, components, mergedInto }) => [
+  tracked === false && badge(text.untracked()),
+  components.length > 0 && badge(text.kit()),
+  Boolean(mergedInto) && badge(text.merged()),
+];
 
-/** @type {(source: import("../../data/client.js").Source<CatalogItem> | CatalogItem[]) => import("../../parts/table.js").List<CatalogItem>} */
+/**
+ * @type {(source: import("../../data/client.js").Source<CatalogItem> | CatalogItem[]) => import("../../parts/table.js").List<CatalogItem>}
+ */
 export const catalogList = (source) => ({
   name: "items",
   title: common.items(),
@@ -47,7 +53,10 @@ export async function itemsScreen({ query }) {
   return page(common.items(), { actions }, filterBar(textFilter("q", text.nameContains(), query, { type: "search" })), list);
 }
 
-/** @type {(item: string) => import("../../data/client.js").Source<Row>} A viewer with a store scope may read an item's rows only one by one. */
+/**
+ * A viewer with a store scope may read an item's rows only one by one.
+ * @type {(item: string) => import("../../data/client.js").Source<Row>}
+ */
 export function rowsOf(item) {
   if (viewer.stores === null) return listOf(at`/items/${item}`, "rows");
   const stores = arrayOf(viewer.stores);
@@ -72,15 +81,26 @@ export async function itemScreen({ ids: [itemId], query }) {
   const actions = [
     isStocked && may.stock() && dialogAction("add-to-store", text.addToStore(), () => openAddToStore(entry)),
     isStocked && may.floor() && actionLink(url("/transfers/new", { item: itemId }), common.newTransfer()),
-    may.editCatalog() && hasVersion8() && !isKit && (!target || first.records.length > 0) && dialogAction("merge", target ? text.finishMerge() : text.merge(), () => openMerge(entry)),
+    may.editCatalog() &&
+      hasVersion8() &&
+      !isKit &&
+      (!target || first.records.length > 0) &&
+      dialogAction("merge", target ? text.finishMerge() : text.merge(), () => openMerge(entry)),
     may.editCatalog() && !target && dialogAction("edit", text.edit(), () => openEditItem(entry), "primary"),
   ];
-  const code = (/** @type {CatalogItem["codes"][number]} */ { code: digits, qty }) => h("div", {}, userText(digits), qty > 1 && h("small", {}, ` ${text.codeOf({ amount: amount(qty, itemId) })}`));
+  const code = (/** @type {CatalogItem["codes"][number]} */ { code: digits, qty }) =>
+    h("div", {}, userText(digits), qty > 1 && h("small", {}, ` ${text.codeOf({ amount: amount(qty, itemId) })}`));
   const details = facts([
     [common.itemId(), userText(itemId)],
     [text.barcodes(), entry.codes.length > 0 ? entry.codes.map(code) : text.none()],
     [common.unit(), entry.unit?.name ?? text.pieces()],
-    [text.components(), isKit && entry.components.map((part) => h("div", {}, `${amount(part.qty, part.itemId)} × `, link(at`/items/${part.itemId}`, nameOf(part.itemId))))],
+    [
+      text.components(),
+      isKit &&
+        entry.components.map((part) =>
+          h("div", {}, `${amount(part.qty, part.itemId)} × `, link(at`/items/${part.itemId}`, nameOf(part.itemId))),
+        ),
+    ],
   ]);
   const store = query.get("store") ?? "";
   const filter = isStocked && (store !== "" || !(await fewStores())) && filterBar(await storeFilter(store));
@@ -97,6 +117,18 @@ export async function itemScreen({ ids: [itemId], query }) {
         ...balanceColumns(),
       ],
     }));
-  const alias = target ? banner("warn", around((item) => text.mergedInto({ item }), itemLink(target))) : null;
-  return page(nameOf(itemId), { back: ["/items", common.items()], badges: badgesOf(entry), actions }, alias, card(common.details(), details), filter, stores);
+  const alias = target
+    ? banner(
+        "warn",
+        around((item) => text.mergedInto({ item }), itemLink(target)),
+      )
+    : null;
+  return page(
+    nameOf(itemId),
+    { back: ["/items", common.items()], badges: badgesOf(entry), actions },
+    alias,
+    card(common.details(), details),
+    filter,
+    stores,
+  );
 }

@@ -1,13 +1,13 @@
 // @ts-check
 // The list of stores, and one store's stock.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { badge, userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
-import { url } from "../../app/router.js";
+import { url } from "../../../shared/navigation.js";
+import { RequestError } from "../../../shared/transport.js";
 import { at, listOf, request } from "../../data/client.js";
 import { storeList } from "../../data/stores.js";
-import { RequestError } from "../../data/transport.js";
 import { may, settings } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -21,7 +21,11 @@ import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/
 /** @param {Row} row */
 export function rowBadges({ oversold, retired, sellable, onHand, lowStockAt, signalBasis }) {
   const isLow = !retired && typeof lowStockAt === "number" && (signalBasis === "SHELF" ? onHand : sellable) <= lowStockAt;
-  return [oversold && badge(text.oversold(), "bad"), retired && badge(text.offSale()), !oversold && !retired && (sellable <= 0 ? badge(text.soldOut(), "warn") : isLow && badge(text.low(), "warn"))];
+  return [
+    oversold && badge(text.oversold(), "bad"),
+    retired && badge(text.offSale()),
+    !oversold && !retired && (sellable <= 0 ? badge(text.soldOut(), "warn") : isLow && badge(text.low(), "warn")),
+  ];
 }
 
 /** @returns {import("../../parts/table.js").Column<Row>[]} */
@@ -34,11 +38,15 @@ export const balanceColumns = () => [
 ];
 
 /** @param {StoreStatus | undefined} status */
-const linkBadge = (status) => (!status?.monitored ? badge(text.notMonitored()) : status.silent ? badge(text.silent(), "bad") : badge(text.reporting(), "good"));
+const linkBadge = (status) =>
+  !status?.monitored ? badge(text.notMonitored()) : status.silent ? badge(text.silent(), "bad") : badge(text.reporting(), "good");
 
 /** @type {import("../../data/client.js").Source<Store>} Both lists are in the order of the stores' ids. */
 async function storesWithStatus(cursor, limit) {
-  const [{ records, next }, { stores }] = await Promise.all([storeList(cursor, limit), request("/heartbeats", { after: cursor, limit: 2 * limit })]);
+  const [{ records, next }, { stores }] = await Promise.all([
+    storeList(cursor, limit),
+    request("/heartbeats", { after: cursor, limit: 2 * limit }),
+  ]);
   const statuses = new Map(stores.map((/** @type {StoreStatus} */ status) => [status.storeId, status]));
   return { records: records.map((store) => ({ ...store, status: statuses.get(store.storeId) })), next };
 }
@@ -61,13 +69,18 @@ export async function storesScreen() {
 }
 
 /** @param {StoreStatus} status */
-export const silenceBanner = ({ storeId, silent, completeThrough }) => silent && banner("warn", text.silentSince({ store: storeId, time: completeThrough ? dateTime(completeThrough) : "" }));
+export const silenceBanner = ({ storeId, silent, completeThrough }) =>
+  silent && banner("warn", text.silentSince({ store: storeId, time: completeThrough ? dateTime(completeThrough) : "" }));
 
 /** @type {import("../../app/router.js").Screen} */
 export async function storeScreen({ ids: [store], query }) {
   const [view, path] = [query.get("view") ?? "", at`/inventory/${store}/items`];
   /** @type {[string, string][]} */
-  const views = [["", text.allStock()], ["lowStock", text.low()], ["oversold", text.oversold()]];
+  const views = [
+    ["", text.allStock()],
+    ["lowStock", text.low()],
+    ["oversold", text.oversold()],
+  ];
   const [filter, title] = views.find(([name]) => name === view) ?? views[0];
   /** @type {[StoreStatus, HTMLElement, { rows: Row[] }]} */
   const [status, list, any] = await Promise.all([
@@ -77,14 +90,32 @@ export async function storeScreen({ ids: [store], query }) {
       title,
       source: listOf(path, "rows", filter ? { [filter]: true } : {}),
       items: ({ itemId }) => [itemId],
-      columns: [{ ...storeColumn((/** @type {Row} */ row) => row.storeId), isHidden: true }, ...itemColumns((/** @type {Row} */ row) => row.itemId, () => store), ...balanceColumns()],
+      columns: [
+        { ...storeColumn((/** @type {Row} */ row) => row.storeId), isHidden: true },
+        ...itemColumns(
+          (/** @type {Row} */ row) => row.itemId,
+          () => store,
+        ),
+        ...balanceColumns(),
+      ],
     }),
     request(path, { limit: 1 }),
   ]);
   if (any.rows.length === 0 && !status.monitored) throw new RequestError(404);
   const actions = [
-    ...[["/orders", common.orders()], ["/transfers", common.transfers()], ["/movements", common.movements()], ["/reports", common.reports()]].map(([href, label]) => actionLink(url(href, { store }), label)),
-    settings.nodeUrl ? h("a", { class: "o-button o-secondary", href: `${settings.nodeUrl}#${new URLSearchParams({ view: "store", store })}`, target: "_blank" }, common.storeView()) : null,
+    ...[
+      ["/orders", common.orders()],
+      ["/transfers", common.transfers()],
+      ["/movements", common.movements()],
+      ["/reports", common.reports()],
+    ].map(([href, label]) => actionLink(url(href, { store }), label)),
+    settings.nodeUrl
+      ? h(
+          "a",
+          { class: "o-button o-secondary", href: `${settings.nodeUrl}#${new URLSearchParams({ view: "store", store })}`, target: "_blank" },
+          common.storeView(),
+        )
+      : null,
     may.floor(store) && actionLink(url("/transfers/new", { to: store }), common.newTransfer(), "primary"),
   ];
   return page(

@@ -1,7 +1,7 @@
 // @ts-check
 // The form that says how to read and apply a stock file. Its fields are the options of `holdfast import`.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
+import { h } from "../../../shared/elements.js";
 import { hasVersion8, may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { InputError, checkbox, choice, field, input, localTime, optional, radio, select } from "../../parts/fields.js";
@@ -27,14 +27,32 @@ const FIELD_OF_FLAG = {
 };
 
 /** @param {string} message */
-export const withFieldNames = (message) => message.replace(/--([a-z-]+)(?: [A-Z]{4,}(?:=[A-Z]+)?)?/g, (flag, name) => (Object.hasOwn(FIELD_OF_FLAG, name) ? `“${FIELD_OF_FLAG[name]()}”` : flag));
+export const withFieldNames = (message) =>
+  message.replace(/--([a-z-]+)(?: [A-Z]{4,}(?:=[A-Z]+)?)?/g, (flag, name) =>
+    Object.hasOwn(FIELD_OF_FLAG, name) ? `“${FIELD_OF_FLAG[name]()}”` : flag,
+  );
 
 export function uploadOptions() {
   const [set, create, asOf] = [radio("mode", "set", true), radio("mode", "create"), input("as-of", { type: "datetime-local", step: 1 })];
   const [store, sheet, encoding, location] = ["store", "sheet", "encoding", "location"].map((name) => input(name));
-  const separator = select("separator", [["", text.detect()], ["comma", ","], ["semicolon", ";"], ["tab", text.tab()], ["pipe", "|"]]);
-  const decimalMark = select("decimal-mark", [["", text.detect()], ["point", "1,250.5"], ["comma", "1.250,5"]]);
-  const switches = Object.fromEntries(["physical-count", "zero-absent", "sum-duplicates", "no-catalog", "catalog-only", "whole-numbers", "as-stock"].map((name) => [name, checkbox(name)]));
+  const separator = select("separator", [
+    ["", text.detect()],
+    ["comma", ","],
+    ["semicolon", ";"],
+    ["tab", text.tab()],
+    ["pipe", "|"],
+  ]);
+  const decimalMark = select("decimal-mark", [
+    ["", text.detect()],
+    ["point", "1,250.5"],
+    ["comma", "1.250,5"],
+  ]);
+  const switches = Object.fromEntries(
+    ["physical-count", "zero-absent", "sum-duplicates", "no-catalog", "catalog-only", "whole-numbers", "as-stock"].map((name) => [
+      name,
+      checkbox(name),
+    ]),
+  );
   const headers = h("datalist", { id: "file-headers" });
   const columns = NAMED_COLUMNS.map((name) => input(`column-${name}`, { list: headers.id, placeholder: text.detect() }));
 
@@ -45,15 +63,36 @@ export function uploadOptions() {
     hasVersion8() && choice(switches["physical-count"], text.physicalCount(), text.physicalCountHint()),
     choice(switches["zero-absent"], text.zeroAbsent(), text.zeroAbsentHint()),
   );
-  const mode = h("fieldset", {}, h("legend", {}, text.whatToDo()), choice(set, text.modeSet()), setOnly, choice(create, text.modeCreate(), text.modeCreateHint()));
+  const mode = h(
+    "fieldset",
+    {},
+    h("legend", {}, text.whatToDo()),
+    choice(set, text.modeSet()),
+    setOnly,
+    choice(create, text.modeCreate(), text.modeCreateHint()),
+  );
   mode.addEventListener("change", () => (setOnly.hidden = !set.checked));
   /** @type {HTMLDetailsElement} */
   const reading = h(
     "details",
     {},
     h("summary", {}, text.readDifferently()),
-    h("div", { class: "o-pair" }, field(text.storeOfAllRows(), store), columns.map((control, at) => field(text.columnFor({ field: text[`field_${NAMED_COLUMNS[at]}`]() }), control)), headers),
-    h("div", { class: "o-pair" }, field(text.separator(), separator), field(text.decimalMark(), decimalMark), field(text.encoding(), encoding), field(text.sheet(), sheet), field(text.location(), location)),
+    h(
+      "div",
+      { class: "o-pair" },
+      field(text.storeOfAllRows(), store),
+      columns.map((control, at) => field(text.columnFor({ field: text[`field_${NAMED_COLUMNS[at]}`]() }), control)),
+      headers,
+    ),
+    h(
+      "div",
+      { class: "o-pair" },
+      field(text.separator(), separator),
+      field(text.decimalMark(), decimalMark),
+      field(text.encoding(), encoding),
+      field(text.sheet(), sheet),
+      field(text.location(), location),
+    ),
     choice(switches["sum-duplicates"], text.sumDuplicates()),
     may.editCatalog() && [choice(switches["no-catalog"], text.noCatalog()), choice(switches["catalog-only"], text.catalogOnly())],
     choice(switches["whole-numbers"], text.wholeNumbers()),

@@ -1,8 +1,8 @@
 // @ts-check
 // Shows the report of `holdfast import`: how the file was read, and what would change or has changed.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
 import { number } from "../../../shared/locale.js";
 import { loadItems, rememberItems } from "../../data/catalog.js";
 import { text } from "../../messages/messages-office-files.js";
@@ -12,7 +12,8 @@ import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/
 import { withFieldNames } from "./upload-options.js";
 
 /**
- * @typedef {{ storeId: string, itemId: string, line: number, file: { onHand: number }, before: { onHand: number } | null, after: { onHand: number } }} ListedRow
+ * @typedef {{ storeId: string, itemId: string, line: number, file: { onHand: number }, before: { onHand: number } | null,
+ *   after: { onHand: number } }} ListedRow
  * @typedef {{ storeId: string, itemId: string, onHand: number, correction?: number }} AbsentRow
  * @typedef {{ line: number, reason: string }} Rejection
  * @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem
@@ -44,23 +45,37 @@ import { withFieldNames } from "./upload-options.js";
 const LARGE = { share: 0.2, units: 100 };
 
 /** @param {StockChange} change */
-export const isLarge = ({ unitsAdded, unitsRemoved, unitsBefore }) => unitsBefore > 0 && (unitsRemoved >= unitsBefore || unitsAdded + unitsRemoved > Math.max(LARGE.units, LARGE.share * unitsBefore));
+export const isLarge = ({ unitsAdded, unitsRemoved, unitsBefore }) =>
+  unitsBefore > 0 && (unitsRemoved >= unitsBefore || unitsAdded + unitsRemoved > Math.max(LARGE.units, LARGE.share * unitsBefore));
 
 /** @param {ImportReport} report */
-export const changesAnything = ({ created, changed, stockChange, catalog }) => created + changed + stockChange.rows + (catalog?.created ?? 0) + (catalog?.changed ?? 0) > 0;
+export const changesAnything = ({ created, changed, stockChange, catalog }) =>
+  created + changed + stockChange.rows + (catalog?.created ?? 0) + (catalog?.changed ?? 0) > 0;
 
 /** @param {string} message The command's messages are in English. */
 export const english = (message) => h("span", { lang: "en" }, userText(withFieldNames(message)));
 
 /** @param {ImportReport} report */
 function reading({ detected: { format, encoding, separator, sheet, columns, ignoredColumns } }) {
-  const meaning = (/** @type {string} */ name) => (Object.hasOwn(text, `field_${name}`) ? text[/** @type {"field_item"} */ (`field_${name}`)]() : name);
+  const meaning = (/** @type {string} */ name) =>
+    Object.hasOwn(text, `field_${name}`) ? text[/** @type {"field_item"} */ (`field_${name}`)]() : name;
   const list = facts([
-    ...columns.map(({ header, field, storeId }) => /** @type {[string, string]} */ ([header, storeId ? `${meaning(field)} · ${storeId}` : meaning(field)])),
+    ...columns.map(
+      ({ header, field, storeId }) =>
+        /** @type {[string, string]} */ ([header, storeId ? `${meaning(field)} · ${storeId}` : meaning(field)]),
+    ),
     ...ignoredColumns.map((header) => /** @type {[string, Node]} */ ([header, h("span", { "data-state": "quiet" }, text.ignored())])),
   ]);
   list.dataset.list = "columns";
-  return card(text.howItWasRead(), hint([format, encoding, separator && text.separatedBy({ separator: separator === "\t" ? text.tab() : separator }), sheet].filter(Boolean).join(" · ")), list);
+  return card(
+    text.howItWasRead(),
+    hint(
+      [format, encoding, separator && text.separatedBy({ separator: separator === "\t" ? text.tab() : separator }), sheet]
+        .filter(Boolean)
+        .join(" · "),
+    ),
+    list,
+  );
 }
 
 /** @type {(name: string, title: string, rows: ListedRow[], total: number, about?: string) => Promise<HTMLElement> | null} */
@@ -81,7 +96,9 @@ const rowList = (name, title, rows, total, about) =>
           quantityColumn(text.inFile(), (/** @type {ListedRow} */ { file }) => file.onHand),
           quantityColumn(text.before(), (/** @type {ListedRow} */ { before }) => before?.onHand),
           quantityColumn(text.after(), (/** @type {ListedRow} */ { after }) => after.onHand),
-          quantityColumn(common.change(), (/** @type {ListedRow} */ { before, after }) => after.onHand - (before?.onHand ?? 0), { isChange: true }),
+          quantityColumn(common.change(), (/** @type {ListedRow} */ { before, after }) => after.onHand - (before?.onHand ?? 0), {
+            isChange: true,
+          }),
         ],
       });
 
@@ -101,13 +118,28 @@ export async function importReport(report, mode) {
       listCard({
         name: "rejected",
         title: text.rejectedLines(),
-        about: [text.rejectedAbout(), catalog?.changes.length && text.rejectedKeepNames(), rejected > report.rejections.length && text.firstOf({ count: report.rejections.length, total: rejected })].filter(Boolean).join(" "),
+        about: [
+          text.rejectedAbout(),
+          catalog?.changes.length && text.rejectedKeepNames(),
+          rejected > report.rejections.length && text.firstOf({ count: report.rejections.length, total: rejected }),
+        ]
+          .filter(Boolean)
+          .join(" "),
         source: problems,
         pageSize: 20,
-        columns: [{ title: text.line(), value: ({ line }) => line, isNumber: true }, { title: common.reason(), value: ({ reason }) => reason, show: ({ reason }) => english(reason) }],
+        columns: [
+          { title: text.line(), value: ({ line }) => line, isNumber: true },
+          { title: common.reason(), value: ({ reason }) => reason, show: ({ reason }) => english(reason) },
+        ],
       }),
     rowList("changes", text.stockChanges(), report.changes, changed + (report.dryRun ? created : 0)),
-    rowList("differences", text.stillDiffer(), report.differences, report.differ, mode === "set" ? text.differAfterSet() : text.differAfterCreate()),
+    rowList(
+      "differences",
+      text.stillDiffer(),
+      report.differences,
+      report.differ,
+      mode === "set" ? text.differAfterSet() : text.differAfterCreate(),
+    ),
     missing.length > 0 &&
       listCard({
         name: "absent",
@@ -129,7 +161,11 @@ export async function importReport(report, mode) {
         title: text.catalogChanges(),
         source: catalog?.changes ?? [],
         pageSize: 10,
-        columns: [{ title: common.itemId(), value: ({ after }) => after.itemId }, { title: text.before(), value: ({ before }) => entryText(before) ?? text.newItem() }, { title: text.after(), value: ({ after }) => entryText(after) }],
+        columns: [
+          { title: common.itemId(), value: ({ after }) => after.itemId },
+          { title: text.before(), value: ({ before }) => entryText(before) ?? text.newItem() },
+          { title: text.after(), value: ({ after }) => entryText(after) },
+        ],
       }),
   ]);
   const notes = [

@@ -1,15 +1,15 @@
 // @ts-check
 // Uploads a stock file: a preview first, and then the same bytes and options for real.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { badge } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { notify } from "../../../shared/store-toast.js";
+import { RequestError } from "../../../shared/transport.js";
 import { forgetItems } from "../../data/catalog.js";
 import { at } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { JobError, runJob } from "../../data/jobs.js";
-import { RequestError } from "../../data/transport.js";
 import { may, settings, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -25,19 +25,34 @@ import { remember, running, uploads } from "./uploads.js";
 
 function recentUploads() {
   const own = uploads().filter(({ by }) => by === viewer.name);
-  const entry = (/** @type {import("./uploads.js").Upload} */ { runId, name, at: time }) => h("li", {}, h("span", { class: "o-item" }, link(at`/runs/${runId}`, name)), running.has(runId) && badge(text.stillRunning(), "warn"), dateTime(time));
+  const entry = (/** @type {import("./uploads.js").Upload} */ { runId, name, at: time }) =>
+    h(
+      "li",
+      {},
+      h("span", { class: "o-item" }, link(at`/runs/${runId}`, name)),
+      running.has(runId) && badge(text.stillRunning(), "warn"),
+      dateTime(time),
+    );
   return own.length > 0 && card(text.recentUploads(), h("ul", { class: "o-entries" }, own.map(entry)));
 }
 
 /** @param {unknown} error */
-const errorBanner = (error) => Object.assign(banner("bad", error instanceof JobError ? english(error.message) : failureText(error)), { role: "alert" });
+const errorBanner = (error) =>
+  Object.assign(banner("bad", error instanceof JobError ? english(error.message) : failureText(error)), { role: "alert" });
 
 /** @type {import("../../app/router.js").Screen} */
 export async function uploadScreen({ signal }) {
   if (!may.stock()) throw new RequestError(403, { code: "forbidden" });
-  const [chooser, options, result] = [input("file", { type: "file" }), uploadOptions(), h("div", { class: "o-stack", id: "upload-result" })];
+  const [chooser, options, result] = [
+    input("file", { type: "file" }),
+    uploadOptions(),
+    h("div", { class: "o-stack", id: "upload-result" }),
+  ];
   const fields = h("fieldset", {}, field(text.file(), chooser, text.fileHint({ most: settings.maxUploadMib })), options.elements);
-  /** @type {{ name: string, bytes: Promise<Blob> } | null} A copy, because the file may be saved again between the preview and the import. */
+  /**
+   * A copy, because the file may be saved again between the preview and the import.
+   * @type {{ name: string, bytes: Promise<Blob> } | null}
+   */
   let file = null;
   let previewing = new AbortController();
 
@@ -50,7 +65,11 @@ export async function uploadScreen({ signal }) {
     try {
       const parameters = { ...options.read(), file: chosen.name };
       /** @type {ImportReport & { failure?: string }} */
-      const report = await runJob("import", { ...parameters, "dry-run": true }, { ...progress, file: await chosen.bytes, signal: AbortSignal.any([signal, own.signal]) });
+      const report = await runJob(
+        "import",
+        { ...parameters, "dry-run": true },
+        { ...progress, file: await chosen.bytes, signal: AbortSignal.any([signal, own.signal]) },
+      );
       options.suggestHeaders([...report.detected.columns.map(({ header }) => header), ...report.detected.ignoredColumns]);
       forgetItems();
       const parts = await importReport(report, String(options.read().mode));
@@ -64,11 +83,14 @@ export async function uploadScreen({ signal }) {
     }
   }
 
-  /** @type {(report: ImportReport, parameters: import("../../data/client.js").Parameters, chosen: NonNullable<typeof file>) => HTMLElement} */
+  /**
+   * @type {(report: ImportReport, parameters: import("../../data/client.js").Parameters, chosen: NonNullable<typeof file>) => HTMLElement}
+   */
   function decision(report, parameters, chosen) {
     const { unitsAdded, unitsRemoved, unitsBefore } = report.stockChange;
     // A count that agrees with the books is still worth recording.
-    if (!changesAnything(report) && !(parameters["physical-count"] && report.existed > 0)) return card(text.preview(), hint(text.nothingWouldChange()));
+    if (!changesAnything(report) && !(parameters["physical-count"] && report.existed > 0))
+      return card(text.preview(), hint(text.nothingWouldChange()));
     const [accepted, status] = [checkbox("accept-large"), h("div", { class: "o-stack" })];
     // If the books have changed so that the file now changes more than was shown, the import stops before it writes.
     const limit = parameters.mode === "set" ? { yes: true, "max-change": String(unitsAdded + unitsRemoved) } : {};
@@ -82,10 +104,19 @@ export async function uploadScreen({ signal }) {
     confirm.disabled = isLarge(report.stockChange);
     accepted.addEventListener("change", () => (confirm.disabled = !accepted.checked));
     const warning = confirm.disabled && choice(accepted, text.acceptLarge({ units: unitsAdded + unitsRemoved, before: unitsBefore }));
-    return h("section", { class: "o-card" }, h("div", { class: "o-card-top" }, h("div", {}, h("h2", {}, text.preview()), unsaved), confirm), warning, status);
+    return h(
+      "section",
+      { class: "o-card" },
+      h("div", { class: "o-card-top" }, h("div", {}, h("h2", {}, text.preview()), unsaved), confirm),
+      warning,
+      status,
+    );
   }
 
-  /** @type {(parameters: import("../../data/client.js").Parameters, chosen: NonNullable<typeof file>, submission: { confirm: HTMLButtonElement, status: HTMLElement, isRetry: boolean }) => Promise<void>} */
+  /**
+   * @type {(parameters: import("../../data/client.js").Parameters, chosen: NonNullable<typeof file>,
+   *   submission: { confirm: HTMLButtonElement, status: HTMLElement, isRetry: boolean }) => Promise<void>}
+   */
   async function apply(parameters, chosen, { confirm, status, isRetry }) {
     if (fields.disabled) return;
     const progress = progressBar();
@@ -104,14 +135,23 @@ export async function uploadScreen({ signal }) {
       if (signal.aborted) return void notify(outcome, "good");
       forgetItems();
       // A retry continues the run of the earlier submission, which may have changed everything already.
-      const undo = report.runId && (isRetry || report.created + report.changed + report.stockChange.rows > 0) ? actionLink(at`/runs/${report.runId}`, text.undoUpload()) : null;
-      const done = Object.assign(banner(report.rejected > 0 ? "warn" : "good", h("b", {}, outcome), isRetry && h("span", {}, text.totalsOfRetry()), undo), { role: "status" });
+      const undo =
+        report.runId && (isRetry || report.created + report.changed + report.stockChange.rows > 0)
+          ? actionLink(at`/runs/${report.runId}`, text.undoUpload())
+          : null;
+      const done = Object.assign(
+        banner(report.rejected > 0 ? "warn" : "good", h("b", {}, outcome), isRetry && h("span", {}, text.totalsOfRetry()), undo),
+        { role: "status" },
+      );
       result.replaceChildren(done, ...(await importReport(report, String(parameters.mode))).filter((part) => part instanceof Node));
       [file, chooser.value] = [null, ""];
     } catch (error) {
       if (signal.aborted) return void notify(failureText(error), "bad");
       const isStale = error instanceof JobError && error.message.includes("--max-change");
-      status.replaceChildren(errorBanner(isStale ? new InputError(text.previewIsStale()) : error), isStale ? h("div", {}, action("preview", text.previewAgain(), preview, "primary")) : hint(text.applyAgain()));
+      status.replaceChildren(
+        errorBanner(isStale ? new InputError(text.previewIsStale()) : error),
+        isStale ? h("div", {}, action("preview", text.previewAgain(), preview, "primary")) : hint(text.applyAgain()),
+      );
       confirm.disabled = isStale;
     } finally {
       fields.disabled = false;
@@ -129,5 +169,11 @@ export async function uploadScreen({ signal }) {
   });
   // Choosing the same file again, after correcting it, must count as a change.
   chooser.addEventListener("click", () => (chooser.value = ""));
-  return page(common.uploadFile(), { detail: text.uploadExplained() }, h("div", { class: "o-card o-form" }, fields), result, recentUploads());
+  return page(
+    common.uploadFile(),
+    { detail: text.uploadExplained() },
+    h("div", { class: "o-card o-form" }, fields),
+    result,
+    recentUploads(),
+  );
 }

@@ -13,4 +13,8 @@ export const running = new Map();
 export const uploads = () => JSON.parse(localStorage.getItem(STORED) ?? "[]");
 
 /** @param {Upload} upload */
-export const remember = (upload) => localStorage.setItem(STORED, JSON.stringify([upload, ...uploads().filter(({ runId }) => runId !== upload.runId)].slice(0, REMEMBERED_UPLOADS)));
+export const remember = (upload) =>
+  localStorage.setItem(
+    STORED,
+    JSON.stringify([upload, ...uploads().filter(({ runId }) => runId !== upload.runId)].slice(0, REMEMBERED_UPLOADS)),
+  );

@@ -1,8 +1,8 @@
 // @ts-check
 // The stocktakes of all stores, and reviewing and posting one.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { badge, userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
 import { dateTime, number } from "../../../shared/locale.js";
 import { refresh, withFilters } from "../../app/router.js";
 import { at, listOf, readAll, request, write } from "../../data/client.js";
@@ -34,7 +34,8 @@ function stateOf({ status, submitted, heldItems }) {
 const nameOf = ({ reference }) => reference ?? common.stocktake();
 
 /** @param {Stocktake} stocktake */
-const countersOf = ({ counters = [], openedBy }) => counters.map(({ name, by, counterId }) => name ?? by ?? counterId).join(", ") || openedBy;
+const countersOf = ({ counters = [], openedBy }) =>
+  counters.map(({ name, by, counterId }) => name ?? by ?? counterId).join(", ") || openedBy;
 
 /** @returns {Pick<import("../../parts/table.js").List<Stocktake>, "name" | "columns">} */
 export const stocktakeList = () => ({
@@ -52,11 +53,24 @@ export const stocktakeList = () => ({
 /** @type {import("../../app/router.js").Screen} */
 export async function stocktakesScreen({ query }) {
   const storeId = query.get("store") ?? "";
-  const views = [["", text.submitted()], ["OPEN", text.allOpen()], ["POSTED", text.posted()]];
+  const views = [
+    ["", text.submitted()],
+    ["OPEN", text.allOpen()],
+    ["POSTED", text.posted()],
+  ];
   const [status, title] = views.find(([name]) => name === query.get("status")) ?? views[0];
   const source = listOf("/stocktakes", "stocktakes", { storeId, status, submitted: !status });
-  const [filter, list] = await Promise.all([storeFilter(storeId), listCard({ ...stocktakeList(), title, source, empty: text.noStocktakes() })]);
-  return page(common.stocktakes(), {}, tabs(views.map(([name, label]) => [withFilters({ status: name }), label, name === status])), filterBar(filter), list);
+  const [filter, list] = await Promise.all([
+    storeFilter(storeId),
+    listCard({ ...stocktakeList(), title, source, empty: text.noStocktakes() }),
+  ]);
+  return page(
+    common.stocktakes(),
+    {},
+    tabs(views.map(([name, label]) => [withFilters({ status: name }), label, name === status])),
+    filterBar(filter),
+    list,
+  );
 }
 
 /** @type {(stocktakeId: string, filter: string) => import("../../data/client.js").Source<Line>} */
@@ -67,28 +81,53 @@ const linesOf = (stocktakeId, filter) => listOf(at`/stocktakes/${stocktakeId}`, 
  * @param {string} stocktakeId
  */
 async function tallied(stocktakeId) {
-  const [{ status, tallies, countedItems, heldItems }, lines] = await Promise.all([request(at`/stocktakes/${stocktakeId}`, { limit: 1 }), readAll(linesOf(stocktakeId, "variance"), Infinity)]);
+  const [{ status, tallies, countedItems, heldItems }, lines] = await Promise.all([
+    request(at`/stocktakes/${stocktakeId}`, { limit: 1 }),
+    readAll(linesOf(stocktakeId, "variance"), Infinity),
+  ]);
   const differing = lines.filter(({ counted }) => counted !== null);
-  return { status, heldItems, differing: differing.length, state: JSON.stringify([status, tallies, countedItems, heldItems, differing.map(({ itemId, counted }) => [itemId, counted])]) };
+  return {
+    status,
+    heldItems,
+    differing: differing.length,
+    state: JSON.stringify([status, tallies, countedItems, heldItems, differing.map(({ itemId, counted }) => [itemId, counted])]),
+  };
 }
 
-/** @type {(stocktake: Stocktake, reviewed: string, path: string, body: () => object, done: { message: string, url?: string }) => import("../../parts/forms.js").Form["act"]} */
-const ifUnchanged = ({ stocktakeId }, reviewed, path, body, done) => async ({ key, isRetry }) => {
-  const now = await tallied(stocktakeId);
-  // If the earlier submission may have made the change, the idempotency key gets its result.
-  const mayBeDone = isRetry && (path === "post-late" ? !now.heldItems : now.status !== "OPEN");
-  if (!mayBeDone && now.state !== reviewed) throw staleError();
-  await write(key, "POST", at`/stocktakes/${stocktakeId}/${path}`, body());
-  return done;
-};
+/**
+ * @type {(stocktake: Stocktake, reviewed: string, path: string, body: () => object, done: { message: string, url?: string }) =>
+ *   import("../../parts/forms.js").Form["act"]}
+ */
+const ifUnchanged =
+  ({ stocktakeId }, reviewed, path, body, done) =>
+  async ({ key, isRetry }) => {
+    const now = await tallied(stocktakeId);
+    // If the earlier submission may have made the change, the idempotency key gets its result.
+    const mayBeDone = isRetry && (path === "post-late" ? !now.heldItems : now.status !== "OPEN");
+    if (!mayBeDone && now.state !== reviewed) throw staleError();
+    await write(key, "POST", at`/stocktakes/${stocktakeId}/${path}`, body());
+    return done;
+  };
 
 /** @type {(stocktake: Stocktake, reviewed: Awaited<ReturnType<typeof tallied>>) => Promise<void>} */
 async function openPost(stocktake, { differing, state }) {
   const uncounted = (await readAll(linesOf(stocktake.stocktakeId, "uncounted"), MOST_UNCOUNTED)).filter(({ variance }) => variance);
   const [keep, zero] = [radio("uncounted", "KEEP", true), radio("uncounted", "ZERO")];
-  const rest = h("fieldset", {}, h("legend", {}, text.uncountedRows({ count: uncounted.length })), choice(keep, text.keepUncounted()), choice(zero, text.zeroUncounted(), text.zeroUncountedHint()));
-  const act = ifUnchanged(stocktake, state, "post", () => ({ uncounted: zero.checked ? "ZERO" : "KEEP" }), { message: text.stocktakePosted() });
-  openDialog(text.postStocktake(), { content: [h("p", {}, text.postExplained({ count: differing, store: stocktake.storeId })), uncounted.length > 0 && rest], submit: text.post(), act });
+  const rest = h(
+    "fieldset",
+    {},
+    h("legend", {}, text.uncountedRows({ count: uncounted.length })),
+    choice(keep, text.keepUncounted()),
+    choice(zero, text.zeroUncounted(), text.zeroUncountedHint()),
+  );
+  const act = ifUnchanged(stocktake, state, "post", () => ({ uncounted: zero.checked ? "ZERO" : "KEEP" }), {
+    message: text.stocktakePosted(),
+  });
+  openDialog(text.postStocktake(), {
+    content: [h("p", {}, text.postExplained({ count: differing, store: stocktake.storeId })), uncounted.length > 0 && rest],
+    submit: text.post(),
+    act,
+  });
 }
 
 /** @param {Line} line */
@@ -106,7 +145,11 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
   /** @type {Stocktake} */
   const stocktake = await request(at`/stocktakes/${stocktakeId}`, { limit: 1 });
   const { storeId, status, runId, failedItems, heldItems } = stocktake;
-  const views = [["variance", text.differences()], ["counted", text.counted()], ["uncounted", text.notCounted()]];
+  const views = [
+    ["variance", text.differences()],
+    ["counted", text.counted()],
+    ["uncounted", text.notCounted()],
+  ];
   const [view, title] = views.find(([name]) => name === query.get("view")) ?? views[0];
   const lines = await listCard({
     name: "stocktake",
@@ -115,7 +158,10 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
     items: ({ itemId }) => [itemId],
     empty: stocktake.linesRemoved ? text.linesRemoved() : undefined,
     columns: [
-      ...itemColumns((/** @type {Line} */ { itemId }) => itemId, () => storeId),
+      ...itemColumns(
+        (/** @type {Line} */ { itemId }) => itemId,
+        () => storeId,
+      ),
       quantityColumn(text.inTheBooks(), (/** @type {Line} */ { expected }) => expected),
       quantityColumn(text.counted(), (/** @type {Line} */ { counted }) => counted),
       quantityColumn(text.difference(), (/** @type {Line} */ { variance }) => variance, { isChange: true }),
@@ -127,22 +173,42 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
 
   /** @type {(name: string, label: string, explanation: string, message: string) => HTMLElement} */
   const simple = (name, label, explanation, message) =>
-    dialogAction(name, label, () => openDialog(label, { content: [h("p", {}, explanation)], submit: label, isDangerous: name === "cancel", act: ifUnchanged(stocktake, reviewed.state, name, () => ({}), { message }) }));
+    dialogAction(name, label, () =>
+      openDialog(label, {
+        content: [h("p", {}, explanation)],
+        submit: label,
+        isDangerous: name === "cancel",
+        act: ifUnchanged(stocktake, reviewed.state, name, () => ({}), { message }),
+      }),
+    );
   const mayPost = may.stock(storeId);
   const actions = [
     mayPost && status === "OPEN" && simple("cancel", text.discardStocktake(), text.discardExplained(), text.stocktakeDiscarded()),
     mayPost && status === "OPEN" && dialogAction("post", text.post(), () => openPost(stocktake, reviewed), "primary"),
-    mayPost && Boolean(heldItems) && simple("post-late", text.postLate(), text.postLateExplained({ count: heldItems ?? 0 }), text.stocktakePosted()),
+    mayPost &&
+      Boolean(heldItems) &&
+      simple("post-late", text.postLate(), text.postLateExplained({ count: heldItems ?? 0 }), text.stocktakePosted()),
     mayPost && runId ? actionLink(at`/runs/${runId}`, text.undoPosting()) : null,
     status !== "OPEN" && actionLink("/stocktakes", text.nextStocktake(), "primary"),
   ];
-  const stillCounting = (stocktake.counters ?? []).filter((counter) => counter.status === "COUNTING").map(({ name, counterId }) => name ?? counterId);
+  const stillCounting = (stocktake.counters ?? [])
+    .filter((counter) => counter.status === "COUNTING")
+    .map(({ name, counterId }) => name ?? counterId);
   return page(
     nameOf(stocktake),
-    { back: ["/stocktakes", common.stocktakes()], badges: [badge(...stateOf(stocktake))], detail: [storeLink(storeId), " · ", dateTime(stocktake.openedAt), " · ", userText(countersOf(stocktake) ?? "")], actions },
+    {
+      back: ["/stocktakes", common.stocktakes()],
+      badges: [badge(...stateOf(stocktake))],
+      detail: [storeLink(storeId), " · ", dateTime(stocktake.openedAt), " · ", userText(countersOf(stocktake) ?? "")],
+      actions,
+    },
     stillCounting.length > 0 && banner("warn", text.stillCounting({ names: stillCounting.join(", ") })),
     failedItems > 0 && banner("bad", text.failedItems({ count: failedItems })),
-    figures([[text.itemsCounted(), number(stocktake.countedItems)], [text.differences(), number(reviewed.differing), reviewed.differing > 0 && "warn"], [text.itemsBooked(), number(stocktake.bookedItems)]]),
+    figures([
+      [text.itemsCounted(), number(stocktake.countedItems)],
+      [text.differences(), number(reviewed.differing), reviewed.differing > 0 && "warn"],
+      [text.itemsBooked(), number(stocktake.bookedItems)],
+    ]),
     tabs(views.map(([name, label]) => [withFilters({ view: name }), label, name === view])),
     lines,
   );

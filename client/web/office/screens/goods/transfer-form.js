@@ -1,12 +1,13 @@
 // @ts-check
 // Creates a transfer or an expected delivery. All of its lines are booked, or none.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
-import { refresh, url, withFilters } from "../../app/router.js";
+import { h } from "../../../shared/elements.js";
+import { derivedUuid, newUuid } from "../../../shared/ids.js";
+import { url } from "../../../shared/navigation.js";
+import { RequestError } from "../../../shared/transport.js";
+import { refresh, withFilters } from "../../app/router.js";
 import { identify } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
-import { derivedUuid, newUuid } from "../../data/ids.js";
-import { RequestError } from "../../data/transport.js";
 import { may, seesChain, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -16,7 +17,8 @@ import { action, actionLink, banner, card, hint, page, tabs } from "../../parts/
 import { lineEditor } from "./transfer-lines.js";
 
 /**
- * What has been entered, which the tab keeps until it is saved. The lines' ids derive from `id`, so a draft is booked once even across a reload.
+ * What has been entered, which the tab keeps until it is saved. The lines' ids derive from `id`, so a draft is booked once even across a
+ * reload.
  * `sent` has the items of submissions whose outcome is unknown.
  * @typedef {{ id: string, fields: Record<string, string>, lines: [item: string, qty: string][], sent?: string[] }} Draft
  */
@@ -27,7 +29,10 @@ const transferIdOf = (draftId, item) => `T-${derivedUuid(draftId, item)}`;
 /** @type {(draftId: string, item: string | undefined) => Promise<import("../../../shared/api-types.d.ts").Transfer | null>} */
 const findLine = async (draftId, item) => (item === undefined ? null : find(at`/transfers/${transferIdOf(draftId, item)}`));
 
-/** @type {(stored: string) => Promise<{ draft: Draft | null, saved: import("../../../shared/api-types.d.ts").Transfer | null }>} A draft whose response was lost is `saved`. */
+/**
+ * A draft whose response was lost is `saved`.
+ * @type {(stored: string) => Promise<{ draft: Draft | null, saved: import("../../../shared/api-types.d.ts").Transfer | null }>}
+ */
 async function readDraft(stored) {
   /** @type {Draft | null} */
   const draft = JSON.parse(sessionStorage.getItem(stored) ?? "null");
@@ -48,8 +53,15 @@ export async function newTransferScreen({ query, signal }) {
   // A viewer with a store scope may ship to a store that it cannot list.
   const typed = !isDelivery && !seesChain() && input("to", { required: true, value: query.get("to") });
   const to = typed ? { element: typed, control: typed, read: async () => typed.value.trim() } : known;
-  const [supplier, date] = [input("supplier", { required: true, maxlength: 120 }), input("expected", { type: "date", required: isDelivery })];
-  const reference = input("reference", { required: true, maxlength: 120, value: `${isDelivery ? "PO" : "TR"}-${localTime(new Date()).slice(2, 10).replaceAll("-", "")}-${newUuid().slice(-4).toUpperCase()}` });
+  const [supplier, date] = [
+    input("supplier", { required: true, maxlength: 120 }),
+    input("expected", { type: "date", required: isDelivery }),
+  ];
+  const reference = input("reference", {
+    required: true,
+    maxlength: 120,
+    value: `${isDelivery ? "PO" : "TR"}-${localTime(new Date()).slice(2, 10).replaceAll("-", "")}-${newUuid().slice(-4).toUpperCase()}`,
+  });
   const lines = lineEditor(async () => (await from?.read()) ?? "");
   from?.control.addEventListener("change", lines.showAllStock);
   const controls = [from?.control ?? supplier, to.control, date, reference];
@@ -59,7 +71,17 @@ export async function newTransferScreen({ query, signal }) {
   if (first) lines.addScan(first.entry, 1);
 
   let [isOpen, sent] = [true, sentEarlier];
-  const keepDraft = () => isOpen && sessionStorage.setItem(stored, JSON.stringify({ id: draftId, fields: Object.fromEntries(controls.map(({ name, value }) => [name, value])), lines: lines.asTyped(), sent }));
+  const keepDraft = () =>
+    isOpen &&
+    sessionStorage.setItem(
+      stored,
+      JSON.stringify({
+        id: draftId,
+        fields: Object.fromEntries(controls.map(({ name, value }) => [name, value])),
+        lines: lines.asTyped(),
+        sent,
+      }),
+    );
   function dropDraft() {
     isOpen = false;
     sessionStorage.removeItem(stored);
@@ -77,26 +99,67 @@ export async function newTransferScreen({ query, signal }) {
   async function act({ key, isRetry }) {
     const [fromStoreId, toStoreId, wanted] = [await from?.read(), await to.read(), lines.read()];
     if (fromStoreId === toStoreId) throw new InputError(text.sameStore(), to.control);
-    const shared = { op: "transfer", fromStoreId, toStoreId, reference: optional(reference), expectedAt: endOfDay(date), supplier: isDelivery ? optional(supplier) : undefined };
+    const shared = {
+      op: "transfer",
+      fromStoreId,
+      toStoreId,
+      reference: optional(reference),
+      expectedAt: endOfDay(date),
+      supplier: isDelivery ? optional(supplier) : undefined,
+    };
     const items = wanted.map(({ itemId }) => itemId);
     const booked = await findLine(draftId, isRetry ? undefined : items.find((item) => sentEarlier.includes(item)));
     if (booked) throw new InputError(text.draftWasSaved({ reference: booked.reference ?? "" }));
     sent = [...new Set([...items, ...sentEarlier])];
     try {
-      await write(key, "POST", "/batch", { atomic: true, commands: wanted.map((line) => ({ ...shared, ...line, transferId: transferIdOf(draftId, line.itemId) })) });
+      await write(key, "POST", "/batch", {
+        atomic: true,
+        commands: wanted.map((line) => ({ ...shared, ...line, transferId: transferIdOf(draftId, line.itemId) })),
+      });
     } catch (error) {
       if (!isRetry && !isUnknown(error)) sent = sentEarlier;
       throw error;
     }
     dropDraft();
-    return { message: (isDelivery ? text.deliveryCreated : text.transferCreated)({ count: wanted.length }), url: url("/transfers", { reference: shared.reference }) };
+    return {
+      message: (isDelivery ? text.deliveryCreated : text.transferCreated)({ count: wanted.length }),
+      url: url("/transfers", { reference: shared.reference }),
+    };
   }
-  const header = h("div", { class: "o-pair" }, from ? field(text.from(), from.element) : field(text.supplier(), supplier), field(text.to(), to.element), field(text.expected(), date), field(common.reference(), reference));
+  const header = h(
+    "div",
+    { class: "o-pair" },
+    from ? field(text.from(), from.element) : field(text.supplier(), supplier),
+    field(text.to(), to.element),
+    field(text.expected(), date),
+    field(common.reference(), reference),
+  );
   header.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.preventDefault());
-  const content = [card(common.details(), hint(isDelivery ? text.deliveryExplained() : text.transferExplained()), header), card(common.items(), lines.elements)];
-  const kinds = tabs([[withFilters({ kind: "" }), text.betweenStores(), !isDelivery], [withFilters({ kind: "delivery" }), text.fromSupplier(), isDelivery]]);
+  const content = [
+    card(common.details(), hint(isDelivery ? text.deliveryExplained() : text.transferExplained()), header),
+    card(common.items(), lines.elements),
+  ];
+  const kinds = tabs([
+    [withFilters({ kind: "" }), text.betweenStores(), !isDelivery],
+    [withFilters({ kind: "delivery" }), text.fromSupplier(), isDelivery],
+  ]);
   const notice = saved
-    ? banner("good", text.draftWasSaved({ reference: saved.reference ?? "" }), actionLink(url("/transfers", { reference: saved.reference }), common.transfers()))
-    : draft && banner("warn", sent.length > 0 ? text.draftWasSent() : text.draftRestored(), draft.lines.length > 0 && action("discard-draft", text.discardDraft(), discard));
-  return page(isDelivery ? text.newDelivery() : common.newTransfer(), { back: ["/transfers", common.transfers()] }, kinds, notice, writeForm({ content, submit: isDelivery ? text.announce() : text.ship(), act }));
+    ? banner(
+        "good",
+        text.draftWasSaved({ reference: saved.reference ?? "" }),
+        actionLink(url("/transfers", { reference: saved.reference }), common.transfers()),
+      )
+    : draft &&
+      banner(
+        "warn",
+        sent.length > 0 ? text.draftWasSent() : text.draftRestored(),
+        draft.lines.length > 0 && action("discard-draft", text.discardDraft(), discard),
+      );
+  return page(
+    isDelivery ? text.newDelivery() : common.newTransfer(),
+    { back: ["/transfers", common.transfers()] },
+    kinds,
+    notice,
+    writeForm({ content, submit: isDelivery ? text.announce() : text.ship(), act }),
+  );
 }

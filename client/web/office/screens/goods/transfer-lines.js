@@ -1,13 +1,13 @@
 // @ts-check
 // The lines of a new transfer or delivery: scanned, searched for or pasted.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { canBeId, newUuid } from "../../../shared/ids.js";
 import { parseNumber } from "../../../shared/locale.js";
-import { amount, canBeId, decimalsOf, entryOf, identify, loadItems, nameOf } from "../../data/catalog.js";
+import { amount, decimalsOf, entryOf, identify, loadItems, nameOf } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
-import { newUuid } from "../../data/ids.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, quantityInput } from "../../parts/fields.js";
@@ -22,7 +22,8 @@ const MAX_LINES = 500;
 
 /** @param {string} line An id may contain spaces, and a quantity a decimal comma, so a comma separates only if nothing else does. */
 function parseLine(line) {
-  const [, typed = "", count = ""] = /^(.*?)\s*[\t;]\s*([^\t;]+)$/.exec(line) ?? /^(.*?),?\s+(\S+)$/.exec(line) ?? /^([^,]*),(.+)$/.exec(line) ?? [];
+  const [, typed = "", count = ""] =
+    /^(.*?)\s*[\t;]\s*([^\t;]+)$/.exec(line) ?? /^(.*?),?\s+(\S+)$/.exec(line) ?? /^([^,]*),(.+)$/.exec(line) ?? [];
   return { line, typed, count };
 }
 
@@ -30,8 +31,19 @@ function parseLine(line) {
 export function lineEditor(readSource) {
   /** @type {Map<string, { row: HTMLElement, qty: ReturnType<typeof quantityInput>, stock: HTMLElement }>} */
   const lines = new Map();
-  const [body, status, stockHeading] = [h("tbody"), h("p", { class: "o-status", role: "status", "data-state": "bad" }), h("th", { scope: "col", class: "number" })];
-  const head = h("tr", {}, h("th", { scope: "col" }, common.item()), stockHeading, h("th", { scope: "col" }, common.quantity()), h("th", { scope: "col" }, common.actions()));
+  const [body, status, stockHeading] = [
+    h("tbody"),
+    h("p", { class: "o-status", role: "status", "data-state": "bad" }),
+    h("th", { scope: "col", class: "number" }),
+  ];
+  const head = h(
+    "tr",
+    {},
+    h("th", { scope: "col" }, common.item()),
+    stockHeading,
+    h("th", { scope: "col" }, common.quantity()),
+    h("th", { scope: "col" }, common.actions()),
+  );
   const table = Object.assign(tableFrame(common.items(), h("thead", {}, head), body), { hidden: true });
 
   /** @param {string[]} items */
@@ -39,7 +51,10 @@ export function lineEditor(readSource) {
     const store = await readSource().catch(() => "");
     stockHeading.textContent = store ? text.forSaleIn({ store }) : common.itemId();
     /** @type {import("../../../shared/api-types.d.ts").Availability | null} The figures are only a help, so a failure leaves them out. */
-    const found = store && items.length > 0 ? await write(newUuid(), "POST", "/availability", { itemIds: items, storeIds: [store] }).catch(() => null) : null;
+    const found =
+      store && items.length > 0
+        ? await write(newUuid(), "POST", "/availability", { itemIds: items, storeIds: [store] }).catch(() => null)
+        : null;
     items.forEach((item, position) => {
       const row = found?.items[position]?.stores[0];
       lines.get(item)?.stock.replaceChildren(!store ? userText(item) : row ? amount(row.sellable, item) : found ? text.notStocked() : "");
@@ -54,7 +69,11 @@ export function lineEditor(readSource) {
     const known = lines.get(item);
     if (known) return known.qty.set((parseNumber(known.qty.control.value, decimalsOf(item)) ?? 0) + (qty ?? 0));
     if (lines.size >= MAX_LINES) throw new InputError(text.tooManyLines({ most: MAX_LINES }));
-    const line = { row: h("tr"), qty: quantityInput(item, qty, text.quantityOf({ item: nameOf(item) })), stock: h("td", { class: "number" }) };
+    const line = {
+      row: h("tr"),
+      qty: quantityInput(item, qty, text.quantityOf({ item: nameOf(item) })),
+      stock: h("td", { class: "number" }),
+    };
     const remove = action("remove-line", common.remove(), () => (lines.delete(item), line.row.remove(), (table.hidden = lines.size === 0)));
     line.row.append(h("td", {}, userText(nameOf(item))), line.stock, h("td", {}, line.qty.element), h("td", {}, remove));
     // Enter leads back to the search for the next line, and does not submit half a document.
@@ -69,7 +88,10 @@ export function lineEditor(readSource) {
   /** @type {(entry: CatalogItem, qty: number) => void} A weighed item has no default quantity. */
   function addScan(entry, qty) {
     status.textContent = "";
-    add(entry, decimalsOf(entry.itemId) > 0 && qty === 1 ? null : qty).then(showAllStock, (error) => (status.textContent = failureText(error)));
+    add(entry, decimalsOf(entry.itemId) > 0 && qty === 1 ? null : qty).then(
+      showAllStock,
+      (error) => (status.textContent = failureText(error)),
+    );
   }
   const picker = itemPicker(addScan);
 
@@ -78,7 +100,11 @@ export function lineEditor(readSource) {
   const addPasted = action("add-pasted", text.addLines(), async () => {
     const [left, problems] = [[], []].map(() => /** @type {string[]} */ ([]));
     addPasted.disabled = pasted.readOnly = true;
-    const parsed = pasted.value.split("\n").map((one) => one.trim()).filter(Boolean).map(parseLine);
+    const parsed = pasted.value
+      .split("\n")
+      .map((one) => one.trim())
+      .filter(Boolean)
+      .map(parseLine);
     // Ids are looked up together. If that fails, each line reports it.
     await loadItems(parsed.map(({ typed }) => typed).filter(canBeId)).catch(() => {});
     for (const { line, typed, count } of parsed) {
@@ -116,7 +142,9 @@ export function lineEditor(readSource) {
   async function restore(saved) {
     await loadItems(saved.map(([item]) => item));
     for (const [item, qty] of saved) {
-      await add(entryOf(item) ?? { itemId: item, name: null, codes: [], components: [] }, null).catch((error) => (status.textContent = failureText(error)));
+      await add(entryOf(item) ?? { itemId: item, name: null, codes: [], components: [] }, null).catch(
+        (error) => (status.textContent = failureText(error)),
+      );
       Object.assign(lines.get(item)?.qty.control ?? {}, { value: qty });
     }
     void showAllStock();

@@ -1,10 +1,12 @@
 // @ts-check
 // Transfers between stores and deliveries from suppliers. Each line is a record, and the lines of one document share a reference.
 
-import { h, tail } from "../../../../../node/src/dashboard/dom.js";
 import { badge, userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { tail } from "../../../shared/ids.js";
 import { day } from "../../../shared/locale.js";
-import { url, withFilters } from "../../app/router.js";
+import { url } from "../../../shared/navigation.js";
+import { withFilters } from "../../app/router.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, listOf, readAll, request, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
@@ -37,13 +39,20 @@ export const transferList = () => ({
   name: "transfers",
   items: ({ itemId }) => [itemId],
   columns: [
-    { title: common.reference(), value: ({ reference }) => reference, show: ({ transferId, reference }) => link(at`/transfers/${transferId}`, reference ?? tail(transferId)) },
+    {
+      title: common.reference(),
+      value: ({ reference }) => reference,
+      show: ({ transferId, reference }) => link(at`/transfers/${transferId}`, reference ?? tail(transferId)),
+    },
     ...itemColumns((/** @type {Transfer} */ { itemId }) => itemId),
     { title: text.from(), value: ({ fromStoreId, supplier }) => fromStoreId || supplier, show: origin },
     storeColumn((/** @type {Transfer} */ { toStoreId }) => toStoreId, text.to()),
     quantityColumn(common.quantity(), ({ qty }) => qty),
     quantityColumn(text.received(), ({ received }) => received),
-    { ...timeColumn(text.expected(), (/** @type {Transfer} */ { expectedAt }) => expectedAt), show: ({ expectedAt }) => expectedAt && day(expectedAt) },
+    {
+      ...timeColumn(text.expected(), (/** @type {Transfer} */ { expectedAt }) => expectedAt),
+      show: ({ expectedAt }) => expectedAt && day(expectedAt),
+    },
     { title: common.status(), value: (transfer) => stateOf(transfer)[0], show: (transfer) => badge(...stateOf(transfer)) },
     { title: common.id(), value: ({ transferId }) => transferId, isHidden: true },
   ],
@@ -61,29 +70,56 @@ function documentActions(open) {
   const content = [h("p", {}, fromStoreId ? text.cancelAllOfTransfer({ count: open.length, store: fromStoreId }) : text.cancelDelivery())];
   return [
     (may.stock(toStoreId) || may.stock(fromStoreId)) && dialogAction("change-date", text.changeDate(), () => openNewDate(open)),
-    open.every(({ received }) => received === 0) && may.stock(fromStoreId || toStoreId) &&
-      dialogAction("cancel-all", text.cancelAll(), () => openDialog(text.cancelAll(), { content, submit: text.cancelAll(), isDangerous: true, act: cancel })),
+    open.every(({ received }) => received === 0) &&
+      may.stock(fromStoreId || toStoreId) &&
+      dialogAction("cancel-all", text.cancelAll(), () =>
+        openDialog(text.cancelAll(), { content, submit: text.cancelAll(), isDangerous: true, act: cancel }),
+      ),
   ];
 }
 
 /** @type {import("../../app/router.js").Screen} */
 export async function transfersScreen({ query }) {
   const [storeId, reference] = [query.get("store") ?? "", query.get("reference")];
-  const views = [["SHIPPED", text.onTheWay()], ["RECEIVED", text.received()], ["CANCELLED", text.cancelled()], ["ALL", common.all()]];
+  const views = [
+    ["SHIPPED", text.onTheWay()],
+    ["RECEIVED", text.received()],
+    ["CANCELLED", text.cancelled()],
+    ["ALL", common.all()],
+  ];
   const [view, title] = views.find(([name]) => name === query.get("status")) ?? views[reference ? 3 : 0];
   /** @type {import("../../data/client.js").Source<Transfer>} */
   const source = listOf("/transfers", "transfers", { storeId, reference, status: view === "ALL" ? null : view, withReference: true });
-  const [filter, list] = await Promise.all([storeFilter(storeId), listCard({ ...transferList(), title: reference ?? title, source, empty: text.noTransfers() })]);
+  const [filter, list] = await Promise.all([
+    storeFilter(storeId),
+    listCard({ ...transferList(), title: reference ?? title, source, empty: text.noTransfers() }),
+  ]);
   const open = reference ? (await readAll(source, MOST_LINES)).filter(({ status }) => status === "SHIPPED") : [];
-  const actions = [...documentActions(open), ...(may.floor() ? [actionLink("/transfers/new?kind=delivery", text.newDelivery()), actionLink("/transfers/new", common.newTransfer(), "primary")] : [])];
-  return page(common.transfers(), { actions }, tabs(views.map(([status, label]) => [withFilters({ status }), label, status === view])), filterBar(filter, textFilter("reference", common.reference(), query)), list);
+  const actions = [
+    ...documentActions(open),
+    ...(may.floor()
+      ? [actionLink("/transfers/new?kind=delivery", text.newDelivery()), actionLink("/transfers/new", common.newTransfer(), "primary")]
+      : []),
+  ];
+  return page(
+    common.transfers(),
+    { actions },
+    tabs(views.map(([status, label]) => [withFilters({ status }), label, status === view])),
+    filterBar(filter, textFilter("reference", common.reference(), query)),
+    list,
+  );
 }
 
 /** @type {(transfer: Transfer, name: "cancel" | "close", label: string, explanation: string) => void} */
 function openEnding({ transferId, inTransit }, name, label, explanation) {
   // The cluster cancels only what is wholly in transit, which is its own condition.
   const act = async (/** @type {import("../../parts/forms.js").Attempt} */ { key }) => {
-    await write(key, "POST", at`/transfers/${transferId}/${name}`, name === "close" ? { ifOpenQty: inTransit, reason: "did not arrive" } : {});
+    await write(
+      key,
+      "POST",
+      at`/transfers/${transferId}/${name}`,
+      name === "close" ? { ifOpenQty: inTransit, reason: "did not arrive" } : {},
+    );
     return { message: name === "close" ? text.lineEnded() : text.lineCancelled() };
   };
   openDialog(label, { content: [h("p", {}, explanation)], submit: label, isDangerous: true, act });
@@ -97,7 +133,10 @@ function openNewDate(lines) {
     const now = (await request(at`/transfers/${transferId}`)).expectedAt;
     const isOwnChange = isRetry && Date.parse(now) === Date.parse(endOfDay(date) ?? "");
     if (now !== expectedAt && !isOwnChange) throw staleError();
-    await write(key, "POST", "/batch", { atomic: true, commands: lines.map((line) => ({ op: "changeTransfer", transferId: line.transferId, expectedAt: endOfDay(date) })) });
+    await write(key, "POST", "/batch", {
+      atomic: true,
+      commands: lines.map((line) => ({ op: "changeTransfer", transferId: line.transferId, expectedAt: endOfDay(date) })),
+    });
     return { message: text.dateChanged() };
   }
   openDialog(text.changeDate(), { content: [field(text.expected(), date)], submit: common.save(), act });
@@ -114,9 +153,20 @@ export async function transferScreen({ ids: [transferId] }) {
     transfer.status === "SHIPPED"
       ? [
           (may.stock(toStoreId) || may.stock(fromStoreId)) && dialogAction("change-date", text.changeDate(), () => openNewDate([transfer])),
-          may.floor(toStoreId) && dialogAction("close-short", text.closeShort(), () => openEnding(transfer, "close", text.closeShort(), text.closeExplained({ amount: missing }))),
-          received === 0 && may.stock(fromStoreId || toStoreId) &&
-            dialogAction("cancel", text.cancelLine(), () => openEnding(transfer, "cancel", text.cancelLine(), fromStoreId ? text.cancelTransfer({ amount: missing, store: fromStoreId }) : text.cancelDelivery())),
+          may.floor(toStoreId) &&
+            dialogAction("close-short", text.closeShort(), () =>
+              openEnding(transfer, "close", text.closeShort(), text.closeExplained({ amount: missing })),
+            ),
+          received === 0 &&
+            may.stock(fromStoreId || toStoreId) &&
+            dialogAction("cancel", text.cancelLine(), () =>
+              openEnding(
+                transfer,
+                "cancel",
+                text.cancelLine(),
+                fromStoreId ? text.cancelTransfer({ amount: missing, store: fromStoreId }) : text.cancelDelivery(),
+              ),
+            ),
         ]
       : [];
   const details = facts([
@@ -127,7 +177,17 @@ export async function transferScreen({ ids: [transferId] }) {
     [common.reference(), reference && link(url("/transfers", { reference }), text.allLinesOf({ reference }))],
     [common.id(), transferId],
   ]);
-  const totals = figures([[common.quantity(), amount(qty, itemId)], [text.received(), amount(received, itemId)], [text.onTheWay(), missing], [text.shortfall(), amount(shortfall, itemId), shortfall > 0 && "bad"]]);
+  const totals = figures([
+    [common.quantity(), amount(qty, itemId)],
+    [text.received(), amount(received, itemId)],
+    [text.onTheWay(), missing],
+    [text.shortfall(), amount(shortfall, itemId), shortfall > 0 && "bad"],
+  ]);
   const title = (fromStoreId ? text.transferOf : text.deliveryOf)({ item: nameOf(itemId) });
-  return page(title, { back: ["/transfers", common.transfers()], badges: [badge(...stateOf(transfer))], actions }, totals, card(common.details(), details));
+  return page(
+    title,
+    { back: ["/transfers", common.transfers()], badges: [badge(...stateOf(transfer))], actions },
+    totals,
+    card(common.details(), details),
+  );
 }

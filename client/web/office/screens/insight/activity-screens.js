@@ -1,8 +1,9 @@
 // @ts-check
 // The ledger, newest first: all of it, or what one person or device did.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
-import { go, url } from "../../app/router.js";
+import { h } from "../../../shared/elements.js";
+import { url } from "../../../shared/navigation.js";
+import { go } from "../../app/router.js";
 import { find, listOf } from "../../data/client.js";
 import { folded } from "../../data/stores.js";
 import { may, requiredStore, seesChain } from "../../data/viewer.js";
@@ -19,7 +20,10 @@ import { listCard, timeColumn } from "../../parts/table.js";
 /** The first screen lists the authors of this many of the latest records. */
 const RECENT_RECORDS = 300;
 
-/** @type {(query: URLSearchParams, filters?: import("../../data/client.js").Parameters) => import("../../data/client.js").Source<LedgerRecord>} */
+/**
+ * @type {(query: URLSearchParams, filters?: import("../../data/client.js").Parameters) =>
+ *   import("../../data/client.js").Source<LedgerRecord>}
+ */
 const ledger = (query, filters) => listOf("/movements", "movements", { storeId: requiredStore(query), ...filters }, "before");
 
 /** @param {URLSearchParams} query */
@@ -28,30 +32,53 @@ const ledgerStoreFilter = (query) => storeFilter(requiredStore(query), { isRequi
 /** @type {import("../../app/router.js").Screen} */
 export async function movementsScreen({ query }) {
   const source = ledger(query, { reference: query.get("reference") });
-  const [filter, list] = await Promise.all([ledgerStoreFilter(query), listCard({ ...movementList(), name: "movements", title: text.newestFirst(), source })]);
+  const [filter, list] = await Promise.all([
+    ledgerStoreFilter(query),
+    listCard({ ...movementList(), name: "movements", title: text.newestFirst(), source }),
+  ]);
   return page(common.movements(), {}, filterBar(filter, textFilter("reference", common.reference(), query)), list);
 }
 
 /** @type {(filter: "actor" | "staff", detail: () => string) => import("../../app/router.js").Screen} */
-const authorScreen = (filter, detail) => async ({ ids: [name], query }) => {
-  const list = listCard({ ...movementList(), name: "activity", title: text.newestFirst(), about: text.notInLedger(), source: ledger(query, { [filter]: name }), empty: text.didNothing() });
-  const [stores, table] = await Promise.all([ledgerStoreFilter(query), list]);
-  return page(filter === "actor" ? actorName(name) : name, { back: ["/activity", common.activity()], detail: detail() }, filterBar(stores), table);
-};
+const authorScreen =
+  (filter, detail) =>
+  async ({ ids: [name], query }) => {
+    const list = listCard({
+      ...movementList(),
+      name: "activity",
+      title: text.newestFirst(),
+      about: text.notInLedger(),
+      source: ledger(query, { [filter]: name }),
+      empty: text.didNothing(),
+    });
+    const [stores, table] = await Promise.all([ledgerStoreFilter(query), list]);
+    return page(
+      filter === "actor" ? actorName(name) : name,
+      { back: ["/activity", common.activity()], detail: detail() },
+      filterBar(stores),
+      table,
+    );
+  };
 
 export const actorScreen = authorScreen("actor", text.aDevice);
 export const personScreen = authorScreen("staff", text.aPerson);
 
 /** @returns {Promise<string[]>} Only an administrator may list the keys. */
-const keyNames = async () => (may.administer() ? ((await find("/keys"))?.keys ?? []).map((/** @type {{ name: string }} */ { name }) => name) : []);
+const keyNames = async () =>
+  may.administer() ? ((await find("/keys"))?.keys ?? []).map((/** @type {{ name: string }} */ { name }) => name) : [];
 
-/** @type {(typed: string, query: URLSearchParams, recent: import("../../parts/authors.js").Authored[]) => Promise<string>} The ledger has exact names, and people type roughly. */
+/**
+ * The ledger has exact names, and people type roughly.
+ * @type {(typed: string, query: URLSearchParams, recent: import("../../parts/authors.js").Authored[]) => Promise<string>}
+ */
 async function urlOfAuthor(typed, query, recent) {
   const isTyped = (/** @type {string | null | undefined} */ name) => folded(name ?? "") === folded(typed);
   /** @type {(filter: "actor" | "staff") => Promise<import("../../parts/authors.js").Authored | undefined>} */
-  const newest = async (filter) => (await find("/movements", { storeId: requiredStore(query), [filter]: typed, before: Number.MAX_SAFE_INTEGER, limit: 1 }))?.movements[0];
+  const newest = async (filter) =>
+    (await find("/movements", { storeId: requiredStore(query), [filter]: typed, before: Number.MAX_SAFE_INTEGER, limit: 1 }))?.movements[0];
   const person = recent.find(({ staff }) => isTyped(staff)) ?? (await newest("staff"));
-  const actor = !person && ([...recent.map((author) => author.actor), ...(await keyNames())].find(isTyped) ?? (await newest("actor"))?.actor);
+  const actor =
+    !person && ([...recent.map((author) => author.actor), ...(await keyNames())].find(isTyped) ?? (await newest("actor"))?.actor);
   return url(authorUrl(person ?? (actor ? { actor } : { staff: typed })), { store: query.get("store") });
 }
 
@@ -59,17 +86,32 @@ async function urlOfAuthor(typed, query, recent) {
 export async function activityScreen({ query, signal }) {
   const { records } = await ledger(query)(undefined, RECENT_RECORDS);
   await loadAuthors(records);
-  const staffOf = (/** @type {LedgerRecord} */ record) => (isAccount(record.actor) ? actorName(record.actor) : (isMovement(record) && record.staff) || null);
-  const authored = records.map((record) => ({ record, actor: record.actor, staff: staffOf(record) })).filter(({ actor, staff }) => actor || staff);
-  const recent = authored.filter((one, position) => authored.findIndex(({ actor, staff }) => actor === one.actor && staff === one.staff) === position);
+  const staffOf = (/** @type {LedgerRecord} */ record) =>
+    isAccount(record.actor) ? actorName(record.actor) : (isMovement(record) && record.staff) || null;
+  const authored = records
+    .map((record) => ({ record, actor: record.actor, staff: staffOf(record) }))
+    .filter(({ actor, staff }) => actor || staff);
+  const recent = authored.filter(
+    (one, position) => authored.findIndex(({ actor, staff }) => actor === one.actor && staff === one.staff) === position,
+  );
   const wanted = query.get("who");
   if (wanted) await urlOfAuthor(wanted, query, recent).then((target) => void (signal.aborted || go(target, { replace: true })));
 
   const suggestions = h("datalist", { id: "authors" });
   const who = input("who", { list: suggestions.id, required: true });
-  const suggest = (/** @type {string[]} */ keys) => suggestions.append(...[...new Set([...recent.flatMap(({ actor, staff }) => [staff, actor]), ...keys])].flatMap((value) => (value ? [h("option", { value })] : [])));
+  const suggest = (/** @type {string[]} */ keys) =>
+    suggestions.append(
+      ...[...new Set([...recent.flatMap(({ actor, staff }) => [staff, actor]), ...keys])].flatMap((value) =>
+        value ? [h("option", { value })] : [],
+      ),
+    );
   who.addEventListener("focus", () => keyNames().then(suggest, () => suggest([])), { once: true });
-  const form = h("form", { class: "o-filters" }, field(text.personOrDevice(), h("span", {}, who, suggestions)), h("button", {}, text.show()));
+  const form = h(
+    "form",
+    { class: "o-filters" },
+    field(text.personOrDevice(), h("span", {}, who, suggestions)),
+    h("button", {}, text.show()),
+  );
   form.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();
     go(url("/activity", { who: who.value.trim(), store: query.get("store") }));

@@ -1,13 +1,13 @@
 // @ts-check
 // The planner's three kinds of suggestions: their options, their columns, and what accepting some of them writes.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
+import { h } from "../../../shared/elements.js";
+import { derivedUuid } from "../../../shared/ids.js";
 import { number } from "../../../shared/locale.js";
+import { RequestError } from "../../../shared/transport.js";
 import { decimalsOf } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
 import { problemText } from "../../data/failures.js";
-import { derivedUuid } from "../../data/ids.js";
-import { RequestError } from "../../data/transport.js";
 import { may } from "../../data/viewer.js";
 import { countReasons, text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -28,7 +28,8 @@ import { quantityColumn } from "../../parts/table.js";
  * @property {import("../../parts/table.js").Column<Suggestion>[]} columns
  * @property {(report: any) => number} [changes] How many lines would change anything, if not all. They come first.
  * @property {(line: Suggestion) => boolean} mayAccept
- * @property {(lines: Suggestion[], plannedOn: string) => { content: (HTMLElement | false)[], accept: (attempt: import("../../parts/forms.js").Attempt) => Promise<Outcome[]> }} confirmation
+ * @property {(lines: Suggestion[], plannedOn: string) => { content: (HTMLElement | false)[],
+ *   accept: (attempt: import("../../parts/forms.js").Attempt) => Promise<Outcome[]> }} confirmation
  */
 
 /** @type {(name: string, value: number, max: number) => HTMLInputElement} */
@@ -44,19 +45,35 @@ const replenishment = () => ({
   about: text.replenishmentAbout(),
   options() {
     const [least, target, onlySuppliers] = [wholeNumber("min-cover", 7, 365), wholeNumber("cover", 14, 365), checkbox("no-transfers")];
-    const read = () => ({ "min-cover": `${least.value}d`, cover: `${Math.max(Number(target.value), Number(least.value))}d`, "no-transfers": onlySuppliers.checked });
+    const read = () => ({
+      "min-cover": `${least.value}d`,
+      cover: `${Math.max(Number(target.value), Number(least.value))}d`,
+      "no-transfers": onlySuppliers.checked,
+    });
     return { elements: [field(text.minCover(), least), field(text.cover(), target), choice(onlySuppliers, text.onlySuppliers())], read };
   },
   columns: [
     quantityColumn(common.quantity(), (line) => line.qty),
-    { title: text.source(), value: (line) => line.fromStoreId ?? text.supplier(), show: (line) => (line.fromStoreId ? storeLink(line.fromStoreId) : text.supplier()) },
-    { title: text.soldPerDay(), isNumber: true, value: (line) => line.soldPerDay / 10 ** decimalsOf(line.itemId), show: (line) => rounded(line.soldPerDay / 10 ** decimalsOf(line.itemId), 2) },
+    {
+      title: text.source(),
+      value: (line) => line.fromStoreId ?? text.supplier(),
+      show: (line) => (line.fromStoreId ? storeLink(line.fromStoreId) : text.supplier()),
+    },
+    {
+      title: text.soldPerDay(),
+      isNumber: true,
+      value: (line) => line.soldPerDay / 10 ** decimalsOf(line.itemId),
+      show: (line) => rounded(line.soldPerDay / 10 ** decimalsOf(line.itemId), 2),
+    },
     { title: text.daysOfCover(), isNumber: true, value: (line) => line.daysOfCover, show: (line) => rounded(line.daysOfCover) },
   ],
   mayAccept: (line) => may.stock(line.fromStoreId ?? line.storeId),
   confirmation(lines, plannedOn) {
     const transfers = lines.filter((line) => line.fromStoreId).length;
-    const [date, supplier] = [input("expected", { type: "date", required: true, value: localTime(new Date(Date.now() + 3 * 86_400_000)).slice(0, 10) }), input("supplier", { maxlength: 120 })];
+    const [date, supplier] = [
+      input("expected", { type: "date", required: true, value: localTime(new Date(Date.now() + 3 * 86_400_000)).slice(0, 10) }),
+      input("supplier", { maxlength: 120 }),
+    ];
     const content = [
       transfers > 0 && h("p", {}, text.shipsTransfers({ count: transfers })),
       transfers < lines.length && h("p", {}, text.announcesDeliveries({ count: lines.length - transfers })),
@@ -70,7 +87,14 @@ const replenishment = () => ({
         // Two people who accept the same suggestion on one day name the same transfer, so the goods are sent once. A suggestion whose
         // transfer was cancelled gets the id of the next generation.
         transferId: `T-${derivedUuid(plannedOn, storeId, itemId, fromStoreId ?? "", generation)}`,
-        ...{ itemId, qty, toStoreId: storeId, fromStoreId: fromStoreId ?? undefined, expectedAt: endOfDay(date), reference: `PLAN-${plannedOn}` },
+        ...{
+          itemId,
+          qty,
+          toStoreId: storeId,
+          fromStoreId: fromStoreId ?? undefined,
+          expectedAt: endOfDay(date),
+          reference: `PLAN-${plannedOn}`,
+        },
         supplier: fromStoreId ? undefined : optional(supplier),
       }));
       /** @type {{ outcomes: { status: number, replayed: boolean, body: any }[] }} */
@@ -94,21 +118,32 @@ const replenishment = () => ({
 
 /** @type {(error: unknown) => Outcome} A refusal concerns one line, and any other failure the whole attempt. */
 function refusal(error) {
-  if (error instanceof RequestError && [403, 404, 409, 422].includes(error.status)) return { isDone: false, message: problemText({ ...error.problem, code: error.code }) };
+  if (error instanceof RequestError && [403, 404, 409, 422].includes(error.status))
+    return { isDone: false, message: problemText({ ...error.problem, code: error.code }) };
   throw error;
 }
 
 /** A row's version rises with every sale, so a write that loses to one is tried again. */
 const POLICY_TRIES = 3;
 
-/** @type {(line: Suggestion, key: string) => Promise<Outcome>} Sets a buffer, unless somebody has changed the safety stock since the plan. */
+/**
+ * Sets a buffer, unless somebody has changed the safety stock since the plan.
+ * @type {(line: Suggestion, key: string) => Promise<Outcome>}
+ */
 async function setBuffer({ storeId, itemId, current, safetyStock, withheld, rankingBuffer }, key) {
   const path = at`/inventory/${storeId}/items/${itemId}`;
   for (let tries = 1; ; tries++) {
     const row = await find(path);
     if (!row || ![current, safetyStock].includes(row.safetyStock)) return { isDone: false, message: text.changedSincePlan() };
-    const body = { plannedSafetyStock: withheld, rankingBuffer: rankingBuffer || row.rankingBuffer ? rankingBuffer : undefined, expectedVersion: row.version };
-    const error = await write(derivedUuid(key, path, row.version), "PUT", `${path}/policy`, body).then(() => null, (failure) => failure);
+    const body = {
+      plannedSafetyStock: withheld,
+      rankingBuffer: rankingBuffer || row.rankingBuffer ? rankingBuffer : undefined,
+      expectedVersion: row.version,
+    };
+    const error = await write(derivedUuid(key, path, row.version), "PUT", `${path}/policy`, body).then(
+      () => null,
+      (failure) => failure,
+    );
     if (!error) return { isDone: true, message: text.accepted() };
     if (error.code !== "version_conflict" || tries === POLICY_TRIES) return refusal(error);
   }
@@ -127,7 +162,14 @@ const safetyStock = () => ({
     quantityColumn(text.now(), (line) => line.current),
     quantityColumn(text.suggested(), (line) => line.safetyStock),
     quantityColumn(text.rankingBuffer(), (line) => line.rankingBuffer),
-    { title: common.reason(), value: (line) => text.bufferReason({ sold: rounded(line.soldBeforePick / 10 ** decimalsOf(line.itemId)), lost: rounded(line.lostUnseen / 10 ** decimalsOf(line.itemId)) }) },
+    {
+      title: common.reason(),
+      value: (line) =>
+        text.bufferReason({
+          sold: rounded(line.soldBeforePick / 10 ** decimalsOf(line.itemId)),
+          lost: rounded(line.lostUnseen / 10 ** decimalsOf(line.itemId)),
+        }),
+    },
   ],
   changes: ({ raised, lowered, reranked }) => raised + lowered + reranked,
   mayAccept: (line) => may.stock(line.storeId),
@@ -135,7 +177,8 @@ const safetyStock = () => ({
     content: [h("p", {}, text.setsBuffers({ count: lines.length }))],
     async accept({ key }) {
       const outcomes = [];
-      for (let start = 0; start < lines.length; start += 6) outcomes.push(...(await Promise.all(lines.slice(start, start + 6).map((line) => setBuffer(line, key)))));
+      for (let start = 0; start < lines.length; start += 6)
+        outcomes.push(...(await Promise.all(lines.slice(start, start + 6).map((line) => setBuffer(line, key)))));
       return outcomes;
     },
   }),
@@ -163,10 +206,24 @@ const counts = () => ({
       /** @type {Map<string, Outcome>} */
       const outcomes = new Map();
       for (const storeId of stores) {
-        const itemIds = lines.filter((line) => line.storeId === storeId).map((line) => line.itemId).sort();
+        const itemIds = lines
+          .filter((line) => line.storeId === storeId)
+          .map((line) => line.itemId)
+          .sort();
         // `holdfast plan counts` opens no other while one with this reference is open.
-        const body = { stocktakeId: `ST-${derivedUuid(plannedOn, storeId, itemIds)}`, storeId, itemIds, reference: `Planned counts ${plannedOn}` };
-        outcomes.set(storeId, await write(derivedUuid(key, storeId), "POST", "/stocktakes", body).then(() => ({ isDone: true, message: text.accepted() }), refusal));
+        const body = {
+          stocktakeId: `ST-${derivedUuid(plannedOn, storeId, itemIds)}`,
+          storeId,
+          itemIds,
+          reference: `Planned counts ${plannedOn}`,
+        };
+        outcomes.set(
+          storeId,
+          await write(derivedUuid(key, storeId), "POST", "/stocktakes", body).then(
+            () => ({ isDone: true, message: text.accepted() }),
+            refusal,
+          ),
+        );
       }
       return lines.flatMap((line) => outcomes.get(line.storeId) ?? []);
     }

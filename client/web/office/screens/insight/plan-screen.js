@@ -1,12 +1,12 @@
 // @ts-check
 // Runs the planner, and lets the viewer accept some of its suggestions. Nothing changes until then.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { badge } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { RequestError } from "../../../shared/transport.js";
 import { nameOf } from "../../data/catalog.js";
 import { failureText } from "../../data/failures.js";
 import { runJob } from "../../data/jobs.js";
-import { RequestError } from "../../data/transport.js";
 import { requiredStore, seesChain } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -44,7 +44,10 @@ async function suggestions(kind, lines, unlisted) {
   /** @param {Suggestion} line */
   function selector(line) {
     if (!kind.mayAccept(line)) return null;
-    const [box, result] = [input("line", { type: "checkbox", "aria-label": `${nameOf(line.itemId)}, ${line.storeId}`, onchange: update }), h("span")];
+    const [box, result] = [
+      input("line", { type: "checkbox", "aria-label": `${nameOf(line.itemId)}, ${line.storeId}`, onchange: update }),
+      h("span"),
+    ];
     open.set(line, { box, result });
     return h("span", { class: "o-selector" }, box, result);
   }
@@ -54,7 +57,8 @@ async function suggestions(kind, lines, unlisted) {
     const { content, accept: write } = kind.confirmation(chosen, localTime(new Date(plannedAt)).slice(0, 10));
     /** @param {import("../../parts/forms.js").Attempt} attempt */
     async function act(attempt) {
-      if (!attempt.isRetry && Date.now() - plannedAt > PLAN_LIFETIME_MINUTES * 60_000) throw new InputError(text.planIsOld({ minutes: PLAN_LIFETIME_MINUTES }));
+      if (!attempt.isRetry && Date.now() - plannedAt > PLAN_LIFETIME_MINUTES * 60_000)
+        throw new InputError(text.planIsOld({ minutes: PLAN_LIFETIME_MINUTES }));
       const outcomes = await write(attempt);
       outcomes.forEach(({ isDone, message }, position) => {
         const entry = open.get(chosen[position]);
@@ -64,7 +68,12 @@ async function suggestions(kind, lines, unlisted) {
       });
       update();
       const failed = outcomes.filter(({ isDone }) => !isDone).length;
-      return { message: text.acceptedCount({ count: outcomes.filter(({ isDone, wasDone }) => isDone && !wasDone).length }) + (failed > 0 ? ` ${text.refusedCount({ count: failed })}` : ""), keepsScreen: true };
+      return {
+        message:
+          text.acceptedCount({ count: outcomes.filter(({ isDone, wasDone }) => isDone && !wasDone).length }) +
+          (failed > 0 ? ` ${text.refusedCount({ count: failed })}` : ""),
+        keepsScreen: true,
+      };
     }
     openDialog(text.acceptCount({ count: chosen.length }), { content, submit: text.accept(), act }, { refreshes: false });
   }
@@ -80,7 +89,10 @@ async function suggestions(kind, lines, unlisted) {
     empty: text.noSuggestions(),
     columns: [
       mayAccept && { title: text.accept(), show: selector },
-      ...itemColumns((/** @type {Suggestion} */ line) => line.itemId, (line) => line.storeId),
+      ...itemColumns(
+        (/** @type {Suggestion} */ line) => line.itemId,
+        (line) => line.storeId,
+      ),
       storeColumn((/** @type {Suggestion} */ line) => line.storeId),
       ...kind.columns,
     ],
@@ -95,7 +107,10 @@ export async function planScreen({ ids: [name = "replenishment"], query, signal 
   const kinds = planKinds();
   const kind = kinds.find((known) => known.name === name);
   if (!kind) throw new RequestError(404);
-  const [store, options] = [await storeInput("store", { chosen: requiredStore(query), none: seesChain() ? common.allStores() : undefined }), kind.options()];
+  const [store, options] = [
+    await storeInput("store", { chosen: requiredStore(query), none: seesChain() ? common.allStores() : undefined }),
+    kind.options(),
+  ];
   const [start, result] = [h("button", { "data-action": "plan" }, text.makePlan()), h("div", { class: "o-stack", id: "plan-result" })];
   const form = h("form", { class: "o-filters" }, field(common.store(), store.element), options.elements, start);
   form.addEventListener("submit", async (/** @type {Event} */ event) => {
@@ -113,5 +128,11 @@ export async function planScreen({ ids: [name = "replenishment"], query, signal 
     }
     start.disabled = false;
   });
-  return page(common.planning(), {}, tabs(kinds.map((one) => [`/plan/${one.name}`, one.title, one === kind])), card(kind.title, hint(kind.about), form), result);
+  return page(
+    common.planning(),
+    {},
+    tabs(kinds.map((one) => [`/plan/${one.name}`, one.title, one === kind])),
+    card(kind.title, hint(kind.about), form),
+    result,
+  );
 }

@@ -1,12 +1,13 @@
 // @ts-check
 // The report of promises, counts and losses, and the way to the lists that can be downloaded.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
+import { h } from "../../../shared/elements.js";
 import { dateTime, day, number } from "../../../shared/locale.js";
+import { url } from "../../../shared/navigation.js";
 import { reasonText } from "../../../shared/store-reasons.js";
-import { refresh, url } from "../../app/router.js";
+import { RequestError } from "../../../shared/transport.js";
+import { refresh } from "../../app/router.js";
 import { request } from "../../data/client.js";
-import { RequestError } from "../../data/transport.js";
 import { text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
 import { storeFilter, textFilter } from "../../parts/fields.js";
@@ -25,7 +26,11 @@ const share = (part, whole) => (whole === 0 ? "–" : `${number(Math.floor((1000
 
 /** @returns {import("../../parts/table.js").Column<Figures>[]} */
 const figureColumns = () =>
-  /** @type {const} */ (["kept", "broken", "moved", "counts", "exactCounts", "lostUnits", "foundUnits"]).map((name) => ({ title: text[name](), value: (all) => all[name], isNumber: true }));
+  /** @type {const} */ (["kept", "broken", "moved", "counts", "exactCounts", "lostUnits", "foundUnits"]).map((name) => ({
+    title: text[name](),
+    value: (all) => all[name],
+    isNumber: true,
+  }));
 
 /** @type {(parameters: import("../../data/client.js").Parameters) => Promise<Report>} */
 async function read(parameters) {
@@ -50,7 +55,13 @@ export async function reportScreen({ query }) {
   const noon = (/** @type {string} */ date) => new Date(`${date}T12:00`).getTime();
   const [filter, stores, days, losses] = await Promise.all([
     storeFilter(store),
-    listCard({ name: "report-stores", title: text.byStore(), source: report.stores, isDownloadable: complete, columns: [storeColumn((/** @type {Report["stores"][number]} */ row) => row.storeId), ...figureColumns()] }),
+    listCard({
+      name: "report-stores",
+      title: text.byStore(),
+      source: report.stores,
+      isDownloadable: complete,
+      columns: [storeColumn((/** @type {Report["stores"][number]} */ row) => row.storeId), ...figureColumns()],
+    }),
     listCard({
       name: "report-days",
       title: text.byDay(),
@@ -65,7 +76,14 @@ export async function reportScreen({ query }) {
       source: report.losses,
       empty: text.noLosses(),
       isDownloadable: complete,
-      columns: [{ title: common.reason(), value: ({ reason }) => (Object.hasOwn(text, `loss_${reason}`) ? text[/** @type {"loss_other"} */ (`loss_${reason}`)]() : reasonText(reason)) }, { title: text.lostUnits(), value: ({ units }) => units, isNumber: true }],
+      columns: [
+        {
+          title: common.reason(),
+          value: ({ reason }) =>
+            Object.hasOwn(text, `loss_${reason}`) ? text[/** @type {"loss_other"} */ (`loss_${reason}`)]() : reasonText(reason),
+        },
+        { title: text.lostUnits(), value: ({ units }) => units, isNumber: true },
+      ],
     }),
   ]);
   const shown = new URLSearchParams({ from: report.from, to: report.to });
@@ -93,6 +111,17 @@ export async function reportScreen({ query }) {
     hint(text.promiseExplained()),
     stores,
     days,
-    sideBySide(losses, card(text.lists(), hint(text.listsHint()), h("ul", { class: "o-entries" }, lists.map(([href, label]) => h("li", {}, link(href, label)))))),
+    sideBySide(
+      losses,
+      card(
+        text.lists(),
+        hint(text.listsHint()),
+        h(
+          "ul",
+          { class: "o-entries" },
+          lists.map(([href, label]) => h("li", {}, link(href, label))),
+        ),
+      ),
+    ),
   );
 }

@@ -30,10 +30,15 @@ export async function holdScreen({ ids: [holdId], signal }) {
     items: ({ itemId }) => [itemId],
     isDownloadable: false,
     columns: [
-      ...itemColumns((/** @type {HoldLine} */ line) => line.itemId, (line) => line.storeId),
+      ...itemColumns(
+        (/** @type {HoldLine} */ line) => line.itemId,
+        (line) => line.storeId,
+      ),
       storeColumn((/** @type {HoldLine} */ line) => line.storeId),
       quantityColumn(text.stillHeld(), (/** @type {HoldLine} */ line) => line.reserved),
-      hold.kind === "BLOCK" ? quantityColumn(text.writtenOff(), (/** @type {HoldLine} */ line) => line.writtenOff) : quantityColumn(text.sold(), (/** @type {HoldLine} */ line) => line.confirmed),
+      hold.kind === "BLOCK"
+        ? quantityColumn(text.writtenOff(), (/** @type {HoldLine} */ line) => line.writtenOff)
+        : quantityColumn(text.sold(), (/** @type {HoldLine} */ line) => line.confirmed),
       quantityColumn(text.released(), (/** @type {HoldLine} */ line) => line.released + line.expired),
     ],
   });
@@ -43,5 +48,10 @@ export async function holdScreen({ ids: [holdId], signal }) {
     [text.expires(), isOpen && hold.expiresAt && dateTime(hold.expiresAt)],
     [common.id(), holdId],
   ]);
-  return page(holdName(hold), { badges: [badge(isOpen ? text.open() : text.ended(), isOpen ? "warn" : undefined)] }, lines, card(common.details(), details));
+  return page(
+    holdName(hold),
+    { badges: [badge(isOpen ? text.open() : text.ended(), isOpen ? "warn" : undefined)] },
+    lines,
+    card(common.details(), details),
+  );
 }

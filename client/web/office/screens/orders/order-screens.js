@@ -1,10 +1,11 @@
 // @ts-check
 // The lists of orders, and one order with its goods, its money and its history.
 
-import { h } from "../../../../../node/src/dashboard/dom.js";
 import { badge, userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
-import { url, withFilters } from "../../app/router.js";
+import { url } from "../../../shared/navigation.js";
+import { withFilters } from "../../app/router.js";
 import { loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, listOf, request } from "../../data/client.js";
 import { lettersAbout } from "../../data/letter-bodies.js";
@@ -32,7 +33,11 @@ const SEARCHED_MOVEMENTS = 200;
 function statusOf({ status, fulfillment, lines, ready }) {
   const isOpen = lines.some(({ reserved }) => reserved > 0);
   if (!["PAID", "COMMITTED"].includes(status)) return /** @type {keyof typeof orderStatuses} */ (status);
-  return fulfillment === "IMMEDIATE" || !isOpen ? "PAID" : lines.every(({ storeId, reserved }) => reserved === 0 || ready?.some((one) => one.storeId === storeId)) ? "READY" : "AWAITING_FULFILLMENT";
+  return fulfillment === "IMMEDIATE" || !isOpen
+    ? "PAID"
+    : lines.every(({ storeId, reserved }) => reserved === 0 || ready?.some((one) => one.storeId === storeId))
+      ? "READY"
+      : "AWAITING_FULFILLMENT";
 }
 
 /** @param {Order} order */
@@ -46,13 +51,24 @@ const badgesOf = (order) => [
 ];
 
 /** @param {Order} order The lines that a move has emptied say nothing. */
-const linesOf = ({ lines }) => (lines.some((line) => line.reserved + line.confirmed > 0) ? lines.filter((line) => line.reserved + line.confirmed + line.released > 0) : lines);
+const linesOf = ({ lines }) =>
+  lines.some((line) => line.reserved + line.confirmed > 0)
+    ? lines.filter((line) => line.reserved + line.confirmed + line.released > 0)
+    : lines;
 
 /** @param {Order} order */
-const paid = ({ payments }) => payments.filter(({ status }) => status !== "FAILED").flatMap((payment) => money(payment) ?? []).join(" + ");
+const paid = ({ payments }) =>
+  payments
+    .filter(({ status }) => status !== "FAILED")
+    .flatMap((payment) => money(payment) ?? [])
+    .join(" + ");
 
 /** @param {Order} order */
-const due = ({ payments, refunds }) => [...payments, ...(refunds ?? [])].filter(({ status }) => status === "REFUND_DUE").map((entry) => money(entry) ?? text.noAmount()).join(" + ");
+const due = ({ payments, refunds }) =>
+  [...payments, ...(refunds ?? [])]
+    .filter(({ status }) => status === "REFUND_DUE")
+    .map((entry) => money(entry) ?? text.noAmount())
+    .join(" + ");
 
 /** @param {Order} order */
 const storesOf = (order) => [...new Set(linesOf(order).map(({ storeId }) => storeId))];
@@ -60,13 +76,24 @@ const storesOf = (order) => [...new Set(linesOf(order).map(({ storeId }) => stor
 /** @type {(options?: { showsDue?: boolean }) => Pick<import("../../parts/table.js").List<Order>, "name" | "columns" | "items">} */
 export const orderList = ({ showsDue = false } = {}) => ({
   name: "orders",
-  items: (order) => linesOf(order).slice(0, 1).map(({ itemId }) => itemId),
+  items: (order) =>
+    linesOf(order)
+      .slice(0, 1)
+      .map(({ itemId }) => itemId),
   columns: [
     { title: text.order(), value: ({ reference }) => reference, show: (order) => link(at`/orders/${order.orderId}`, orderName(order)) },
     timeColumn(text.placed(), ({ createdAt }) => createdAt),
     { title: common.status(), value: statusLabel, show: badgesOf },
     { title: common.store(), value: (order) => storesOf(order).join(", ") },
-    { title: common.items(), value: (order) => linesOf(order).slice(0, 1).map(({ itemId }) => nameOf(itemId) + (linesOf(order).length > 1 ? ` ${text.andMore({ count: linesOf(order).length - 1 })}` : ""))[0] },
+    {
+      title: common.items(),
+      value: (order) =>
+        linesOf(order)
+          .slice(0, 1)
+          .map(
+            ({ itemId }) => nameOf(itemId) + (linesOf(order).length > 1 ? ` ${text.andMore({ count: linesOf(order).length - 1 })}` : ""),
+          )[0],
+    },
     { title: text.paid(), value: paid, isNumber: true },
     showsDue && { title: orderStatuses.REFUND_DUE(), value: due, isNumber: true },
     { title: text.customer(), value: ({ owner }) => owner, isHidden: true },
@@ -81,25 +108,52 @@ export async function ordersScreen({ query }) {
   const views = ["OPEN", "READY", "REFUND_DUE", "FULFILLED", "CANCELLED", "ALL"];
   const view = views.find((name) => name === query.get("status")) ?? (reference ? "ALL" : "OPEN");
   const source = listOf("/orders", "orders", { storeId, reference, status: view === "ALL" ? null : view });
-  const [filter, list] = await Promise.all([storeFilter(storeId), listCard({ ...orderList({ showsDue: view === "REFUND_DUE" }), title: orderStatuses[view](), about: text.listIsRecent(), source, empty: text.noOrders() })]);
-  return page(common.orders(), {}, tabs(views.map((status) => [withFilters({ status }), orderStatuses[status](), status === view])), filterBar(filter, textFilter("reference", common.reference(), query)), list);
+  const [filter, list] = await Promise.all([
+    storeFilter(storeId),
+    listCard({
+      ...orderList({ showsDue: view === "REFUND_DUE" }),
+      title: orderStatuses[view](),
+      about: text.listIsRecent(),
+      source,
+      empty: text.noOrders(),
+    }),
+  ]);
+  return page(
+    common.orders(),
+    {},
+    tabs(views.map((status) => [withFilters({ status }), orderStatuses[status](), status === view])),
+    filterBar(filter, textFilter("reference", common.reference(), query)),
+    list,
+  );
 }
 
 /** @param {Order} order */
 function moneyCard(order) {
-  /** @type {(label: string, entry: { paymentId: string, status: string, amountMinor?: number | null, currency?: string | null }, status: string, refundId?: string) => HTMLElement} */
+  /**
+   * @type {(label: string, entry: { paymentId: string, status: string, amountMinor?: number | null, currency?: string | null },
+   *   status: string, refundId?: string) => HTMLElement}
+   */
   const row = (label, entry, status, refundId) =>
     h(
       "li",
       {},
       h("span", { class: "o-item" }, label, h("small", {}, userText(entry.paymentId))),
-      badge(paymentStatuses[/** @type {keyof typeof paymentStatuses} */ (status)]?.() ?? status, status === "REFUND_DUE" ? "warn" : undefined),
+      badge(
+        paymentStatuses[/** @type {keyof typeof paymentStatuses} */ (status)]?.() ?? status,
+        status === "REFUND_DUE" ? "warn" : undefined,
+      ),
       h("b", {}, money(entry) ?? text.noAmount()),
-      entry.status === "REFUND_DUE" && may.sell() && dialogAction("refund-paid", text.markRefunded(), () => openRefundPaid(order, { ...entry, refundId })),
+      entry.status === "REFUND_DUE" &&
+        may.sell() &&
+        dialogAction("refund-paid", text.markRefunded(), () => openRefundPaid(order, { ...entry, refundId })),
     );
   const rows = [
-    ...order.payments.map((payment) => row(payment.partial ? text.deposit() : text.payment(), payment, payment.chargedBack ? "CHARGED_BACK" : payment.status)),
-    ...[...(order.refunds ?? []), ...(order.withdrawnRefunds ?? [])].map((refund) => row(text.refund(), refund, refund.status, refund.refundId)),
+    ...order.payments.map((payment) =>
+      row(payment.partial ? text.deposit() : text.payment(), payment, payment.chargedBack ? "CHARGED_BACK" : payment.status),
+    ),
+    ...[...(order.refunds ?? []), ...(order.withdrawnRefunds ?? [])].map((refund) =>
+      row(text.refund(), refund, refund.status, refund.refundId),
+    ),
   ];
   return card(text.money(), rows.length > 0 ? h("ul", { class: "o-entries", "data-list": "money" }, rows) : hint(text.noPayments()));
 }
@@ -111,16 +165,23 @@ function moneyCard(order) {
  */
 async function lastMove({ holdId, createdAt, lines: [line] }) {
   const found = line && (await find(at`/inventory/${line.storeId}/items/${line.itemId}/movements`, { limit: SEARCHED_MOVEMENTS }));
-  const first = found?.movements.findLast((/** @type {import("../../../shared/api-types.d.ts").Movement} */ movement) => movement.holdId === holdId && movement.kind === "RESERVED");
+  const first = found?.movements.findLast(
+    (/** @type {import("../../../shared/api-types.d.ts").Movement} */ movement) =>
+      movement.holdId === holdId && movement.kind === "RESERVED",
+  );
   return first && createdAt && first.at > createdAt ? [first] : [];
 }
 
 /** @param {Order} order The ledger's order events are open only to a viewer of all stores. */
 async function historyCard(order) {
-  const parts = [order.fulfillments, order.refunds, order.withdrawnRefunds, order.returns, order.edits, order.cancellations].flatMap((entries) => entries?.map(({ seq }) => seq) ?? []);
+  const parts = [order.fulfillments, order.refunds, order.withdrawnRefunds, order.returns, order.edits, order.cancellations].flatMap(
+    (entries) => entries?.map(({ seq }) => seq) ?? [],
+  );
   const seqs = seesChain() ? [...new Set(parts)].sort((one, other) => one - other).slice(-MOST_EVENTS) : [];
   /** @type {import("../../../shared/api-types.d.ts").OrderEvent[]} */
-  const records = (await Promise.all(seqs.map((seq) => find("/movements", { before: seq + 1, limit: 1 }).catch(() => null)))).flatMap((found) => found?.movements ?? []);
+  const records = (await Promise.all(seqs.map((seq) => find("/movements", { before: seq + 1, limit: 1 }).catch(() => null)))).flatMap(
+    (found) => found?.movements ?? [],
+  );
   const move = await lastMove(order);
   await loadAuthors([...records, ...move]);
   const entries = [
@@ -128,11 +189,33 @@ async function historyCard(order) {
     { at: order.committedAt, label: orderEvents.ORDER_COMMITTED() },
     { at: order.paidAt, label: orderEvents.ORDER_PAID() },
     ...(order.ready ?? []).map(({ storeId, readyAt }) => ({ at: readyAt, label: text.readyIn({ store: storeId }) })),
-    ...move.map((movement) => ({ at: movement.at, label: text.movedTo({ stores: storesOf(order).join(", ") }), by: authorLinks(movement) })),
-    ...records.map((record) => ({ at: record.at, label: [labelOf(record), money(record), record.reason].filter(Boolean).join(" · "), by: authorLinks(record) })),
+    ...move.map((movement) => ({
+      at: movement.at,
+      label: text.movedTo({ stores: storesOf(order).join(", ") }),
+      by: authorLinks(movement),
+    })),
+    ...records.map((record) => ({
+      at: record.at,
+      label: [labelOf(record), money(record), record.reason].filter(Boolean).join(" · "),
+      by: authorLinks(record),
+    })),
   ].flatMap((entry) => (entry.at ? [{ by: null, ...entry, at: entry.at }] : []));
   entries.sort((one, other) => one.at.localeCompare(other.at));
-  return card(text.history(), h("ol", { class: "o-entries" }, entries.map((entry) => h("li", {}, h("span", { class: "o-item" }, userText(entry.label), entry.by && h("small", {}, entry.by)), h("time", { datetime: entry.at }, dateTime(entry.at))))));
+  return card(
+    text.history(),
+    h(
+      "ol",
+      { class: "o-entries" },
+      entries.map((entry) =>
+        h(
+          "li",
+          {},
+          h("span", { class: "o-item" }, userText(entry.label), entry.by && h("small", {}, entry.by)),
+          h("time", { datetime: entry.at }, dateTime(entry.at)),
+        ),
+      ),
+    ),
+  );
 }
 
 /** @type {import("../../app/router.js").Screen} */
@@ -149,12 +232,18 @@ export async function orderScreen({ ids: [orderId] }) {
       source: linesOf(order),
       isDownloadable: false,
       columns: [
-        ...itemColumns((/** @type {HoldLine} */ line) => line.itemId, (line) => line.storeId),
+        ...itemColumns(
+          (/** @type {HoldLine} */ line) => line.itemId,
+          (line) => line.storeId,
+        ),
         storeColumn((/** @type {HoldLine} */ line) => line.storeId),
         quantityColumn(text.open(), (/** @type {HoldLine} */ line) => line.reserved),
         some("picked") && quantityColumn(text.picked(), (/** @type {HoldLine} */ line) => line.picked ?? 0),
         some("backordered") && quantityColumn(text.missing(), (/** @type {HoldLine} */ line) => line.backordered ?? 0),
-        quantityColumn(order.fulfillment === "IMMEDIATE" ? text.sold() : text.handedOver(), (/** @type {HoldLine} */ line) => line.confirmed),
+        quantityColumn(
+          order.fulfillment === "IMMEDIATE" ? text.sold() : text.handedOver(),
+          (/** @type {HoldLine} */ line) => line.confirmed,
+        ),
         quantityColumn(text.cancelled(), (/** @type {HoldLine} */ line) => line.released + line.expired),
         some("returned") && quantityColumn(text.returned(), (/** @type {HoldLine} */ line) => line.returned ?? 0),
       ],
@@ -169,17 +258,37 @@ export async function orderScreen({ ids: [orderId] }) {
         isChangeable(order) && dialogAction("cancel", text.cancelAction(), () => openCancel(order)),
       ]
     : [];
-  const short = order.lines.filter(({ backordered }) => backordered).map(({ storeId, itemId }) => h("p", {}, text.lacksGoods({ store: storeId, item: nameOf(itemId) })));
+  const short = order.lines
+    .filter(({ backordered }) => backordered)
+    .map(({ storeId, itemId }) => h("p", {}, text.lacksGoods({ store: storeId, item: nameOf(itemId) })));
   const notices = letters.map(({ storeId, reason }) =>
-    banner("warn", h("p", {}, h("b", {}, text.storeReports({ store: storeId }))), h("span", { lang: "en" }, userText(reason.replace(/^[a-z_]+: /, ""))), link(url("/attention/letters", { store: storeId }), common.attention())),
+    banner(
+      "warn",
+      h("p", {}, h("b", {}, text.storeReports({ store: storeId }))),
+      h("span", { lang: "en" }, userText(reason.replace(/^[a-z_]+: /, ""))),
+      link(url("/attention/letters", { store: storeId }), common.attention()),
+    ),
   );
   const details = facts([
     [text.customer(), order.owner && userText(order.owner)],
-    [common.stores(), storesOf(order).flatMap((store) => [storeLink(store), ", "]).slice(0, -1)],
+    [
+      common.stores(),
+      storesOf(order)
+        .flatMap((store) => [storeLink(store), ", "])
+        .slice(0, -1),
+    ],
     [text.expires(), order.status === "PLACED" && order.expiresAt && dateTime(order.expiresAt)],
     ...Object.entries(order.metadata ?? {}).map(([label, value]) => /** @type {[string, Node]} */ ([label, userText(value)])),
     [common.id(), orderId],
   ]);
   const title = common.orderNamed({ name: orderName(order) });
-  return page(title, { back: ["/orders", common.orders()], badges: badgesOf(order), actions }, short.length > 0 && banner("bad", short), ...notices, lines, sideBySide(moneyCard(order), history), card(common.details(), details));
+  return page(
+    title,
+    { back: ["/orders", common.orders()], badges: badgesOf(order), actions },
+    short.length > 0 && banner("bad", short),
+    ...notices,
+    lines,
+    sideBySide(moneyCard(order), history),
+    card(common.details(), details),
+  );
 }
