@@ -21,17 +21,12 @@ pub async fn axe_findings(browser: &Browser) -> Vec<Value> {
 /// # Panics
 /// If axe-core is installed but fails to run.
 pub async fn all_axe_findings(browser: &Browser) -> Vec<Value> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let output = Command::new(root.join("scripts/lib/tool")).arg("axe").output().expect("the script runs");
-    if output.status.code() == Some(MISSING) {
-        skip(Requirement::Axe, &String::from_utf8_lossy(&output.stderr));
-        return Vec::new();
-    }
-    let path = String::from_utf8(output.stdout).expect("a path");
     if browser.run("return 'axe' in window;").await == false {
-        browser.run(&std::fs::read_to_string(path.trim()).expect("axe-core is installed")).await;
+        let Some(source) = source() else { return Vec::new() };
+        browser.run(&source).await;
     }
-    let script = "const done = arguments[arguments.length - 1]; axe.run().then((found) => done(found.violations \
+    // Every rule runs. Without `resultTypes`, axe-core would also compute a selector for each element that passes one.
+    let script = "axe.run({resultTypes: ['violations']}).then((found) => arguments[0](found.violations \
                   .map(({id, impact, help, nodes}) => ({id, impact, help, nodes: nodes.map((node) => node.html)}))));";
     let found = browser.run_async(script).await;
     let found = found.as_array().cloned().expect("findings");
@@ -39,4 +34,15 @@ pub async fn all_axe_findings(browser: &Browser) -> Vec<Value> {
         eprintln!("axe: {} ({}): {}", finding["id"], finding["impact"], finding["help"]);
     }
     found
+}
+
+fn source() -> Option<String> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let output = Command::new(root.join("scripts/lib/tool")).arg("axe").output().expect("the script runs");
+    if output.status.code() == Some(MISSING) {
+        skip(Requirement::Axe, &String::from_utf8_lossy(&output.stderr));
+        return None;
+    }
+    let path = String::from_utf8(output.stdout).expect("a path");
+    Some(std::fs::read_to_string(path.trim()).expect("axe-core is installed"))
 }

@@ -7,7 +7,7 @@ use holdfast_kit::compat::{delivered_state, phone};
 use holdfast_kit::scenario::upgrade::{check_model_version, fixture_dir, start};
 use serde_json::json;
 
-const HOLD_REQUESTS: &str = "const send = fetch;
+pub const HOLD_REQUESTS: &str = "const send = fetch;
     const connected = new Promise((resolve) => (window.connect = resolve));
     window.fetch = (...request) => connected.then(() => send(...request));";
 const COPY_SUMMARY: &str = "import('/dashboard/store-copy.js').then(({copy: {rows, lists}}) =>

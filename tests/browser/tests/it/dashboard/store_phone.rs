@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::time::Duration;
 
-use holdfast_browser_tests::{axe_findings, ean13};
+use holdfast_browser_tests::{all_axe_findings, ean13};
 use holdfast_kit::{Browser, Http, Link};
 use serde_json::{Value, json};
 
@@ -277,13 +277,6 @@ impl Phone {
         let browser = &self.browser;
         browser.until("all animations have finished", "document.getAnimations().length === 0").await;
         browser.screenshot_of_viewport(&format!("phone-{name}")).await;
-        // This loads axe-core into the page, or reports a skip.
-        if browser.run("return 'axe' in window;").await != true {
-            assert_eq!(axe_findings(browser).await, Vec::<Value>::new(), "{name}");
-        }
-        let script = "const done = arguments[0];
-            if (!window.axe) return done([]);
-            axe.run({resultTypes: ['violations']}).then(({violations}) => done(violations.map(({id, nodes}) => [id, nodes.map(({html}) => html)])));";
-        assert_eq!(browser.run_async(script).await, json!([]), "{name}");
+        assert_eq!(all_axe_findings(browser).await, Vec::<Value>::new(), "{name}");
     }
 }

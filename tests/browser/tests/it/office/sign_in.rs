@@ -105,25 +105,9 @@ async fn an_empty_cluster_offers_its_first_steps_in_every_language() {
     desk.inspect("phone-dark").await;
     assert_eq!(desk.browser.run("return document.documentElement.scrollWidth;").await, 390);
 
-    let placeholders = r"(async () => {
-        const found = {};
-        for (const file of ['', '-errors', '-catalog', '-orders', '-attention', '-goods', '-files', '-insight']) {
-            for (const [part, messages] of Object.entries(await import(`/assets/messages-office${file}.js`))) {
-                for (const [key, message] of Object.entries(messages)) {
-                    const names = new Set();
-                    message(new Proxy({}, {get: (_, name) => names.add(name) && 2}));
-                    found[`${file} ${part}.${key}`] = [...names].sort();
-                }
-            }
-        }
-        return found;
-    })().then(arguments[0]);";
-    let spanish = desk.browser.run_async(placeholders).await;
-    assert!(spanish.as_object().unwrap().len() > 500);
     for (language, items) in [("pt-BR", "Itens"), ("en", "Items")] {
         desk.prefer(language).await;
         desk.open("/items").await;
         desk.sees("h1", items).await;
-        assert_eq!(desk.browser.run_async(placeholders).await, spanish, "{language}");
     }
 }

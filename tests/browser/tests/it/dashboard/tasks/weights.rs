@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use holdfast_kit::Cluster;
+use holdfast_kit::compat::json::assert_contains;
 use serde_json::{Value, json};
 
 use crate::dashboard::store_phone::{Phone, STORE, apply, stock};
@@ -10,11 +11,11 @@ use crate::dashboard::store_phone::{Phone, STORE, apply, stock};
 const CHEESE_350_G: &str = "2100123003501";
 
 #[tokio::test]
-async fn labels_match_the_shared_vectors_and_weights_are_in_the_items_unit() {
+async fn labels_reach_the_phone_and_weights_are_in_the_items_unit() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
     let admin = cluster.leader_http().await;
-    let vectors: Value = serde_json::from_str(include_str!("../../../../data/barcodes.json")).unwrap();
+    let vectors: Value = serde_json::from_str(include_str!("../../../../../data/barcodes.json")).unwrap();
     let commands = vectors["items"].as_array().unwrap().iter().flat_map(|item| {
         [
             json!({"op": "putCatalogItem", "itemId": item["itemId"], "codes": item["codes"], "unit": item["unit"]}),
@@ -28,12 +29,15 @@ async fn labels_match_the_shared_vectors_and_weights_are_in_the_items_unit() {
     admin.send("PUT".parse().unwrap(), "/scale-labels", &[], Some(rules)).await.expect(200);
     phone.has_stored("21IIIIIWWWWW").await;
 
-    let script = format!(
-        "import('/dashboard/store-catalog.js').then(({{matchInCopy}}) => arguments[0]({}.filter(({{code, itemId, qty}}) =>
-            (matchInCopy(code)?.itemId ?? null) !== itemId || (matchInCopy(code)?.qty || null) !== qty)));",
-        vectors["scans"]
-    );
-    assert_eq!(phone.browser.run_async(&script).await, json!([]));
+    // `client/web/tests/barcodes.test.js` matches the vectors' scans against such a copy.
+    let script = "import('/dashboard/store-copy.js').then(({copy: {catalog}}) =>
+        arguments[0]({rules: catalog.scaleLabels, items: Object.fromEntries(catalog.items)}));";
+    let copy = phone.browser.run_async(script).await;
+    assert_contains("the rules", &vectors["scaleLabels"], &copy["rules"]);
+    for item in vectors["items"].as_array().unwrap() {
+        let copied = &copy["items"][item["itemId"].as_str().unwrap()];
+        assert_eq!([&copied["codes"], &copied["unit"]], [&item["codes"], &item["unit"]]);
+    }
 
     phone.scan(CHEESE_350_G).await;
     phone.shows(".s-headline", "5.000 kg").await;

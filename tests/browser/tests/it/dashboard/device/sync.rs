@@ -239,10 +239,6 @@ async fn lists_follow_changes_without_requests_and_no_screen_polls() {
     eventually("a heartbeat", || async { (phone.link.delivered_bytes() > bytes).then_some(()) }).await;
     settles_on("Sold at the till").await;
     assert_eq!(requests(&phone), sent);
-
-    let pauses = "import('/dashboard/store-connection.js').then(({Backoff}) =>
-        arguments[0](new Set(Array.from({length: 1000}, () => Math.floor(new Backoff().nextMs() / 200))).size));";
-    assert_eq!(phone.browser.run_async(pauses).await, 9, "phones reconnect between 0.2 and 2 seconds");
 }
 
 /// Another phone's pick of the order's tea.

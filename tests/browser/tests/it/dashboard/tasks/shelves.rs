@@ -5,7 +5,7 @@ use std::time::Duration;
 use holdfast_kit::{Cluster, Http};
 use serde_json::{Value, json};
 
-use crate::dashboard::store_corrections::{go_offline, reconnect};
+use super::corrections::{go_offline, reconnect};
 use crate::dashboard::store_phone::{Item, Phone, STORE, apply, order, stock};
 
 const COLA: Item = Item(0);

@@ -5,7 +5,7 @@ use holdfast_kit::scenario::requests::create;
 use holdfast_kit::{ADMIN_KEY, Browser, Cluster, Http};
 use serde_json::{Value, json};
 
-use super::operator_lists::{activate, shows};
+use super::lists::{activate, shows};
 
 const ENTER: &str = "\u{e007}";
 const TAB: &str = "\u{e004}";

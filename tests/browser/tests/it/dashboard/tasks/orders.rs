@@ -4,7 +4,7 @@ use holdfast_browser_tests::ean13;
 use holdfast_kit::Http;
 use serde_json::{Value, json};
 
-use crate::dashboard::store_corrections::{go_offline, reconnect, start};
+use super::corrections::{go_offline, reconnect, start};
 use crate::dashboard::store_phone::{Item, Phone, STORE, apply, order};
 
 const COLA: Item = Item(0);
@@ -90,7 +90,7 @@ async fn one_label_or_one_number_picks_a_weighed_line() {
         [entry, json!({"op": "createSku", "storeId": STORE, "itemId": cheese.id(), "available": 5000})],
     )
     .await;
-    let vectors: Value = serde_json::from_str(include_str!("../../../../data/barcodes.json")).unwrap();
+    let vectors: Value = serde_json::from_str(include_str!("../../../../../data/barcodes.json")).unwrap();
     let rules = json!({"rules": vectors["scaleLabels"]});
     admin.send("PUT".parse().unwrap(), "/scale-labels", &[], Some(rules)).await.expect(200);
     let mut orders = Vec::new();

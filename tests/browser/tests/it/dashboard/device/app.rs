@@ -225,32 +225,13 @@ async fn the_camera_reads_a_barcode_offline_and_counts_a_product_in_view_once() 
         phone.shows("#store-tally h3", &counted.name()).await;
         assert_eq!(browser.text(".s-tally-top b").await, "1");
     }
-
-    codes_are_compared_as_in_the_cluster(&phone).await;
 }
 
-async fn codes_are_compared_as_in_the_cluster(phone: &Phone) {
-    let codes = [
-        "036000291452",
-        "96385074",
-        "]E00036000291452",
-        "(10)A1(01)00036000291452(17)270101",
-        "01000360002914521727010110A1",
-        "]d2172701010100036000291452",
-        "]C110A1\u{1d}0100036000291452",
-        "310300125000123456789012345675200101000360002914529",
-        "HTTPS://EXAMPLE.COM/SHOP/01/036000291452?17=270101",
-        "https://example.com/?01/036000291452",
-        "https://01/036000291452",
-        "0100036000291453",
-        "(01)1",
-        "]é",
-        "4011",
-    ];
-    let script = format!(
-        "import('/dashboard/store-barcode.js').then(({{codeKey}}) => arguments[0]({}.map(codeKey)));",
-        json!(codes)
-    );
-    let keys = codes.map(|code| Code::new(code).expect("a valid code").key().into_owned());
-    assert_eq!(phone.browser.run_async(&script).await, json!(keys));
+/// `client/web/tests/barcodes.test.js` holds the page to the same file.
+#[test]
+fn the_cluster_gives_codes_the_same_keys_as_the_page() {
+    let vectors = include_str!("../../../../../../client/web/tests/code-keys.json");
+    for (code, key) in serde_json::from_str::<Vec<(String, String)>>(vectors).unwrap() {
+        assert_eq!(Code::new(code.as_str()).expect("a valid code").key(), key, "{code}");
+    }
 }

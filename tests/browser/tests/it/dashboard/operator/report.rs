@@ -5,7 +5,7 @@ use holdfast_kit::scenario::requests::create;
 use holdfast_kit::{Browser, Cluster};
 use serde_json::{Value, json};
 
-use super::operator_lists::{activate, shows};
+use super::lists::{activate, shows};
 
 #[tokio::test]
 async fn the_report_charts_all_stores_or_one_and_shows_reasons_as_text() {

@@ -1,0 +1,6 @@
+//! The store view as an app on a phone: its copy, its outbox and its tabs.
+
+mod app;
+mod facts;
+mod sync;
+mod tabs;
