@@ -9,6 +9,7 @@ use axum::http::request::Parts;
 use holdfast_api::access::Judged;
 use holdfast_api::time::rfc3339;
 use holdfast_api::{Identity, Problem};
+use holdfast_jwt::jwks::Fingerprint;
 use holdfast_model::{Actor, ApiKeyView, KeySecret, Role, RoleName, Roles, SecretHash, StoreId, UtcMillis};
 use serde::{Deserialize, Serialize};
 
@@ -16,9 +17,6 @@ use super::unauthenticated;
 
 /// The actor name of requests that use the key in `--admin-key-file`.
 pub const ADMINISTRATOR: &str = "administrator";
-
-/// The SHA-256 of the key that signed a JWT.
-pub type Fingerprint = [u8; 32];
 
 /// What a caller authenticated with. A feed ticket records it, and is valid only as long as it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

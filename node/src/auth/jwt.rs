@@ -4,7 +4,6 @@
 //! which a token is signed using a public key as the HMAC secret.
 
 mod claims;
-mod jwks;
 mod key_store;
 mod provider;
 mod verified;
@@ -12,18 +11,19 @@ mod verified;
 use std::sync::Arc;
 
 use holdfast_api::Problem;
+use holdfast_jwt::jwks::{ALGORITHMS, Fingerprint, Key};
+use holdfast_jwt::signature::RING;
 use holdfast_model::SecretHash;
 use jsonwebtoken::errors::{Error, ErrorKind};
 use jsonwebtoken::{Algorithm, Validation, decode, decode_header};
 use serde_json::Value;
 
 pub use self::claims::{ClaimSettings, ESCAPED_PREFIX};
-use self::jwks::{ALGORITHMS, Key, RING};
 pub use self::key_store::KeySource;
 use self::key_store::KeyStore;
 pub use self::provider::jwks_url;
 use self::verified::{Verified, VerifiedTokens};
-use super::caller::{Caller, Credential, Fingerprint, now_ms};
+use super::caller::{Caller, Credential, now_ms};
 use super::{hash, unauthenticated};
 
 /// The prefix of every JWT: the Base64 encoding of `{"`, with which its JSON header starts.

@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use axum::http::Uri;
 use holdfast_api::{ErrorCode, Problem};
+use holdfast_jwt::jwks::{self, Key, Origin};
 use holdfast_tls::watch_for_changes;
 use parking_lot::RwLock;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep};
 
-use super::jwks::{self, Key, Origin};
 use super::provider::Provider;
 
 /// The minimum time between two downloads for unknown keys, so that made-up tokens cannot flood the provider.

@@ -4,6 +4,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use futures_util::FutureExt;
 use holdfast_api::ErrorCode;
+use holdfast_jwt::jwks;
 use holdfast_model::{Role, StoreId};
 use jsonwebtoken::get_current_timestamp;
 use ring::hmac;

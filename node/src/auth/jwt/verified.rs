@@ -7,10 +7,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use holdfast_jwt::jwks::Key;
 use holdfast_model::SecretHash;
 use parking_lot::Mutex;
 
-use super::jwks::Key;
 use crate::auth::Caller;
 
 /// The maximum number of cached tokens: ten for each of 5,000 stores, in about 20 MiB with usual claims. At the limit all are dropped,
