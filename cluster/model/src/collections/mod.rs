@@ -2,6 +2,7 @@
 //!
 //! They keep memory per record small and avoid long pauses, because `apply` blocks every request while it runs.
 
+pub mod btree;
 pub mod index;
 pub mod interner;
 pub mod packed;

@@ -1,10 +1,9 @@
 //! Estimates the work that a command causes beyond what it names: following an event, settling pending matches, and withdrawing
 //! refunds. Their own limits bound it, so it refuses no single command.
 
-use std::collections::BTreeSet;
-
 use super::Admission;
 use super::work::{DELIVERY, HISTORY, SCANNED};
+use crate::collections::btree::set_of;
 use crate::inventory::tables::recent::Topic;
 use crate::{
     Action, ArchiveId, Command, FactKind, ItemRef, OrderAction, Quantity, ReceiptKind, RowKey,
@@ -72,7 +71,7 @@ impl Admission<'_> {
             _ => None,
         });
         let mut work = 0;
-        for topic in BTreeSet::from_iter(orders) {
+        for topic in set_of(orders) {
             let (events, lines) = self.waiting_under(topic);
             work += if may_rebook { lines * REBOOKED + events * change } else { lines * HISTORY };
             if is_followed {

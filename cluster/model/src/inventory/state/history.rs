@@ -10,6 +10,7 @@ use std::ops::Deref;
 use super::archived::{Body, StoredHold};
 use super::orders::rerouting::RerouteSearches;
 use super::{Inventory, OrderQuery};
+use crate::collections::btree::map_of;
 use crate::inventory::tables::holds::{self, Hold};
 use crate::inventory::tables::orders::Order;
 
@@ -58,8 +59,7 @@ impl Inventory {
         let recent = recent.map(|(cursor, ix)| (cursor, self.orders.get(ix).id));
         let tail = self.archive.after(Seq(0)).filter_map(ArchivedRecord::reference);
         let tail = tail.filter(|(key, _)| key.hash == from.hash && key.cursor > after);
-        let all: BTreeMap<u64, OrderId> =
-            recent.chain(tail.map(|(key, order)| (key.cursor, order))).collect();
+        let all: BTreeMap<u64, OrderId> = map_of(recent.chain(tail.map(|(key, order)| (key.cursor, order))));
         all.into_iter().take(limit).collect()
     }
 }

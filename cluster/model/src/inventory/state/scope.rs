@@ -10,6 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::History;
+use crate::collections::btree::set_of;
 use crate::{
     Command, FulfillmentMode, GroupId, HoldId, HoldView, Line, OrderAction, OrderId, OrderView, Refusal,
     Source, StoreId, Target, TransferId,
@@ -165,7 +166,7 @@ impl<'a> ScopeCheck<'a> {
     }
 
     fn group(&self, group: &GroupId) -> Verdict {
-        let own = BTreeSet::from_iter(self.stores);
+        let own = set_of(self.stores);
         lacking(self.history.group(group).unwrap_or_default().iter().find(|store| !own.contains(store)))
     }
 

@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::collections::btree::map_of;
 use crate::inventory::commands::op::requests::{Basket, Terms};
 use crate::inventory::state::{Inventory, components_of};
 use crate::inventory::tables::catalog::Components;
@@ -174,7 +175,7 @@ impl Inventory {
             return Vec::new();
         }
         let kits = items.filter_map(|(item, _)| Some((item.clone(), self.catalog.components(item)?.clone())));
-        BTreeMap::from_iter(kits).into_iter().collect()
+        map_of(kits).into_iter().collect()
     }
 
     /// Remembers the kits among a cart's new lines until its checkout.
@@ -202,7 +203,7 @@ impl Inventory {
         let new = self.ordered_kits(items);
         if !new.is_empty() {
             self.change_order(ix, |order| {
-                let kits = BTreeMap::from_iter(order.tagged.kits.drain(..).chain(new));
+                let kits = map_of(order.tagged.kits.drain(..).chain(new));
                 order.tagged.kits.extend(kits);
             });
         }

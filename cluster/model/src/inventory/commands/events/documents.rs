@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{MergedLine, part_of};
@@ -95,7 +96,7 @@ impl Inventory {
         if order.awaits_fulfillment() {
             return Some(hold.reserved_lines().collect());
         }
-        let mut units = BTreeMap::from_iter(hold.lines.iter().map(|line| (line.row, line.confirmed)));
+        let mut units = map_of(hold.lines.iter().map(|line| (line.row, line.confirmed)));
         for PrepaidLine { row, qty, .. } in self
             .recent
             .events_of(Topic::Document(ArchiveId::Order(order.id)).id())

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::reopening::Reopening;
 use super::reversal::{OnReturned, Planned};
+use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
@@ -51,7 +52,7 @@ impl Inventory {
         if !self.recent.has_pending() {
             return;
         }
-        let documents = BTreeSet::from_iter(step.records[first..].iter().filter_map(|record| match record {
+        let documents = set_of(step.records[first..].iter().filter_map(|record| match record {
             Record::Order(event) => Some(ArchiveId::Order(event.order)),
             Record::Movement(Movement { cause: Cause::Transfer { transfer }, .. }) => {
                 Some(ArchiveId::Transfer(*transfer))
@@ -83,9 +84,9 @@ impl Inventory {
         };
         let order = if let ArchiveId::Order(id) = document { self.orders.find(id) } else { None };
         let (lines, mut work) = (order.map_or(0, |ix| self.holds.get(self.hold_of(ix)).lines.len()), 0);
-        for (.., id) in BTreeSet::from_iter(
-            topics.into_iter().flat_map(|topic| self.recent.events_of(topic)).filter_map(turn),
-        ) {
+        for (.., id) in
+            set_of(topics.into_iter().flat_map(|topic| self.recent.events_of(topic)).filter_map(turn))
+        {
             let first = step.records.len();
             self.settle_event(step, id);
             step.link_movements(first);
@@ -184,9 +185,9 @@ impl Inventory {
 
     /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
     pub(crate) fn drop_reversed(&mut self, step: &mut Step, reversed: &[Original]) {
-        let seqs = BTreeSet::from_iter(reversed.iter().map(|it| it.seq));
+        let seqs = set_of(reversed.iter().map(|it| it.seq));
         // The shop's return is followed store by store.
-        for id in BTreeSet::from_iter(seqs.iter().filter_map(|&seq| Some(self.recent.event_with(seq)?.0))) {
+        for id in set_of(seqs.iter().filter_map(|&seq| Some(self.recent.event_with(seq)?.0))) {
             self.drop_movements(step, id, &seqs);
         }
     }
@@ -211,7 +212,7 @@ impl Inventory {
     /// Whether more has come back than the order's fulfillments say has left.
     pub(crate) fn has_early_returns(&self, order: OrderId) -> bool {
         let Some(ix) = self.orders.find(order) else { return false };
-        let mut left = BTreeMap::from_iter(
+        let mut left = map_of(
             self.holds.get(self.hold_of(ix)).lines.iter().map(|line| (Some(line.row), line.confirmed)),
         );
         self.orders.get(ix).returns().iter().flat_map(|known| &known.lines).any(|line| {

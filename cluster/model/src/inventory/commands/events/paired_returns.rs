@@ -1,8 +1,9 @@
 //! Staff, a till and the shop may each report the same return. Units that another [`Reporter`] has booked are *paired*, and not booked
 //! again. Two reports of one reporter, or of two stores, are always different goods.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::Decision;
 use crate::inventory::commands::op::Timing;
@@ -15,7 +16,7 @@ use crate::{Line, OrderId, Reference, ReturnRequest, StoreId};
 impl Inventory {
     /// The oldest order with `reference` that has any of a report's goods, from whichever store.
     pub(crate) fn order_of_return(&self, report: &Report, reference: Option<&Reference>) -> Option<OrderId> {
-        let returned = BTreeSet::from_iter(report.goods.iter().map(|(item, _)| self.final_id(item)));
+        let returned = set_of(report.goods.iter().map(|(item, _)| self.final_id(item)));
         self.oldest_order(&report.store, reference, |ix| {
             self.ordered_units(ix)
                 .into_keys()
@@ -75,7 +76,7 @@ impl Inventory {
     pub(crate) fn prefer_first_return(&mut self, step: &mut Step, id: u128) {
         let Some(Followed { report: Some(report), paired, .. }) = self.recent.event(id) else { return };
         let Happening::Return(Some(order)) = report.what else { return };
-        let rows = BTreeSet::from_iter(paired.iter().map(|&(row, _)| self.row_key(row)));
+        let rows = set_of(paired.iter().map(|&(row, _)| self.row_key(row)));
         // A block cannot follow its units to another store.
         let has_block = self
             .orders

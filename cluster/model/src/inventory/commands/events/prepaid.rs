@@ -3,10 +3,9 @@
 //! It moves nothing, unless a count could miss the goods and also have their sale subtracted. That is so if they left before the
 //! payment was reported, or before a count whose sender had not seen the payment. The sale then moves to the time of the hand-over.
 
-use std::collections::BTreeMap;
-
 use super::reopening::Reopening;
 use super::reversal::Planned;
+use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
@@ -30,7 +29,7 @@ impl Inventory {
         let hold = self.holds.get(self.hold_of(order));
         // The payment has sold the lines in turn, and nothing has changed the hold since.
         let sold = Vec::from_iter(hold.lines.iter().filter(|line| line.confirmed > 0).map(|line| line.row));
-        let sales = BTreeMap::from_iter(sold.into_iter().rev().zip((0..=hold.last_seq).rev().map(Seq)));
+        let sales = map_of(sold.into_iter().rev().zip((0..=hold.last_seq).rev().map(Seq)));
         let order = self.orders.get(order);
         let stated = self.recent.time(&Topic::Payment(order.id));
         let paid_at = stated.or(order.extension.as_ref().and_then(|it| it.paid_at));

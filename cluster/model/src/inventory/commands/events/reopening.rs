@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::reversal::Planned;
+use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::transfers::arrival::arrival_block;
@@ -254,7 +255,7 @@ impl Inventory {
             return None;
         };
         let rows = Vec::from_iter(booked.iter().map(|(one, _)| self.row_key(one.row.slot())));
-        let positions: BTreeMap<_, usize> = rows.iter().map(|row| (&row.store, &row.item)).zip(0..).collect();
+        let positions: BTreeMap<_, usize> = map_of(rows.iter().map(|row| (&row.store, &row.item)).zip(0..));
         let returned = self
             .orders
             .get(ix)
@@ -263,7 +264,7 @@ impl Inventory {
             .flat_map(|known| &known.lines)
             .filter(|_| self.rules().dated_catalog && !last.reopening.reserves());
         let kits =
-            BTreeMap::from_iter(returned.filter_map(|line| {
+            map_of(returned.filter_map(|line| {
                 Some((line.item.clone(), self.catalog.components(&line.item)?[0].0.clone()))
             }));
         let extract = |lines: &mut Vec<Line>, to: Option<&StoreId>| {

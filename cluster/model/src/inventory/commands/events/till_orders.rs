@@ -3,8 +3,9 @@
 //! Staff may also report the hand-over itself, before or after they ring it up. The two reports then describe the same goods, so
 //! the later one is *paired* with the earlier one and books nothing.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::state::Inventory;
@@ -121,7 +122,7 @@ impl Inventory {
         let turn = |(id, _, it): (u128, &Followed, &Report)| {
             (matches!(it.what, Happening::Return(_)), it.occurred_at, id)
         };
-        for (.., id) in BTreeSet::from_iter(paired.map(turn)) {
+        for (.., id) in set_of(paired.map(turn)) {
             self.rebook_events(step, &[id]);
         }
     }
@@ -134,8 +135,7 @@ impl Inventory {
         else {
             return;
         };
-        let stores =
-            BTreeSet::from_iter(self.ordered_units(ix).into_keys().map(|row| self.row_key(row).store));
+        let stores = set_of(self.ordered_units(ix).into_keys().map(|row| self.row_key(row).store));
         let mut keep = |store: Option<&StoreId>| {
             let topic = Topic::OrderReference(store, &reference);
             let mut orders = self.recent.archived_orders(&topic).to_vec();
@@ -156,7 +156,7 @@ impl Inventory {
     /// By row, the units that an order has reserved or sold.
     pub(super) fn ordered_units(&self, ix: u32) -> BTreeMap<u32, u64> {
         let hold = self.holds.get(self.hold_of(ix));
-        let mut units = BTreeMap::from_iter(hold.reserved_lines());
+        let mut units = map_of(hold.reserved_lines());
         hold.lines
             .iter()
             .filter(|line| line.confirmed > 0)

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::reserve::Claim;
+use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::lines::{LineVec, MergedLine, merge};
@@ -55,7 +56,7 @@ impl Inventory {
         let (cause, reason) = (self.cause_of_hold(ix), Reason::new(LINES_REPLACED).ok());
         let releasing = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by };
         let wanted = || claims.iter().map(Claim::line).map(|line| (line.row, line.reserved));
-        let mut to_reserve: BTreeMap<u32, u64> = wanted().collect();
+        let mut to_reserve: BTreeMap<u32, u64> = map_of(wanted());
         let open: Vec<(u32, u64)> = self.holds.get(ix).reserved_lines().collect();
         for (row, had) in open {
             let kept = to_reserve.get(&row).copied().filter(|&qty| qty <= had).unwrap_or(0);
@@ -79,7 +80,7 @@ impl Inventory {
 
     /// Whether hold `ix` reserves these quantities and nothing else.
     pub(crate) fn reserves_exactly(&self, ix: u32, lines: &[MergedLine<'_>]) -> bool {
-        let open: BTreeMap<u32, u64> = self.holds.get(ix).reserved_lines().collect();
+        let open: BTreeMap<u32, u64> = map_of(self.holds.get(ix).reserved_lines());
         let reserved = |merged: &MergedLine<'_>| {
             open.get(&self.find_row(&merged.line.store, &merged.line.item)?).copied()
         };
@@ -93,7 +94,7 @@ impl Inventory {
     pub(crate) fn with_history(&self, old: u32, claims: &[Claim]) -> Result<Vec<HoldLine>, Refusal> {
         let mut lines: Vec<HoldLine> = claims.iter().map(Claim::line).collect();
         let positions: BTreeMap<u32, usize> =
-            lines.iter().enumerate().map(|(position, line)| (line.row, position)).collect();
+            map_of(lines.iter().enumerate().map(|(position, line)| (line.row, position)));
         for past in self.holds.get(old).lines.iter() {
             let ended = past.confirmed + past.released;
             match positions.get(&past.row).map(|&position| &mut lines[position]) {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::Timing;
@@ -149,7 +150,7 @@ impl Inventory {
         let Some(lines) = lines else {
             return Ok(whole.filter(|&(_, _, qty)| qty > 0).map(part).collect());
         };
-        let whole: BTreeMap<u32, (usize, u64)> = whole.map(|(row, line, qty)| (row, (line, qty))).collect();
+        let whole: BTreeMap<u32, (usize, u64)> = map_of(whole.map(|(row, line, qty)| (row, (line, qty))));
         let (mut parts, mut short) = (Vec::with_capacity(lines.len()), Vec::new());
         for merged in lines {
             let row = self.row_slot(&merged.line.store, &merged.line.item);

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::ending::LinePart;
+use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::op::requests::Terms;
@@ -118,7 +119,7 @@ impl Inventory {
             return Ok(());
         }
         let supplied: BTreeMap<u32, i64> =
-            cart.lines.iter().filter(waits).map(|line| (line.row, self.supplied(cart.id, &line))).collect();
+            map_of(cart.lines.iter().filter(waits).map(|line| (line.row, self.supplied(cart.id, &line))));
         let short_line = |part: &LinePart| {
             let available = *supplied.get(&part.row).filter(|&&units| units < signed(part.qty))?;
             Some(ShortLine { row: self.row_key(part.row), requested: part.qty, available: available.max(0) })

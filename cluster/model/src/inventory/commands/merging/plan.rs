@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
@@ -67,8 +68,7 @@ impl Inventory {
 
     /// Carts are not indexed by row, which keeps reserving cheap. They are searched only until every reserved unit is found.
     fn open_holds_on(&self, rows: &[u32]) -> BTreeMap<u32, Vec<u32>> {
-        let mut found =
-            BTreeMap::from_iter(rows.iter().map(|&row| (row, Vec::from_iter(self.indexed_holds_on(row)))));
+        let mut found = map_of(rows.iter().map(|&row| (row, Vec::from_iter(self.indexed_holds_on(row)))));
         let mut missing = 0;
         for (&row, holds) in &found {
             let indexed: u64 = holds.iter().map(|&ix| self.holds.get(ix).reserved_on(row)).sum();

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::holds::reserve::Claim;
@@ -228,10 +229,10 @@ impl Inventory {
             (claim.more() == granted || (claim.more() > 0 && self.rows.get(row).available < 0))
                 && !forced.contains(&store, &item)
         };
-        let claimed: BTreeSet<u32> = claims.iter().filter(must_queue).map(|claim| claim.line().row).collect();
+        let claimed: BTreeSet<u32> = set_of(claims.iter().filter(must_queue).map(|claim| claim.line().row));
         // A place from an earlier claim on a row does not outlive that claim's units.
         let new_rows = claims.iter().filter(|claim| claim.more() == claim.line().granted);
-        let new_rows: BTreeSet<u32> = new_rows.map(|claim| claim.line().row).collect();
+        let new_rows: BTreeSet<u32> = set_of(new_rows.map(|claim| claim.line().row));
         self.change_order(ix, |order| {
             order
                 .extension

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::HoldId;
+use crate::collections::btree::map_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::RowPlace;
 
@@ -15,7 +16,7 @@ impl Inventory {
         self.claims.remove(ix);
         let (order, last) = (self.orders.get(ix), self.clock.last_seq.0);
         let known = order.extension.iter().flat_map(|extension| &extension.row_places);
-        let open: BTreeMap<u32, u64> = self.holds.get(self.hold_of(ix)).reserved_lines().collect();
+        let open: BTreeMap<u32, u64> = map_of(self.holds.get(self.hold_of(ix)).reserved_lines());
         let kept = known.filter(|known| open.contains_key(&known.row) && !is_claimed(known.row)).copied();
         let claimed = open.iter().filter(|(row, _)| is_claimed(**row));
         let mut places: Vec<RowPlace> =

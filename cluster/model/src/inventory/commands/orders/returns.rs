@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::lines::{MergedLine, merge};
@@ -17,7 +18,7 @@ const RETURNED_UNSELLABLE: &str = "returned unsellable";
 
 /// Adds `paired` to the `units` on each row, which keep their order.
 fn with_paired(mut units: Vec<(u32, u64)>, paired: &[(u32, u64)]) -> Vec<(u32, u64)> {
-    let mut paired = BTreeMap::from_iter(paired.iter().copied());
+    let mut paired = map_of(paired.iter().copied());
     units.iter_mut().for_each(|(row, qty)| *qty += paired.remove(row).unwrap_or(0));
     units.extend(paired);
     units
@@ -118,7 +119,7 @@ impl Inventory {
 
     /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
     fn check_returnable(&self, ix: u32, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
-        let returnable: BTreeMap<u32, u64> = self.returnable(ix).into_iter().collect();
+        let returnable: BTreeMap<u32, u64> = map_of(self.returnable(ix));
         let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| returnable[&line.row]);
         outstanding.map_err(|refusal| match refusal {
             Refusal::ExceedsHold { lines, omitted, .. } => Refusal::OverReturn { lines, omitted },

@@ -1,9 +1,10 @@
 //! The list of dead letters by cause.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::{Inventory, MAX_EXAMINED};
+use crate::collections::btree::set_of;
 use crate::inventory::tables::registry::RegistryRecord;
 use crate::inventory::tables::registry::letter_groups::{GroupKey, LetterGroups, Members};
 use crate::{Code, DeadLetterView, ItemId, LetterKind, StoreId};
@@ -103,9 +104,9 @@ impl Inventory {
     fn letter_group_view(&self, key: GroupKey, parts: &[&Members], letters: usize) -> LetterGroupView {
         let stores = match parts {
             [only] => only.stores.len(),
-            _ => BTreeSet::from_iter(parts.iter().flat_map(|part| part.stores.keys())).len(),
+            _ => set_of(parts.iter().flat_map(|part| part.stores.keys())).len(),
         };
-        let oldest = BTreeSet::from_iter(parts.iter().flat_map(|part| part.numbers.iter().take(letters)));
+        let oldest = set_of(parts.iter().flat_map(|part| part.numbers.iter().take(letters)));
         let newest = parts.iter().filter_map(|part| part.numbers.last()).max();
         let view = |&number: &u64| self.letter_view(self.letters.with_number(number));
         LetterGroupView {

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use crate::Backorder;
+use crate::collections::btree::map_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::claims::{RowClaim, RowClaims};
@@ -61,9 +62,8 @@ impl Inventory {
     /// What an order reserves on each row, and how much of that is still to be picked.
     pub(crate) fn claims_of(&self, order: &Order, hold: &Hold) -> RowClaims {
         let picks = order.progress().picks.iter();
-        let picked: BTreeMap<u32, u64> = picks
-            .filter_map(|line| Some((self.row_slot(&line.store, &line.item)?, line.qty.get())))
-            .collect();
+        let picked: BTreeMap<u32, u64> =
+            map_of(picks.filter_map(|line| Some((self.row_slot(&line.store, &line.item)?, line.qty.get()))));
         let claim = |(row, reserved): (u32, u64)| RowClaim {
             row,
             place: order.place_on(row).place,

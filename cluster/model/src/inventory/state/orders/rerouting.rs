@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::movable::{MovableUnits, Units};
 use super::ranking::Penalty;
+use crate::collections::btree::set_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
@@ -104,7 +105,7 @@ impl Inventory {
                 continue;
             }
             // A store that ships a part of the order anyway adds no parcel.
-            let used: BTreeSet<u32> = after.keys().map(|&row| self.rows.get(row).store).collect();
+            let used: BTreeSet<u32> = set_of(after.keys().map(|&row| self.rows.get(row).store));
             stores.sort_by_cached_key(|store| !used.contains(store));
             let offer = |from, store| self.offer(from, store, &before, &after);
             let ranked = self.ranked_targets(&bundle, &rerouting.group, &stores, &used, offer);

@@ -27,6 +27,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use crate::collections::btree::set_of;
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::Inventory;
@@ -242,7 +243,7 @@ impl Inventory {
             }
             plan.taken.insert(row, merged.qty);
         }
-        let used: BTreeSet<&StoreId> = fixed.iter().map(|merged| &merged.line.store).collect();
+        let used: BTreeSet<&StoreId> = set_of(fixed.iter().map(|merged| &merged.line.store));
         for candidate in &mut plan.candidates {
             candidate.is_used = used.contains(candidate.store);
         }
