@@ -9,5 +9,5 @@ use holdfast_api::{ErrorCode, Problem};
 /// Fails if `work` panics.
 pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Problem> {
     let failed = |error| Problem::new(ErrorCode::LedgerDamaged, format!("a blocking task failed: {error}"));
-    tokio::task::spawn_blocking(work).await.map_err(failed)
+    holdfast_task::spawn_blocking(work).await.map_err(failed)
 }

@@ -16,7 +16,7 @@ pub fn open(config: &Config, replica: &Arc<OnceLock<Replica>>) -> Result<(Option
             .map_err(|error| format!("{name}: {error}"))?;
         let config = config.clone();
         let replica = replica.clone();
-        tokio::spawn(tls.clone().watch_among(move || other_members(&config, replica.get(), purpose)));
+        holdfast_task::spawn(tls.clone().watch_among(move || other_members(&config, replica.get(), purpose)));
         Ok::<_, String>(Some(tls))
     };
     Ok((

@@ -75,12 +75,14 @@ pub async fn run(config: Config) -> Outcome {
             .with_last_backup(LastBackup::open(&config.replica.dir))
             .with_load_limits(LoadLimits { connections, queued_commands: config.replica.max_queue })
             .with_tracer(tracer.clone());
-    tokio::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));
-    tokio::spawn(watch_for_keys(service.clone()));
-    tokio::spawn(crate::http::post_stocktakes(service.clone()));
-    tokio::spawn(service.storage().clone().watch(replica.clone(), config.quota));
+    holdfast_task::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));
+    holdfast_task::spawn(watch_for_keys(service.clone()));
+    holdfast_task::spawn(crate::http::post_stocktakes(service.clone()));
+    holdfast_task::spawn(service.storage().clone().watch(replica.clone(), config.quota));
     let checked = service.clone();
-    tokio::spawn(async move { checked.health().watch(config.replica.dir, config.replica.timing).await });
+    holdfast_task::spawn(
+        async move { checked.health().watch(config.replica.dir, config.replica.timing).await },
+    );
     let (stop, stopped) = oneshot::channel::<()>();
     let limits = Limits {
         connections,
@@ -88,7 +90,7 @@ pub async fn run(config: Config) -> Outcome {
         http1_fast_path: config.http1_fast_path,
     };
     let routes = with_cors(app(&service), config.cors);
-    let serving = tokio::spawn(serve(listener, tls, routes, limits, async {
+    let serving = holdfast_task::spawn(serve(listener, tls, routes, limits, async {
         // The sender is dropped at the end of the process at the latest.
         let _ = stopped.await;
     }));

@@ -98,7 +98,7 @@ impl App {
     /// Runs disk work on a blocking thread. It finishes even if the caller is cancelled.
     pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce(&Self) -> T + Send + 'static) -> T {
         let app = self.clone();
-        match tokio::task::spawn_blocking(move || work(&app)).await {
+        match holdfast_task::spawn_blocking(move || work(&app)).await {
             Ok(result) => result,
             Err(error) => {
                 self.fatal.send_replace(Some(format!("a task failed: {error}")));

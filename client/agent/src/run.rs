@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_http::{Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
+use holdfast_http::{Limits, MemoryBudget, connections_within_reach, listen, spawn_server};
 use holdfast_process::{Outcome, ShutdownSignal, write_stdout};
 use holdfast_sdk::{Client, Options};
 use holdfast_service::{certificates, watch_api_key, watch_secret};
@@ -74,10 +74,11 @@ async fn serve_store(config: Config) -> Result<Outcome, String> {
 
     let (stop, stopped) = oneshot::channel::<()>();
     let limits = Limits { connections: connections_within_reach(MAX_CONNECTIONS), ..Limits::default() };
-    let serving = tokio::spawn(serve(listener, tls, with_cors(router(&app), cors.clone()), limits, async {
+    let until_stopped = Box::pin(async {
         // The sender is only ever dropped.
         let _ = stopped.await;
-    }));
+    });
+    let serving = spawn_server(listener, tls, router(&app), cors.clone(), limits, until_stopped);
     let mut tasks = JoinSet::new();
     sources::spawn(&app, &mut tasks);
     link::spawn(&app, &mut tasks);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_http::{
-    BODIES_BYTES, DEFAULT_CONNECTIONS, Limits, MemoryBudget, connections_within_reach, listen, serve,
+    BODIES_BYTES, DEFAULT_CONNECTIONS, Limits, MemoryBudget, connections_within_reach, listen, spawn_server,
 };
 use holdfast_process::{ShutdownSignal, log_to_stderr};
 use holdfast_sdk::Client;
@@ -44,7 +44,8 @@ pub async fn run(settings: Settings, cluster: Cluster, program: PathBuf) -> Resu
     let app = Arc::new(Shared { settings, cluster, client, provider, jobs, bodies });
     let limits = Limits { connections: connections_within_reach(DEFAULT_CONNECTIONS), ..Limits::default() };
     let (stop, stopped) = oneshot::channel::<()>();
-    let serving = tokio::spawn(serve(listener, tls, router(app), limits, async { drop(stopped.await) }));
+    let until_stopped = Box::pin(async { drop(stopped.await) });
+    let serving = spawn_server(listener, tls, router(app), None, limits, until_stopped);
     tracing::info!(http = %address, "started");
     shutdown.wait().await;
     drop(stop);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
+use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, spawn_server};
 use holdfast_metrics::Histogram;
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
@@ -44,11 +44,11 @@ pub async fn run(config: Config) -> Outcome {
     tracing::info!(http = %config.http, refunds = refunds.is_some(), "started");
     let limits =
         Limits { connections: connections_within_reach(config.max_connections), ..Limits::default() };
-    let routes = with_cors(router(&app), config.cors.clone());
-    let mut serving = tokio::spawn(serve(listener, tls, routes, limits, async move {
+    let until_stopped = Box::pin(async move {
         // The sender is dropped at the end of the process at the latest.
         let _ = stopped.wait_for(|stop| *stop).await;
-    }));
+    });
+    let mut serving = spawn_server(listener, tls, router(&app), config.cors.clone(), limits, until_stopped);
     let refunding = tokio::spawn(run_refunds(refunds));
     tokio::pin!(refunding);
     let mut rerouting = tokio::spawn(crate::rerouting::run(app.clone()));

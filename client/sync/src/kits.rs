@@ -152,7 +152,7 @@ impl KitCache {
 
     async fn replace(&self, kits: Arc<Kits>) {
         let (path, stored) = (self.path.clone(), kits.clone());
-        let saved = tokio::task::spawn_blocking(move || save(&path, &stored)).await;
+        let saved = holdfast_task::spawn_blocking(move || save(&path, &stored)).await;
         if let Err(error) = saved.unwrap_or_else(|error| Err(error.into())) {
             tracing::warn!(path = %self.path.display(), %error, "cannot store the kits");
         }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
+use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, spawn_server};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
 use holdfast_service::{certificates, watch_api_key};
@@ -65,11 +65,11 @@ pub async fn run(config: Config) -> Outcome {
         stall: config.stall * CLOSE_AFTER_STALLS,
         ..Limits::default()
     };
-    let routes = with_cors(router(&app), config.cors.clone());
-    let serving = tokio::spawn(serve(listener, tls, routes, limits, async move {
+    let until_stopped = Box::pin(async move {
         // An error means that the sender was dropped, which is also a reason to stop.
         let _ = ended.wait_for(|stop| *stop).await;
-    }));
+    });
+    let serving = spawn_server(listener, tls, router(&app), config.cors.clone(), limits, until_stopped);
     let stop_following = stopped.clone();
     let following = tokio::task::spawn_blocking(move || follower.run(stop_following));
     let pushing = tokio::spawn(push::run(

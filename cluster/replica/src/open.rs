@@ -70,7 +70,7 @@ impl Replica<ProductionHost> {
         };
         let replica = Self::start_on(options, parts).await?;
         let (service, stop) = (replica.clone(), replica.clone());
-        tokio::spawn(async move {
+        holdfast_task::spawn(async move {
             let answer = move |message| {
                 let service = service.clone();
                 async move { service.handle_peer_message(message).await }

@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use openraft::AsyncRuntime;
 
-use crate::host::Host;
 use crate::host::disk::Disk as _;
+use crate::host::{Host, detach};
 use crate::replica::Replica;
 
 impl<H: Host> Replica<H> {
     /// Spawns a detached task on the replica's runtime.
     pub fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
-        drop(H::Runtime::spawn(task));
+        detach::<H>(task);
     }
 
     /// Sleeps on the replica's runtime.

@@ -49,7 +49,7 @@ impl RefusalLog {
         let earlier = self.0.fetch_add(1, Ordering::Relaxed);
         if earlier == 0 {
             let count = Arc::clone(&self.0);
-            tokio::spawn(async move {
+            holdfast_task::spawn(async move {
                 tokio::time::sleep(WINDOW).await;
                 let suppressed = count.swap(0, Ordering::Relaxed).saturating_sub(LINES_PER_WINDOW);
                 if suppressed > 0 {

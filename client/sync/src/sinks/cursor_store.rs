@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use holdfast_api::Cursor;
+use holdfast_task::spawn_blocking;
 use parking_lot::Mutex;
 use tokio::sync::watch;
-use tokio::task::spawn_blocking;
 
 /// The subdirectory of the service's directory that holds the files. It lies beside the views, so a rebuild does not touch it.
 const SUBDIRECTORY: &str = "sinks";

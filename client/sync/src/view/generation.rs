@@ -245,7 +245,7 @@ impl Generation {
     /// Fails if the database cannot be written.
     pub async fn flush_async(self: &Arc<Self>) -> Result<(), ViewError> {
         let view = self.clone();
-        let flushed = tokio::task::spawn_blocking(move || view.flush()).await;
+        let flushed = holdfast_task::spawn_blocking(move || view.flush()).await;
         flushed.unwrap_or_else(|error| Err(ViewError::damaged(format!("the flush task failed: {error}"))))
     }
 

@@ -13,6 +13,7 @@ use std::fmt;
 use std::future::Future;
 use std::sync::Arc;
 
+use futures_util::FutureExt;
 use holdfast_model::UtcMillis;
 use openraft::AsyncRuntime;
 
@@ -38,7 +39,7 @@ pub type WallClock = Arc<dyn Fn() -> UtcMillis + Send + Sync>;
 /// Generates random 128-bit IDs for clusters and data directories.
 pub type Random = Arc<dyn Fn() -> u128 + Send + Sync>;
 
-/// Spawns a task that nothing joins, so it must end by itself.
+/// Spawns a task that nothing joins, so it must end by itself. It is boxed so that all such tasks share the runtime's code.
 pub(crate) fn detach<H: Host>(task: impl Future<Output = ()> + Send + 'static) {
-    drop(H::Runtime::spawn(task));
+    drop(H::Runtime::spawn(task.boxed()));
 }

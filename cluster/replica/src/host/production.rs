@@ -54,7 +54,7 @@ where
     };
     std::thread::Builder::new().name("holdfast-raft".to_owned()).spawn(run)?;
     // The caller's runtime drops this task when it shuts down, which ends the thread.
-    tokio::spawn(async move {
+    holdfast_task::spawn(async move {
         let _keep_alive = keep_alive;
         pending::<()>().await;
     });

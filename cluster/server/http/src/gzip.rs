@@ -115,7 +115,7 @@ async fn deflate(
         encoder.write_all(&chunk)?;
         Ok((encoder.flush_finish()?, crc))
     };
-    tokio::task::spawn_blocking(work).await?
+    holdfast_task::spawn_blocking(work).await?
 }
 
 #[cfg(test)]

@@ -35,5 +35,5 @@ pub use limits::{
     BODIES_BYTES, DEFAULT_CONNECTIONS, Limits, MAX_CONNECTIONS, MAX_HEAD_BYTES, RESPONSES_BYTES,
     STALL_TIMEOUT,
 };
-pub use listener::{client_address, listen, serve};
+pub use listener::{client_address, listen, serve, spawn_server};
 pub use routes::{Endpoint, Routes, endpoint};

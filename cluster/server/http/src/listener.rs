@@ -5,8 +5,10 @@ use std::convert::Infallible;
 use std::future::Future;
 use std::io;
 use std::net::SocketAddr;
+use std::pin::Pin;
 use std::sync::Arc;
 
+use axum::Router;
 use axum::extract::Request;
 use axum::response::Response;
 use holdfast_api::IDLE_LIMIT;
@@ -14,6 +16,7 @@ use holdfast_api::routes::AvailabilityRoute;
 use holdfast_tls::Tls;
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::{Semaphore, watch};
+use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 use tower::{Service, ServiceExt};
 
@@ -22,6 +25,7 @@ use crate::connection::fair_share::FairShare;
 use crate::connection::serve_connection;
 use crate::connection::tls_handshake::accept_tls;
 use crate::connection::write_timeout::WriteTimeout;
+use crate::cors::{Cors, with_cors};
 use crate::limits::memory_budget::MemoryBudget;
 use crate::limits::response_budget::charge_response;
 use crate::limits::{ACCEPT_RETRY_DELAY, LISTEN_BACKLOG, Limits, RESPONSES_BYTES};
@@ -129,6 +133,19 @@ pub async fn serve<S>(
     // Sending fails only if no connection is left.
     let _ = stop_all.send(true);
     stop_all.closed().await;
+}
+
+/// Runs [`serve`] for a router in a new task. The server is then compiled once, here, instead of in each program.
+#[inline(never)]
+pub fn spawn_server(
+    listener: TcpListener,
+    tls: Option<Tls>,
+    router: Router,
+    cors: Option<Cors>,
+    limits: Limits,
+    stop: Pin<Box<dyn Future<Output = ()> + Send>>,
+) -> JoinHandle<()> {
+    holdfast_task::spawn(serve(listener, tls, with_cors(router, cors), limits, stop))
 }
 
 /// Accepts the next connection. After an error such as running out of descriptors, it pauses so that open connections can end.

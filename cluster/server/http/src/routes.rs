@@ -1,24 +1,34 @@
 //! Builds an axum router from the route enums (families of related routes) in `holdfast-api`. Servers supply only the handlers.
 
 use std::collections::BTreeSet;
+use std::pin::Pin;
+use std::sync::Arc;
 
 use axum::Router;
+use axum::extract::Request;
 use axum::handler::Handler;
 use axum::http::Method;
-use axum::routing::{MethodFilter, MethodRouter, on};
+use axum::response::Response;
+use axum::routing::{MethodFilter, on};
 use holdfast_api::routes::{Access, Route};
 
-/// A handler that is not yet bound to a method or a path.
-pub struct Endpoint<S>(Box<dyn FnOnce(MethodFilter) -> MethodRouter<S>>);
+type ResponseFuture = Pin<Box<dyn Future<Output = Response> + Send>>;
 
-/// Erases a handler's type, so that the arms of a match can return different handlers.
-pub fn endpoint<H, T, S>(handler: H) -> Endpoint<S>
-where
-    H: Handler<T, S>,
-    T: 'static,
-    S: Clone + Send + Sync + 'static,
-{
-    Endpoint(Box::new(move |filter| on(filter, handler)))
+/// A handler that is not yet bound to a method or a path.
+#[derive(Clone)]
+pub struct Endpoint<S>(Arc<dyn Fn(Request, S) -> ResponseFuture + Send + Sync>);
+
+/// Erases a handler's type, so that the arms of a match can return different handlers, and axum's layers are compiled once for all.
+pub fn endpoint<T, S>(handler: impl Handler<T, S, Future = ResponseFuture>) -> Endpoint<S> {
+    Endpoint(Arc::new(move |request, state| handler.clone().call(request, state)))
+}
+
+impl<S: Clone + 'static> Handler<(), S> for Endpoint<S> {
+    type Future = ResponseFuture;
+
+    fn call(self, request: Request, state: S) -> ResponseFuture {
+        self.0(request, state)
+    }
 }
 
 /// A router that records which routes are mounted on it, which axum does not expose.
@@ -34,13 +44,15 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
     /// # Panics
     /// When the route table has an invalid method or path, or defines a route twice.
     pub fn of<R: Route>(endpoint_for: impl Fn(R) -> Endpoint<S>) -> Self {
+        Self::mount(&mut R::ALL.iter().map(|&route| (route.definition(), endpoint_for(route))))
+    }
+
+    fn mount(endpoints: &mut dyn Iterator<Item = (Access, Endpoint<S>)>) -> Self {
         let (mut router, mut mounted) = (Router::<S>::new(), Vec::new());
-        for &route in R::ALL {
-            let definition = route.definition();
+        for (definition, endpoint) in endpoints {
             let method: Method = definition.method.parse().expect("the route table has valid methods");
             let filter = MethodFilter::try_from(method).expect("the route table has standard methods");
-            let Endpoint(bind) = endpoint_for(route);
-            router = router.route(definition.path, bind(filter));
+            router = router.route(definition.path, on(filter, endpoint));
             mounted.push(definition);
         }
         Self { router, mounted }
@@ -70,7 +82,6 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
 #[cfg(test)]
 mod tests {
     use axum::body::Body;
-    use axum::extract::Request;
     use axum::http::StatusCode;
     use axum::http::header::ALLOW;
     use holdfast_api::routes::SettingsRoute;

@@ -43,7 +43,7 @@ impl Drop for BackgroundTurn {
         if self.has_waited {
             let (guard, pause) =
                 (self.guard.take(), PAUSE_PER_COMMAND * u32::try_from(self.commands).unwrap_or(0));
-            tokio::spawn(async move {
+            holdfast_task::spawn(async move {
                 sleep(pause).await;
                 drop(guard);
             });

@@ -89,7 +89,7 @@ impl Connection {
         };
         let (sql, rows) = (sql.to_owned(), Vec::new());
         let query = move || (table.as_ref().map_or(Ok(rows), |table| select(table, &sql)), table);
-        let (rows, table) = tokio::task::spawn_blocking(query).await.map_err(|error| error.to_string())?;
+        let (rows, table) = holdfast_task::spawn_blocking(query).await.map_err(|error| error.to_string())?;
         (self.table, self.is_stale) = (table, false);
         rows
     }
@@ -101,7 +101,7 @@ impl Connection {
             .map_err(|error| error.to_string())?;
         let (output, format) = (self.output.clone(), self.settings.format.clone());
         let loading = move || has_text.then(|| load(&output, &format)).transpose();
-        tokio::task::spawn_blocking(loading).await.map_err(|error| error.to_string())?
+        holdfast_task::spawn_blocking(loading).await.map_err(|error| error.to_string())?
     }
 }
 

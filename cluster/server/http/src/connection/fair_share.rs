@@ -31,13 +31,13 @@ pub(crate) struct FairShare {
 impl FairShare {
     pub(crate) fn spawn(self: &Arc<Self>, task: impl Future<Output = ()> + Send + 'static) {
         if Handle::current().runtime_flavor() == RuntimeFlavor::CurrentThread {
-            tokio::spawn(self.clone().run(Box::pin(task)));
+            holdfast_task::spawn(self.clone().run(Box::pin(task)));
         } else {
-            tokio::spawn(task);
+            holdfast_task::spawn(task);
         }
     }
 
-    async fn run(self: Arc<Self>, mut task: Pin<Box<impl Future<Output = ()>>>) {
+    async fn run(self: Arc<Self>, mut task: Pin<Box<dyn Future<Output = ()> + Send>>) {
         loop {
             let turn = self.turn.lock().await;
             while self.busy_nanos.load(Ordering::Relaxed) >= MAX_BUSY_NANOS {

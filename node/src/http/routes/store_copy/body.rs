@@ -41,7 +41,7 @@ pub fn of_lines(
     now: impl Fn() -> UtcMillis + Send + 'static,
 ) -> Body {
     let (sender, receiver) = mpsc::channel(1);
-    tokio::spawn(async move {
+    holdfast_task::spawn(async move {
         let mut lines = pin!(lines);
         while let Ok(space) = sender.reserve().await {
             let line = tokio::select! {

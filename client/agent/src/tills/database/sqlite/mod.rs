@@ -104,7 +104,7 @@ impl Connection {
         let (path, copy) = (self.path.clone(), Arc::clone(&self.copy));
         // SQLite keeps its journals beside the target of a symbolic link.
         let run = move || work(&path.canonicalize().map_err(|error| error.to_string())?, &mut copy.lock());
-        let result = tokio::task::spawn_blocking(run).await.map_err(|error| error.to_string())?;
+        let result = holdfast_task::spawn_blocking(run).await.map_err(|error| error.to_string())?;
         result.map_err(|error| format!("{}: {error}", self.path.display()))
     }
 }
