@@ -7,14 +7,13 @@ use std::time::Duration;
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::Failure;
 use holdfast_process::print_stderr;
 use holdfast_sdk::{ApiKey, SecretFile};
 use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::{sleep, timeout};
-
-use crate::output::Output;
-use crate::output::failure::Failure;
 
 /// How often a command that is still running reads its key file.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(2);

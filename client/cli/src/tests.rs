@@ -1,6 +1,8 @@
 //! Which command lines the parser accepts.
 
-use super::*;
+use clap::{CommandFactory, Parser};
+
+use crate::command_line::{Cli, Command, Format};
 
 #[test]
 fn the_command_definitions_are_consistent() {

@@ -13,6 +13,5 @@ mod sign_in;
 mod spreadsheet;
 
 pub use config::{Cluster, Settings};
-pub use jobs::{REPORT_PROGRESS_FLAG, STAFF_VARIABLE};
 pub use run::run;
 pub use sign_in::link::link_file;

@@ -4,18 +4,18 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use comfy_table::Table;
+use holdfast_engines::cluster::audit::{Agreement, agree};
+use holdfast_engines::cluster::members::status_with_leader;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::CliResult;
+use holdfast_engines::output::tables::{one_row, table};
 use holdfast_sdk::api::{AddMember, Status};
 use holdfast_sdk::{Client, Options};
 use serde_json::json;
 
-use crate::cluster::audit::{Agreement, agree};
 use crate::cluster::settings::ConfigCommand;
-use crate::cluster::status::status_with_leader;
 use crate::cluster::{archive, raise_plan, snapshot};
 use crate::duration;
-use crate::output::Output;
-use crate::output::failure::CliResult;
-use crate::output::tables::{one_row, table};
 
 /// Subcommands of `holdfast cluster`.
 #[derive(Debug, Subcommand)]

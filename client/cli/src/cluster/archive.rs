@@ -3,14 +3,13 @@
 
 use comfy_table::Table;
 use futures_util::future::join_all;
+use holdfast_engines::cluster::members::{check_access, discover_live};
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::table;
 use holdfast_sdk::api::{ArchiveRange, ArchiveStatus};
 use holdfast_sdk::{Client, Error};
 use serde_json::{Value, json};
-
-use crate::cluster::members::{check_access, discover_live};
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::table;
 
 const CONSEQUENCE: &str = "\
 The holds, orders and transfers among them can no longer be read, paid or returned. Their ids, and the lost event ids and

@@ -7,14 +7,13 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
 use rcgen::{
     BasicConstraints, CertificateParams, CertifiedIssuer, DnType, ExtendedKeyUsagePurpose, IsCa, KeyPair,
     KeyUsagePurpose,
 };
 use serde_json::json;
-
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
 
 /// The file names that nodes and services expect in a certificate directory.
 const CERTIFICATE: &str = "tls.crt";

@@ -3,13 +3,12 @@
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use holdfast_engines::cluster::members::{NodeResponse, check_access, fetch_statuses};
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_sdk::api::{HealthCheck, HealthFinding, HealthLevel, HealthReport, Status};
 use holdfast_sdk::{Client, Error, Relay};
 use tokio::time::timeout;
-
-use crate::cluster::members::{NodeResponse, check_access, fetch_statuses};
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
 
 /// The time limit for a node's report. The node waits two seconds for the other members'.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(4);

@@ -6,6 +6,9 @@ use std::io::{IsTerminal, stdout};
 use std::net::IpAddr;
 
 use clap::Args;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::sparse_table;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{Enrolment, EnrolmentCode, NewEnrolment};
 use holdfast_sdk::model::{Actor, RoleName, StoreId};
@@ -13,10 +16,6 @@ use qrcode::QrCode;
 use qrcode::render::unicode::Dense1x2;
 use reqwest::Url;
 use serde::Serialize;
-
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::sparse_table;
 
 /// The escape sequences that switch to black on white, which a scanner expects whatever the terminal's theme, and back.
 const BLACK_ON_WHITE: [&str; 2] = ["\u{1b}[38;5;16;48;5;231m", "\u{1b}[0m"];

@@ -6,6 +6,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Subcommand;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::{one_row, table};
 use holdfast_sdk::api::{KeyRotation, ListedKey, ListedSecret, NewKey, SecretExpiry};
 use holdfast_sdk::model::{Actor, Role, RoleName, SecretHash, StoreId};
 use holdfast_sdk::{Client, Error};
@@ -15,9 +18,6 @@ use uuid::Uuid;
 
 use crate::cluster::enrolment::{self, EnrolArgs};
 use crate::duration;
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::{one_row, table};
 
 /// The prefix of generated secrets, which makes a leaked secret recognisable.
 const SECRET_PREFIX: &str = "hfk_";

@@ -3,14 +3,15 @@
 use std::time::Duration;
 
 use clap::Subcommand;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::confirm::Loss;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::one_row;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::MIN_LEDGER_RETENTION_MS;
 
 use crate::cluster::ledger_extent::{LedgerExtent, is_unreadable};
-use crate::output::Output;
-use crate::output::confirm::{Confirmation, Loss};
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::one_row;
+use crate::confirmation::Confirmation;
 
 /// Subcommands of `holdfast ledger`.
 #[derive(Debug, Subcommand)]

@@ -2,11 +2,10 @@
 
 use std::time::{Duration, SystemTime};
 
+use holdfast_engines::cluster::members::status_with_leader;
+use holdfast_engines::output::failure::Failure;
 use holdfast_sdk::api::{ErrorCode, Record};
 use holdfast_sdk::{Client, Error, MovementQuery};
-
-use crate::cluster::status::status_with_leader;
-use crate::output::failure::Failure;
 
 /// The records that the ledger has now.
 pub struct LedgerExtent<'a> {

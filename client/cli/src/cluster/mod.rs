@@ -2,15 +2,12 @@
 
 pub mod admin;
 pub mod archive;
-pub mod audit;
 pub mod cert;
-pub mod compare;
 pub mod doctor;
 pub mod enrolment;
 pub mod key;
 pub mod ledger;
 pub mod ledger_extent;
-pub mod members;
 mod raise_plan;
 pub mod setting_change;
 pub mod setting_loss;

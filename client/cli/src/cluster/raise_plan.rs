@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 
 use comfy_table::Table;
+use holdfast_engines::cluster::members::status_with_leader;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::table;
 use holdfast_sdk::api::{ErrorCode, Problem, RaisePlan};
 use holdfast_sdk::{Client, Error};
-
-use crate::cluster::status::status_with_leader;
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::table;
 
 pub async fn run(client: &Client, out: &Output, to: Option<u32>) -> CliResult {
     let plan = fetch(client, to).await?;

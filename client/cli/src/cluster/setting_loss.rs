@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
+use holdfast_engines::cluster::members::discover_live;
+use holdfast_engines::output::confirm::Loss;
+use holdfast_engines::output::failure::Failure;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{Settings, crossed_retention_floor, lowers_retention};
 use holdfast_sdk::model::Setting;
 use indicatif::DecimalBytes;
 
 use crate::cluster::ledger_extent::{LedgerExtent, is_unreadable};
-use crate::cluster::members::discover_live;
 use crate::cluster::setting_change::{Change, value_after};
-use crate::output::confirm::Loss;
-use crate::output::failure::Failure;
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 

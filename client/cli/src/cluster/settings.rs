@@ -1,16 +1,17 @@
 //! `holdfast cluster config`: shows and changes the replicated settings.
 
 use clap::Subcommand;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::confirm::Loss;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::{numbers, table};
 use holdfast_sdk::api::{ErrorCode, Settings};
 use holdfast_sdk::model::Setting;
 use holdfast_sdk::{Client, Error};
 
 use crate::cluster::setting_change::{Change, change, unknown_setting, validate};
 use crate::cluster::setting_loss::loss_of;
-use crate::output::Output;
-use crate::output::confirm::{Confirmation, Loss};
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::{numbers, table};
+use crate::confirmation::Confirmation;
 
 /// Subcommands of `holdfast cluster config`.
 #[derive(Debug, Subcommand)]

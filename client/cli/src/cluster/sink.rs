@@ -2,13 +2,12 @@
 
 use clap::{Args, Subcommand};
 use comfy_table::Table;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::CliResult;
+use holdfast_engines::output::tables::table;
 use holdfast_sdk::api::Cursor;
 use holdfast_sdk::{Client, SinkState, SyncService};
 use serde_json::json;
-
-use crate::output::Output;
-use crate::output::failure::CliResult;
-use crate::output::tables::table;
 
 /// Subcommands of `holdfast sink`.
 #[derive(Debug, Subcommand)]

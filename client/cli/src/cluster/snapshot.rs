@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
+use holdfast_engines::cluster::members::discover_live;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::CliResult;
+use holdfast_engines::output::tables::{numbers, table};
 use holdfast_sdk::{Client, Error, Options};
 use serde_json::{Value, json};
 use tokio::time::sleep;
-
-use crate::cluster::members::discover_live;
-use crate::output::Output;
-use crate::output::failure::CliResult;
-use crate::output::tables::{numbers, table};
 
 /// The longest wait for one node's snapshot.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(3600);

@@ -1,28 +1,15 @@
-//! `holdfast status`: shows the state of each node. Other subcommands use it to find the leader.
+//! `holdfast status`: shows the state of each node.
 
 use comfy_table::Table;
+use holdfast_engines::cluster::members::{NodeResponse, check_access, fetch_statuses};
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::{short_digest, table};
+use holdfast_sdk::Client;
 use holdfast_sdk::api::{HealthCheck, HealthFinding, MemberState, Status};
-use holdfast_sdk::{Client, Error};
 use serde_json::{Value, json};
 
 use crate::cluster::doctor::{Diagnosis, diagnose};
-use crate::cluster::members::{NodeResponse, check_access, discover_live, fetch_statuses};
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::table;
-
-/// The number of digest digits shown, which is enough to see that two digests differ.
-const DIGEST_DIGITS: usize = 12;
-
-/// Returns the status of the most up-to-date node that reports a current leader.
-pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
-    let nodes = discover_live(client).await;
-    check_access(client, &nodes)?;
-    let mut last = Error::Unavailable { detail: "no leader is known".to_owned(), problem: None };
-    let statuses = nodes.into_iter().filter_map(|(_, status)| status.map_err(|error| last = error).ok());
-    let newest = statuses.filter(|it| it.leader.is_some()).max_by_key(|it| (it.term, it.applied_index));
-    newest.ok_or_else(|| last.into())
-}
 
 /// Prints each node's status, and warns of failed health checks. Fails only if a node does not respond or has stopped, or if there is no leader.
 pub async fn status(client: &Client, out: &Output) -> CliResult {
@@ -113,11 +100,6 @@ fn status_table(nodes: &[NodeResponse<Status>], findings: &[HealthFinding]) -> T
         ]);
     }
     table
-}
-
-/// Abbreviates a digest for display.
-pub fn short_digest(digest: &str) -> String {
-    digest.chars().take(DIGEST_DIGITS).collect()
 }
 
 fn bytes(count: u64) -> String {

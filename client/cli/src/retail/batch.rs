@@ -6,16 +6,15 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comfy_table::Table;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::row_name::row_name;
+use holdfast_engines::output::tables::sparse_table;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{BatchCommand, BatchOutcome, BatchResult, MAX_BATCH_COMMANDS};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use uuid::Uuid;
-
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
-use crate::output::row_name::row_name;
-use crate::output::tables::sparse_table;
 
 /// Bounds the memory for a file that was named by mistake. A node accepts no larger request.
 const MAX_FILE_MIB: u64 = 64;

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
+use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_tls::AUTHORITY_FILE;
 use rcgen::{CertificateParams, Issuer, KeyPair};
 use rustls::RootCertStore;
@@ -14,7 +15,6 @@ use uuid::Uuid;
 
 use super::files::{create, read};
 use crate::cluster::cert::{authority_params, end_entity, generation_failure};
-use crate::output::failure::{CliResult, Failure};
 
 const AUTHORITY_KEY_FILE: &str = "ca.key";
 

@@ -5,6 +5,8 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use holdfast_dev::quote;
+use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_tls::{AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE};
 use rcgen::KeyPair;
 
@@ -13,8 +15,6 @@ use super::files::{create, create_dir, read, replace};
 use super::manifest::{Host, Manifest};
 use crate::cluster::cert::generation_failure;
 use crate::cluster::key::{random_secret, read_secret};
-use crate::dev::quote;
-use crate::output::failure::{CliResult, Failure};
 
 const MANIFEST_FILE: &str = "cluster.json";
 

@@ -5,8 +5,8 @@ use std::io::Write;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
-use crate::backup::AtomicFile;
-use crate::output::failure::{CliResult, Failure};
+use holdfast_engines::files::atomic_file::AtomicFile;
+use holdfast_engines::output::failure::{CliResult, Failure};
 
 const FILE_MODE: u32 = 0o600;
 const EXECUTABLE_MODE: u32 = 0o700;

@@ -1,10 +1,10 @@
 //! The list of a cluster's hosts, which `holdfast setup` keeps between its runs, and the settings that follow from it.
 
+use holdfast_engines::output::failure::{CliResult, Failure};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::host::{HostAddress, HostName};
-use crate::output::failure::{CliResult, Failure};
 
 /// The contents of `cluster.json`.
 #[derive(Serialize, Deserialize)]

@@ -11,6 +11,10 @@ use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
 use clap::{Args, Subcommand};
+use holdfast_dev::quote;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::table;
 use holdfast_sdk::api::NewKey;
 use holdfast_sdk::model::{Actor, RoleName, SecretHash};
 use holdfast_sdk::{ApiKey, Client, Options};
@@ -22,11 +26,7 @@ use self::directory::{ADMIN_KEY, Directory, SERVICE_KEYS};
 use self::host::{HostAddress, HostName};
 use self::manifest::{Host, Manifest};
 use crate::cluster::key::read_secret;
-use crate::dev::quote;
 use crate::duration;
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::table;
 
 /// A shorter lifetime suggests a wrong unit, such as `12m` for months.
 const MIN_LIFETIME: Duration = Duration::from_secs(3600);

@@ -4,8 +4,8 @@
 //! exactly the command line's results, and a file that exhausts memory cannot take the server down. One request is one job: its response
 //! streams the progress and ends with the result. The browser keeps an uploaded file, and sends it again to apply what it has previewed.
 
-mod command_line;
 mod process;
+mod result;
 mod upload;
 
 use std::collections::HashSet;
@@ -14,26 +14,21 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use axum::body::Body;
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, Query, Request, State};
 use axum::http::header::AUTHORIZATION;
 use axum::http::{HeaderMap, HeaderValue};
 use holdfast_http::response::{HandlerResult, malformed, with_body};
+use holdfast_job::{Connection, Job, JobRequest};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{ErrorCode, NDJSON, Problem, header};
 use holdfast_service::of_cluster;
 use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
-use tokio::process::Command;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
-use self::command_line::CommandLine;
+use self::process::JobProcess;
 use crate::app::{App, staff_name};
 use crate::config::JobLimits;
-
-/// The flag with which `holdfast` writes its progress to standard error, as JSON lines.
-pub const REPORT_PROGRESS_FLAG: &str = "report-progress";
-/// The environment variable with the name that a command's movements record as their `staff`.
-pub const STAFF_VARIABLE: &str = "HOLDFAST_STAFF";
 
 /// The progress lines that wait for a slow browser. Further ones are dropped, since each replaces the last.
 const BUFFERED_LINES: usize = 16;
@@ -97,27 +92,33 @@ pub async fn start(State(app): State<App>, Path(kind): Path<String>, request: Re
     if !parts.headers.contains_key(header::IDEMPOTENCY_KEY) {
         return Err(malformed("a job needs an Idempotency-Key").into());
     }
-    let line = CommandLine::parse(&kind, &parts.uri)?;
+    let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri)
+        .map_err(|error| malformed(format!("the query cannot be read: {error}")))?;
+    let mut request = JobRequest::from_query(&kind, &pairs)?;
+    if let JobRequest::Import(import) = &mut request {
+        import.file = upload::safe_name(&import.file);
+    }
+    let writes = request.writes();
     let jobs = &app.jobs;
     upload::check_length(&parts.headers, jobs.limits)?;
     let slot = jobs.admit(&app.viewer(&parts.headers)?).await?;
     let dir = upload::directory()?;
-    let mut fingerprint = Sha256::new_with_prefix(line.arguments.join("\0"));
-    if let Some(name) = &line.file_name {
-        upload::save(body, &dir.path().join(name), jobs.limits, &mut fingerprint).await?;
+    let mut fingerprint =
+        Sha256::new_with_prefix(serde_json::to_vec(&request).expect("a request has string keys"));
+    if let JobRequest::Import(import) = &request {
+        upload::save(body, &dir.path().join(&import.file), jobs.limits, &mut fingerprint).await?;
     }
-    let claim = line.writes.then(|| jobs.claim(fingerprint.finalize().into())).transpose()?;
+    let claim = writes.then(|| jobs.claim(fingerprint.finalize().into())).transpose()?;
 
-    let mut command = command(&app, &parts.headers)?;
-    command.args(&line.arguments).current_dir(dir.path());
-    let job = process::Job::spawn(command, jobs.limits, line.writes)?;
+    let job = Job { connection: connection(&app, &parts.headers)?, request };
+    let process = JobProcess::spawn(&jobs.program, dir.path(), job, jobs.limits)?;
     let (sender, mut lines) = mpsc::channel(BUFFERED_LINES);
     tokio::spawn(async move {
-        let last = job.run(&sender).await;
-        tracing::info!(kind, writes = line.writes, succeeded = last["error"].is_null(), "a job has ended");
+        let last = process.run(&sender).await;
+        tracing::info!(kind, writes, succeeded = last.has_succeeded(), "a job has ended");
         // The page may start its next job as soon as it has the result.
         drop((slot, claim, dir));
-        let _ = sender.send(last).await;
+        let _ = sender.send(last.into_line()).await;
     });
     let lines = futures_util::stream::poll_fn(move |context| {
         lines.poll_recv(context).map(|line| line.map(|line| Ok::<_, Infallible>(format!("{line}\n"))))
@@ -129,20 +130,14 @@ pub async fn start(State(app): State<App>, Path(kind): Path<String>, request: Re
     Ok(response)
 }
 
-/// `holdfast` with the viewer's credentials, and without any that this process was started with.
-fn command(app: &App, headers: &HeaderMap) -> Result<Command, Problem> {
-    let mut command = Command::new(&app.jobs.program);
-    for (name, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"HOLDFAST_"))
-    {
-        command.env_remove(name);
-    }
-    // Other users of the machine can read a process's arguments, but not its environment.
+/// The cluster, with the viewer's credentials.
+fn connection(app: &App, headers: &HeaderMap) -> Result<Connection, Problem> {
     let credential = headers.get(AUTHORIZATION).and_then(|value| value.to_str().ok()?.split_once(' '));
-    command.envs(credential.map(|(_, key)| ("HOLDFAST_API_KEY", key)));
-    command.envs(staff_name(headers)?.map(|name| (STAFF_VARIABLE, name.to_string())));
-    command.envs(app.cluster.ca.as_ref().and_then(|ca| Some(("HOLDFAST_CA", std::path::absolute(ca).ok()?))));
-    command.env("HOLDFAST_ENDPOINTS", app.cluster.endpoints.join(","));
-    command.args(["--output=json", &format!("--{REPORT_PROGRESS_FLAG}")]);
-    command.arg(format!("--timeout={}ms", app.cluster.timeout.as_millis()));
-    Ok(command)
+    Ok(Connection {
+        endpoints: app.cluster.endpoints.clone(),
+        ca: app.cluster.ca.as_ref().and_then(|ca| std::path::absolute(ca).ok()).map(Into::into),
+        timeout: app.cluster.timeout,
+        api_key: credential.map(|(_, key)| key.to_owned()),
+        staff: staff_name(headers)?.map(|name| name.to_string()),
+    })
 }

@@ -21,6 +21,20 @@ use crate::config::JobLimits;
 /// An upload holds a job's slot. In this time, the default 64 MiB arrive over 2 Mbit/s.
 const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
 
+/// The longest name under which an upload is saved, in characters. File systems allow 255 bytes.
+const MAX_NAME_CHARS: usize = 60;
+
+/// Errors quote the file's name, so it stays as close to the viewer's as is safe.
+pub fn safe_name(name: &str) -> String {
+    let kept = name.chars().map(|it| if it.is_alphanumeric() || " .-_()".contains(it) { it } else { '_' });
+    let kept = Vec::from_iter(kept);
+    let name = String::from_iter(&kept[kept.len().saturating_sub(MAX_NAME_CHARS)..]);
+    match name.trim_start_matches(['.', '-']) {
+        "" => "upload".to_owned(),
+        name => name.to_owned(),
+    }
+}
+
 pub fn directory() -> Result<TempDir, Problem> {
     TempDir::with_prefix("holdfast-office-").map_err(cannot_save)
 }

@@ -8,14 +8,14 @@ use std::io::IsTerminal;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use holdfast_engines::cluster::members::check_access;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::CliResult;
 use holdfast_sdk::Client;
 
 use self::sample::ClusterSample;
 use self::screen::{Renderer, Size};
-use crate::cluster::members::check_access;
 use crate::duration;
-use crate::output::Output;
-use crate::output::failure::CliResult;
 
 /// Switches to the terminal's alternate screen and hides the cursor.
 const ENTER_SCREEN: &str = "\u{1b}[?1049h\u{1b}[?25l";

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use futures_util::join;
+use holdfast_engines::cluster::members::{NodeResponse, fetch_statuses};
 use holdfast_sdk::api::routes::{Route, StoreListRoute};
 use holdfast_sdk::api::{
     DeadLetterPage, HoldList, MovementPage, Record, Refusals, Status, StoreStatusPage, path_segment,
@@ -12,7 +13,6 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::heartbeats::Heartbeats;
-use crate::cluster::members::{NodeResponse, fetch_statuses};
 
 /// The timeout for fetching each list.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(2);

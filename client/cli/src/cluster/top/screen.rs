@@ -1,13 +1,13 @@
 //! Renders a sample of the cluster for `holdfast top`, truncated to the size of the terminal.
 
+use holdfast_engines::output::row_name::row_name;
+use holdfast_engines::output::tables::actor;
 use holdfast_sdk::api::{Record, Status};
 use serde_json::Value;
 use unicode_width::UnicodeWidthChar;
 
 use super::heartbeats::Heartbeats;
 use super::sample::ClusterSample;
-use crate::output::row_name::row_name;
-use crate::output::tables::actor;
 
 /// An ANSI text style.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

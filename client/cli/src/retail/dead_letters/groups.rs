@@ -4,6 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use comfy_table::Table;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::CliResult;
+use holdfast_engines::output::tables::{or_blank, sparse_table};
 use holdfast_sdk::api::DeadLetter;
 use holdfast_sdk::model::{
     Code, DeadLetterId, IdError, ItemId, LetterKind, LetterSummary, ScaleLabel, StoreId,
@@ -11,10 +14,7 @@ use holdfast_sdk::model::{
 use holdfast_sdk::{Client, Error};
 use serde::Serialize;
 
-use crate::output::Output;
-use crate::output::failure::CliResult;
-use crate::output::tables::{or_blank, sparse_table};
-use crate::retail::paging;
+use crate::retail::args::paging;
 
 /// Pages are small because each letter comes with its body, which may have 1 MiB.
 const PAGE_SIZE: usize = 50;

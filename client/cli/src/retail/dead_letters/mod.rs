@@ -11,6 +11,10 @@ use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand, ValueEnum};
 use comfy_table::Table;
+use holdfast_engines::output::confirm::Loss;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::{or_blank, sparse_table};
+use holdfast_engines::output::{Output, quantity};
 use holdfast_sdk::api::{DeadLetter, ErrorCode, letter_status_name};
 use holdfast_sdk::model::{DeadLetterId, LetterStatus, StoreId};
 use holdfast_sdk::{Client, Error};
@@ -19,12 +23,9 @@ use serde_json::Value;
 
 use self::groups::{Filter, GroupsArgs, Summarized, describe_deletion};
 use self::settle::SettleArgs;
+use crate::confirmation::Confirmation;
 use crate::duration;
-use crate::output::confirm::{Confirmation, Loss};
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::{or_blank, sparse_table};
-use crate::output::{Output, quantity};
-use crate::retail::paging;
+use crate::retail::args::paging;
 
 /// The delay between two reads of a letter that is still requeued.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);

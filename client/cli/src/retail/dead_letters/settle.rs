@@ -7,6 +7,10 @@ use std::collections::BTreeSet;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{ArgGroup, Args};
 use futures_util::TryStreamExt;
+use holdfast_engines::cluster::model_version;
+use holdfast_engines::output::confirm::Loss;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::{Output, quantity};
 use holdfast_sdk::api::{BatchCommand, CatalogEntry, ErrorCode, ItemCode, ItemMerge, Problem};
 use holdfast_sdk::model::{
     Command, DeadLetterId, ItemId, LetterAction, Quantity, Refusal, StoreId, VERSION_8,
@@ -17,10 +21,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::groups::{Filter, Summarized, describe_deletion};
-use crate::model_version;
-use crate::output::confirm::{Confirmation, Loss};
-use crate::output::failure::{CliResult, Failure};
-use crate::output::{Output, quantity};
+use crate::confirmation::Confirmation;
 
 /// The letters in one request: few enough that live sales do not wait behind it.
 const BATCH_LETTERS: usize = 200;
@@ -39,7 +40,7 @@ pub struct SettleArgs {
     #[arg(long, value_name = "ITEM", group = "action", requires = "goods")]
     map_to: Option<ItemId>,
     /// With --code and --map-to, the units that one scan stands for
-    #[arg(long, value_parser = crate::retail::sku::quantity, conflicts_with_all = ["item", "untrack", "create", "replay", "as_new", "discard"])]
+    #[arg(long, value_parser = crate::retail::stock::sku::quantity, conflicts_with_all = ["item", "untrack", "create", "replay", "as_new", "discard"])]
     qty: Option<Quantity>,
     /// Mark the item as untracked, like a bag or a fee, so that its events move nothing
     #[arg(long, group = "action", requires = "goods")]

@@ -3,16 +3,17 @@
 use std::cmp::Reverse;
 
 use clap::{Args, ValueEnum};
+use holdfast_engines::output::confirm::{Loss, Zeroing};
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::row_name::row_name;
+use holdfast_engines::output::{Output, quantity};
 use holdfast_sdk::api::{CounterReport, LineFilter, Stocktake, StocktakeStatus, Uncounted};
 use holdfast_sdk::model::{CounterId, CounterStatus, StocktakeId};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
 use super::review;
-use crate::output::confirm::{Confirmation, Loss, Zeroing};
-use crate::output::failure::{CliResult, Failure};
-use crate::output::row_name::row_name;
-use crate::output::{Output, quantity};
+use crate::confirmation::Confirmation;
 
 /// The most lines that `post` lists. `show` has all of them.
 const MAX_LISTED_LINES: usize = 100;

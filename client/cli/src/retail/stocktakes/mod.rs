@@ -6,6 +6,8 @@ mod sheet;
 mod tally;
 
 use clap::{Args, Subcommand};
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::CliResult;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::NewStocktake;
 use holdfast_sdk::model::{ItemId, Reference, StocktakeId, StoreId};
@@ -14,8 +16,6 @@ use uuid::Uuid;
 use self::ending::{CancelArgs, PostArgs, PostLateArgs, SubmitArgs};
 use self::review::{ListArgs, ShowArgs};
 use self::tally::TallyArgs;
-use crate::output::Output;
-use crate::output::failure::CliResult;
 
 /// Subcommands of `holdfast stocktake`.
 #[derive(Debug, Subcommand)]

@@ -2,15 +2,15 @@
 
 use clap::{Args, ValueEnum};
 use comfy_table::Table;
+use holdfast_engines::output::failure::CliResult;
+use holdfast_engines::output::tables::{numbers, or_blank, sparse_table};
+use holdfast_engines::output::{Output, quantity};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{LineFilter, Stocktake, StocktakeLine, StocktakeStatus, Tally};
 use holdfast_sdk::model::{CounterStatus, ItemId, StocktakeId, StoreId};
 use serde::Serialize;
 
-use crate::output::failure::CliResult;
-use crate::output::tables::{numbers, or_blank, sparse_table};
-use crate::output::{Output, quantity};
-use crate::retail::paging;
+use crate::retail::args::paging;
 
 /// Arguments of `holdfast stocktake show`.
 #[derive(Debug, Args)]

@@ -8,6 +8,13 @@ use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use holdfast_engines::clock;
+use holdfast_engines::cluster::known_items;
+use holdfast_engines::files::paths::check_outputs;
+use holdfast_engines::files::rejects::Rejects;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::one_row;
+use holdfast_engines::output::{Output, quantity};
 use holdfast_files::columns::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
 use holdfast_sdk::api::time::{Timestamp, rfc3339};
 use holdfast_sdk::api::{ErrorCode, NewTally, Stocktake, Tally};
@@ -21,13 +28,6 @@ use sha2::{Digest, Sha256};
 
 use super::review;
 use super::tally::{new_tally, stored_tallies, withdrawal};
-use crate::clock;
-use crate::files::known_items;
-use crate::files::paths::check_outputs;
-use crate::files::rejects::Rejects;
-use crate::output::failure::{CliResult, Failure};
-use crate::output::tables::one_row;
-use crate::output::{Output, quantity};
 
 /// The cluster names one invalid tally for each request. A sheet with this many is the wrong one, so loading stops.
 const MAX_REFUSED_LINES: usize = 1000;

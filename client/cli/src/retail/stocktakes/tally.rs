@@ -1,6 +1,9 @@
 //! `holdfast stocktake tally`: adds, corrects or withdraws one tally. `sheet` loads a file of them.
 
 use clap::Args;
+use holdfast_engines::clock::past_time;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_files::columns::CountedGoods;
 use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{LineFilter, NewTally, Stocktake, Tally};
@@ -11,10 +14,7 @@ use uuid::Uuid;
 
 use super::review;
 use super::sheet::SheetArgs;
-use crate::clock::past_time;
-use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
-use crate::retail::row_args::value;
+use crate::retail::args::row_args::value;
 
 /// Arguments of `holdfast stocktake tally`.
 #[derive(Debug, Args)]

@@ -1,0 +1,206 @@
+//! The arguments of `holdfast backup`, `restore` and `recover`.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use holdfast_engines::backup::{self, BackupOptions, RecoverOptions, RestoreOptions, ScheduleOptions};
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_sdk::Client;
+
+use crate::duration;
+
+/// Arguments of `holdfast backup`.
+#[derive(Debug, Args)]
+#[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
+pub struct Backup {
+    #[command(subcommand)]
+    command: Option<BackupCommand>,
+    /// File to write the backup to. It must not exist yet
+    #[arg(required = true)]
+    file: Option<PathBuf>,
+    /// Take an incremental backup that contains only the changes since this earlier backup
+    #[arg(long, value_name = "FILE")]
+    since: Option<PathBuf>,
+    /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
+    #[arg(long, value_name = "NODE")]
+    node: Option<String>,
+    #[command(flatten)]
+    compression: Compression,
+}
+
+/// Subcommands of `holdfast backup`.
+#[derive(Debug, Subcommand)]
+enum BackupCommand {
+    /// Verify a full backup and its incremental backups, without a cluster
+    ///
+    /// Checks every record's checksum, that the chain has no gaps, that replaying the log produces the final state, that the
+    /// ledger contains the same records, and that the state satisfies the invariants. Exits with 1 if a check fails, and with 2
+    /// if a file is corrupt or missing.
+    Verify {
+        /// Backup files in any order; or the directory or s3://BUCKET/PREFIX of scheduled backups, to verify all of them; or one
+        /// scheduled backup, to verify it with the backups that it depends on
+        #[arg(required = true)]
+        files: Vec<PathBuf>,
+    },
+    /// Take full and incremental backups on a schedule, until interrupted
+    ///
+    /// Each backup is read back and verified. If the cluster or the destination is unreachable, the error is reported once and
+    /// the backup is retried. If the destination is full, the oldest backups are deleted, but never the newest chain that passes
+    /// verification. All state is kept with the backups, so the process can be stopped, killed or moved to another machine at any
+    /// time.
+    Schedule(Schedule),
+}
+
+impl Backup {
+    /// Whether the command runs until it is stopped.
+    pub const fn is_schedule(&self) -> bool {
+        matches!(self.command, Some(BackupCommand::Schedule(_)))
+    }
+
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let Self { command, file, since, node, compression } = self;
+        match command {
+            Some(BackupCommand::Verify { files }) => backup::verify(files, out).await,
+            Some(BackupCommand::Schedule(schedule)) => schedule.into_options().run(client, out).await,
+            None => {
+                let file = file.ok_or_else(|| Failure::Usage("FILE is missing".to_owned()))?;
+                BackupOptions { file, since, node, compression: compression.into_options() }
+                    .run(client, out)
+                    .await
+            }
+        }
+    }
+}
+
+/// How a backup is stored.
+#[derive(Debug, Clone, Copy, clap::Args)]
+struct Compression {
+    /// Store backups uncompressed, so that releases 0.1 and 0.2 can read them while the cluster's model version is one that
+    /// they support
+    #[arg(long)]
+    no_compress: bool,
+}
+
+impl Compression {
+    fn into_options(self) -> backup::Compression {
+        backup::Compression { no_compress: self.no_compress }
+    }
+}
+
+/// Arguments of `holdfast backup schedule`.
+#[derive(Debug, Args)]
+pub struct Schedule {
+    /// Destination: an existing directory or s3://BUCKET/PREFIX. A bucket's endpoint and credentials come from the AWS_*
+    /// environment variables
+    #[arg(long, value_name = "PLACE")]
+    to: String,
+    /// Interval between backups, such as 15m
+    #[arg(long, value_name = "DURATION", default_value = "15m", value_parser = duration::period)]
+    every: Duration,
+    /// Interval between full backups. The backups in between are incremental
+    #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = duration::period)]
+    full_every: Duration,
+    /// Retention period: any point in time within it can be restored. Backups that are no longer needed for that are deleted
+    #[arg(long, value_name = "DURATION", default_value = "14d", value_parser = duration::period)]
+    keep: Duration,
+    /// Delete several existing chains at once even though --keep is shorter than a day, which suggests a wrong unit
+    #[arg(long)]
+    accept_data_loss: bool,
+    /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
+    #[arg(long, value_name = "NODE")]
+    node: Option<String>,
+    #[command(flatten)]
+    compression: Compression,
+}
+
+impl Schedule {
+    pub fn into_options(self) -> ScheduleOptions {
+        ScheduleOptions {
+            to: self.to,
+            every: self.every,
+            full_every: self.full_every,
+            keep: self.keep,
+            accept_data_loss: self.accept_data_loss,
+            node: self.node,
+            compression: self.compression.into_options(),
+        }
+    }
+}
+
+/// Arguments of `holdfast restore`.
+#[derive(Debug, Args)]
+pub struct Restore {
+    /// A full backup and its incremental backups, in any order; or the directory or s3://BUCKET/PREFIX of scheduled backups
+    #[arg(required = true)]
+    files: Vec<PathBuf>,
+    /// Comma-separated members of the new cluster, each as ID=PEER/HTTP
+    #[arg(long, value_name = "MEMBERS")]
+    cluster: String,
+    /// Directory in which to create the data directories node-1, node-2 and so on
+    #[arg(long, value_name = "DIR")]
+    into: PathBuf,
+    /// Restore the state right after this sequence number instead of the latest state
+    #[arg(long, value_name = "SEQ", conflicts_with = "time")]
+    seq: Option<u64>,
+    /// Restore the state at this UTC time, such as 2026-11-24T13:05:00Z
+    #[arg(long, value_name = "TIME")]
+    time: Option<String>,
+}
+
+impl Restore {
+    pub fn into_options(self) -> RestoreOptions {
+        RestoreOptions {
+            files: self.files,
+            cluster: self.cluster,
+            into: self.into,
+            seq: self.seq,
+            time: self.time,
+        }
+    }
+}
+
+/// Arguments of `holdfast recover`.
+#[derive(Debug, Args)]
+pub struct Recover {
+    /// Node ID of the surviving node
+    #[arg(long, requires = "dir")]
+    id: Option<u64>,
+    /// The node's data directory. The node must be stopped
+    #[arg(long, requires = "id")]
+    dir: Option<PathBuf>,
+    /// The node's address for peers in the new cluster, as host:port
+    #[arg(long, requires = "id")]
+    peer: Option<String>,
+    /// The node's address for clients in the new cluster, as host:port
+    #[arg(long, requires = "id")]
+    http: Option<String>,
+    /// Discard this log entry, which crashes every node, and all later ones
+    #[arg(long, requires = "id", value_name = "INDEX")]
+    discard_from: Option<u64>,
+    /// Print the index of each log entry before applying it, to find one that hangs or exhausts memory
+    #[arg(long, requires = "id")]
+    print_entries: bool,
+    /// Stop the old cluster's nodes for good as soon as this node reaches them, and tell clients to avoid them
+    #[arg(long, requires = "id")]
+    fence: bool,
+    /// Perform the recovery, losing any writes that this node never received. Without it, only prints what would happen
+    #[arg(long, requires = "id")]
+    accept_data_loss: bool,
+}
+
+impl Recover {
+    pub fn into_options(self) -> RecoverOptions {
+        RecoverOptions {
+            id: self.id,
+            dir: self.dir,
+            peer: self.peer,
+            http: self.http,
+            discard_from: self.discard_from,
+            print_entries: self.print_entries,
+            fence: self.fence,
+            accept_data_loss: self.accept_data_loss,
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! The arguments that several subcommands share.
+
+pub mod line_args;
+pub mod occurred;
+pub mod paging;
+pub mod row_args;
+pub mod sourcing;

@@ -1,0 +1,303 @@
+//! `holdfast catalog`: manages the names, barcodes and components of items.
+
+mod merge;
+
+use std::slice;
+
+use clap::{Args, Subcommand};
+use comfy_table::Table;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::{one_row, or_blank, sparse_table};
+use holdfast_sdk::api::{
+    CatalogCode, CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, Component, ItemCode,
+};
+use holdfast_sdk::model::{Code, ItemId, ItemName, Quantity, ScaleLabel, Unit, to_decimal};
+use holdfast_sdk::{CatalogQuery, Client};
+use serde::Serialize;
+use serde_json::json;
+
+use self::merge::MergeArgs;
+use crate::retail::args::paging;
+use crate::retail::stock::sku::quantity;
+
+/// Subcommands of `holdfast catalog`.
+#[derive(Debug, Subcommand)]
+pub enum CatalogCommand {
+    /// Create or replace an item's entry. A name, codes and components that the command leaves out are removed
+    ///
+    /// Example: holdfast catalog put MUG --name 'Blue mug' --code 4006381333931 --pack MUG-CASE=12
+    ///
+    /// Example: holdfast catalog put GIFT-SET --component MUG=2 --component TEA=1
+    ///
+    /// Example: holdfast catalog put CHEESE --code 00123 --unit kg --decimals 3
+    Put(PutArgs),
+    /// Show an item's entry
+    Get {
+        /// Item ID
+        item: ItemId,
+    },
+    /// Find items by barcode or by the words of their names
+    ///
+    /// A single word that is an item's barcode finds that item. No match is not an error.
+    ///
+    /// Example: holdfast catalog find blue mu
+    Find(FindArgs),
+    /// List entries, in the order in which they were first put
+    List(ListArgs),
+    /// Show or replace the rules by which the labels of the stores' scales are read
+    ///
+    /// Example: holdfast catalog scale-labels --set 21IIIIIWWWWW --set 22IIIIIPPPPP
+    ScaleLabels(ScaleLabelArgs),
+    /// Rename an item, or merge it into another. This cannot be undone
+    ///
+    /// Stock, open orders, incoming goods and barcodes move, and the old ID stays an alias. If the command is interrupted, run it again.
+    ///
+    /// Example: holdfast catalog merge MUG --into MUG-BLUE --balances keep
+    Merge(MergeArgs),
+    /// Delete an item's entry, which frees its barcodes. Its rows stay
+    Delete {
+        /// Item ID
+        item: ItemId,
+        /// The change corrects a mistake, so it also applies to events that occurred earlier and arrive late
+        #[arg(long)]
+        correction: bool,
+        /// Change nothing unless the entry has this version, which catalog get shows
+        #[arg(long, value_name = "VERSION")]
+        if_version: Option<u64>,
+    },
+}
+
+/// Arguments of `holdfast catalog put`.
+#[derive(Debug, Args)]
+pub struct PutArgs {
+    /// Item ID
+    item: ItemId,
+    /// Name that people know the item by
+    #[arg(long)]
+    name: Option<ItemName>,
+    /// Barcode of one unit. May be repeated
+    #[arg(long)]
+    code: Vec<Code>,
+    /// Barcode of several units, such as a case. May be repeated
+    #[arg(long, value_name = "CODE=QTY", value_parser = pack)]
+    pack: Vec<ItemCode>,
+    /// Item that is part of this kit, with its units in one kit. May be repeated
+    #[arg(long, value_name = "ITEM=QTY", value_parser = component)]
+    component: Vec<Component>,
+    /// With false, the item's events move nothing, as for a bag or a fee. If left out, it stays as it is
+    #[arg(long)]
+    tracked: Option<bool>,
+    /// Unit in which files, tills and pages state quantities, such as kg. If left out, it stays as it is
+    #[arg(long, requires = "decimals")]
+    unit: Option<String>,
+    /// Decimals of the unit. With kg and 3, the API counts grams
+    #[arg(long, requires = "unit")]
+    decimals: Option<u8>,
+    /// Remove the unit
+    #[arg(long, conflicts_with = "unit")]
+    no_unit: bool,
+    /// Confirm that the stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg
+    #[arg(long)]
+    keep_quantities: bool,
+    /// The change corrects a mistake, so it also applies to events that occurred earlier and arrive late
+    #[arg(long)]
+    correction: bool,
+    /// Change nothing unless the entry has this version, which catalog get shows. With 0, it must not exist
+    #[arg(long, value_name = "VERSION")]
+    if_version: Option<u64>,
+}
+
+/// Arguments of `holdfast catalog scale-labels`.
+#[derive(Debug, Args)]
+pub struct ScaleLabelArgs {
+    /// A label's 12 digits before its check digit: the prefix, I for the item, W for the weight or P for the price, and X to ignore
+    /// one. A weight is in grams, unless a unit follows, as in 02IIIIIXWWWW:lb:2. May be repeated
+    #[arg(long, value_name = "PATTERN[:UNIT:DECIMALS]", value_parser = scale_label)]
+    set: Vec<ScaleLabel>,
+    /// Remove all rules
+    #[arg(long, conflicts_with = "set")]
+    clear: bool,
+}
+
+/// Arguments of `holdfast catalog find`.
+#[derive(Debug, Args)]
+pub struct FindArgs {
+    /// Words, each of which starts a word of the item's name, or one barcode
+    #[arg(required_unless_present = "code")]
+    words: Vec<String>,
+    /// Find only the item with this barcode. Any form of a GTIN finds it
+    #[arg(long, conflicts_with_all = ["words", "kits"])]
+    code: Option<Code>,
+    #[command(flatten)]
+    list: ListArgs,
+}
+
+/// Arguments of `holdfast catalog list`.
+#[derive(Debug, Args)]
+pub struct ListArgs {
+    /// List only kits
+    #[arg(long)]
+    kits: bool,
+    /// Maximum number of items to list
+    #[arg(long, default_value_t = 100)]
+    limit: usize,
+}
+
+/// An entry that was found by a barcode.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ScannedItem {
+    #[serde(flatten)]
+    entry: CatalogItem,
+    /// Null for the label of a weighed item that states no weight.
+    code_qty: Option<Quantity>,
+}
+
+/// Parses `CODE=QTY`. The quantity follows the last equals sign.
+fn pack(text: &str) -> Result<ItemCode, String> {
+    let (code, qty) = text.rsplit_once('=').ok_or("expected CODE=QTY")?;
+    let mut pack = ItemCode::new(code.parse::<Code>().map_err(|error| error.to_string())?);
+    pack.qty = Some(quantity(qty)?);
+    Ok(pack)
+}
+
+/// Parses `ITEM=QTY`. The quantity follows the last equals sign.
+fn component(text: &str) -> Result<Component, String> {
+    let (item, qty) = text.rsplit_once('=').ok_or("expected ITEM=QTY")?;
+    Ok(Component::new(item.parse::<ItemId>().map_err(|error| error.to_string())?, quantity(qty)?))
+}
+
+fn scale_label(text: &str) -> Result<ScaleLabel, String> {
+    let Some((pattern, unit)) = text.split_once(':') else { return Ok(ScaleLabel::new(text)) };
+    let unit = unit.split_once(':').and_then(|(name, decimals)| Some((name, decimals.parse().ok()?)));
+    let (name, decimals) = unit.ok_or("expected PATTERN or PATTERN:UNIT:DECIMALS")?;
+    let mut rule = ScaleLabel::new(pattern);
+    rule.unit = Some(Unit::new(name, decimals).map_err(|error| error.to_string())?);
+    Ok(rule)
+}
+
+impl CatalogCommand {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let entry = match self {
+            Self::Put(args) => client.put_catalog_item(args.item.clone(), args.into_entry()?).await?,
+            Self::ScaleLabels(args) => return args.run(client, out).await,
+            Self::Get { item } => {
+                let entry = client.catalog_item(&item).await?;
+                out.print(&entry, |entry| table(slice::from_ref(entry)))?;
+                entry.version.inspect(|version| out.note(&format!("version {version}")));
+                return Ok(());
+            }
+            Self::Merge(args) => args.run(client).await?,
+            Self::Find(args) => return args.run(client, out).await,
+            Self::List(args) => return args.run(client, out, None).await,
+            Self::Delete { item, correction, if_version } => {
+                let mut body = CatalogDeletion::new();
+                (body.correction, body.if_version) = (correction, if_version);
+                client.delete_catalog_item_with(&item, &body).await?;
+                return out
+                    .print(&json!({"itemId": item}), |_| one_row(&["deleted"], vec![item.to_string()]));
+            }
+        };
+        out.print(&entry, |entry| table(slice::from_ref(entry)))
+    }
+}
+
+impl PutArgs {
+    fn into_entry(self) -> Result<CatalogEntry, Failure> {
+        let unit = self.unit.zip(self.decimals).map(|(name, decimals)| Unit::new(name, decimals));
+        let unit = unit.transpose().map_err(|error| Failure::Usage(error.to_string()))?;
+        let mut entry = CatalogEntry::new();
+        entry.codes = self.code.into_iter().map(ItemCode::new).chain(self.pack).collect();
+        (entry.name, entry.components, entry.correction) = (self.name, self.component, self.correction);
+        (entry.tracked, entry.keep_quantities) = (self.tracked, self.keep_quantities);
+        entry.unit = (self.no_unit || unit.is_some()).then_some(unit);
+        entry.if_version = self.if_version;
+        Ok(entry)
+    }
+}
+
+impl ScaleLabelArgs {
+    async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let labels = if self.clear || !self.set.is_empty() {
+            client.set_scale_labels(self.set).await?
+        } else {
+            client.scale_labels().await?
+        };
+        let line = |rule: &ScaleLabel| vec![rule.pattern.clone(), smallest_step(rule.unit.as_ref())];
+        out.print(&labels, |labels| {
+            sparse_table(&["pattern"], &["unit"], labels.rules.iter().map(line).collect())
+        })
+    }
+}
+
+impl FindArgs {
+    async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let code = self.code.or_else(|| match &self.words[..] {
+            [word] => word.parse().ok(),
+            _ => None,
+        });
+        // A word that is only an id, such as MUG, still searches the names.
+        if let Some(code) = &code
+            && let CatalogPage { mut items, code_qty, .. } = client.scan(code).await?
+            && let Some(entry) = items.pop()
+            && (self.words.is_empty()
+                || entry.item_id.as_str() != code.as_str()
+                || entry.codes.iter().any(|it| it.code == *code))
+            && !(self.list.kits && entry.components.is_empty())
+        {
+            out.print(&[ScannedItem { entry, code_qty }], |[found]| table(slice::from_ref(&found.entry)))?;
+            let units =
+                code_qty.map_or_else(|| "the label states no weight".to_owned(), |qty| qty.get().to_string());
+            return out.line(&format!("units per scan: {units}"));
+        }
+        match self.words.join(" ").parse::<ItemName>() {
+            Ok(words) if !self.words.is_empty() => self.list.run(client, out, Some(words)).await,
+            Err(error) if code.is_none() => Err(Failure::Usage(format!("invalid words: {error}"))),
+            // An unknown code that cannot be part of a name.
+            _ => out.print(&[][..], table),
+        }
+    }
+}
+
+impl ListArgs {
+    async fn run(self, client: &Client, out: &Output, words: Option<ItemName>) -> CliResult {
+        let mut query = CatalogQuery::default();
+        (query.words, query.kits) = (words, self.kits);
+        let found = paging::collect(paging::one_more(self.limit), async |after, size| {
+            (query.after, query.limit) = (after, Some(size));
+            client.catalog(&query).await.map(|page| (page.items, page.next))
+        });
+        paging::print(out, &found.await?, self.limit, table)
+    }
+}
+
+/// What a quantity of 1 is, such as `0.001 kg`.
+fn smallest_step(unit: Option<&Unit>) -> String {
+    or_blank(unit.map(|unit| format!("{} {}", to_decimal(1, unit.decimals()), unit.name())))
+}
+
+/// Formats entries, with packs and components in the notation of the arguments.
+fn table(entries: &[CatalogItem]) -> Table {
+    let code = |code: &CatalogCode| match code.qty.get() {
+        1 => code.code.to_string(),
+        qty => format!("{}={qty}", code.code),
+    };
+    let line = |entry: &CatalogItem| {
+        let components = entry.components.iter().map(|part| format!("{}={}", part.item_id, part.qty.get()));
+        vec![
+            entry.item_id.to_string(),
+            or_blank(entry.name.as_ref()),
+            Vec::from_iter(entry.codes.iter().map(code)).join(" "),
+            Vec::from_iter(components).join(" "),
+            smallest_step(entry.unit.as_ref()),
+            or_blank((!entry.tracked).then_some("no")),
+            or_blank(entry.merged_into.as_ref()),
+        ]
+    };
+    sparse_table(
+        &["item", "name"],
+        &["codes", "components", "unit", "tracked", "merged into"],
+        entries.iter().map(line).collect(),
+    )
+}

@@ -1,0 +1,6 @@
+//! The subcommands that read and move the stock of rows.
+
+pub mod availability;
+pub mod movements;
+pub mod sku;
+pub mod transfers;

@@ -1,0 +1,107 @@
+//! `holdfast store status` and `holdfast store unmonitor`: what the cluster knows from the stores' heartbeats.
+
+use std::time::Duration;
+
+use clap::Args;
+use comfy_table::Table;
+use holdfast_engines::output::Output;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::{or_blank, sparse_table};
+use holdfast_sdk::api::{ErrorCode, StoreStatus};
+use holdfast_sdk::model::StoreId;
+use holdfast_sdk::{Client, Error};
+
+/// Arguments of `holdfast store status`.
+#[derive(Debug, Args)]
+pub struct StatusArgs {
+    /// Show this store, with its agents and its past silences
+    store: Option<StoreId>,
+    /// List only silent stores
+    #[arg(long, conflicts_with = "store")]
+    silent: bool,
+}
+
+impl StatusArgs {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        if let Some(store) = &self.store {
+            return print_details(out, &client.store_status(store).await.map_err(explain)?);
+        }
+        let stores = client.store_statuses(self.silent).await.map_err(explain)?;
+        out.print(stores.as_slice(), table)?;
+        let silent = stores.iter().filter(|store| store.silent).count();
+        out.line(&match (self.silent, stores.len()) {
+            (true, _) => format!("{silent} silent"),
+            (false, 0) => "no store sends heartbeats".to_owned(),
+            (false, monitored) => format!("{silent} of {monitored} silent"),
+        })
+    }
+}
+
+/// Stops monitoring a store. It reads the status first, so that a mistyped id does not look like a success.
+pub async fn unmonitor(client: &Client, out: &Output, store: &StoreId) -> CliResult {
+    let mut status = client.store_status(store).await.map_err(explain)?;
+    let text = if status.monitored {
+        status = client.stop_monitoring(store).await?;
+        format!("{store} is no longer monitored. Its next heartbeat resumes monitoring.")
+    } else {
+        status.cluster = None;
+        format!("{store} was not monitored, so nothing was changed.")
+    };
+    if out.is_json() { out.json(&status) } else { out.line(&text) }
+}
+
+/// Whether the cluster expects heartbeats from a store. A release without heartbeats expects none.
+pub async fn is_monitored(client: &Client, store: &StoreId) -> Result<bool, Error> {
+    match client.store_status(store).await {
+        Err(error) if lacks_heartbeats(&error) => Ok(false),
+        status => Ok(status?.monitored),
+    }
+}
+
+fn lacks_heartbeats(error: &Error) -> bool {
+    error.code() == Some(ErrorCode::UnknownRoute)
+}
+
+fn explain(error: Error) -> Failure {
+    if lacks_heartbeats(&error) {
+        Failure::Check("the node runs a release that does not monitor stores; upgrade the cluster".to_owned())
+    } else {
+        error.into()
+    }
+}
+
+fn print_details(out: &Output, status: &StoreStatus) -> CliResult {
+    if !status.monitored && !out.is_json() {
+        return out.line(&format!(
+            "{} is not monitored: it sends no heartbeats, and is never silent.",
+            status.store_id
+        ));
+    }
+    out.print(status, |status| table(std::slice::from_ref(status)))?;
+    for agent in &status.agents {
+        out.line(&format!("agent {}, last heartbeat at {}", agent.agent_id, agent.last_heartbeat_at))?;
+    }
+    for silence in &status.silences {
+        out.line(&format!("was silent from {} to {}", silence.from, silence.to))?;
+    }
+    Ok(())
+}
+
+fn table(stores: &[StoreStatus]) -> Table {
+    let line = |store: &StoreStatus| {
+        let limit = store.silent_after_seconds.map(Duration::from_secs).map(humantime::format_duration);
+        vec![
+            store.store_id.to_string(),
+            if store.silent { "silent" } else { "live" }.to_owned(),
+            or_blank(store.backlog),
+            or_blank(store.complete_through.as_ref()),
+            or_blank(limit),
+            or_blank(store.last_heartbeat_at.as_ref()),
+            or_blank(store.silent_since.as_ref()),
+            or_blank(store.duplicate_agents.then_some("yes")),
+            or_blank(store.warning.as_ref()),
+        ]
+    };
+    let always = ["store", "state", "backlog", "complete through", "limit", "last heartbeat"];
+    sparse_table(&always, &["silent since", "duplicate agents", "warning"], stores.iter().map(line).collect())
+}

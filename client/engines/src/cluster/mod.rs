@@ -1,0 +1,10 @@
+//! Reads and checks a running cluster: its members, catalog, snapshots and ledger.
+
+pub mod audit;
+pub mod compare;
+pub mod known_items;
+pub(crate) mod ledger_scan;
+pub mod members;
+pub mod model_version;
+pub mod open_stocktakes;
+pub(crate) mod snapshot_retry;

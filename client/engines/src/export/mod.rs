@@ -1,0 +1,404 @@
+//! `holdfast export`: writes rows, movements, open holds or the catalog in formats that other programs read. This module defines the columns.
+
+mod lines;
+mod parquet_file;
+mod past_rows;
+
+use std::fs::File;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+use futures_util::TryStreamExt;
+use holdfast_files::cell_text::quote_padded;
+use holdfast_sdk::api::time::Timestamp;
+use holdfast_sdk::api::{HoldLine, Row};
+use holdfast_sdk::model::{ItemId, StoreId, Unit, to_decimal};
+use holdfast_sdk::{CatalogQuery, Client};
+use serde::Serialize;
+use serde_json::json;
+
+use self::Kind::{Flag, Json, Number, Text, Time};
+pub use self::lines::Form;
+use self::lines::{ExportWriter, Target};
+use crate::Task;
+use crate::cluster::known_items;
+use crate::cluster::snapshot_retry::{self, MAX_RESTARTS};
+use crate::files::atomic_file::AtomicFile;
+use crate::output::Output;
+use crate::output::closed_pipe::{PipeMonitor, while_stdout_is_read};
+use crate::output::failure::{CliResult, Failure};
+use crate::output::row_name::{self, RowId};
+use crate::output::tables::one_row;
+
+/// The permissions of a newly created file, before the umask is applied.
+const NEW_FILE_MODE: u32 = 0o666;
+
+/// The data type of a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Text,
+    Number,
+    Flag,
+    Time,
+    /// A list, an object or a fraction, written as JSON text.
+    Json,
+}
+
+/// A column's name, which is the API's field name, and its type.
+pub(crate) type Column = (&'static str, Kind);
+
+/// The columns of a stock row. In every export, new columns go last, because readers may rely on positions.
+const ROW: &[Column] = &[
+    ("storeId", Text),
+    ("itemId", Text),
+    ("available", Number),
+    ("reserved", Number),
+    ("onHand", Number),
+    ("sellable", Number),
+    ("version", Number),
+    ("lastSeq", Number),
+    ("safetyStock", Number),
+    ("backorderLimit", Number),
+    ("oversold", Flag),
+    ("retired", Flag),
+    ("opening", Number),
+    ("received", Number),
+    ("adjusted", Number),
+    ("counted", Number),
+    ("transferredIn", Number),
+    ("transferredOut", Number),
+    ("sold", Number),
+    ("committed", Number),
+    ("blocked", Number),
+    ("incoming", Number),
+    ("lowStockAt", Number),
+    ("incomingTransfers", Json),
+    ("plannedBuffer", Number),
+    ("plannedSafetyStock", Number),
+    ("onHandInUnit", Text),
+    ("rankingBuffer", Number),
+];
+
+/// The columns of a row at a past time.
+const PAST_ROW: &[Column] = ROW.split_at(5).0;
+
+/// The columns of a ledger record.
+const RECORD: &[Column] = &[
+    ("seq", Number),
+    ("at", Time),
+    ("kind", Text),
+    ("storeId", Text),
+    ("itemId", Text),
+    ("qty", Number),
+    ("available", Number),
+    ("reserved", Number),
+    ("onHand", Number),
+    ("version", Number),
+    ("prevSeq", Number),
+    ("holdId", Text),
+    ("orderId", Text),
+    ("transferId", Text),
+    ("eventId", Text),
+    ("safetyStock", Number),
+    ("backorderLimit", Number),
+    ("actor", Text),
+    ("reason", Text),
+    ("reference", Text),
+    ("status", Text),
+    ("paymentId", Text),
+    ("amountMinor", Number),
+    ("currency", Text),
+    ("occurredAt", Time),
+    ("receiptKind", Text),
+    ("committed", Number),
+    ("blocked", Number),
+    ("lowStockAt", Number),
+    ("signals", Json),
+    ("incoming", Json),
+    ("fulfillmentId", Text),
+    ("refundId", Text),
+    ("returnId", Text),
+    ("lines", Json),
+    ("reversesSeq", Number),
+    ("reversedKind", Text),
+    ("alreadyCounted", Flag),
+    ("firstSeq", Number),
+    ("corrects", Number),
+    ("reasonCode", Text),
+    ("runId", Text),
+    ("bookEntry", Flag),
+    ("counted", Number),
+    ("superseded", Flag),
+    ("staff", Text),
+    ("preordered", Number),
+    ("signalBasis", Text),
+    ("editId", Text),
+    ("storeIds", Json),
+];
+
+/// The columns of one line of an open hold.
+const HOLD: &[Column] = &[
+    ("holdId", Text),
+    ("storeId", Text),
+    ("itemId", Text),
+    ("requested", Number),
+    ("granted", Number),
+    ("reserved", Number),
+    ("confirmed", Number),
+    ("released", Number),
+    ("expired", Number),
+    ("owner", Text),
+    ("orderId", Text),
+    ("expiresAt", Time),
+    ("kind", Text),
+    ("reason", Text),
+    ("writtenOff", Number),
+];
+
+/// The columns of a catalog entry.
+const CATALOG: &[Column] = &[
+    ("itemId", Text),
+    ("name", Text),
+    ("codes", Json),
+    ("components", Json),
+    ("tracked", Flag),
+    ("unit", Text),
+    ("decimals", Number),
+    ("mergedInto", Text),
+];
+
+/// The data to export.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum What {
+    /// All stock rows, from a consistent snapshot.
+    Rows,
+    /// The ledger, oldest record first.
+    Movements,
+    /// The lines of all open holds, from a consistent snapshot.
+    Holds,
+    /// The names, barcodes and kits of all items.
+    Catalog,
+}
+
+/// What to export, and where to.
+#[derive(Debug)]
+pub struct ExportOptions {
+    /// Data to export.
+    pub what: What,
+    /// Export only this row.
+    pub row: Option<RowId>,
+    /// Output file, or `None` for standard output.
+    pub to: Option<PathBuf>,
+    /// File format. By default, the extension of `to` decides.
+    pub form: Option<Form>,
+    /// Write CSV text cells exactly as stored, for programs.
+    pub raw: bool,
+    /// Export only this store.
+    pub store: Option<StoreId>,
+    /// Export only this item.
+    pub item: Option<ItemId>,
+    /// Export only records after this sequence number (movements only).
+    pub after: u64,
+    /// Export the stock as it was at this time, by when things occurred (rows only).
+    pub at: Option<Timestamp>,
+}
+
+impl ExportOptions {
+    /// Writes the export.
+    #[inline(never)]
+    pub fn run<'a>(self, client: &'a Client, out: &'a Output) -> Task<'a> {
+        Box::pin(self.execute(client, out))
+    }
+
+    async fn execute(self, client: &Client, out: &Output) -> CliResult {
+        if self.what != What::Movements && self.after > 0 {
+            return Err(Failure::Usage("--after applies only to an export of movements".to_owned()));
+        }
+        if self.what != What::Rows && self.at.is_some() {
+            return Err(Failure::Usage("--at applies only to an export of rows".to_owned()));
+        }
+        if self.what == What::Catalog && (self.store.is_some() || self.row.is_some()) {
+            return Err(Failure::Usage(
+                "the catalog is the same for all stores; select an item with --item".to_owned(),
+            ));
+        }
+        let pipe = PipeMonitor::default();
+        let done = match &self.to {
+            None => {
+                let target = Box::new(pipe.observe(std::io::stdout()));
+                while_stdout_is_read(async { self.write(client, out, target).await.map(drop) }).await
+            }
+            Some(path) => self.write_file(client, out, path, &pipe).await,
+        };
+        if pipe.is_closed() { Ok(()) } else { done }
+    }
+
+    async fn write_file(&self, client: &Client, out: &Output, path: &Path, pipe: &PipeMonitor) -> CliResult {
+        let mut restarts = 0;
+        let (count, partial) = loop {
+            let (target, partial) = open(path)?;
+            // A snapshot that breaks off starts again, unless a pipe or a device has already had a part of it.
+            let may_restart = partial.is_some() && restarts < MAX_RESTARTS;
+            match self.write(client, out, Box::new(pipe.observe(target))).await {
+                Err(Failure::Sdk(error))
+                    if may_restart && snapshot_retry::is_interrupted(client, &error).await =>
+                {
+                    out.note(&format!("starting again: {error}"));
+                    restarts += 1;
+                }
+                count => break (count?, partial),
+            }
+        };
+        if let Some(file) = partial {
+            file.finish()?;
+        }
+        out.print(&json!({"exported": count}), |_| one_row(&["exported"], vec![count.to_string()]))
+    }
+
+    /// Writes the export and returns its number of lines.
+    async fn write(&self, client: &Client, out: &Output, target: Target) -> Result<u64, Failure> {
+        let (store, item) = row_name::filter(self.row.clone(), self.store.clone(), self.item.clone());
+        // A snapshot can be filtered only by store.
+        let is_selected = |id: &str| item.as_ref().is_none_or(|item| item.as_str() == id);
+        let columns = match self.what {
+            What::Rows => ROW,
+            What::Movements => RECORD,
+            What::Holds => HOLD,
+            What::Catalog => CATALOG,
+        };
+        let form = self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv);
+        if let Some(at) = self.at {
+            let stock = past_rows::read(client, out, at, store, item).await?;
+            return write_all(ExportWriter::new(target, form, PAST_ROW, self.raw)?, stock.rows());
+        }
+        let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
+        match self.what {
+            What::Rows => {
+                let known = known_items::fetch(client, store.as_ref()).await?;
+                let mut rows = snapshot_retry::open(client, store.as_ref()).await?.into_rows();
+                while let Some(row) = rows.try_next().await? {
+                    if is_selected(&row.item_id) {
+                        let unit = ItemId::new(&row.item_id).ok().and_then(|item| known.unit_of(&item));
+                        let in_unit = |unit: &Unit| {
+                            format!("{} {}", to_decimal(row.on_hand, unit.decimals()), unit.name())
+                        };
+                        lines.put(&ExportedRow {
+                            on_hand_in_unit: unit.map(in_unit),
+                            planned_safety_stock: row.planned_buffer.map(|_| row.safety_stock),
+                            row,
+                        })?;
+                    }
+                }
+            }
+            What::Movements => {
+                let mut records = client.movements(self.after, store.as_ref(), item.as_ref());
+                while let Some(record) = records.try_next().await? {
+                    lines.put(&record)?;
+                }
+            }
+            What::Catalog => {
+                let mut entries = client.catalog_items(&CatalogQuery::default());
+                while let Some(entry) = entries.try_next().await? {
+                    if !is_selected(entry.item_id.as_str()) {
+                        continue;
+                    }
+                    let mut line = json!(entry);
+                    if let Some(name) = entry.name.filter(|_| form == Form::Csv && !self.raw) {
+                        line["name"] = json!(quote_padded(name.as_str()));
+                    }
+                    if let Some(unit) = entry.unit {
+                        line["unit"] = json!(unit.name());
+                        line["decimals"] = json!(unit.decimals());
+                    }
+                    lines.put(&line)?;
+                }
+            }
+            What::Holds => {
+                let mut holds = client.open_holds(store.as_ref()).await?;
+                while let Some(hold) = holds.try_next().await? {
+                    let (hold_id, owner) = (&hold.hold_id, &hold.owner);
+                    let (order_id, expires_at) = (&hold.order_id, &hold.expires_at);
+                    let (kind, reason) = (&hold.kind, &hold.reason);
+                    for line in hold.lines.iter().filter(|line| is_selected(&line.item_id)) {
+                        lines.put(&OpenLine { hold_id, line, owner, order_id, expires_at, kind, reason })?;
+                    }
+                }
+            }
+        }
+        lines.finish()
+    }
+}
+
+/// Writes `values` to a file in the format that its extension names, or as CSV if it has none.
+pub(crate) fn save<T: Serialize>(
+    path: &Path,
+    columns: &'static [Column],
+    values: impl Iterator<Item = T>,
+) -> CliResult {
+    if path.extension().is_some() && Form::of_path(path).is_none() {
+        return Err(Failure::file(path, &"the name must end in .csv, .jsonl or .parquet"));
+    }
+    let (target, partial) = open(path)?;
+    write_all(ExportWriter::new(target, Form::of_path(path).unwrap_or(Form::Csv), columns, false)?, values)?;
+    if let Some(file) = partial {
+        file.finish()?;
+    }
+    Ok(())
+}
+
+fn write_all<T: Serialize>(
+    mut lines: ExportWriter,
+    mut values: impl Iterator<Item = T>,
+) -> Result<u64, Failure> {
+    values.try_for_each(|value| lines.put(&value))?;
+    lines.finish()
+}
+
+/// Opens the output file. A regular file is replaced atomically, so an earlier export survives until this one is complete.
+/// Anything else, such as a pipe, is written directly.
+fn open(path: &Path) -> Result<(Target, Option<AtomicFile>), Failure> {
+    let failed = |error: std::io::Error| Failure::file(path, &error);
+    let partial = match path.metadata() {
+        Ok(found) if !found.is_file() => {
+            return Ok((Box::new(File::create(path).map_err(failed)?) as Target, None));
+        }
+        // If the path is a symlink, its target is replaced rather than the link.
+        Ok(found) => {
+            AtomicFile::create(&path.canonicalize().map_err(failed)?, found.permissions().mode() & 0o777)?
+        }
+        Err(_) => AtomicFile::create(path, NEW_FILE_MODE)?,
+    };
+    let target = Box::new(partial.file().try_clone().map_err(failed)?) as Target;
+    Ok((target, Some(partial)))
+}
+
+/// A row, with a copy of a planned safety stock by which an import can tell whether a person has edited it.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ExportedRow {
+    #[serde(flatten)]
+    row: Row,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    planned_safety_stock: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    on_hand_in_unit: Option<String>,
+}
+
+/// One line of an open hold, together with the hold's own fields.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct OpenLine<'a> {
+    hold_id: &'a str,
+    #[serde(flatten)]
+    line: &'a HoldLine,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    owner: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    order_id: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_at: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kind: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: &'a Option<String>,
+}

@@ -1,0 +1,67 @@
+//! Reads the part of the cluster's catalog that decides what a file may change.
+
+use std::collections::{HashMap, HashSet};
+
+use futures_util::TryStreamExt;
+use holdfast_sdk::model::{CatalogItem, ItemId};
+use holdfast_sdk::{CatalogQuery, Client, Error, api};
+
+use super::table::CatalogTable;
+use crate::cluster::snapshot_retry;
+
+/// The state of the cluster before the import.
+#[derive(Default)]
+pub struct CurrentCatalog {
+    /// The entries of the file's items and components, and those of all kits.
+    pub entries: HashMap<ItemId, CatalogItem>,
+    /// The item that has each of the file's barcodes, by the code's key.
+    pub owners: HashMap<String, ItemId>,
+    /// The file's kits and components that have rows. It is read only if the file changes a kit.
+    pub stocked: HashSet<ItemId>,
+}
+
+impl CurrentCatalog {
+    pub async fn fetch(client: &Client, file: &CatalogTable) -> Result<Self, Error> {
+        let stated = || file.entries.iter().map(|(_, entry)| entry);
+        let keys: HashSet<_> = stated().flat_map(|entry| &entry.codes).map(|(code, _)| code.key()).collect();
+        let parts: HashSet<&ItemId> =
+            stated().flat_map(|entry| &entry.components).map(|(part, _)| part).collect();
+        let mut current = Self::default();
+        let mut items = client.catalog_items(&CatalogQuery::default());
+        while let Some(item) = items.try_next().await? {
+            let entry = entry_of(item);
+            for key in entry.codes.iter().map(|(code, _)| code.key()).filter(|key| keys.contains(&**key)) {
+                current.owners.insert(key.into_owned(), entry.item.clone());
+            }
+            if file.contains(&entry.item) || parts.contains(&entry.item) || !entry.components.is_empty() {
+                current.entries.insert(entry.item.clone(), entry);
+            }
+        }
+
+        let changed_kits = stated().filter(|entry| {
+            !entry.components.is_empty()
+                && current.entries.get(&entry.item).is_none_or(|known| known.components != entry.components)
+        });
+        let involved: HashMap<&str, &ItemId> = changed_kits
+            .flat_map(|kit| kit.components.iter().map(|(part, _)| part).chain([&kit.item]))
+            .map(|item| (item.as_str(), item))
+            .collect();
+        if !involved.is_empty() {
+            let read = snapshot_retry::fold(client, None, HashSet::<ItemId>::new, |stocked, row| {
+                stocked.extend(involved.get(row.item_id.as_str()).copied().cloned());
+                Ok(())
+            });
+            current.stocked = read.await?.0;
+        }
+        Ok(current)
+    }
+}
+
+fn entry_of(item: api::CatalogItem) -> CatalogItem {
+    let mut entry = CatalogItem::new(item.item_id);
+    entry.name = item.name;
+    (entry.tagged.untracked, entry.tagged.unit) = (!item.tracked, item.unit);
+    entry.codes = item.codes.into_iter().map(|code| (code.code, code.qty)).collect();
+    entry.components = item.components.into_iter().map(|part| (part.item_id, part.qty)).collect();
+    entry
+}

@@ -1,0 +1,182 @@
+//! Merges a file's entries into the existing ones, without I/O. It leaves out each value that the cluster would refuse, so the
+//! rest of the entry is still imported and a dry run predicts the result.
+
+use std::collections::{HashMap, HashSet};
+
+use holdfast_files::columns::CatalogLine;
+use holdfast_sdk::model::{CatalogItem, ItemId, MAX_ITEM_PARTS, Quantity};
+
+use super::current::CurrentCatalog;
+use super::report::CatalogReport;
+use super::table::{CatalogTable, too_many_codes};
+use crate::import::table::StockTable;
+
+/// An entry that the import creates or changes.
+pub struct Change {
+    pub line: u64,
+    pub before: Option<CatalogItem>,
+    pub after: CatalogItem,
+}
+
+impl Change {
+    /// Returns the old entry without the codes and components that it loses, if it loses any.
+    pub fn reduced(&self) -> Option<CatalogItem> {
+        let before = self.before.as_ref()?;
+        let mut reduced = before.clone();
+        reduced.codes.retain(|(code, _)| self.after.codes.iter().any(|(kept, _)| kept.key() == code.key()));
+        if self.after.components.is_empty() {
+            reduced.components.clear();
+        }
+        (reduced != *before).then_some(reduced)
+    }
+}
+
+/// Returns the changes, and the items that are kits once they are applied. A correction includes the entries that are already
+/// right, because their past may not be.
+pub fn plan(
+    mut file: CatalogTable,
+    mut current: CurrentCatalog,
+    stock: &StockTable,
+    is_correction: bool,
+    report: &mut CatalogReport,
+) -> (Vec<Change>, HashSet<ItemId>) {
+    let mut kits = Kits::default();
+    for entry in current.entries.values().filter(|entry| !entry.components.is_empty()) {
+        kits.add(entry);
+    }
+    for (_, stated) in &file.entries {
+        let Some(before) = current.entries.get(&stated.item) else { continue };
+        let is_listed = |key: &str| stated.codes.iter().any(|(code, _)| code.key() == key);
+        for (code, _) in
+            before.codes.iter().filter(|(code, _)| stated.replaces_codes && !is_listed(&code.key()))
+        {
+            current.owners.remove(&*code.key());
+        }
+        if stated.replaces_components && stated.components.is_empty() {
+            kits.remove(before);
+        }
+    }
+    let known: HashSet<ItemId> = file
+        .entries
+        .iter()
+        .flat_map(|(_, stated)| &stated.components)
+        .map(|(part, _)| part)
+        .filter(|part| {
+            file.contains(part)
+                || stock.has_item(part)
+                || current.entries.contains_key(*part)
+                || current.stocked.contains(*part)
+        })
+        .cloned()
+        .collect();
+
+    let mut changes = Vec::new();
+    for (line, stated) in std::mem::take(&mut file.entries) {
+        let before = current.entries.remove(&stated.item);
+        let mut after = before.clone().unwrap_or_else(|| CatalogItem::new(stated.item.clone()));
+        let mut faults = Vec::new();
+        after.name = stated.name.clone().or(after.name);
+        after.tagged.unit = stated.unit.clone().or(after.tagged.unit);
+        after.tagged.untracked = stated.tracked.map_or(after.tagged.untracked, |tracked| !tracked);
+        merge_codes(&mut after, &stated, &mut current.owners, &mut faults);
+        if stated.replaces_components && stated.components.is_empty() {
+            after.components.clear();
+        } else if !stated.components.is_empty()
+            && !stated.has_faulty_component
+            && stated.components != after.components
+        {
+            let unknown = stated.components.iter().map(|(part, _)| part).find(|part| !known.contains(*part));
+            let fault = match unknown {
+                _ if current.stocked.contains(&stated.item) => {
+                    Some("it has stock rows; remove them first".to_owned())
+                }
+                // A column of ingredients or materials must not cost an item its stock.
+                Some(part) if stock.has_item(&stated.item) => {
+                    Some(format!("the file gives it stock, and {part} is not a known item"))
+                }
+                _ => kits.nesting(&stated),
+            };
+            if let Some(fault) = fault {
+                faults.push(format!("the components were left out, because {fault}"));
+            } else {
+                kits.remove(&after);
+                after.components.clone_from(&stated.components);
+                kits.add(&after);
+            }
+        }
+        for fault in faults {
+            report.problem(line, &stated.item, fault);
+        }
+        if before.as_ref() == Some(&after) && !is_correction {
+            report.record_unchanged();
+        } else if before.is_some() || stated.replaces_codes || after != CatalogItem::new(stated.item) {
+            changes.push(Change { line, before, after });
+        }
+    }
+    (changes, kits.kits)
+}
+
+/// Adds the stated codes. One that the item already has keeps its form, and its quantity unless the file states one.
+fn merge_codes(
+    entry: &mut CatalogItem,
+    stated: &CatalogLine,
+    owners: &mut HashMap<String, ItemId>,
+    faults: &mut Vec<String>,
+) {
+    if stated.replaces_codes {
+        entry.codes.clear();
+    }
+    for (code, qty) in &stated.codes {
+        if let Some((_, known)) = entry.codes.iter_mut().find(|(known, _)| known.key() == code.key()) {
+            *known = qty.unwrap_or(*known);
+        } else if entry.codes.len() == MAX_ITEM_PARTS {
+            faults.push(too_many_codes(code.as_str()));
+        } else {
+            let owner = owners.entry(code.key().into_owned()).or_insert_with(|| entry.item.clone());
+            if *owner == entry.item {
+                entry.codes.reserve_exact(1);
+                entry.codes.push((code.clone(), qty.unwrap_or(Quantity::ONE)));
+            } else {
+                faults.push(format!(
+                    "the barcode {:?} was left out, because it belongs to {owner}",
+                    code.as_str()
+                ));
+            }
+        }
+    }
+}
+
+/// Which items are kits, and in how many kits each component is.
+#[derive(Default)]
+struct Kits {
+    kits: HashSet<ItemId>,
+    uses: HashMap<ItemId, usize>,
+}
+
+impl Kits {
+    fn add(&mut self, kit: &CatalogItem) {
+        self.kits.insert(kit.item.clone());
+        for (part, _) in &kit.components {
+            *self.uses.entry(part.clone()).or_default() += 1;
+        }
+    }
+
+    fn remove(&mut self, kit: &CatalogItem) {
+        self.kits.remove(&kit.item);
+        for (part, _) in &kit.components {
+            self.uses.entry(part.clone()).and_modify(|uses| *uses -= 1);
+        }
+    }
+
+    /// Says why `kit` would nest kits, if it would.
+    fn nesting(&self, kit: &CatalogLine) -> Option<String> {
+        let is_component = self.uses.get(&kit.item).is_some_and(|uses| *uses > 0);
+        let inner = kit
+            .components
+            .iter()
+            .map(|(part, _)| part)
+            .find(|part| **part == kit.item || self.kits.contains(*part));
+        let both = inner.or(is_component.then_some(&kit.item))?;
+        Some(format!("{both} would be both a kit and a component, and kits do not nest"))
+    }
+}

@@ -1,0 +1,112 @@
+//! The part of `import` that merges a file's names, barcodes and kits into the catalog. It runs before the stock is written,
+//! because a kit gets no rows.
+
+mod current;
+mod merge;
+mod report;
+mod table;
+mod units;
+
+use std::collections::HashSet;
+
+use holdfast_sdk::api::{BatchCommand, Problem};
+use holdfast_sdk::model::{CatalogItem, Command, ItemId, SHOP_FLOOR_VERSION, VERSION_8};
+use holdfast_sdk::{Client, Error};
+
+use self::current::CurrentCatalog;
+pub use self::report::CatalogReport;
+pub use self::table::CatalogTable;
+pub use self::units::introduce_units;
+use super::table::StockTable;
+use crate::cluster::model_version;
+use crate::output::Output;
+use crate::runs::BATCH;
+
+/// Returns why this client must leave the catalog alone, if it must. Writing an entry would raise an older cluster's model version,
+/// which cannot be undone.
+pub async fn obstacle(client: &Client) -> Result<Option<String>, Error> {
+    if client.identity().await?.stores.is_some() {
+        return Ok(Some("the catalog is shared by all stores, and this key is limited to some".to_owned()));
+    }
+    let is_reached = model_version::is_reached(client, SHOP_FLOOR_VERSION).await?;
+    Ok((!is_reached).then(|| model_version::needed_by("the catalog", SHOP_FLOOR_VERSION)))
+}
+
+/// Merges `file` into the catalog, or previews that. Returns the items of the file that are kits afterwards.
+pub async fn apply(
+    client: &Client,
+    out: &Output,
+    file: CatalogTable,
+    stock: &StockTable,
+    is_correction: bool,
+    report: &mut CatalogReport,
+) -> Result<HashSet<ItemId>, Error> {
+    let current = CurrentCatalog::fetch(client, &file).await?;
+    let (changes, mut kits) = merge::plan(file, current, stock, is_correction, report);
+    // An entry that somebody changes during the import is reported, and not overwritten.
+    let is_conditional = !changes.is_empty() && model_version::is_reached(client, VERSION_8).await?;
+    let put =
+        |before: Option<&CatalogItem>, after: &CatalogItem| put(before, after, is_correction, is_conditional);
+    let bar = out.progress(changes.len() as u64, "catalog");
+    if !report.is_dry_run() {
+        // A code may move between two items in either direction, so every entry gives up what it loses first.
+        let reduced = Vec::from_iter(changes.iter().filter_map(|change| Some((change, change.reduced()?))));
+        for entries in reduced.chunks(BATCH) {
+            // If one of these is refused, so is the complete entry, which reports it.
+            client
+                .batch_repeatable(&Vec::from_iter(
+                    entries.iter().map(|(change, entry)| put(change.before.as_ref(), entry)),
+                ))
+                .await?;
+        }
+    }
+    for changes in changes.chunks(BATCH) {
+        let mut replies = Vec::new();
+        if !report.is_dry_run() {
+            replies =
+                client
+                    .batch_repeatable(&Vec::from_iter(changes.iter().map(|change| {
+                        put(change.reduced().as_ref().or(change.before.as_ref()), &change.after)
+                    })))
+                    .await?;
+        }
+        for (index, change) in changes.iter().enumerate() {
+            let Some(refusal) = replies.get(index).and_then(|reply| reply.result.as_ref().err()) else {
+                report.record(change);
+                continue;
+            };
+            let (problem, item) = (Problem::from(refusal), &change.after.item);
+            // The file's quantities have been read in the unit that was refused.
+            let unit_before = change.before.as_ref().and_then(|before| before.tagged.unit.as_ref());
+            if unit_before != change.after.tagged.unit.as_ref() && stock.has_item(item) {
+                return Err(Error::Refused(problem.into()));
+            }
+            report.problem(change.line, item, format!("{}: {}", problem.code.as_str(), problem.detail));
+            if change.before.as_ref().is_none_or(|before| before.components.is_empty()) {
+                kits.remove(item);
+            }
+        }
+        bar.inc(changes.len() as u64);
+    }
+    bar.finish_and_clear();
+    Ok(kits)
+}
+
+/// Putting an entry twice has no further effect, so it needs no idempotency key.
+fn put(
+    before: Option<&CatalogItem>,
+    after: &CatalogItem,
+    is_correction: bool,
+    is_conditional: bool,
+) -> BatchCommand {
+    let mut entry = after.clone();
+    let (old, new) =
+        (before.map(|before| before.tagged.clone()).unwrap_or_default(), std::mem::take(&mut entry.tagged));
+    let command = Command::PutCatalogItem(Box::new(entry)).with_tagged(|it| {
+        it.correction = is_correction;
+        it.if_version = is_conditional.then(|| before.map_or(0, CatalogItem::version));
+        it.tracked = (new.untracked != old.untracked).then_some(!new.untracked);
+        it.unit = (new.unit != old.unit).then_some(new.unit);
+    });
+    BatchCommand { command, idempotency_key: None }
+}

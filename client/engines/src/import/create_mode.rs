@@ -1,0 +1,92 @@
+//! The default mode of `import`: creates the missing rows and leaves the others unchanged.
+
+use std::collections::HashSet;
+
+use holdfast_sdk::Client;
+use holdfast_sdk::model::{Occurred, Refusal};
+
+use super::commands;
+use super::current::CurrentRows;
+use super::report::Tally;
+use super::run::RunLabel;
+use super::table::{FileRow, RowState};
+use crate::output::failure::CliResult;
+use crate::runs::BATCH;
+
+const CREATED_CONCURRENTLY: &str = "another client created the row during the import, and this line's policy, retired \
+                                    flag or negative balance was applied to it; check the row";
+
+/// Creates the missing rows. A row's policy, negative balance and retired flag are in the same log entry as its creation, so an
+/// interrupted import leaves no row half done, and a rerun may skip every row that exists.
+pub async fn apply(
+    client: &Client,
+    rows: &[FileRow],
+    current: &CurrentRows,
+    vacant: &HashSet<usize>,
+    label: RunLabel,
+    tally: &mut Tally,
+) -> CliResult {
+    for start in (0..rows.len()).step_by(BATCH) {
+        let (mut batch, mut sent) = (Vec::with_capacity(BATCH), Vec::with_capacity(BATCH));
+        for (position, row) in rows.iter().enumerate().skip(start).take(BATCH) {
+            let first = batch.len();
+            match current.get(position) {
+                Some(existing) if vacant.contains(&position) => {
+                    batch.extend(commands::reopen(row).chain(commands::settings(row, existing.state)));
+                }
+                Some(existing) => {
+                    tally.record(row, Some(existing.state), existing.state);
+                    continue;
+                }
+                None => {
+                    batch.push(commands::create(&row.store, &row.item, row.on_hand.max(0).unsigned_abs()));
+                    batch.extend(commands::negative_opening(row));
+                    batch.extend(commands::settings(row, RowState::default()));
+                }
+            }
+            sent.push((position, first..batch.len()));
+        }
+        if batch.is_empty() {
+            continue;
+        }
+        let replies = client.batch(label.on(batch)).await?;
+        for (position, range) in sent {
+            let (row, replies) = (&rows[position], &replies[range]);
+            match commands::state_after(RowState::default(), replies) {
+                // The sale's key is left over from an import of this row that has since been removed.
+                Ok(after) if row.on_hand < 0 && replies[1].replayed && !replies[0].replayed => {
+                    let sale = commands::negative_balance(row, row.on_hand, Occurred::Unstated);
+                    let replies = client.batch(label.on(sale)).await?;
+                    match commands::state_after(after, &replies) {
+                        Ok(after) => tally.record(row, None, after),
+                        Err(refusal) => tally.refuse(position, refusal),
+                    }
+                }
+                Ok(after) => tally.record(row, current.get(position).map(|it| it.state), after),
+                // The row has been created since the snapshot.
+                Err(Refusal::SkuExists { .. }) => {
+                    let state = RowState::from(&client.row(&row.store, &row.item).await?);
+                    if replies.len() == 1 || state == row.over(state) {
+                        tally.record(row, Some(state), state);
+                    } else {
+                        tally.reject(position, CREATED_CONCURRENTLY);
+                    }
+                }
+                Err(refusal) => tally.refuse(position, refusal),
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Records what [`apply`] would do.
+pub fn preview(rows: &[FileRow], current: &CurrentRows, vacant: &HashSet<usize>, tally: &mut Tally) {
+    for (position, row) in rows.iter().enumerate() {
+        let before = current.get(position).map(|existing| existing.state);
+        let after = before.filter(|_| !vacant.contains(&position)).unwrap_or_else(|| {
+            let base = before.unwrap_or_default();
+            RowState { on_hand: base.on_hand.saturating_add(row.on_hand), ..row.over(base) }
+        });
+        tally.record(row, before, after);
+    }
+}

@@ -1,0 +1,73 @@
+//! Shows the first lines of a plan, and saves all of them.
+
+use std::path::{Path, PathBuf};
+
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::past_sales::SalesReport;
+use crate::export::{self, Column};
+use crate::files::paths::check_outputs;
+use crate::output::Output;
+use crate::output::failure::CliResult;
+use crate::output::tables::sparse_table;
+
+/// How a plan is shown and saved.
+#[derive(Debug)]
+pub struct Listing {
+    /// Maximum number of lines to show.
+    pub limit: usize,
+    /// Write every line to this file.
+    pub to: Option<PathBuf>,
+}
+
+impl Listing {
+    /// Refuses a `--to` that would overwrite `input`.
+    pub(super) fn check_input(&self, input: &Path) -> CliResult {
+        check_outputs(input, self.to.as_deref().as_slice())
+    }
+
+    pub(super) fn save<T: Serialize>(
+        &self,
+        columns: &'static [Column],
+        lines: impl Iterator<Item = T>,
+    ) -> CliResult {
+        self.to.as_ref().map_or(Ok(()), |path| export::save(path, columns, lines))
+    }
+
+    /// Prints a table with a title for each of `columns`. With `-o json`, it prints `summary` with `sales` and the lines.
+    pub(super) fn print<T: Serialize>(
+        &self,
+        out: &Output,
+        (columns, titles): (&[Column], &[&str]),
+        lines: impl ExactSizeIterator<Item = T>,
+        mut summary: Value,
+        sales: Option<SalesReport>,
+    ) -> CliResult {
+        let total = lines.len();
+        let listed = Vec::from_iter(lines.take(self.limit).map(|line| json!(line)));
+        if out.is_json() {
+            if let Some(sales) = sales {
+                summary["sales"] = json!(sales);
+            }
+            (summary["unlistedLines"], summary["lines"]) = (json!(total - listed.len()), Value::from(listed));
+            return out.json(&summary);
+        }
+        let cell = |value: &Value| match value {
+            Value::Null => String::new(),
+            Value::String(text) => text.clone(),
+            other => other.to_string(),
+        };
+        if !listed.is_empty() {
+            let cells = listed.iter().map(|line| columns.iter().map(|(name, _)| cell(&line[name])).collect());
+            out.line(&sparse_table(titles, &[], cells.collect()).trim_fmt())?;
+        }
+        if total > listed.len() && self.limit > 0 {
+            out.note(&format!(
+                "showing the first {} of {total} lines; raise --limit, or save all with --to",
+                listed.len()
+            ));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,15 @@
+//! `holdfast plan`: feeds the ledger to `holdfast-planner`, and shows or applies its plans.
+
+mod counts;
+mod input;
+mod listing;
+mod past_sales;
+mod replenishment;
+mod safety_stock;
+
+pub use self::counts::CountsOptions;
+pub use self::input::{DAY_SECONDS, Input};
+pub use self::listing::Listing;
+pub use self::past_sales::SalesOptions;
+pub use self::replenishment::ReplenishmentOptions;
+pub use self::safety_stock::SafetyStockOptions;

@@ -1,0 +1,103 @@
+//! `holdfast plan replenishment`.
+
+use std::collections::{BTreeSet, HashMap};
+use std::time::Duration;
+
+use holdfast_planner::{Cover, Planner};
+use holdfast_sdk::api::ErrorCode;
+use holdfast_sdk::{Client, Error};
+use serde_json::json;
+
+use super::input::{DAY_SECONDS, Input, Purpose};
+use super::listing::Listing;
+use crate::export::Column;
+use crate::export::Kind::{Json, Number, Text};
+use crate::output::failure::{CliResult, Failure};
+use crate::output::{Output, quantity};
+use crate::{Task, clock};
+
+const COLUMNS: &[Column] = &[
+    ("storeId", Text),
+    ("itemId", Text),
+    ("qty", Number),
+    ("fromStoreId", Text),
+    ("soldPerDay", Json),
+    ("daysOfCover", Json),
+];
+const TITLES: &[&str] = &["store", "item", "qty", "transfer from", "sold a day", "days of cover"];
+
+/// The targets of a plan of transfers and deliveries.
+#[derive(Debug)]
+pub struct ReplenishmentOptions {
+    /// Replenish a row whose available and incoming units last less than this.
+    pub min_cover: Duration,
+    /// Fill such a row up to this much demand.
+    pub cover: Duration,
+    /// Suggest only deliveries from suppliers.
+    pub no_transfers: bool,
+    /// What to read.
+    pub input: Input,
+    /// How to show and save the plan.
+    pub listing: Listing,
+}
+
+impl ReplenishmentOptions {
+    /// Prints the plan.
+    #[inline(never)]
+    pub fn run<'a>(self, client: &'a Client, out: &'a Output) -> Task<'a> {
+        Box::pin(self.execute(client, out))
+    }
+
+    async fn execute(self, client: &Client, out: &Output) -> CliResult {
+        if self.cover < self.min_cover {
+            return Err(Failure::Usage("--cover must be at least --min-cover".to_owned()));
+        }
+        let (mut history, sales) = self.input.read(client, out, &self.listing, Purpose::Suggest).await?;
+        let groups = match client.groups().await {
+            // A key that is scoped to stores has read only one, so there is nothing to transfer from.
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => Vec::new(),
+            groups => groups?,
+        };
+        let silent = BTreeSet::from_iter(
+            client.store_statuses(true).await?.iter().map(|store| store.store_id.to_string()),
+        );
+        for store in &silent {
+            out.note(&format!(
+                "warning: {store} is silent, so its figures are out of date and it gives nothing away"
+            ));
+        }
+        let mut memberships = HashMap::<&str, Vec<usize>>::new();
+        for (number, group) in groups.iter().enumerate() {
+            for store in &group.store_ids {
+                memberships.entry(store.as_str()).or_default().push(number);
+            }
+        }
+        let may_transfer = |from: &str, to: &str| {
+            let both = memberships.get(from).zip(memberships.get(to));
+            !self.no_transfers
+                && !silent.contains(from)
+                && (groups.is_empty()
+                    || both.is_some_and(|(from, to)| from.iter().any(|group| to.contains(group))))
+        };
+        let [minimum_days, target_days] =
+            [self.min_cover, self.cover].map(|time| time.as_secs_f64() / DAY_SECONDS as f64);
+        let mut lines = Planner::new(&mut history, clock::now())
+            .replenishment(Cover { minimum_days, target_days }, may_transfer);
+        lines.retain(|line| self.input.selects(line.store_id));
+        self.listing.save(COLUMNS, lines.iter())?;
+        let transfers = lines.iter().filter(|line| line.from_store_id.is_some()).count();
+        let deliveries = lines.len() - transfers;
+        self.listing.print(
+            out,
+            (COLUMNS, TITLES),
+            lines.iter(),
+            json!({"transfers": transfers, "deliveries": deliveries}),
+            sales,
+        )?;
+        out.line(&format!(
+            "suggested: {} and {}",
+            quantity(transfers, "transfer", "transfers"),
+            quantity(deliveries, "delivery", "deliveries")
+        ))
+    }
+}

@@ -1,0 +1,86 @@
+//! `holdfast undo`: takes back an import or a posted stocktake. It streams the run from the ledger, and works out what is left to do
+//! from each row's history, so it keeps no state and can be run again at any point.
+
+mod plan;
+mod report;
+mod scan;
+mod send;
+
+use holdfast_sdk::model::{RunId, VERSION_8};
+use holdfast_sdk::{Client, Error};
+
+use self::report::Report;
+use self::scan::RunScan;
+use self::send::Sender;
+pub(crate) use self::send::undone_by;
+use crate::cluster::model_version;
+use crate::output::failure::{CliResult, Failure};
+use crate::output::progress::Progress;
+use crate::output::{Output, quantity};
+use crate::{Task, runs};
+
+/// What to undo.
+#[derive(Debug)]
+pub struct UndoOptions {
+    /// Run ID, as shown by import, stocktake post and movements.
+    pub run: RunId,
+    /// Print what would change, without changing anything.
+    pub dry_run: bool,
+    /// Maximum number of rows in each list of the report.
+    pub max_listed: usize,
+}
+
+impl UndoOptions {
+    /// Takes the run back, and prints the report.
+    #[inline(never)]
+    pub fn run<'a>(self, client: &'a Client, out: &'a Output) -> Task<'a> {
+        Box::pin(self.execute(client, out))
+    }
+
+    async fn execute(self, client: &Client, out: &Output) -> CliResult {
+        let (run, scope) = (self.run, client.identity().await?.stores);
+        if !model_version::is_reached(client, VERSION_8).await? {
+            return Err(Failure::Check(model_version::needed_by("undo", VERSION_8)));
+        }
+        let extent = runs::extent(client, run).await?.ok_or_else(|| {
+            Failure::Check(format!(
+                "the cluster has no movements of {run}; check the ID, and that the import or stocktake booked anything"
+            ))
+        })?;
+        let stores = scope.as_ref().map_or_else(|| vec![None], |stores| stores.iter().map(Some).collect());
+        let mut report = Report::new(run, self.dry_run, scope.clone(), self.max_listed);
+        let mut sender = Sender::new(client, run);
+        let undone: CliResult = async {
+            for store in stores {
+                let mut progress = Progress::new(out, extent.end() - extent.start() + 1, "undo");
+                let mut scan = RunScan::open(client, run, extent.clone(), store).await?;
+                while let Some(mut rows) = scan.next_rows().await? {
+                    if !self.dry_run {
+                        sender.send(&mut rows).await?;
+                    }
+                    rows.iter().for_each(|row| report.record(row));
+                    progress.set(scan.records_read());
+                }
+            }
+            report.print(out)?;
+            if runs::extent(client, run).await? != Some(extent) {
+                let text = "the run is still booking movements; run this command again once it has ended";
+                return Err(Failure::Check(text.to_owned()));
+            }
+            Ok(())
+        }
+        .await;
+        match undone {
+            // An unreachable cluster no longer means that nothing was changed.
+            Err(Failure::Sdk(error)) if error.may_pass() && sender.has_written() => {
+                let text = format!("the undo has begun, but {error}; run this command again to finish it");
+                Err(Error::OutcomeUnknown(text).into())
+            }
+            Ok(()) if report.refused > 0 => Err(Failure::Check(format!(
+                "{} could not be undone",
+                quantity(report.refused, "row", "rows")
+            ))),
+            other => other,
+        }
+    }
+}

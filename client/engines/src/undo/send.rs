@@ -1,0 +1,133 @@
+//! Sends the steps of an undo in batches, and replaces each row's predicted result with the real one.
+
+use std::time::{Duration, Instant};
+
+use holdfast_sdk::api::{BatchCommand, ErrorCode, Movement, Problem};
+use holdfast_sdk::model::{
+    Command, CommandOptions, Irreversible, Outcome, Reason, Refusal, Reply, Reverse, RunId, Seq,
+};
+use holdfast_sdk::{Client, Error};
+
+use super::plan::{RowOutcome, RowUndo, Step};
+use crate::output::row_name::RowId;
+use crate::runs::{BATCH, SHRINK_FACTOR, opening_count, run_of, undo_id};
+
+/// Precedes the run's ID in the reason of an undo's movements. The cluster recognises a retried reversal by its reason.
+const REASON_PREFIX: &str = "undo of ";
+
+/// How long a batch should take. The cost of a withdrawal depends on its row's history, so batches start small, and double or halve
+/// to stay far below a request's timeout.
+const TARGET_BATCH_TIME: Duration = Duration::from_millis(500);
+
+/// Slow responses shrink batches no further than this, because they may come from the network and not from the look-ups.
+const MIN_BATCH: usize = 25;
+
+/// The run that a movement undoes.
+pub fn undone_by(movement: &Movement) -> Option<RunId> {
+    let run = movement.reason.as_ref()?.strip_prefix(REASON_PREFIX)?.parse().ok()?;
+    (run_of(movement) == Some(undo_id(run))).then_some(run)
+}
+
+/// The writing side of one undo.
+pub struct Sender<'a> {
+    client: &'a Client,
+    undo_id: RunId,
+    reason: Reason,
+    batch_size: usize,
+    has_written: bool,
+}
+
+impl<'a> Sender<'a> {
+    pub fn new(client: &'a Client, run: RunId) -> Self {
+        let reason = Reason::new(format!("{REASON_PREFIX}{run}")).expect("an ID is short and printable");
+        Self { client, undo_id: undo_id(run), reason, batch_size: BATCH / SHRINK_FACTOR, has_written: false }
+    }
+
+    pub fn has_written(&self) -> bool {
+        self.has_written
+    }
+
+    /// Sends every row's first step, then every second one, and so on. The leader looks a whole batch up before it applies any of
+    /// it, so two steps of one row cannot share a batch.
+    pub async fn send(&mut self, rows: &mut [RowUndo]) -> Result<(), Error> {
+        let mut due = Vec::from_iter(rows.iter_mut().filter(|row| !row.steps.is_empty()));
+        for row in &mut due {
+            row.after = Some(row.before);
+        }
+        while !due.is_empty() {
+            let commands = Vec::from_iter(due.iter().map(|row| self.command(&row.row, row.steps[0])));
+            for (row, reply) in due.iter_mut().zip(self.send_all(&commands).await?) {
+                record_reply(row, reply);
+            }
+            due.retain(|row| !row.steps.is_empty());
+        }
+        Ok(())
+    }
+
+    async fn send_all(&mut self, commands: &[BatchCommand]) -> Result<Vec<Reply>, Error> {
+        let mut replies = Vec::with_capacity(commands.len());
+        while let Some(batch) = commands[replies.len()..].chunks(self.batch_size).next() {
+            let started = Instant::now();
+            match self.client.batch_repeatable(batch).await {
+                Ok(more) => {
+                    self.has_written = true;
+                    replies.extend(more);
+                    self.batch_size = if started.elapsed() > TARGET_BATCH_TIME {
+                        batch.len().div_ceil(2).max(self.batch_size.min(MIN_BATCH))
+                    } else {
+                        self.batch_size.max(2 * batch.len()).min(BATCH)
+                    };
+                }
+                Err(error)
+                    if batch.len() > 1
+                        && error.problem().is_some_and(|it| it.code == ErrorCode::Overloaded) =>
+                {
+                    self.batch_size = batch.len().div_ceil(SHRINK_FACTOR);
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(replies)
+    }
+
+    /// Every step is safe to repeat, so none takes an idempotency key.
+    fn command(&self, (store, item): &RowId, step: Step) -> BatchCommand {
+        let mut options = CommandOptions::default();
+        options.tagged.run = Some(self.undo_id);
+        options.withdraw_count = matches!(step, Step::Withdraw(_));
+        options.tagged.book_entry = step == Step::ClearOpening;
+        let command = match step {
+            Step::Withdraw(seq) | Step::Reverse(seq) => Reverse::command(Seq(seq), self.reason.clone()),
+            Step::ClearOpening => {
+                let mut count = opening_count(store, item, 0);
+                count.reason = Some(self.reason.clone());
+                count.into_command()
+            }
+            Step::Remove => Command::RetireSku { store: store.clone(), item: item.clone(), remove: true },
+        };
+        BatchCommand { command: command.with_options(options), idempotency_key: None }
+    }
+}
+
+/// Takes a row's first step off its list, or all of them if the undo cannot go on there.
+fn record_reply(row: &mut RowUndo, reply: Reply) {
+    match (row.steps.remove(0), reply.result) {
+        (_, Ok(Outcome::Row(view))) => row.after = Some(view.on_hand()),
+        (Step::Remove, Ok(_) | Err(Refusal::UnknownItem { .. })) => row.after = None,
+        (_, Ok(_) | Err(Refusal::AlreadyReversed | Refusal::NotEmpty { .. })) => {}
+        (_, Err(refusal)) => {
+            row.steps.clear();
+            row.outcome = match refusal {
+                Refusal::NotReversible { cause: Irreversible::Count } => RowOutcome::CountedSince,
+                Refusal::NotReversible { cause: Irreversible::RowRemoved } | Refusal::UnknownItem { .. } => {
+                    row.after = None;
+                    RowOutcome::RemovedSince
+                }
+                _ => {
+                    let problem = Problem::from(&refusal);
+                    RowOutcome::Refused(format!("{}: {}", problem.code.as_str(), problem.detail))
+                }
+            };
+        }
+    }
+}
