@@ -43,6 +43,7 @@ run_steps_of() {
       step --optional workflows lint_workflows
       step --optional "dashboard lints" scripts/lint-dashboard
       ;;
+    browser) step --optional "page logic" limited client/web/tests/run ;;
     chaos) step chaos limited scripts/soak chaos --minutes 3 --fault mixed ;;
     sdks)
       step --optional "TypeScript SDK" limited scripts/sdk-typescript test

@@ -115,7 +115,10 @@ impl Browser {
     pub async fn until(&self, what: &str, script: &str) {
         let script = format!("return !!({script});");
         let path = format!("/session/{}/execute/sync", self.session);
+        let began = std::time::Instant::now();
         eventually(what, || async {
+            // A poll costs Chromium about 8 ms of CPU, so a long wait backs off.
+            tokio::time::sleep((began.elapsed() / 4).min(Duration::from_millis(120))).await;
             let value = self.send(Method::POST, &path, Some(json!({"script": script, "args": []}))).await;
             let message = value["message"].as_str().unwrap_or_default();
             let is_navigating = NAVIGATION_ERRORS.iter().any(|error| message.contains(error));
