@@ -4,6 +4,8 @@
 built=${CARGO_TARGET_DIR:-target}/debug
 [[ $built == /* ]] || built=$PWD/$built
 
+export RUSTC_WRAPPER=${RUSTC_WRAPPER:-$PWD/scripts/lib/rustc-wrapper}
+
 programs=(--bin holdfast --bin holdfast-node --bin holdfast-order --bin holdfast-sync --bin holdfast-agent)
 
 # A planted bug does nothing until a test activates it, so one build serves all tests.
