@@ -3,6 +3,7 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use futures_util::future::LocalBoxFuture;
 use holdfast_http::{Limits, connections_within_reach, listen, serve, with_cors};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_replica::Replica;
@@ -24,7 +25,14 @@ const CLOSE_AFTER_STALLS: u32 = 3;
 const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Runs a node until it is asked to stop or its replica stops.
-pub async fn run(config: Config) -> Outcome {
+///
+/// The future is boxed, because an optimised binary would otherwise compile a second copy of everything that it awaits or spawns.
+#[inline(never)]
+pub fn run(config: Config) -> LocalBoxFuture<'static, Outcome> {
+    Box::pin(run_until_stopped(config))
+}
+
+async fn run_until_stopped(config: Config) -> Outcome {
     let listener = match listen(config.http) {
         Ok(listener) => listener,
         Err(error) => return Outcome::CannotStart(error),

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures_util::future::LocalBoxFuture;
 use holdfast_http::{Limits, MemoryBudget, connections_within_reach, listen, spawn_server};
 use holdfast_process::{Outcome, ShutdownSignal, write_stdout};
 use holdfast_sdk::{Client, Options};
@@ -30,7 +31,14 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 const PROBE_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Runs the agent until it is asked to stop or hits a fatal error.
-pub async fn run(config: Config) -> Outcome {
+///
+/// The future is boxed, because an optimised binary would otherwise compile a second copy of everything that it awaits or spawns.
+#[inline(never)]
+pub fn run(config: Config) -> LocalBoxFuture<'static, Outcome> {
+    Box::pin(run_until_stopped(config))
+}
+
+async fn run_until_stopped(config: Config) -> Outcome {
     serve_store(config).await.unwrap_or_else(Outcome::CannotStart)
 }
 

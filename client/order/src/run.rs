@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use futures_util::future::LocalBoxFuture;
 use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, spawn_server};
 use holdfast_metrics::Histogram;
 use holdfast_process::{Outcome, ShutdownSignal};
@@ -22,7 +23,14 @@ use crate::routes::router;
 const TRACE_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Runs the service until it is asked to stop.
-pub async fn run(config: Config) -> Outcome {
+///
+/// The future is boxed, because an optimised binary would otherwise compile a second copy of everything that it awaits or spawns.
+#[inline(never)]
+pub fn run(config: Config) -> LocalBoxFuture<'static, Outcome> {
+    Box::pin(run_until_stopped(config))
+}
+
+async fn run_until_stopped(config: Config) -> Outcome {
     let listener = match listen(config.http) {
         Ok(listener) => listener,
         Err(error) => return Outcome::CannotStart(error),
