@@ -57,7 +57,7 @@ pub struct DevOptions {
     pub insecure: bool,
 }
 
-/// What to do with the cluster.
+/// An operation on the local cluster.
 #[derive(Debug, Clone, Copy)]
 pub enum Action {
     /// Start every process that is not running, and wait until the cluster is ready.

@@ -12,7 +12,7 @@ use crate::backup::repository::{LocalFiles, Repository};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
-/// What to restore, and for which cluster.
+/// The options of a restore.
 #[derive(Debug)]
 pub struct RestoreOptions {
     /// A full backup and its incremental backups, in any order; or the directory or s3://BUCKET/PREFIX of scheduled backups.

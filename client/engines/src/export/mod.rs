@@ -180,7 +180,7 @@ pub enum What {
     Catalog,
 }
 
-/// What to export, and where to.
+/// The options of an export.
 #[derive(Debug)]
 pub struct ExportOptions {
     /// Data to export.

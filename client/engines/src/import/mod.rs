@@ -55,7 +55,7 @@ pub enum Mode {
     Set,
 }
 
-/// What to import, and how.
+/// The options of an import.
 #[derive(Debug)]
 pub struct ImportOptions {
     /// File with a store, an item and a quantity per row, with names, barcodes or kits, or with both.

@@ -29,7 +29,7 @@ pub struct CountsOptions {
     pub rows: u16,
     /// Only list the rows, and open no stocktake.
     pub dry_run: bool,
-    /// What to read.
+    /// The source data of the plan.
     pub input: Input,
     /// How to show and save the plan.
     pub listing: Listing,

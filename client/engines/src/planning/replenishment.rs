@@ -35,7 +35,7 @@ pub struct ReplenishmentOptions {
     pub cover: Duration,
     /// Suggest only deliveries from suppliers.
     pub no_transfers: bool,
-    /// What to read.
+    /// The source data of the plan.
     pub input: Input,
     /// How to show and save the plan.
     pub listing: Listing,

@@ -49,7 +49,7 @@ pub struct SafetyStockOptions {
     pub apply: bool,
     /// Plan no buffers of either kind, which leaves only the safety stocks that people set.
     pub clear: bool,
-    /// What to read.
+    /// The source data of the plan.
     pub input: Input,
     /// How to show and save the plan.
     pub listing: Listing,

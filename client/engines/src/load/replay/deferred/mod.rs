@@ -31,7 +31,7 @@ use crate::output::failure::{CliResult, Failure};
 /// Quantities by row.
 type Units = BTreeMap<RowKey, u64>;
 
-/// What happens to the orders of a deferred replay.
+/// The options of a replay with deferred fulfillment.
 #[derive(Debug)]
 pub struct DeferredOptions {
     /// Sell the baskets as deferred orders.
