@@ -81,8 +81,16 @@ limited() { scripts/lib/time-limit "$time_limit_seconds" "$@"; }
 run_quick_lints() {
   step format cargo fmt --all --check
   step --buffered features scripts/lib/check-features
-  step clippy cargo clippy --workspace --all-targets --locked -- -D warnings
   step --optional scripts scripts/lib/lint-scripts
+}
+
+clippy=(cargo clippy --workspace --all-targets --locked -- -D warnings)
+
+# Runs clippy on CPU time that nothing else wants. It has a directory of its own, because cargo locks the one that it builds in.
+run_clippy_when_idle() {
+  local lowest_priority=(nice -n 19)
+  if chrt --idle 0 true 2>/dev/null; then lowest_priority=(chrt --idle 0); fi
+  CARGO_TARGET_DIR=${built%/*}/clippy step clippy "${lowest_priority[@]}" "${clippy[@]}"
 }
 
 lint_workflows() {
