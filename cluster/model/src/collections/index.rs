@@ -4,6 +4,8 @@
 
 use hashbrown::HashTable;
 
+use super::slot::Slot;
+
 /// The number of shards, selected by the top bits of the hash. A full shard is rehashed into one of twice the size, which blocks
 /// `apply`. Many small shards keep each such pause short.
 const TABLES: usize = 256;
@@ -11,12 +13,12 @@ const TABLES: usize = 256;
 /// A sharded hash table of slots. Each entry stores 32 bits of its hash, so that neither a miss nor a resize has to read the
 /// records, which would cost cache misses.
 #[derive(Clone, Default)]
-pub struct Index(Vec<HashTable<IndexEntry>>);
+pub struct Index<S = u32>(Vec<HashTable<IndexEntry<S>>>);
 
 #[derive(Clone, Copy)]
-struct IndexEntry {
+struct IndexEntry<S> {
     hash: u32,
-    place: u32,
+    place: S,
 }
 
 /// Expands the 32 hash bits that an index entry stores into a 64-bit hash, because the hash table uses both the high and the low
@@ -31,10 +33,10 @@ fn split_hash(hash: u64) -> (usize, u32) {
     ((hash >> 56) as usize % TABLES, hash as u32)
 }
 
-impl Index {
+impl<S: Slot> Index<S> {
     /// The slot of the record that has this hash and satisfies `is`.
     #[inline]
-    pub fn find(&self, hash: u64, is: impl Fn(u32) -> bool) -> Option<u32> {
+    pub fn find(&self, hash: u64, is: impl Fn(S) -> bool) -> Option<S> {
         let (table, half) = split_hash(hash);
         let found = self.0.get(table)?.find(widen(half), |found| found.hash == half && is(found.place));
         found.map(|found| found.place)
@@ -43,12 +45,12 @@ impl Index {
     /// The probable slot of the record with this hash, found without reading any record. If the 32 stored hash bits collide, the
     /// result is another record's slot.
     #[inline]
-    pub fn glance(&self, hash: u64) -> Option<u32> {
+    pub fn glance(&self, hash: u64) -> Option<S> {
         self.find(hash, |_| true)
     }
 
     /// Adds the slot of a record that is not yet in the index.
-    pub fn insert(&mut self, hash: u64, place: u32) {
+    pub fn insert(&mut self, hash: u64, place: S) {
         if self.0.is_empty() {
             self.0.resize_with(TABLES, HashTable::new);
         }
@@ -58,7 +60,7 @@ impl Index {
     }
 
     /// Removes a record's slot, if present.
-    pub fn remove(&mut self, hash: u64, place: u32) {
+    pub fn remove(&mut self, hash: u64, place: S) {
         let (table, half) = split_hash(hash);
         let Some(table) = self.0.get_mut(table) else { return };
         if let Ok(found) = table.find_entry(widen(half), |found| found.place == place) {
@@ -69,28 +71,28 @@ impl Index {
 
 /// Builds an [`Index`] in bulk. Inserting millions of entries one by one misses the CPU cache for each of them, whereas one shard
 /// fits in the cache while it is filled.
-pub struct IndexBuilder(Vec<Vec<IndexEntry>>);
+pub struct IndexBuilder<S = u32>(Vec<Vec<IndexEntry<S>>>);
 
-impl Default for IndexBuilder {
+impl<S: Slot> Default for IndexBuilder<S> {
     fn default() -> Self {
         Self(vec![Vec::new(); TABLES])
     }
 }
 
-impl IndexBuilder {
+impl<S: Slot> IndexBuilder<S> {
     #[inline]
-    pub fn add(&mut self, hash: u64, place: u32) {
+    pub fn add(&mut self, hash: u64, place: S) {
         let (table, hash) = split_hash(hash);
         self.0[table].push(IndexEntry { hash, place });
     }
 
     /// Returns the index, or `None` if `have_same_key` is true for any two slots with the same hash.
-    pub fn finish(self, have_same_key: impl Fn(u32, u32) -> bool) -> Option<Index> {
-        let build = |entries: Vec<IndexEntry>| {
-            let mut table = HashTable::<IndexEntry>::with_capacity(entries.len());
+    pub fn finish(self, have_same_key: impl Fn(S, S) -> bool) -> Option<Index<S>> {
+        let build = |entries: Vec<IndexEntry<S>>| {
+            let mut table = HashTable::<IndexEntry<S>>::with_capacity(entries.len());
             for new in entries {
                 let is_duplicate =
-                    |old: &IndexEntry| old.hash == new.hash && have_same_key(old.place, new.place);
+                    |old: &IndexEntry<S>| old.hash == new.hash && have_same_key(old.place, new.place);
                 if table.find(widen(new.hash), is_duplicate).is_some() {
                     return None;
                 }

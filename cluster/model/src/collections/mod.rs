@@ -8,6 +8,7 @@ pub mod interner;
 pub mod packed;
 pub mod paged;
 pub mod slab;
+pub mod slot;
 pub mod slot_set;
 pub mod sorted;
 pub mod sum_tree;

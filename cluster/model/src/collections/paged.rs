@@ -2,7 +2,10 @@
 //!
 //! The tables store their records in it, directly or through a slab, so that freezing the state is cheap.
 
+use std::marker::PhantomData;
 use std::sync::Arc;
+
+use super::slot::Slot;
 
 /// The number of pages in a group. A snapshot blocks `apply` only to increment each group's reference count, which takes a fraction
 /// of a millisecond with millions of rows. The first write to a group then increments the counts of its pages, which takes
@@ -15,27 +18,29 @@ type Page<T, const PAGE: usize> = Arc<[T; PAGE]>;
 /// table, nearly every write after a snapshot copies a page. The default fits the hold table: 34 records of 120 bytes, plus the
 /// reference counts, are exactly 4 KiB, which no allocator rounds up.
 #[derive(Debug, Clone)]
-pub struct Paged<T, const PAGE: usize = 34> {
+pub struct Paged<T, const PAGE: usize = 34, S = u32> {
     /// Full groups of full pages.
     groups: Vec<Arc<[Page<T, PAGE>; GROUP]>>,
     /// Full pages that do not yet fill a group.
     pages: Vec<Page<T, PAGE>>,
     /// Elements that do not yet fill a page.
     rest: Vec<T>,
+    slot: PhantomData<S>,
 }
 
-impl<T, const PAGE: usize> Default for Paged<T, PAGE> {
+impl<T, const PAGE: usize, S> Default for Paged<T, PAGE, S> {
     fn default() -> Self {
-        Self { groups: Vec::new(), pages: Vec::new(), rest: Vec::new() }
+        Self { groups: Vec::new(), pages: Vec::new(), rest: Vec::new(), slot: PhantomData }
     }
 }
 
-impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
+impl<T: Clone, const PAGE: usize, S: Slot> Paged<T, PAGE, S> {
     pub fn len(&self) -> usize {
         (self.groups.len() * GROUP + self.pages.len()) * PAGE + self.rest.len()
     }
 
-    pub fn get(&self, ix: u32) -> &T {
+    pub fn get(&self, ix: S) -> &T {
+        let ix: u32 = ix.into();
         let (page, place) = (ix as usize / PAGE, ix as usize % PAGE);
         match self.groups.get(page / GROUP) {
             Some(group) => &group[page % GROUP][place],
@@ -44,7 +49,8 @@ impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
     }
 
     /// The element at `ix`. Its page is copied first if a snapshot shares it.
-    pub fn get_mut(&mut self, ix: u32) -> &mut T {
+    pub fn get_mut(&mut self, ix: S) -> &mut T {
+        let ix: u32 = ix.into();
         let (page, place) = (ix as usize / PAGE, ix as usize % PAGE);
         let page = match self.groups.get_mut(page / GROUP) {
             Some(group) => &mut Arc::make_mut(group)[page % GROUP],
@@ -58,7 +64,7 @@ impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
     ///
     /// # Panics
     /// If the vector already has 2^32 elements.
-    pub fn push(&mut self, value: T) -> u32 {
+    pub fn push(&mut self, value: T) -> S {
         let ix = u32::try_from(self.len()).expect("fewer than 2^32 elements");
         self.rest.push(value);
         if self.rest.len() == PAGE {
@@ -67,7 +73,7 @@ impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
         if self.pages.len() == GROUP {
             self.groups.push(shared(&mut self.pages));
         }
-        ix
+        ix.into()
     }
 
     /// Removes the last element. Snapshots that share its page keep it.

@@ -7,6 +7,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::index::Index;
 use super::paged::Paged;
+use super::slot::Slot;
 
 /// A record that has an id.
 pub trait Identified {
@@ -16,13 +17,13 @@ pub trait Identified {
 /// Records with an index by id. A record keeps its slot until it is removed. Slots can differ between members, so no outcome may
 /// depend on them.
 #[derive(Clone)]
-pub struct Slab<T> {
+pub struct Slab<T, S = u32> {
     places: Paged<Option<T>>,
-    free: Vec<u32>,
-    index: Index,
+    free: Vec<S>,
+    index: Index<S>,
 }
 
-impl<T> Default for Slab<T> {
+impl<T, S: Slot> Default for Slab<T, S> {
     fn default() -> Self {
         Self { places: Paged::default(), free: Vec::new(), index: Index::default() }
     }
@@ -42,51 +43,51 @@ fn spread(id: Uuid) -> u64 {
     hash << 8 >> 8 | millis >> 16 >> TIME_BUCKET_BITS << 56
 }
 
-impl<T: Clone + Identified> Slab<T> {
+impl<T: Clone + Identified, S: Slot> Slab<T, S> {
     /// The slot of the record with this id.
-    pub fn find(&self, id: Uuid) -> Option<u32> {
+    pub fn find(&self, id: Uuid) -> Option<S> {
         self.index.find(spread(id), |ix| self.is_at(ix, id))
     }
 
     /// Whether slot `ix` contains the record with this id.
-    pub fn is_at(&self, ix: u32, id: Uuid) -> bool {
-        self.places.get(ix).as_ref().is_some_and(|record| record.uuid() == id)
+    pub fn is_at(&self, ix: S, id: Uuid) -> bool {
+        self.places.get(ix.into()).as_ref().is_some_and(|record| record.uuid() == id)
     }
 
-    pub fn glance(&self, id: Uuid) -> Option<u32> {
+    pub fn glance(&self, id: Uuid) -> Option<S> {
         self.index.glance(spread(id))
     }
 
     /// The record in slot `ix`, unless the slot is free.
-    pub fn slot(&self, ix: u32) -> Option<&T> {
-        self.places.get(ix).as_ref()
+    pub fn slot(&self, ix: S) -> Option<&T> {
+        self.places.get(ix.into()).as_ref()
     }
 
     /// The record in slot `ix`.
     ///
     /// # Panics
     /// If the slot is empty. Slots must come from [`Self::find`] or from an index that is updated together with the slab.
-    pub fn get(&self, ix: u32) -> &T {
-        self.places.get(ix).as_ref().expect("the slot is occupied")
+    pub fn get(&self, ix: S) -> &T {
+        self.places.get(ix.into()).as_ref().expect("the slot is occupied")
     }
 
     /// The record in slot `ix`. The caller must not change its id.
     ///
     /// # Panics
     /// As [`Self::get`].
-    pub fn get_mut(&mut self, ix: u32) -> &mut T {
-        self.places.get_mut(ix).as_mut().expect("the slot is occupied")
+    pub fn get_mut(&mut self, ix: S) -> &mut T {
+        self.places.get_mut(ix.into()).as_mut().expect("the slot is occupied")
     }
 
     /// Adds a record with a new id and returns its slot.
-    pub fn insert(&mut self, record: T) -> u32 {
+    pub fn insert(&mut self, record: T) -> S {
         let hash = spread(record.uuid());
         let ix = match self.free.pop() {
             Some(ix) => {
-                *self.places.get_mut(ix) = Some(record);
+                *self.places.get_mut(ix.into()) = Some(record);
                 ix
             }
-            None => self.places.push(Some(record)),
+            None => self.places.push(Some(record)).into(),
         };
         self.index.insert(hash, ix);
         ix
@@ -96,11 +97,11 @@ impl<T: Clone + Identified> Slab<T> {
     ///
     /// # Panics
     /// As [`Self::get`].
-    pub fn remove(&mut self, ix: u32) -> T {
+    pub fn remove(&mut self, ix: S) -> T {
         let hash = spread(self.get(ix).uuid());
         self.index.remove(hash, ix);
         self.free.push(ix);
-        self.places.get_mut(ix).take().expect("the slot is occupied")
+        self.places.get_mut(ix.into()).take().expect("the slot is occupied")
     }
 
     pub fn len(&self) -> usize {

@@ -1,18 +1,23 @@
 //! A set of slots that takes one bit for each. The list indexes note changed records in it.
 
 use std::collections::VecDeque;
+use std::marker::PhantomData;
+
+use super::slot::Slot;
 
 /// Inserting and popping take constant time, however sparse the set is.
 #[derive(Default)]
-pub struct SlotSet {
+pub struct SlotSet<S> {
     words: Vec<u64>,
     /// The positions of the words that are not 0.
     occupied: VecDeque<u32>,
+    slot: PhantomData<S>,
 }
 
-impl SlotSet {
+impl<S: Slot> SlotSet<S> {
     #[inline]
-    pub fn insert(&mut self, slot: u32) {
+    pub fn insert(&mut self, slot: S) {
+        let slot: u32 = slot.into();
         let position = slot / u64::BITS;
         if self.words.len() <= position as usize {
             self.words.resize(position as usize + 1, 0);
@@ -25,7 +30,7 @@ impl SlotSet {
     }
 
     /// Removes a slot. Slots that were inserted in ascending order leave in that order.
-    pub fn pop(&mut self) -> Option<u32> {
+    pub fn pop(&mut self) -> Option<S> {
         let position = *self.occupied.front()?;
         let word = &mut self.words[position as usize];
         let slot = position * u64::BITS + word.trailing_zeros();
@@ -33,6 +38,6 @@ impl SlotSet {
         if *word == 0 {
             self.occupied.pop_front();
         }
-        Some(slot)
+        Some(slot.into())
     }
 }

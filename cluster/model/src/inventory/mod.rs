@@ -26,7 +26,8 @@ mod tables;
 mod transaction;
 
 pub use admission::{Admission, Footprint, MAX_ENTRY_WORK, Verdict};
-pub use audit::{Audit, CompactReplay, Replay, RowSlot, STRANDED_UNITS, Violation};
+pub use audit::compact::RowSlot;
+pub use audit::{Audit, CompactReplay, Replay, STRANDED_UNITS, Violation};
 pub use snapshot::{Frozen, FrozenStore, Piece, PieceReader, RestoreError};
 pub use state::{
     CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter, Inventory,

@@ -9,6 +9,7 @@ use crate::inventory::state::Body;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::recent::Class;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{
     ArchiveId, Command, GroupId, Identified, ItemId, ItemRef, MAX_PAIRS, OrderAction, Source, StoreEventKind,
     StoreId,
@@ -134,7 +135,7 @@ impl Admission<'_> {
     }
 
     /// The deliveries that a change on a row walks.
-    pub(super) fn deliveries_on(&self, row: u32) -> u64 {
+    pub(super) fn deliveries_on(&self, row: RowSlot) -> u64 {
         if !self.may_walk_queues() {
             return 0;
         }

@@ -8,6 +8,7 @@ use super::footprint::RecordSize;
 use super::{Admission, BUDGET, too_much_work};
 use crate::inventory::state::Body;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::Stocktake;
 use crate::types::commands::key::event_id;
 use crate::types::commands::qualified::Scope;
@@ -339,11 +340,12 @@ impl Admission<'_> {
     fn waiting_work(&self, command: &Command, id: Option<ArchiveId>) -> u64 {
         let inventory = self.inventory;
         let walks = inventory.model_version() < crate::VERSION_8;
-        let deliveries =
-            |row: u32| if walks && self.may_be_short(row) { self.deliveries_on(row) * DELIVERY } else { 0 };
+        let deliveries = |row: RowSlot| {
+            if walks && self.may_be_short(row) { self.deliveries_on(row) * DELIVERY } else { 0 }
+        };
         match id {
             Some(id @ ArchiveId::Order(_)) => {
-                let queue = |row: u32| inventory.claims.total(row).min(inventory.orders.open_count());
+                let queue = |row: RowSlot| inventory.claims.total(row).min(inventory.orders.open_count());
                 let known = self.read_record(id, |hold, _| {
                     let short = hold.reserved_lines().filter(|&(row, _)| self.may_be_short(row));
                     short
@@ -362,7 +364,7 @@ impl Admission<'_> {
         }
     }
 
-    fn may_be_short(&self, row: u32) -> bool {
+    fn may_be_short(&self, row: RowSlot) -> bool {
         self.inventory.rows.get(row).available < 0 || self.pending().any(|it| it.may_cause_shortage)
     }
 

@@ -18,6 +18,7 @@ use crate::inventory::snapshot::Frozen;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Number, Row};
+use crate::inventory::tables::slots;
 use crate::{Movement, MovementKind, Record, Seq};
 
 /// The modulus of the linear checksum: the largest prime below 2^32. A power of two would miss errors in the high bits.
@@ -29,7 +30,7 @@ const WEIGHTS: [i64; 8] =
 
 /// The slot of a ledger record's stock row, from [`Inventory::row_slot_of`].
 #[derive(Debug, Clone, Copy)]
-pub struct RowSlot(Option<u32>);
+pub struct RowSlot(Option<slots::RowSlot>);
 
 /// Like [`super::Replay`], in about a sixth of the memory. It needs the slot of each record's row.
 pub struct CompactReplay {
@@ -37,7 +38,7 @@ pub struct CompactReplay {
     /// The creation number of the next row. It is correct only if the ledger is untrimmed.
     next_number: Number,
     /// In pages of 4 KiB.
-    rows: Paged<RowChecksums, 170>,
+    rows: Paged<RowChecksums, 170, slots::RowSlot>,
 }
 
 /// A summary of a [`ReplayedRow`]. The checksums are separate because movements state or change the fields separately.
@@ -106,11 +107,11 @@ impl CompactReplay {
         self.work.apply(record, |movement| {
             let about_row = |detail: String| format!("row {}/{}: {detail}", movement.store, movement.item);
             let slot = slot.ok_or_else(|| about_row("it is missing from the state".to_owned()))?;
-            while self.rows.len() <= slot as usize {
+            while self.rows.len() <= slot.index() {
                 self.rows.push(RowChecksums::default());
             }
             self.rows.get_mut(slot).apply(movement, first, &mut self.next_number).map_err(about_row)?;
-            Ok(slot)
+            Ok(slot.into())
         })
     }
 }
@@ -267,7 +268,7 @@ impl Frozen {
         self.audit_against(
             replay.first_seq(),
             &replay.work,
-            |_, slot| Some(slot),
+            |_, slot| Some(slot.into()),
             |audit| {
                 self.audit_checksummed_rows(audit, replay);
             },
@@ -280,7 +281,7 @@ impl Frozen {
             !matches!(replayed.status, RowStatus::Absent | RowStatus::MaybeGone | RowStatus::MaybeStranded)
         };
         let replayed = replay.rows.iter().copied().chain(std::iter::repeat(RowChecksums::default()));
-        for ((slot, row), replayed) in (0_u32..).zip(self.rows.iter()).zip(replayed) {
+        for ((slot, row), replayed) in slots::RowSlot::all().zip(self.rows.iter()).zip(replayed) {
             let (extra, name) = (self.extras.get(slot), || self.row_name(row));
             if row.removed && must_exist(&replayed) {
                 audit.fault(4, || format!("{} of the ledger is missing from the state", name()));

@@ -2,7 +2,7 @@
 //!
 //! A node runs the audit on a live cluster, and tests run it after every step.
 
-mod compact;
+pub(super) mod compact;
 mod open_work;
 mod orders;
 mod replay;
@@ -11,7 +11,7 @@ mod report;
 
 use std::collections::BTreeMap;
 
-pub use compact::{CompactReplay, RowSlot};
+pub use compact::CompactReplay;
 pub use replay::Replay;
 pub use report::{Audit, STRANDED_UNITS, Violation};
 
@@ -19,6 +19,7 @@ use self::open_work::{LineKey, OpenWork};
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::rows::{self, Row, RowNames};
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::transfers::unbalanced_items;
 use crate::{HoldKind, RowKey, Seq};
 
@@ -73,7 +74,7 @@ impl Frozen {
         &self,
         start: Seq,
         work: &OpenWork,
-        slot_of: impl Fn(&Row, u32) -> Option<u32>,
+        slot_of: impl Fn(&Row, RowSlot) -> Option<u32>,
         audit_rows: impl FnOnce(&mut Audit),
     ) -> Audit {
         let mut audit = self.audit();
@@ -97,7 +98,7 @@ impl Frozen {
     /// Compares each stock row in the state with the row that `replay` rebuilt from the ledger.
     fn audit_replayed_rows(&self, audit: &mut Audit, replay: &Replay) {
         let mut met = 0;
-        for (ix, row) in (0_u32..).zip(self.rows.iter()).filter(|(_, row)| !row.removed) {
+        for (ix, row) in RowSlot::all().zip(self.rows.iter()).filter(|(_, row)| !row.removed) {
             let (store, item) = (self.stores.text(row.store), self.items.text(row.item));
             let same = match replay.rows.slot_of(store, item).and_then(|place| replay.rows.row(place)) {
                 None => row.last_seq < replay.first_seq().0,
@@ -135,7 +136,7 @@ impl Frozen {
         &self,
         audit: &mut Audit,
         work: &OpenWork,
-        slot_of: impl Fn(&Row, u32) -> Option<u32>,
+        slot_of: impl Fn(&Row, RowSlot) -> Option<u32>,
     ) {
         let mut met = 0;
         for hold in self.holds() {
@@ -175,7 +176,7 @@ impl Frozen {
     }
 
     /// Checks each hold, and returns the row slot and the reserved quantity of each open line, ordered by slot.
-    fn audit_holds(&self, audit: &mut Audit) -> Vec<(u32, u64)> {
+    fn audit_holds(&self, audit: &mut Audit) -> Vec<(RowSlot, u64)> {
         let mut reserved = Vec::with_capacity(self.holds().flat_map(Hold::reserved_lines).count());
         for hold in self.holds() {
             audit.holds += 1;
@@ -195,8 +196,8 @@ impl Frozen {
         reserved
     }
 
-    fn audit_rows(&self, audit: &mut Audit, mut reserved: &[(u32, u64)]) {
-        for (ix, row) in (0_u32..).zip(self.rows.iter()) {
+    fn audit_rows(&self, audit: &mut Audit, mut reserved: &[(RowSlot, u64)]) {
+        for (ix, row) in RowSlot::all().zip(self.rows.iter()) {
             audit.rows += u64::from(!row.removed);
             let key = || self.row_name(row);
             if i128::from(row.on_hand()) != row.accounted() {
@@ -223,7 +224,7 @@ impl Frozen {
 
     /// Checks that each row's committed and blocked quantities are what the holds of those kinds reserve.
     fn audit_row_extras(&self, audit: &mut Audit) {
-        let mut parts: BTreeMap<u32, [i128; 2]> = self
+        let mut parts: BTreeMap<RowSlot, [i128; 2]> = self
             .extras
             .iter()
             .map(|(row, extra)| (row, [extra.committed, extra.blocked].map(i128::from)))
@@ -282,7 +283,7 @@ impl Frozen {
 
     /// Checks that no row counts on more incoming units than it lacks, or than are dated.
     fn audit_preorders(&self, audit: &mut Audit) {
-        let mut dated: BTreeMap<u32, u128> = BTreeMap::new();
+        let mut dated: BTreeMap<RowSlot, u128> = BTreeMap::new();
         for transfer in
             self.transfers().filter(|transfer| transfer.is_incoming() && transfer.expected_at().is_some())
         {

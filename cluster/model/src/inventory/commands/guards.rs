@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use super::booking::step::Step;
 use super::op::requests::Conditions;
 use crate::inventory::state::{Fetched, Inventory, OutOfScope, ScopeCheck};
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{Actor, Command, CommandOptions, Line, Original, Qualified, Refusal, Request, RowKey, StoreId};
 
 impl Inventory {
@@ -72,7 +73,7 @@ impl Inventory {
     pub(super) fn check_conditions(
         &self,
         conditions: Conditions,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[Line]>,
     ) -> Result<(), Refusal> {
         let hold = self.holds.get(ix);
@@ -82,7 +83,7 @@ impl Inventory {
         if conditions.open_qty.is_none() {
             return Ok(());
         }
-        let named: Option<BTreeSet<u32>> = lines
+        let named: Option<BTreeSet<RowSlot>> = lines
             .map(|lines| lines.iter().filter_map(|line| self.row_slot(&line.store, &line.item)).collect());
         let open =
             hold.reserved_lines().filter(|(row, _)| named.as_ref().is_none_or(|rows| rows.contains(row)));

@@ -5,6 +5,7 @@ use std::iter::zip;
 use super::booking::step::{Attribution, Step};
 use super::booking::success::{Decision, OutcomeRef, Success};
 use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
+use super::op::subject::Subject;
 use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use super::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
@@ -80,7 +81,7 @@ impl Inventory {
     }
 
     #[inline]
-    fn check_order_version(&self, op: &Op<'_>, subject: Option<u32>) -> Result<(), Refusal> {
+    fn check_order_version(&self, op: &Op<'_>, subject: Subject) -> Result<(), Refusal> {
         let expected = match op {
             Op::Order(_, _, conditions) => conditions.version,
             Op::Action(action, conditions) if matches!(action.properties().target, Target::Order(_)) => {
@@ -88,7 +89,7 @@ impl Inventory {
             }
             _ => None,
         };
-        match expected.and(subject).map(|ix| self.orders.get(ix).version()) {
+        match expected.and(subject.order()).map(|ix| self.orders.get(ix).version()) {
             Some(current_version) if Some(current_version) != expected => {
                 Err(Refusal::VersionConflict { current_version })
             }
@@ -96,43 +97,52 @@ impl Inventory {
         }
     }
 
-    /// The slot of the record that an operation creates or changes, if that exists. An overdue hold or order expires first.
+    /// Finds the record that an operation creates or changes. An overdue hold or order expires first.
     #[inline]
-    fn find_subject(&mut self, step: &mut Step, op: &Op<'_>) -> Option<u32> {
-        match *op {
-            Op::CreateRow(name, _) | Op::Row(name, _) => self.find_row(name.store, name.item),
+    fn find_subject(&mut self, step: &mut Step, op: &Op<'_>) -> Subject {
+        let found = match *op {
+            Op::CreateRow(name, _) | Op::Row(name, _) => {
+                self.find_row(name.store, name.item).map(Subject::Row)
+            }
             #[cfg(feature = "planted-bugs")]
             Op::Hold(id, HoldOp::Confirm { .. })
                 if crate::planted::is(crate::planted::Bug::ConfirmedAfterExpiry) =>
             {
-                self.holds.find(id)
+                self.holds.find(id).map(Subject::Hold)
             }
             Op::Reserve(HoldRequest { hold, .. }, _)
             | Op::Block(BlockRequest { hold, .. })
-            | Op::Hold(hold, _) => self.find_and_expire_hold(step, hold),
-            Op::Place(OrderRequest { id, .. }) | Op::Order(id, ..) => self.find_and_expire_order(step, id),
-            Op::Ship(Shipment { id, .. }) | Op::Transfer(id, ..) => self.transfers.find(id),
-            Op::Subscribe(id, _) | Op::Unsubscribe(id) => self.subscriptions.find(id.uuid()),
+            | Op::Hold(hold, _) => self.find_and_expire_hold(step, hold).map(Subject::Hold),
+            Op::Place(OrderRequest { id, .. }) | Op::Order(id, ..) => {
+                self.find_and_expire_order(step, id).map(Subject::Order)
+            }
+            Op::Ship(Shipment { id, .. }) | Op::Transfer(id, ..) => {
+                self.transfers.find(id).map(Subject::Transfer)
+            }
+            Op::Subscribe(id, _) | Op::Unsubscribe(id) => {
+                self.subscriptions.find(id.uuid()).map(Subject::Subscription)
+            }
             Op::Action(action, _) => match action.properties().target {
-                Target::Order(id) => self.find_and_expire_order(step, id),
-                Target::Transfer(id) => self.transfers.find(id),
+                Target::Order(id) => self.find_and_expire_order(step, id).map(Subject::Order),
+                Target::Transfer(id) => self.transfers.find(id).map(Subject::Transfer),
                 _ => None,
             },
-            Op::DeadLetter(id, _) => self.letters.find(id.uuid()),
+            Op::DeadLetter(id, _) => self.letters.find(id.uuid()).map(Subject::Letter),
             _ => None,
-        }
+        };
+        found.unwrap_or(Subject::Absent)
     }
 
     /// Checks the limits that bind a retry too. The others belong to the rules, because a setting may have changed since.
     #[inline]
-    fn check_limits(&self, op: &Op<'_>, subject: Option<u32>) -> Result<(), Refusal> {
+    fn check_limits(&self, op: &Op<'_>, subject: Subject) -> Result<(), Refusal> {
         match op {
             Op::Row(name, RowOp::Adjust { delta: 0, .. }) => Err(out_of_range(name.key())),
             Op::Hold(_, HoldOp::Confirm { part, .. } | HoldOp::Release(part) | HoldOp::Unblock(part, ..)) => {
                 part.merged().map(drop)
             }
             Op::Hold(_, HoldOp::Extend { ttl_ms }) => self.check_ttl(*ttl_ms),
-            Op::Order(_, OrderOp::ReplaceLines(_, basket), _) if subject.is_some() => {
+            Op::Order(_, OrderOp::ReplaceLines(_, basket), _) if subject.order().is_some() => {
                 basket.fixed.merged().map(drop)
             }
             Op::SetGroup(_, stores, _) if !(1..=self.caps().group_stores).contains(&stores.len()) => {
@@ -143,14 +153,14 @@ impl Inventory {
     }
 
     #[inline]
-    fn run(&mut self, step: &mut Step, operation: &Operation<'_>, subject: Option<u32>) -> Decision {
+    fn run(&mut self, step: &mut Step, operation: &Operation<'_>, subject: Subject) -> Decision {
         let Operation { ref op, by, timing, tagged } = *operation;
         match *op {
             Op::Invalid(ref refusal) => Err(refusal.clone()),
             Op::Tick => Ok(Success::applied(OutcomeRef::Ticked)),
-            Op::CreateRow(name, opening) => self.create_sku(step, by, (name, subject), opening),
+            Op::CreateRow(name, opening) => self.create_sku(step, by, (name, subject.row()), opening),
             Op::Row(name, op) => {
-                let ix = subject.and_then(|ix| self.live_row(ix)).ok_or_else(|| name.unknown())?;
+                let ix = subject.row().and_then(|ix| self.live_row(ix)).ok_or_else(|| name.unknown())?;
                 match op {
                     RowOp::Adjust { delta, expected_version } => {
                         self.check_version(ix.slot(), expected_version)?;
@@ -168,7 +178,7 @@ impl Inventory {
             Op::Reserve(ref request, ref basket) => self.reserve(step, by, request, basket),
             Op::Block(ref request) => self.block(step, by, request),
             Op::Hold(hold, ref op) => {
-                let ix = subject.ok_or(Refusal::UnknownHold { hold })?;
+                let ix = subject.hold().ok_or(Refusal::UnknownHold { hold })?;
                 match *op {
                     HoldOp::Confirm { ref part, reacquire, taking } => {
                         self.confirm(step, by, ix, part.merged()?, reacquire, taking)
@@ -185,7 +195,7 @@ impl Inventory {
             }
             Op::Place(ref request) => self.place_order(step, by, request),
             Op::Order(order, ref op, conditions) => {
-                let ix = subject.ok_or(Refusal::UnknownOrder { order })?;
+                let ix = subject.order().ok_or(Refusal::UnknownOrder { order })?;
                 match *op {
                     OrderOp::ReplaceLines(hold, ref basket) => {
                         self.replace_lines(step, by, ix, hold, basket, conditions)
@@ -207,7 +217,7 @@ impl Inventory {
             }
             Op::Ship(shipment) => self.ship(step, by, shipment, timing),
             Op::Transfer(transfer, op, conditions) => {
-                let ix = subject.ok_or(Refusal::UnknownTransfer { transfer })?;
+                let ix = subject.transfer().ok_or(Refusal::UnknownTransfer { transfer })?;
                 match op {
                     TransferOp::Receive { qty, allow_excess } => {
                         self.receive_transfer(step, by, ix, qty, allow_excess, conditions)
@@ -218,7 +228,7 @@ impl Inventory {
                 }
             }
             Op::Action(action, conditions) => {
-                let known_order = |order| subject.ok_or(Refusal::UnknownOrder { order });
+                let known_order = |order| subject.order().ok_or(Refusal::UnknownOrder { order });
                 match *action {
                     Action::Refund { order, ref refund, amount, ref payment, ref reason } => {
                         let by = Attribution { reason: reason.as_ref(), ..by };
@@ -234,7 +244,7 @@ impl Inventory {
                     }
                     Action::ExpireSecrets { ref name, number } => self.expire_secrets(name, number),
                     Action::AmendDelivery { transfer, qty, expected_at } => {
-                        let ix = subject.ok_or(Refusal::UnknownTransfer { transfer })?;
+                        let ix = subject.transfer().ok_or(Refusal::UnknownTransfer { transfer })?;
                         self.amend_delivery(step, by, ix, qty.get(), expected_at, conditions)
                     }
                 }
@@ -246,11 +256,11 @@ impl Inventory {
             Op::DeleteGroup(group) => self.delete_group(group),
             Op::Heartbeat(heartbeat) => self.heartbeat(heartbeat, tagged),
             Op::StopMonitoring(store) => self.stop_monitoring(store),
-            Op::Subscribe(id, request) => self.subscribe(id, subject, request),
+            Op::Subscribe(id, request) => self.subscribe(id, subject.subscription(), request),
             Op::Unsubscribe(subscription) => {
-                self.unsubscribe(subject.ok_or(Refusal::UnknownSubscription { subscription })?)
+                self.unsubscribe(subject.subscription().ok_or(Refusal::UnknownSubscription { subscription })?)
             }
-            Op::DeadLetter(id, action) => self.act_on_letter(step, id, subject, action),
+            Op::DeadLetter(id, action) => self.act_on_letter(step, id, subject.letter(), action),
             Op::ApiKey(name, action) => self.act_on_api_key(name, action),
             Op::Enrolment(name, action) => self.act_on_enrolment(name, action),
             Op::Configure(changes) => self.configure(changes),

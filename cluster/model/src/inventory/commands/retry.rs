@@ -8,12 +8,14 @@ use super::booking::success::{OutcomeRef, Success};
 use super::money::chargebacks::new_chargebacks;
 use super::op::content::{Content, NewLines, hash_of, refund_hash, stocktake_hash};
 use super::op::requests::{CancelRequest, PaymentReport};
+use super::op::subject::Subject;
 use super::op::{HoldOp, Op, OrderOp, RowOp, TransferOp};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, Hold};
 use crate::inventory::tables::orders::{Order, OrderPayment};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot};
 use crate::inventory::tables::stocktakes::Stocktake;
 use crate::inventory::tables::transfers::Transfer;
 use crate::types::commands::key::reversal_id;
@@ -37,16 +39,16 @@ fn by_state(is_reached: bool, seq: u64) -> Earlier {
 }
 
 impl Inventory {
-    /// The response to `op` if it is a retry. `subject` is the slot of the record that it names, if that exists.
+    /// The response to `op` if it is a retry. `subject` is the record that it names.
     #[inline]
     pub(super) fn replay_earlier(
         &self,
         step: &Step,
         op: &Op<'_>,
-        subject: Option<u32>,
+        subject: Subject,
     ) -> Result<Option<Success>, Refusal> {
         let (earlier, what): (Earlier, OutcomeRef) = match (op, subject) {
-            (Op::Row(_, op), Some(ix)) => {
+            (Op::Row(_, op), Subject::Row(ix)) => {
                 let row = self.rows.get(ix);
                 let is_reached = match *op {
                     RowOp::Retire { remove } => row.retired && !remove,
@@ -55,23 +57,25 @@ impl Inventory {
                 };
                 (by_state(is_reached, row.last_seq), OutcomeRef::Row(ix))
             }
-            (Op::Reserve(request, basket), Some(ix)) => {
+            (Op::Reserve(request, basket), Subject::Hold(ix)) => {
                 (self.made_hold(ix, &(request, basket)), OutcomeRef::Hold(ix))
             }
-            (Op::Block(request), Some(ix)) => (self.made_hold(ix, request), OutcomeRef::Hold(ix)),
-            (Op::Hold(_, op), Some(ix)) => (self.earlier_on_hold(ix, op), OutcomeRef::Hold(ix)),
-            (Op::Place(request), Some(ix)) => {
+            (Op::Block(request), Subject::Hold(ix)) => (self.made_hold(ix, request), OutcomeRef::Hold(ix)),
+            (Op::Hold(_, op), Subject::Hold(ix)) => (self.earlier_on_hold(ix, op), OutcomeRef::Hold(ix)),
+            (Op::Place(request), Subject::Order(ix)) => {
                 let Order { id: order, status: state, content, made_seq, .. } = *self.orders.get(ix);
                 let exists = Refusal::OrderExists { order, state };
                 (by_id(self.has_content(content, request), made_seq, exists), OutcomeRef::Order(ix))
             }
-            (Op::Order(_, op, _), Some(ix)) => (self.earlier_on_order(ix, op), OutcomeRef::Order(ix)),
-            (Op::Ship(shipment), Some(ix)) => {
+            (Op::Order(_, op, _), Subject::Order(ix)) => {
+                (self.earlier_on_order(ix, op), OutcomeRef::Order(ix))
+            }
+            (Op::Ship(shipment), Subject::Transfer(ix)) => {
                 let Transfer { id: transfer, status: state, content, made_seq, .. } = *self.transfers.get(ix);
                 let exists = Refusal::TransferExists { transfer, state };
                 (by_id(self.has_content(content, shipment), made_seq, exists), OutcomeRef::Transfer(ix))
             }
-            (Op::Transfer(_, op, _), Some(ix)) => {
+            (Op::Transfer(_, op, _), Subject::Transfer(ix)) => {
                 (earlier_on_transfer(self.transfers.get(ix), *op), OutcomeRef::Transfer(ix))
             }
             (Op::Action(Action::Merge(merge), _), _) => {
@@ -81,9 +85,12 @@ impl Inventory {
                 let is_reached = self.api_keys.get(name).is_some_and(|key| key.was_rotated_to(secret));
                 (by_state(is_reached, 0), OutcomeRef::Ticked)
             }
-            (Op::Action(action, _), Some(ix)) => self.earlier_action(ix, action),
+            (Op::Action(action, _), _) => {
+                let Some(earlier) = self.earlier_action(subject, action) else { return Ok(None) };
+                earlier
+            }
             // The conflict was over before its notice arrived.
-            (&Op::DeadLetter(id, LetterAction::Keep { .. }), None) => {
+            (&Op::DeadLetter(id, LetterAction::Keep { .. }), Subject::Absent) => {
                 let is_over =
                     self.recent.events_of(Topic::Notice(id).id()).any(|(_, event)| event.is_settled);
                 (by_state(is_over, 0), Outcome::DeadLetter(id).into())
@@ -105,7 +112,7 @@ impl Inventory {
                     self.group(id) == Some(&view.stores) && self.strategy_of(id) == view.strategy;
                 (by_state(is_reached, 0), Outcome::Group(view).into())
             }
-            (&Op::Subscribe(id, request), Some(ix)) => {
+            (&Op::Subscribe(id, request), Subject::Subscription(ix)) => {
                 let Subscription { store, url, description, signals, secrets, .. } =
                     self.subscriptions.get(ix);
                 let is_same = (store, url, description, *signals)
@@ -113,7 +120,7 @@ impl Inventory {
                 by_id(is_same, 0, Refusal::SubscriptionExists { subscription: id })?;
                 (by_state(secrets.contains(request.secret), 0), Outcome::Subscribed(id).into())
             }
-            (&Op::DeadLetter(id, action), Some(ix)) => {
+            (&Op::DeadLetter(id, action), Subject::Letter(ix)) => {
                 (earlier_on_letter(self.letters.get(ix), action), Outcome::DeadLetter(id).into())
             }
             (&Op::ApiKey(name, ApiKeyAction::Create { secret, roles, stores }), _) => {
@@ -132,12 +139,11 @@ impl Inventory {
             }
             (
                 Op::Row(..) | Op::Reserve(..) | Op::Block(_) | Op::Hold(..) | Op::Place(_) | Op::Order(..),
-                None,
+                _,
             )
-            | (Op::Ship(_) | Op::Transfer(..) | Op::Subscribe(..) | Op::DeadLetter(..), None)
+            | (Op::Ship(_) | Op::Transfer(..) | Op::Subscribe(..) | Op::DeadLetter(..), _)
             | (Op::Tick | Op::CreateRow(..) | Op::Report(_) | Op::ReportOnArrival(..) | Op::Event(_), _)
             | (Op::DeleteCatalogItem(..), _)
-            | (Op::Action(..), None)
             | (Op::DeleteGroup(_) | Op::Heartbeat(_) | Op::StopMonitoring(_), _)
             | (Op::Invalid(_) | Op::Unsubscribe(_) | Op::ApiKey(..) | Op::Enrolment(..), _)
             | (Op::Configure(_) | Op::TrimLedger(_) | Op::TrimArchive(_), _) => return Ok(None),
@@ -145,37 +151,40 @@ impl Inventory {
         Ok(earlier?.map(|seq| Success::unchanged(what, seq)))
     }
 
-    fn earlier_action(&self, ix: u32, action: &Action) -> (Earlier, OutcomeRef) {
-        match action {
+    fn earlier_action(&self, subject: Subject, action: &Action) -> Option<(Earlier, OutcomeRef)> {
+        Some(match action {
             Action::Refund { refund, amount, payment, .. } => {
+                let ix = subject.order()?;
                 let (part, content) =
                     (OrderPart::Refund(refund.clone()), refund_hash(*amount, payment.as_ref()));
                 (self.made_part(self.orders.get(ix), part, &content), OutcomeRef::Order(ix))
             }
-            Action::Chargeback { payment, .. } => (
-                by_state(self.orders.get(ix).progress().charged_back.contains(payment), 0),
-                OutcomeRef::Order(ix),
-            ),
+            Action::Chargeback { payment, .. } => {
+                let ix = subject.order()?;
+                let is_reached = self.orders.get(ix).progress().charged_back.contains(payment);
+                (by_state(is_reached, 0), OutcomeRef::Order(ix))
+            }
             Action::Merge(_)
             | Action::RotateKey { .. }
             | Action::ExpireSecrets { .. }
-            | Action::SetScaleLabels { .. } => (Ok(None), OutcomeRef::Ticked),
+            | Action::SetScaleLabels { .. } => return None,
             Action::AmendDelivery { qty, expected_at, .. } => {
+                let ix = subject.transfer()?;
                 let known = self.transfers.get(ix);
                 let is_reached = known.qty - known.excess() == qty.get()
                     && expected_at.is_none_or(|time| time == known.expected_at());
                 (by_state(is_reached, known.last_seq), OutcomeRef::Transfer(ix))
             }
-        }
+        })
     }
 
-    fn made_hold(&self, ix: u32, request: &impl Content) -> Earlier {
+    fn made_hold(&self, ix: HoldSlot, request: &impl Content) -> Earlier {
         let hold = self.holds.get(ix);
         let exists = Refusal::HoldExists { hold: hold.id, state: hold.status() };
         by_id(self.has_content(hold.content, request), hold.made_seq, exists)
     }
 
-    fn earlier_on_hold(&self, ix: u32, op: &HoldOp<'_>) -> Earlier {
+    fn earlier_on_hold(&self, ix: HoldSlot, op: &HoldOp<'_>) -> Earlier {
         let Hold { ended_by: Some(end), kind, order: None, last_seq, .. } = *self.holds.get(ix) else {
             return Ok(None);
         };
@@ -188,7 +197,7 @@ impl Inventory {
         by_state(is_reached && part.lines.is_none(), last_seq)
     }
 
-    fn earlier_on_order(&self, ix: u32, op: &OrderOp<'_>) -> Earlier {
+    fn earlier_on_order(&self, ix: OrderSlot, op: &OrderOp<'_>) -> Earlier {
         let order = self.orders.get(ix);
         let replacements = |hold| order.replacements().iter().filter(move |known| known.hold == hold);
         match op {

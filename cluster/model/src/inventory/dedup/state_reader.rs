@@ -2,6 +2,7 @@
 //!
 //! It is a trait because `Inventory` owns the dedup tables, so this folder cannot depend on that type.
 
+use crate::inventory::tables::slots::RowSlot;
 use crate::version::Rules;
 use crate::{
     Command, Config, HoldId, HoldView, ItemId, OrderId, OrderView, RowKey, RowView, StocktakeId,
@@ -35,10 +36,10 @@ pub trait StateReader {
     fn row_or_blank(&self, key: RowKey) -> RowView;
 
     /// The slot of a row, which is the same on every member and outlives the row.
-    fn slot_of(&self, row: &RowKey) -> Option<u32>;
+    fn slot_of(&self, row: &RowKey) -> Option<RowSlot>;
 
     /// The row in a slot.
-    fn row_in(&self, slot: u32) -> Option<RowKey>;
+    fn row_in(&self, slot: RowSlot) -> Option<RowKey>;
 
     /// The rows of a hold in the order of its lines. Empty if the hold is unknown.
     fn rows_of_hold(&self, hold: HoldId) -> Vec<RowKey>;

@@ -17,6 +17,7 @@ use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::{Order, OrderTags};
 use crate::inventory::tables::rows::{Row, RowNames};
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::StocktakeRecord;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::Transfer;
@@ -48,7 +49,7 @@ struct TableSummary {
     sums: Sums,
     /// The store and the item of each row slot.
     rows: Vec<(u32, u32)>,
-    timed_rows: Vec<u32>,
+    timed_rows: Vec<RowSlot>,
     holds: Slab<(Uuid, HoldLink)>,
     /// Whether each transfer has a detail.
     transfers: Slab<(Uuid, bool)>,
@@ -76,8 +77,8 @@ impl TableSummary {
         }
     }
 
-    fn names(&self, at: &Inventory, row: u32) -> RowNames {
-        let (store, item) = self.rows[row as usize];
+    fn names(&self, at: &Inventory, row: RowSlot) -> RowNames {
+        let (store, item) = self.rows[row.index()];
         RowNames { store: at.stores.hash(store), item: at.items.hash(item) }
     }
 
@@ -97,7 +98,7 @@ impl LargeTables for TableSummary {
         self.rows.push((row.store, row.item));
     }
 
-    fn add_row_times(&mut self, at: &mut Inventory, row: u32, times: RowTimes) -> bool {
+    fn add_row_times(&mut self, at: &mut Inventory, row: RowSlot, times: RowTimes) -> bool {
         let digest = times.digest(self.names(at, row));
         add(&mut self.sums.keys, digest);
         self.timed_rows.push(row);
@@ -134,7 +135,7 @@ impl LargeTables for TableSummary {
         let Some(ix) = self.transfers.find(id.uuid()) else { return false };
         let (_, has_detail) = self.transfers.get_mut(ix);
         let names = |_| RowNames { store: 0, item: 0 };
-        let mut blank = Transfer::shipped((id, 0), (0, 0), 0, Seq(0));
+        let mut blank = Transfer::shipped((id, 0), (RowSlot::default(), RowSlot::default()), 0, Seq(0));
         blank.detail = has_detail.then(Box::default);
         let before = blank.digest(names);
         set(&mut blank);

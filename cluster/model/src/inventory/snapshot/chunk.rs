@@ -14,6 +14,7 @@ use crate::inventory::tables::recent::Recent;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::rows::extras::RowExtra;
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::StocktakeRecord;
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
@@ -42,10 +43,10 @@ pub(super) enum Chunk {
     /// A batch of API keys. The snapshot header's format predates this variant and the later ones, so the header does not count
     /// their records. The digest detects a missing chunk instead.
     ApiKeys(Vec<ApiKey>),
-    RowTimes(Vec<(u32, RowTimes)>),
+    RowTimes(Vec<(RowSlot, RowTimes)>),
     StatedChanges(Vec<StatedChange>),
     Horizon(Horizon),
-    RowExtras(Vec<(u32, RowExtra)>),
+    RowExtras(Vec<(RowSlot, RowExtra)>),
     /// This and the following variants complete records of earlier chunks, whose encoding predates these fields.
     CommittedHolds(Vec<HoldId>),
     Blocks(Vec<BlockReason>),
@@ -61,12 +62,12 @@ pub(super) enum Chunk {
     TransferExtensions(Vec<(TransferId, TransferExtension)>),
     LetterTimes(Vec<(DeadLetterId, UtcMillis)>),
     ApiKeyTimes(Vec<(Actor, UtcMillis)>),
-    RowPromises(Vec<(u32, (u64, SignalBasis))>),
+    RowPromises(Vec<(RowSlot, (u64, SignalBasis))>),
     /// Catalog entries in the order of their slots. A deleted one has only its id.
     Catalog(Vec<Result<CatalogItem, ItemId>>),
     Monitors(Vec<(StoreId, Monitor)>),
     Stocktakes(Vec<(crate::StocktakeId, StocktakeRecord)>),
-    PlannedBuffers(Vec<(u32, u64)>),
+    PlannedBuffers(Vec<(RowSlot, u64)>),
     DefaultOrderTtl(u64),
     /// This and the following variants have the fields and records from model version 8 on.
     TaggedOrders(Vec<(OrderId, OrderTags)>),
@@ -78,7 +79,7 @@ pub(super) enum Chunk {
     /// Takes the place of a `Catalog` chunk in which some entry has tagged fields.
     TaggedCatalog(Vec<(Result<CatalogItem, ItemId>, TaggedItem)>),
     ScaleLabels(Vec<ScaleLabel>),
-    RankingBuffers(Vec<(u32, u64)>),
+    RankingBuffers(Vec<(RowSlot, u64)>),
     GroupStrategies(Vec<(GroupId, Strategy)>),
     TaggedKeys(Vec<(Actor, TaggedKey)>),
 }

@@ -26,6 +26,7 @@ use crate::inventory::tables::recent::Recent;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::rows::extras::RowExtras;
 use crate::inventory::tables::rows::{self, Row, RowPages};
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::{StocktakeMap, StocktakeRecord};
 use crate::inventory::tables::timeline::Timeline;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
@@ -77,7 +78,7 @@ pub struct Frozen {
 #[derive(Default)]
 struct Lookups {
     /// The open transfers by the slot of their destination row.
-    incoming: BTreeMap<u32, Vec<Incoming>>,
+    incoming: BTreeMap<RowSlot, Vec<Incoming>>,
     block_reasons: BTreeMap<HoldId, Reason>,
 }
 
@@ -359,10 +360,10 @@ impl Frozen {
     ) -> (Vec<(RowView, &[Incoming])>, Option<u32>) {
         let count = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
         let end = from.saturating_add(places).min(count);
-        let fits = |(_, row): &(u32, &Row)| {
+        let fits = |(_, row): &(RowSlot, &Row)| {
             !row.removed && store.is_none_or(|store| self.stores.text(row.store) == store)
         };
-        let found = (from..end).map(|place| (place, self.rows.get(place))).filter(fits);
+        let found = (from..end).map(RowSlot::from).map(|place| (place, self.rows.get(place))).filter(fits);
         let views = found.map(|(place, row)| {
             let transfers = self.lookups().incoming.get(&place).map_or(&[][..], Vec::as_slice);
             let incoming = transfers.iter().map(|incoming| u128::from(incoming.qty)).sum();
@@ -385,7 +386,7 @@ impl Frozen {
     ) -> (Vec<HoldView>, Option<u32>) {
         let count = u32::try_from(self.holds.len()).unwrap_or(u32::MAX);
         let end = from.saturating_add(places).min(count);
-        let key = |row: u32| rows::key(self.rows.get(row), &self.stores, &self.items);
+        let key = |row: RowSlot| rows::key(self.rows.get(row), &self.stores, &self.items);
         let open =
             (from..end).filter_map(|place| self.holds.get(place).as_ref()).filter(|hold| hold.is_open());
         let views = open.filter_map(|hold| {
@@ -401,7 +402,7 @@ impl Frozen {
     /// those without one come last. This scans every hold.
     #[must_use]
     pub fn holds_on(&self, row: &RowKey, limit: usize) -> (Vec<HoldId>, u64) {
-        let is_it = |place: u32| {
+        let is_it = |place: RowSlot| {
             let row_there = self.rows.get(place);
             !row_there.removed
                 && self.stores.text(row_there.store) == &row.store
@@ -423,7 +424,7 @@ impl Frozen {
     /// Like [`Self::recomputed`], given the `sums` of the rows and of any records that this copy lacks.
     pub(super) fn recomputed_with(&self, mut sums: Sums) -> Sums {
         let add = |sum: &mut u128, digest: u128| *sum = sum.wrapping_add(digest);
-        let names = |row: u32| rows::names(self.rows.get(row), &self.stores, &self.items);
+        let names = |row: RowSlot| rows::names(self.rows.get(row), &self.stores, &self.items);
         for hold in self.holds() {
             add(&mut sums.holds, hold.digest(names));
         }

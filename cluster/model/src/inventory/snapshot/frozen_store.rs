@@ -4,12 +4,13 @@ use crate::collections::interner::Interner;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::extras::RowExtras;
 use crate::inventory::tables::rows::{self, RowPages};
+use crate::inventory::tables::slots::RowSlot;
 use crate::{ItemId, RowKey, RowView, StoreId};
 
 /// One store's rows at one sequence number. It shares the row table's pages, which writes must copy until it is dropped.
 pub struct FrozenStore {
     store: StoreId,
-    slots: Vec<u32>,
+    slots: Vec<RowSlot>,
     items: Interner<ItemId>,
     rows: RowPages,
     extras: RowExtras,

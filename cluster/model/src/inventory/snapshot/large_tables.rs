@@ -5,6 +5,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::rows::{Row, RowsBuilder};
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::StocktakeRecord;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::Transfer;
@@ -16,7 +17,7 @@ use crate::{CatalogItem, HoldId, HoldKind, ItemId, OrderId, StocktakeId, Transfe
 /// fields that a snapshot stores apart from their record, and returns false if there is no such record.
 pub(super) trait LargeTables {
     fn add_row(&mut self, hash: u64, row: Row);
-    fn add_row_times(&mut self, at: &mut Inventory, row: u32, times: RowTimes) -> bool;
+    fn add_row_times(&mut self, at: &mut Inventory, row: RowSlot, times: RowTimes) -> bool;
     fn add_hold(&mut self, at: &mut Inventory, hold: Hold) -> bool;
     fn hold(&self, at: &Inventory, id: HoldId) -> Option<HoldLink>;
     fn complete_hold(&mut self, at: &mut Inventory, id: HoldId, kind: HoldKind) -> bool;
@@ -61,7 +62,7 @@ impl LargeTables for FullTables {
         self.rows.push(hash, row);
     }
 
-    fn add_row_times(&mut self, at: &mut Inventory, row: u32, times: RowTimes) -> bool {
+    fn add_row_times(&mut self, at: &mut Inventory, row: RowSlot, times: RowTimes) -> bool {
         at.timeline.restore_row(row, times)
     }
 

@@ -19,6 +19,7 @@ use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{self, Row};
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::version::MODEL_VERSION;
@@ -291,7 +292,7 @@ impl<T: LargeTables> Restorer<T> {
         check(self.tables.add_catalog_entry(&mut self.inventory, id, entry.as_ref().ok()), "a catalog entry")
     }
 
-    fn load_extra(&mut self, row: u32, extra: RowExtra) -> RestoreResult {
+    fn load_extra(&mut self, row: RowSlot, extra: RowExtra) -> RestoreResult {
         check(u64::from(row) < self.counts.rows, "a row's additional fields")?;
         self.inventory.extras.set(row, extra);
         Ok(())
@@ -323,7 +324,7 @@ impl<T: LargeTables> Restorer<T> {
         self.rows_digest = self.rows_digest.wrapping_add(hashes.digest);
         for (row, hash) in rows.into_iter().zip(hashes.keys) {
             if row.available < 0 {
-                self.inventory.oversold.changed.insert(self.counts.rows as u32);
+                self.inventory.oversold.changed.insert(RowSlot::from(self.counts.rows as u32));
             }
             self.counts.rows += 1;
             self.tables.add_row(hash, row);

@@ -4,6 +4,7 @@ use std::iter::successors;
 
 use super::Inventory;
 use crate::inventory::tables::recent::{Memo, MergedRow, Topic};
+use crate::inventory::tables::slots::RowSlot;
 use crate::{CountTime, ItemId, MergeBalances, StoreId};
 
 impl Inventory {
@@ -43,7 +44,7 @@ impl Inventory {
     }
 
     /// The slot that has taken over from a merged row, or else `slot`.
-    pub(crate) fn current_slot(&self, slot: u32) -> u32 {
+    pub(crate) fn current_slot(&self, slot: RowSlot) -> RowSlot {
         let row = self.rows.get(slot);
         if !row.removed {
             return slot;
@@ -68,7 +69,7 @@ impl Inventory {
 
     /// The latest count that has seen the goods which are on row `ix` and were `named` so. Before their balance was added to that
     /// row, its counts saw other goods.
-    pub(crate) fn latest_count_of(&self, ix: u32, named: &ItemId) -> Option<CountTime> {
+    pub(crate) fn latest_count_of(&self, ix: RowSlot, named: &ItemId) -> Option<CountTime> {
         let own = self.timeline.of_row(ix).latest_count;
         let store = self.stores.text(self.rows.get(ix).store);
         self.added_after(store, named, own).map_or(own, |merge| merge.latest_count)

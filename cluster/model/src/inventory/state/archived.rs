@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::inventory::dedup::DedupRecord;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::transfers::Transfer;
 use crate::types::replies::detail::TransferExtension;
 use crate::{
@@ -105,7 +106,7 @@ impl Body {
     /// Decodes a record for a state with `row_slots` rows. Returns `None` unless it is an ended record that fits that state and
     /// has the ids by which it was found.
     pub fn of(record: &ArchivedRecord, row_slots: u64) -> Option<Self> {
-        let is_row = |row: u32| u64::from(row) < row_slots;
+        let is_row = |row: RowSlot| u64::from(row) < row_slots;
         let is_ended = |StoredHold { hold, .. }: &StoredHold| {
             let is_valid = |line: HoldLine| {
                 line.is_consistent() && line.granted <= MAX_TOTAL && line.reserved == 0 && is_row(line.row)

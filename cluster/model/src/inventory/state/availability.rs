@@ -5,6 +5,7 @@ use std::hint::black_box;
 use std::ops::{Bound, RangeInclusive};
 
 use super::Inventory;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{GroupId, GroupView, ItemId, MAX_TOTAL, Quantity, StoreId, UtcMillis};
 
 /// An item's rows are scanned, instead of looked up by key, if it has at most this many rows per wanted store. A look-up has
@@ -92,7 +93,7 @@ impl Inventory {
             repeats.extend((later.0 == first.0).then_some((first.1, later.1)));
             later.0 == first.0
         });
-        let of_row = |ix: u32| {
+        let of_row = |ix: RowSlot| {
             let transfers = self
                 .transfers
                 .arriving_at(ix)
@@ -102,7 +103,7 @@ impl Inventory {
                 .accepting(due.filter(|_| !row.retired))
         };
         // A kit lists no deliveries, and many kits can share a row that has many.
-        let of_component = |ix: u32| {
+        let of_component = |ix: RowSlot| {
             let row = self.rows.get(ix);
             let accepted = due
                 .filter(|due| !row.retired && !due.is_empty())
@@ -114,7 +115,7 @@ impl Inventory {
             )
         };
         let mut append = |item: &ItemId,
-                          read: &dyn Fn(u32) -> PairAvailability,
+                          read: &dyn Fn(RowSlot) -> PairAvailability,
                           pairs: &mut Vec<Option<PairAvailability>>| {
             let start = pairs.len();
             pairs.resize(start + stores.len(), None);
@@ -147,7 +148,12 @@ impl Inventory {
 
     /// Fills the empty list `found` with the position and the row slot for each of `stores` that has a row for `item`.
     /// `stores` has interned numbers and positions, and is sorted.
-    pub(crate) fn find_item_rows(&self, item: u32, stores: &[(u32, usize)], found: &mut Vec<(usize, u32)>) {
+    pub(crate) fn find_item_rows(
+        &self,
+        item: u32,
+        stores: &[(u32, usize)],
+        found: &mut Vec<(usize, RowSlot)>,
+    ) {
         let rows = self.rows.of_item(item);
         if rows.len() > SCANNED_ROWS_PER_STORE * stores.len() {
             found.extend(

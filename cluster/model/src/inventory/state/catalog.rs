@@ -9,6 +9,7 @@ use crate::inventory::tables::catalog::{CatalogEntry, CatalogPages, Components};
 use crate::inventory::tables::recent::{Class, Memo, Topic};
 use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{self, Number, Row};
+use crate::inventory::tables::slots::RowSlot;
 use crate::types::stores::fact::FactRef;
 use crate::types::values::barcode::key_of;
 use crate::{
@@ -231,7 +232,7 @@ impl Inventory {
         !self.item_slots(item).is_empty()
     }
 
-    pub(crate) fn item_slots(&self, item: &ItemId) -> &[u32] {
+    pub(crate) fn item_slots(&self, item: &ItemId) -> &[RowSlot] {
         self.items.find(item.as_str()).map_or(&[], |item| self.rows.of_item(item))
     }
 

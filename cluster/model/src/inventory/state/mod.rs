@@ -59,6 +59,7 @@ use crate::collections::slab::Slab;
 use crate::inventory::tables::catalog::Catalog;
 use crate::inventory::tables::orders::claims::Claims;
 use crate::inventory::tables::recent::RecentTable;
+use crate::inventory::tables::slots::RowSlot;
 use crate::version::Rules;
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 
@@ -70,7 +71,7 @@ pub struct Inventory {
     pub(super) items: Interner<ItemId>,
     pub(super) rows: Rows,
     pub(super) extras: RowExtras,
-    pub(super) oversold: ListIndex<u64>,
+    pub(super) oversold: ListIndex<u64, RowSlot>,
     pub(super) holds: Holds,
     pub(super) blocks: Slab<BlockReason>,
     pub(super) groups: Groups,
@@ -150,11 +151,11 @@ impl Inventory {
         Rules::for_version(self.clock.model_version)
     }
 
-    pub(super) fn row_names(&self, ix: u32) -> RowNames {
+    pub(super) fn row_names(&self, ix: RowSlot) -> RowNames {
         rows::names(self.rows.get(ix), &self.stores, &self.items)
     }
 
-    pub(super) fn row_digest(&self, ix: u32) -> u128 {
+    pub(super) fn row_digest(&self, ix: RowSlot) -> u128 {
         self.rows.get(ix).digest(self.row_names(ix))
     }
 
@@ -166,27 +167,27 @@ impl Inventory {
         transfer.digest(|row| self.row_names(row))
     }
 
-    pub(super) fn find_row(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
+    pub(super) fn find_row(&self, store: &StoreId, item: &ItemId) -> Option<RowSlot> {
         self.row_slot(store, item).filter(|&ix| !self.rows.get(ix).removed)
     }
 
     /// Like `find_row`, by the interned numbers of the store and the item. It is faster where they are reused for many rows.
     #[inline]
-    pub(super) fn find_interned_row(&self, store: u32, item: u32) -> Option<u32> {
+    pub(super) fn find_interned_row(&self, store: u32, item: u32) -> Option<RowSlot> {
         self.rows.find(spread(store, self.items.hash(item)), |row| {
             (row.store, row.item) == (store, item) && !row.removed
         })
     }
 
     /// The slot of a row, even if the row has been removed.
-    pub(super) fn row_slot(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
+    pub(super) fn row_slot(&self, store: &StoreId, item: &ItemId) -> Option<RowSlot> {
         let store = self.stores.find(store.as_str())?;
         let is_same = |row: &Row| row.store == store && self.items.text(row.item) == item;
         self.rows.find(spread(store, hash_of(item.as_str())), is_same)
     }
 
     /// Whether slot `ix` contains the row of `line`, and that row has not been removed.
-    pub(super) fn is_row_of(&self, ix: u32, line: &Line) -> bool {
+    pub(super) fn is_row_of(&self, ix: RowSlot, line: &Line) -> bool {
         let row = self.rows.get(ix);
         !row.removed && self.items.text(row.item) == &line.item && self.stores.text(row.store) == &line.store
     }

@@ -8,6 +8,7 @@ use std::hint::black_box;
 use super::Inventory;
 use crate::collections::interner::hash_of;
 use crate::inventory::tables::rows::spread;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{Command, Line, Request};
 
 /// The number of requests that are prefetched together.
@@ -17,9 +18,9 @@ pub const PREFETCH_REQUESTS: usize = 16;
 /// prefetching into the CPU cache.
 #[derive(Clone, Copy, Default)]
 struct Slots {
-    hold: Option<u32>,
+    hold: Option<HoldSlot>,
     /// The probable slot of the stock row, if the request is a reservation with a single line.
-    row: Option<u32>,
+    row: Option<RowSlot>,
 }
 
 impl Inventory {
@@ -70,7 +71,7 @@ impl Inventory {
     }
 
     /// Prefetches rows that are about to change, and the item ids that their movements will contain.
-    pub(crate) fn prefetch_rows(&self, rows: impl ExactSizeIterator<Item = u32>) {
+    pub(crate) fn prefetch_rows(&self, rows: impl ExactSizeIterator<Item = RowSlot>) {
         if rows.len() < 2 {
             return;
         }
@@ -81,7 +82,7 @@ impl Inventory {
 
     /// The probable slot of a line's row. After a hash collision it is another row's slot.
     #[inline]
-    pub(crate) fn glance_row(&self, line: &Line) -> Option<u32> {
+    pub(crate) fn glance_row(&self, line: &Line) -> Option<RowSlot> {
         let store = self.stores.glance(line.store.as_str())?;
         self.rows.glance(spread(store, hash_of(line.item.as_str())))
     }

@@ -13,6 +13,7 @@ use crate::inventory::tables::holds::{self, Hold};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::rows;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::version::{ARCHIVE_VERSION, Rules};
 use crate::{
@@ -139,8 +140,8 @@ impl Inventory {
         self.page(rows, after, limit)
     }
 
-    fn page(&self, rows: &[u32], after: Option<u64>, limit: usize) -> Page<RowView> {
-        let number = |ix: u32| self.rows.get(ix).number.get();
+    fn page(&self, rows: &[RowSlot], after: Option<u64>, limit: usize) -> Page<RowView> {
+        let number = |ix: RowSlot| self.rows.get(ix).number.get();
         let start = after.map_or(0, |after| rows.partition_point(|&ix| number(ix) <= after));
         let end = rows.len().min(start.saturating_add(limit));
         let items: Vec<RowView> = rows[start..end].iter().map(|&ix| self.row_view(ix)).collect();
@@ -187,7 +188,7 @@ impl Inventory {
     fn page_of_orders(&self, selection: OrderSelection, after: Option<u64>, limit: usize) -> Page<OrderView> {
         let orders = self.orders_after(selection, after.unwrap_or(0));
         // An extra order shows that another page follows.
-        let mut found: Vec<u32> = orders.map(|(_, ix)| ix).take(limit.saturating_add(1)).collect();
+        let mut found: Vec<OrderSlot> = orders.map(|(_, ix)| ix).take(limit.saturating_add(1)).collect();
         let is_last = found.len() <= limit;
         found.truncate(limit);
         let orders = || found.iter().map(|&ix| self.orders.get(ix));
@@ -291,11 +292,11 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn row_view(&self, ix: u32) -> RowView {
+    pub(crate) fn row_view(&self, ix: RowSlot) -> RowView {
         rows::view(self.rows.get(ix), self.row_key(ix), self.extras.get(ix), self.transfers.incoming(ix))
     }
 
-    pub(crate) fn row_key(&self, ix: u32) -> RowKey {
+    pub(crate) fn row_key(&self, ix: RowSlot) -> RowKey {
         rows::key(self.rows.get(ix), &self.stores, &self.items)
     }
 
@@ -321,7 +322,7 @@ impl Inventory {
     }
 
     /// The line with `qty` units of a row, or `None` if that is 0.
-    pub(crate) fn line_on(&self, row: u32, qty: u64) -> Option<Line> {
+    pub(crate) fn line_on(&self, row: RowSlot, qty: u64) -> Option<Line> {
         let RowKey { store, item } = self.row_key(row);
         Some(Line { store, item, qty: Quantity::new(qty).ok()? })
     }
@@ -394,11 +395,11 @@ impl StateReader for Inventory {
         }
     }
 
-    fn slot_of(&self, row: &RowKey) -> Option<u32> {
+    fn slot_of(&self, row: &RowKey) -> Option<RowSlot> {
         self.row_slot(&row.store, &row.item)
     }
 
-    fn row_in(&self, slot: u32) -> Option<RowKey> {
+    fn row_in(&self, slot: RowSlot) -> Option<RowKey> {
         (u64::from(slot) < self.rows.slot_count()).then(|| self.row_key(slot))
     }
 

@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::slots::RowSlot;
 use crate::{
     Actor, ArchiveId, DeadLetterId, EventId, HoldId, ItemId, OrderId, Original, Quantity, Reason, Reference,
     Seq, StoreId, TransferId, UtcMillis, notice_id,
@@ -79,7 +80,7 @@ impl Happening {
 /// Units that were handed over, and that the payment of their immediate order has sold.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PrepaidLine {
-    pub row: u32,
+    pub row: RowSlot,
     pub qty: u64,
     /// The payment's movement on the row.
     pub paid_seq: Seq,
@@ -104,7 +105,7 @@ pub struct Followed {
     /// What it has handed over for an immediate order.
     pub handed_over: Vec<PrepaidLine>,
     /// By row, the units of an order that it has not booked, because another [`Reporter`] has.
-    pub paired: Vec<(u32, u64)>,
+    pub paired: Vec<(RowSlot, u64)>,
     /// For a void, the id that it names.
     pub voided_id: Option<EventId>,
     pub is_pending: bool,

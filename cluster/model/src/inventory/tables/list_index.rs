@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use xxhash_rust::xxh3::xxh3_64;
 
+use crate::collections::slot::Slot;
 use crate::collections::slot_set::SlotSet;
 use crate::collections::sorted::SortedSet;
 use crate::{Owner, Reference, UtcMillis};
@@ -93,12 +94,12 @@ impl<K: Eq> Listing<K> {
 }
 
 /// A posting list: sort keys with their slots. Most rows and owners have one record, which needs no allocation.
-pub enum Postings<K> {
-    One(K, u32),
-    Many(Box<SortedSet<(K, u32)>>),
+pub enum Postings<K, S> {
+    One(K, S),
+    Many(Box<SortedSet<(K, S)>>),
 }
 
-impl<K: Copy + Ord> Postings<K> {
+impl<K: Copy + Ord, S: Slot> Postings<K, S> {
     pub fn len(&self) -> usize {
         match self {
             Self::One(..) => 1,
@@ -106,7 +107,7 @@ impl<K: Copy + Ord> Postings<K> {
         }
     }
 
-    fn insert(&mut self, key: K, slot: u32) {
+    fn insert(&mut self, key: K, slot: S) {
         match self {
             Self::Many(set) => set.insert((key, slot)),
             Self::One(first_key, first_slot) => {
@@ -118,17 +119,17 @@ impl<K: Copy + Ord> Postings<K> {
         }
     }
 
-    fn after(&self, after: K) -> impl Iterator<Item = (K, u32)> {
+    fn after(&self, after: K) -> impl Iterator<Item = (K, S)> {
         let (one, many) = match self {
             Self::One(key, slot) => ((*key > after).then_some((*key, *slot)), None),
-            Self::Many(set) => (None, Some(set.after((after, u32::MAX)))),
+            Self::Many(set) => (None, Some(set.after((after, u32::MAX.into())))),
         };
         one.into_iter().chain(many.into_iter().flatten().copied())
     }
 }
 
 /// The records of `lists` whose keys follow `after`, in order and each once.
-pub fn merge<K: Copy + Ord>(lists: Vec<&Postings<K>>, after: K) -> impl Iterator<Item = (K, u32)> {
+pub fn merge<K: Copy + Ord, S: Slot>(lists: Vec<&Postings<K, S>>, after: K) -> impl Iterator<Item = (K, S)> {
     let mut rests = Vec::from_iter(lists.into_iter().map(|list| list.after(after)));
     let heads = rests.iter_mut().enumerate().filter_map(|(list, rest)| Some(Reverse((rest.next()?, list))));
     let (mut heads, mut last) = (BinaryHeap::from_iter(heads), None);
@@ -164,17 +165,17 @@ impl StoreChanges {
 }
 
 #[derive(Default)]
-pub struct ListIndex<K> {
+pub struct ListIndex<K, S> {
     /// The slots whose listings may be outdated.
-    pub changed: SlotSet,
-    listings: BTreeMap<u32, Listing<K>>,
-    by_class: [BTreeMap<Facet, Postings<K>>; Classes::BITS as usize],
+    pub changed: SlotSet<S>,
+    listings: BTreeMap<S, Listing<K>>,
+    by_class: [BTreeMap<Facet, Postings<K, S>>; Classes::BITS as usize],
     store_changes: StoreChanges,
 }
 
-impl<K: Copy + Ord> ListIndex<K> {
+impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
     /// Replaces the listing of `slot`. Returns the number of facets before and after, as a measure of the work.
-    pub fn set(&mut self, slot: u32, new: Option<Listing<K>>) -> usize {
+    pub fn set(&mut self, slot: S, new: Option<Listing<K>>) -> usize {
         let old = self.listings.get(&slot);
         let facets = old.into_iter().chain(&new).map(|listing| listing.facets.len()).sum();
         for facet in old.into_iter().chain(&new).flat_map(|listing| &listing.facets) {
@@ -221,7 +222,11 @@ impl<K: Copy + Ord> ListIndex<K> {
             && stores.all(|store| by_store.get(store as usize).is_none_or(|&number| number <= since.number))
     }
 
-    fn lists(&self, classes: Classes, facets: RangeInclusive<Facet>) -> impl Iterator<Item = &Postings<K>> {
+    fn lists(
+        &self,
+        classes: Classes,
+        facets: RangeInclusive<Facet>,
+    ) -> impl Iterator<Item = &Postings<K, S>> {
         each(classes).flat_map(move |class| self.by_class[class].range(facets.clone()).map(|(_, list)| list))
     }
 
@@ -231,7 +236,7 @@ impl<K: Copy + Ord> ListIndex<K> {
     }
 
     /// The posting lists of the most selective condition. They include every record of `classes` that meets all `conditions`.
-    pub fn candidates(&self, classes: Classes, conditions: &[Condition]) -> Vec<&Postings<K>> {
+    pub fn candidates(&self, classes: Classes, conditions: &[Condition]) -> Vec<&Postings<K, S>> {
         let mut best = Vec::from_iter(self.lists(classes, Facet::All.only()));
         for condition in conditions {
             let mut allowance: usize = best.iter().map(|list| list.len()).sum();

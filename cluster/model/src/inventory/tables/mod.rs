@@ -17,6 +17,7 @@ pub mod orders;
 pub mod recent;
 pub mod registry;
 pub mod rows;
+pub mod slots;
 pub mod stocktakes;
 pub mod timeline;
 pub mod transfers;

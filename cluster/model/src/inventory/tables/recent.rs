@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
+use super::slots::RowSlot;
 use crate::codec::tagged::tagged;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
@@ -130,7 +131,7 @@ tagged! {
     /// A row's latest count before and after the clock stepped back.
     pub struct RedatedCount {
         /// The row's slot.
-        1 => pub row: u32,
+        1 => pub row: RowSlot,
         2 => pub original: Option<CountTime>,
         3 => pub moved: Option<CountTime>,
     }
@@ -159,7 +160,7 @@ pub enum Topic<'a> {
     Movement(Seq),
     Notice(DeadLetterId),
     /// The hold took incoming units of the row in this slot.
-    PreorderLine(HoldId, u32),
+    PreorderLine(HoldId, RowSlot),
     /// The fulfillment or return with this order event.
     Part(Seq),
     /// The payment of an immediate order.
@@ -176,7 +177,7 @@ pub enum Topic<'a> {
     /// One store's part of the shop's return with this order event.
     Return(Seq, &'a StoreId),
     /// The latest count of the row in this slot.
-    Redated(u32),
+    Redated(RowSlot),
 }
 
 impl Topic<'_> {
@@ -250,8 +251,8 @@ fn topics_of(event: &Followed) -> Vec<u128> {
 }
 
 /// Unlike the hash of a [`Topic`], this sorts by row and then by the payment's movement.
-fn payment_topic(row: u32, seq: u64) -> u128 {
-    (u128::from(row) << 64) | u128::from(seq)
+fn payment_topic(row: RowSlot, seq: u64) -> u128 {
+    (u128::from(u32::from(row)) << 64) | u128::from(seq)
 }
 
 /// The topics under which a report waits for its document.
@@ -308,7 +309,7 @@ impl RecentTable {
     }
 
     /// The hand-overs on a row whose sale is still that of an undated payment after `seen`.
-    pub fn prepaid_after(&self, row: u32, seen: Seq) -> impl Iterator<Item = (u128, &Followed)> {
+    pub fn prepaid_after(&self, row: RowSlot, seen: Seq) -> impl Iterator<Item = (u128, &Followed)> {
         self.by_topic
             .range((payment_topic(row, seen.0), u128::MAX)..=(payment_topic(row, u64::MAX), u128::MAX))
             .filter_map(|&(_, id)| Some((id, self.event(id)?)))

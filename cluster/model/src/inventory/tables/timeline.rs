@@ -15,6 +15,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::digest::{self, DigestKind};
 use super::rows::RowNames;
+use super::slots::RowSlot;
 use crate::collections::index::Index;
 use crate::collections::paged::Paged;
 use crate::{CountTime, Original, Seq, UtcMillis, codec};
@@ -44,7 +45,7 @@ impl RowTimes {
 }
 
 // The sizing page gives this figure.
-const _: () = assert!(size_of::<(u32, RowTimes)>() == 64);
+const _: () = assert!(size_of::<(RowSlot, RowTimes)>() == 64);
 
 /// A sale or receipt for which the store reported when it occurred. These changes are numbered from 1 in commit order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,26 +103,26 @@ pub struct BeyondWindow;
 #[derive(Clone, Default)]
 pub struct Timeline {
     /// The recorded times of each row, paired with the row's slot.
-    rows: Paged<(u32, RowTimes)>,
+    rows: Paged<(RowSlot, RowTimes)>,
     index: Index,
     window: VecDeque<StatedChange>,
     horizon: Horizon,
 }
 
-fn hash_of(row: u32) -> u64 {
-    xxh3_64(&row.to_le_bytes())
+fn hash_of(row: RowSlot) -> u64 {
+    xxh3_64(&u32::from(row).to_le_bytes())
 }
 
 impl Timeline {
-    fn slot(&self, row: u32) -> Option<u32> {
+    fn slot(&self, row: RowSlot) -> Option<u32> {
         self.index.find(hash_of(row), |slot| self.rows.get(slot).0 == row)
     }
 
-    pub fn of_row(&self, row: u32) -> RowTimes {
+    pub fn of_row(&self, row: RowSlot) -> RowTimes {
         self.slot(row).map(|slot| self.rows.get(slot).1).unwrap_or_default()
     }
 
-    fn set_row(&mut self, sum: &mut u128, (row, names): (u32, RowNames), times: RowTimes) {
+    fn set_row(&mut self, sum: &mut u128, (row, names): (RowSlot, RowNames), times: RowTimes) {
         match self.slot(row) {
             Some(slot) => {
                 let old = std::mem::replace(&mut self.rows.get_mut(slot).1, times);
@@ -135,19 +136,19 @@ impl Timeline {
     pub fn set_latest_count(
         &mut self,
         sum: &mut u128,
-        row: (u32, RowNames),
+        row: (RowSlot, RowNames),
         time: impl Into<Option<CountTime>>,
     ) {
         self.set_row(sum, row, RowTimes { latest_count: time.into(), ..self.of_row(row.0) });
     }
 
     /// Gives a new row the times of the row `old`, whose history it continues.
-    pub fn inherit(&mut self, sum: &mut u128, row: (u32, RowNames), old: u32) {
+    pub fn inherit(&mut self, sum: &mut u128, row: (RowSlot, RowNames), old: RowSlot) {
         self.set_row(sum, row, self.of_row(old));
     }
 
     /// Clears a removed row's recorded times, so that the row has no previous stock count if it is created again.
-    pub fn clear_row(&mut self, sum: &mut u128, row: (u32, RowNames)) {
+    pub fn clear_row(&mut self, sum: &mut u128, row: (RowSlot, RowNames)) {
         self.set_row(sum, row, RowTimes::default());
     }
 
@@ -155,7 +156,7 @@ impl Timeline {
     pub fn push_change(
         &mut self,
         sum: &mut u128,
-        row: (u32, RowNames),
+        row: (RowSlot, RowNames),
         seq: Seq,
         occurred_at: UtcMillis,
         delta: i64,
@@ -178,13 +179,13 @@ impl Timeline {
 
     /// Records that movement `seq` reversed a change without a stated time. Only the ledger can tell on which side of a late count
     /// that change falls, so an earlier look-up on the row must be repeated.
-    pub fn push_barrier(&mut self, sum: &mut u128, row: (u32, RowNames), seq: Seq) {
+    pub fn push_barrier(&mut self, sum: &mut u128, row: (RowSlot, RowNames), seq: Seq) {
         self.push_change(sum, row, seq, UtcMillis(0), 0);
     }
 
     /// The net quantity of the row's sales and receipts that were committed after sequence number `read_at` and whose
     /// store-reported time is at or before `time`.
-    pub fn stated_since(&self, row: u32, read_at: Seq, time: UtcMillis) -> Result<i128, BeyondWindow> {
+    pub fn stated_since(&self, row: RowSlot, read_at: Seq, time: UtcMillis) -> Result<i128, BeyondWindow> {
         let (mut number, mut sum) = (self.of_row(row).last_stated, 0);
         while let Some(change) = self.change(number) {
             if change.seq <= read_at {
@@ -222,7 +223,7 @@ impl Timeline {
 
 /// The parts of the timeline that one command on one row can change.
 pub struct TimelineMark {
-    row: u32,
+    row: RowSlot,
     times: RowTimes,
     horizon: Horizon,
     window_len: usize,
@@ -232,7 +233,7 @@ pub struct TimelineMark {
 /// Rolling back a transaction. The caller restores the digest.
 impl Timeline {
     /// Captures the timeline before a command on `row`.
-    pub fn mark(&self, row: u32) -> TimelineMark {
+    pub fn mark(&self, row: RowSlot) -> TimelineMark {
         let (window_len, oldest) = (self.window.len(), self.window.front().copied());
         TimelineMark { row, times: self.of_row(row), horizon: self.horizon, window_len, oldest }
     }
@@ -261,7 +262,7 @@ impl Timeline {
         Self { rows, index: Index::default(), window, horizon: self.horizon }
     }
 
-    pub fn rows(&self) -> impl Iterator<Item = (u32, RowTimes)> + Send {
+    pub fn rows(&self) -> impl Iterator<Item = (RowSlot, RowTimes)> + Send {
         self.rows.iter().copied().filter(|(_, times)| *times != RowTimes::default())
     }
 
@@ -274,7 +275,7 @@ impl Timeline {
     }
 
     /// The timeline's contribution to the digest, computed from every record.
-    pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
+    pub fn digest(&self, names: impl Fn(RowSlot) -> RowNames) -> u128 {
         let rows = self.rows().map(|(row, times)| times.digest(names(row)));
         let numbers = (1..).map(|position| self.horizon.evicted_changes.wrapping_add(position));
         let changes = self.changes().zip(numbers).map(|(change, number)| change.digest(number));
@@ -282,7 +283,7 @@ impl Timeline {
     }
 
     /// Adds the recorded times of a row. Returns false if `times` is empty or the row already has a record.
-    pub fn restore_row(&mut self, row: u32, times: RowTimes) -> bool {
+    pub fn restore_row(&mut self, row: RowSlot, times: RowTimes) -> bool {
         let is_new = times != RowTimes::default() && self.slot(row).is_none();
         if is_new {
             let slot = self.rows.push((row, times));

@@ -12,6 +12,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::digest::{self, DigestInput, DigestKind};
 use super::list_index::ListIndex;
 use super::rows::{RowNames, RowPages};
+use super::slots::{RowSlot, TransferSlot};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::collections::sum_tree::SumTree;
@@ -28,8 +29,8 @@ pub struct Transfer {
     /// The hash of the request, which distinguishes a retry from a reuse of the id.
     pub content: u64,
     /// The slots of the source and destination rows, which stay valid even if the rows are removed.
-    pub from: u32,
-    pub to: u32,
+    pub from: RowSlot,
+    pub to: RowSlot,
     pub status: TransferStatus,
     pub qty: u64,
     pub received: u64,
@@ -56,7 +57,12 @@ impl Identified for Transfer {
 
 impl Transfer {
     /// A transfer whose units are all in transit. `seq` is the movement that created it.
-    pub fn shipped((id, content): (TransferId, u64), (from, to): (u32, u32), qty: u64, seq: Seq) -> Self {
+    pub fn shipped(
+        (id, content): (TransferId, u64),
+        (from, to): (RowSlot, RowSlot),
+        qty: u64,
+        seq: Seq,
+    ) -> Self {
         Self {
             id,
             content,
@@ -107,7 +113,7 @@ impl Transfer {
     }
 
     /// The rows that the goods leave and arrive at. A delivery has only one.
-    fn rows(&self) -> impl Iterator<Item = u32> + use<> {
+    fn rows(&self) -> impl Iterator<Item = RowSlot> + use<> {
         (self.from != self.to).then_some(self.from).into_iter().chain([self.to])
     }
 
@@ -123,7 +129,7 @@ impl Transfer {
     }
 
     /// The transfer's contribution to the digest.
-    pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
+    pub fn digest(&self, names: impl Fn(RowSlot) -> RowNames) -> u128 {
         let (from, to) = (names(self.from), names(self.to));
         let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
         let extension = self.extension().map(|extension| codec::encode(&(self.id, extension)));
@@ -177,7 +183,7 @@ impl ItemSums {
 struct Arrivals {
     qty: u128,
     /// The hash of each transfer's reference, and its slot.
-    slots: BTreeSet<(u32, u32)>,
+    slots: BTreeSet<(u32, TransferSlot)>,
 }
 
 fn hash_of(reference: Option<&Reference>) -> u32 {
@@ -187,54 +193,54 @@ fn hash_of(reference: Option<&Reference>) -> u32 {
 /// The table of transfers, its indexes and the per-item totals.
 #[derive(Default)]
 pub struct Transfers {
-    transfers: Slab<Transfer>,
-    ended: BTreeSet<(ClusterTime, u64, u32)>,
-    pub lists: ListIndex<u64>,
+    transfers: Slab<Transfer, TransferSlot>,
+    ended: BTreeSet<(ClusterTime, u64, TransferSlot)>,
+    pub lists: ListIndex<u64, TransferSlot>,
     /// The incoming units that have a date, by the slot of their destination row and then by that date.
-    dated: SumTree<(u32, i64)>,
+    dated: SumTree<(RowSlot, i64)>,
     /// The transfers with incoming goods, by the slot of their destination row.
-    arriving: BTreeMap<u32, Arrivals>,
+    arriving: BTreeMap<RowSlot, Arrivals>,
     /// By row slot, whether `arriving` has the row. Every view of a row asks, and most rows expect nothing.
     has_arrivals: Vec<bool>,
     /// The quantity in transit to or from each row, by row slot. It is a `u128` because many stores can send to one row, so the sum
     /// can exceed `MAX_TOTAL`.
-    under_way: BTreeMap<u32, u128>,
+    under_way: BTreeMap<RowSlot, u128>,
     sums: Paged<ItemSums>,
 }
 
 impl Transfers {
-    pub fn find(&self, id: TransferId) -> Option<u32> {
+    pub fn find(&self, id: TransferId) -> Option<TransferSlot> {
         self.transfers.find(id.uuid())
     }
 
-    pub fn slot(&self, ix: u32) -> Option<&Transfer> {
+    pub fn slot(&self, ix: TransferSlot) -> Option<&Transfer> {
         self.transfers.slot(ix)
     }
 
-    pub fn get(&self, ix: u32) -> &Transfer {
+    pub fn get(&self, ix: TransferSlot) -> &Transfer {
         self.transfers.get(ix)
     }
 
     /// Adds a transfer with a new id and returns its slot.
-    pub fn insert(&mut self, transfer: Transfer) -> u32 {
+    pub fn insert(&mut self, transfer: Transfer) -> TransferSlot {
         let ix = self.transfers.insert(transfer);
         self.add_to_indexes(ix);
         ix
     }
 
     /// Changes a transfer and updates every index.
-    pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Transfer)) {
+    pub fn change(&mut self, ix: TransferSlot, change: impl FnOnce(&mut Transfer)) {
         self.remove_from_indexes(ix);
         change(self.transfers.get_mut(ix));
         self.add_to_indexes(ix);
     }
 
-    pub fn evict(&mut self, ix: u32) -> Transfer {
+    pub fn evict(&mut self, ix: TransferSlot) -> Transfer {
         self.remove_from_indexes(ix);
         self.transfers.remove(ix)
     }
 
-    fn add_to_indexes(&mut self, ix: u32) {
+    fn add_to_indexes(&mut self, ix: TransferSlot) {
         self.lists.changed.insert(ix);
         let transfer = self.transfers.get(ix);
         if let Some(at) = transfer.ended_at {
@@ -244,8 +250,8 @@ impl Transfers {
         let qty = u128::from(transfer.in_transit());
         if transfer.is_incoming() {
             let arrivals = self.arriving.entry(transfer.to).or_default();
-            self.has_arrivals.resize(self.has_arrivals.len().max(transfer.to as usize + 1), false);
-            self.has_arrivals[transfer.to as usize] = true;
+            self.has_arrivals.resize(self.has_arrivals.len().max(transfer.to.index() + 1), false);
+            self.has_arrivals[transfer.to.index()] = true;
             arrivals.qty += qty;
             arrivals.slots.insert((hash_of(transfer.tagged.reference.as_ref()), ix));
             if let Some(at) = transfer.expected_at() {
@@ -257,7 +263,7 @@ impl Transfers {
         }
     }
 
-    fn remove_from_indexes(&mut self, ix: u32) {
+    fn remove_from_indexes(&mut self, ix: TransferSlot) {
         self.lists.changed.insert(ix);
         let transfer = self.transfers.get(ix);
         if let Some(at) = transfer.ended_at {
@@ -273,7 +279,7 @@ impl Transfers {
             }
             if arrivals.slots.is_empty() {
                 self.arriving.remove(&transfer.to);
-                self.has_arrivals[transfer.to as usize] = false;
+                self.has_arrivals[transfer.to.index()] = false;
             }
         }
         for row in transfer.rows() {
@@ -287,33 +293,35 @@ impl Transfers {
     }
 
     #[inline]
-    fn arrivals(&self, row: u32) -> Option<&Arrivals> {
-        if *self.has_arrivals.get(row as usize)? { self.arriving.get(&row) } else { None }
+    fn arrivals(&self, row: RowSlot) -> Option<&Arrivals> {
+        if *self.has_arrivals.get(row.index())? { self.arriving.get(&row) } else { None }
     }
 
     /// The quantity in transit to a row.
-    pub fn incoming(&self, row: u32) -> u128 {
+    pub fn incoming(&self, row: RowSlot) -> u128 {
         self.arrivals(row).map_or(0, |arrivals| arrivals.qty)
     }
 
     /// The number of open transfers to a row.
-    pub fn arrival_count(&self, row: u32) -> u64 {
+    pub fn arrival_count(&self, row: RowSlot) -> u64 {
         self.arrivals(row).map_or(0, |arrivals| arrivals.slots.len() as u64)
     }
 
     /// The transfers with goods in transit to a row, in an order that can differ between members.
-    pub fn arriving_at(&self, row: u32) -> impl Iterator<Item = &Transfer> {
+    pub fn arriving_at(&self, row: RowSlot) -> impl Iterator<Item = &Transfer> {
         self.arrivals(row).into_iter().flat_map(|arrivals| &arrivals.slots).map(|&(_, ix)| self.get(ix))
     }
 
     /// Like `arriving_at`, for the transfers whose reference has the same hash as `reference`.
-    pub fn arriving_with(&self, row: u32, reference: &Reference) -> impl Iterator<Item = &Transfer> {
+    pub fn arriving_with(&self, row: RowSlot, reference: &Reference) -> impl Iterator<Item = &Transfer> {
         let (arrivals, hash) = (self.arrivals(row).into_iter(), hash_of(Some(reference)));
-        arrivals.flat_map(move |it| it.slots.range((hash, 0)..=(hash, u32::MAX))).map(|&(_, ix)| self.get(ix))
+        arrivals
+            .flat_map(move |it| it.slots.range((hash, TransferSlot::default())..=(hash, TransferSlot::MAX)))
+            .map(|&(_, ix)| self.get(ix))
     }
 
     /// The units that are expected at a row within `times`, capped at `MAX_TOTAL`.
-    pub fn due_within(&self, row: u32, times: impl RangeBounds<UtcMillis>) -> u64 {
+    pub fn due_within(&self, row: RowSlot, times: impl RangeBounds<UtcMillis>) -> u64 {
         if self.arrivals(row).is_none() {
             return 0;
         }
@@ -325,19 +333,19 @@ impl Transfers {
     }
 
     /// When the dated deliveries to a row will have brought `qty` units, if they do. `qty` must not be 0.
-    pub fn arrival_of(&self, row: u32, qty: u64) -> Option<UtcMillis> {
+    pub fn arrival_of(&self, row: RowSlot, qty: u64) -> Option<UtcMillis> {
         let (to, at) =
             self.dated.key_reaching(self.dated.prefix_sum(|(to, _)| to < row) + u128::from(qty))?;
         (to == row).then_some(UtcMillis(at))
     }
 
     /// The quantity in transit to or from a row.
-    pub fn in_transit_on(&self, row: u32) -> u128 {
+    pub fn in_transit_on(&self, row: RowSlot) -> u128 {
         self.under_way.get(&row).copied().unwrap_or_default()
     }
 
     /// The start of the retention window, and the slot, of the ended transfer that is next to be evicted.
-    pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
+    pub fn first_ended(&self) -> Option<(ClusterTime, TransferSlot)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
 
@@ -397,8 +405,8 @@ mod tests {
         let transfer = |id: u64, from, to, qty| Transfer {
             id: TransferId::from_uuid(Uuid::from_u128(u128::from(id))),
             content: 0,
-            from,
-            to,
+            from: RowSlot::from(from),
+            to: RowSlot::from(to),
             status: TransferStatus::Shipped,
             qty,
             received: 0,
@@ -414,12 +422,12 @@ mod tests {
         let first = transfers.insert(transfer(1, 10, 11, 5));
         let second = transfers.insert(transfer(2, 11, 12, u64::MAX));
         assert_eq!(
-            [10, 11, 12, 13].map(|row| transfers.in_transit_on(row)),
+            [10, 11, 12, 13].map(|row| transfers.in_transit_on(RowSlot::from(row))),
             [5, u128::from(u64::MAX) + 5, u128::from(u64::MAX), 0]
         );
         transfers.change(first, |transfer| transfer.received = 3);
         transfers.change(second, |transfer| transfer.ended_at = Some(ClusterTime(9)));
-        assert_eq!([10, 11, 12].map(|row| transfers.in_transit_on(row)), [2, 2, 0]);
+        assert_eq!([10, 11, 12].map(|row| transfers.in_transit_on(RowSlot::from(row))), [2, 2, 0]);
         assert_eq!((transfers.open_count(), transfers.first_ended()), (1, Some((ClusterTime(9), second))));
         transfers.evict(second);
         assert_eq!((transfers.first_ended(), transfers.find(transfer(2, 0, 0, 0).id)), (None, None));

@@ -5,6 +5,7 @@ use super::holds::Hold;
 use super::orders::Order;
 use super::rows::Row;
 use super::rows::extras::RowExtra;
+use super::slots::{HoldSlot, OrderSlot, RowSlot, TransferSlot};
 use super::timeline::TimelineMark;
 use super::transfers::{ItemSums, Transfer};
 use crate::HoldId;
@@ -12,17 +13,17 @@ use crate::inventory::tables::recent::Recent;
 
 /// One mutation, with the slot and the previous value of the record that it changed.
 pub enum Undo {
-    Row(u32, Row),
+    Row(RowSlot, Row),
     /// A row was added in the last slot.
     RowAdded,
-    RowExtra(u32, RowExtra),
-    Hold(u32, Hold),
-    HoldAdded(u32),
+    RowExtra(RowSlot, RowExtra),
+    Hold(HoldSlot, Hold),
+    HoldAdded(HoldSlot),
     BlockAdded(HoldId),
-    Order(u32, Order),
-    OrderAdded(u32),
-    Transfer(u32, Transfer),
-    TransferAdded(u32),
+    Order(OrderSlot, Order),
+    OrderAdded(OrderSlot),
+    Transfer(TransferSlot, Transfer),
+    TransferAdded(TransferSlot),
     ItemSums(u32, ItemSums),
     Timeline(TimelineMark),
     KeyAdded,

@@ -22,14 +22,14 @@ fn the_compact_replay_detects_every_corrupt_row_that_the_exact_one_does() {
     ];
     for (slot, change) in (0..3).flat_map(|slot| changes.map(|change| (slot, change))) {
         let mut frozen = inventory.freeze();
-        change(frozen.rows.get_mut(slot));
+        change(frozen.rows.get_mut(slot.into()));
         // A bug in a command would update the digest too.
         frozen.sums = frozen.recomputed();
         for first in starts(&inventory) {
             let found = violations(&inventory, &frozen, first, &records);
             let [exact, compact] = found.each_ref().map(|found| found.iter().any(|one| one.invariant == 4));
             assert!(compact || !exact, "from {first}: {found:?}");
-            assert!(compact || first > Seq(1), "{:?}", frozen.rows.get(slot));
+            assert!(compact || first > Seq(1), "{:?}", frozen.rows.get(slot.into()));
         }
     }
 }

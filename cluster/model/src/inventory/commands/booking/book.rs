@@ -6,6 +6,7 @@ use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Row, signed};
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::types::replies::detail::MovementExtension;
 use crate::types::values::signal::StockLevel;
@@ -115,7 +116,7 @@ impl Inventory {
     }
 
     /// Changes a row's additional fields and updates the digest. The row's latest movement must state the result.
-    pub(crate) fn set_extra(&mut self, ix: u32, extra: RowExtra) {
+    pub(crate) fn set_extra(&mut self, ix: RowSlot, extra: RowExtra) {
         let (old, names) = (self.extras.get(ix), self.row_names(ix));
         self.undo.push(|| Undo::RowExtra(ix, old));
         self.extras.set(ix, extra);
@@ -126,7 +127,7 @@ impl Inventory {
     }
 
     /// Refuses a movement of free goods that would take a total of its row beyond the limit.
-    pub(crate) fn check_bookable(&self, ix: u32, kind: MovementKind, qty: i64) -> Result<(), Refusal> {
+    pub(crate) fn check_bookable(&self, ix: RowSlot, kind: MovementKind, qty: i64) -> Result<(), Refusal> {
         let row = self.rows.get(ix);
         let (delta, total) = match kind {
             MovementKind::Sold => (-qty, signed(row.sold.get())),
@@ -141,7 +142,7 @@ impl Inventory {
 
     /// Refuses a change if it would take a row beyond `MAX_TOTAL`. `delta` is the change to the balances, and `sum` is the new
     /// value of the affected lifetime total.
-    pub(crate) fn check_overflow(&self, ix: u32, delta: i64, sum: u64) -> Result<(), Refusal> {
+    pub(crate) fn check_overflow(&self, ix: RowSlot, delta: i64, sum: u64) -> Result<(), Refusal> {
         if self.rows.get(ix).can_change_by(delta) && sum <= MAX_TOTAL {
             Ok(())
         } else {

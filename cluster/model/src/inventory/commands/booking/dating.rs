@@ -6,6 +6,7 @@
 use super::live_row::LiveRow;
 use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::types::ledger::movement::ALREADY_COUNTED;
 use crate::{Cause, EventId, FactCause, MovementKind, Reason, ReasonCode, Record, Seq, UtcMillis};
@@ -67,7 +68,7 @@ impl Inventory {
     /// The event and time for the next movement of row `ix`. Call it before [`Self::note_change`].
     pub(crate) fn fact_cause(
         &self,
-        ix: u32,
+        ix: RowSlot,
         event: Option<&EventId>,
         occurred_at: Option<UtcMillis>,
     ) -> FactCause {
@@ -76,12 +77,12 @@ impl Inventory {
     }
 
     /// Whether the row's latest count includes a change that occurred at `time`.
-    pub(crate) fn is_counted(&self, ix: u32, time: UtcMillis) -> bool {
+    pub(crate) fn is_counted(&self, ix: RowSlot, time: UtcMillis) -> bool {
         self.timeline.of_row(ix).latest_count.is_some_and(|count| time <= count.utc(self.clock.utc()))
     }
 
     /// Records that movement `seq` changed the goods of row `ix` at a stated time.
-    pub(crate) fn note_change(&mut self, ix: u32, seq: Seq, time: UtcMillis, delta: i64) {
+    pub(crate) fn note_change(&mut self, ix: RowSlot, seq: Seq, time: UtcMillis, delta: i64) {
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         let row = (ix, self.row_names(ix));
         self.timeline.push_change(&mut self.sums.keys, row, seq, time, delta);

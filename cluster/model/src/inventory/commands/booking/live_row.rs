@@ -3,27 +3,28 @@
 use super::step::{Attribution, RowName, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::{signed, spread};
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::{Cause, ItemId, MovementKind, Refusal, RowKey, StoreId};
 
 /// A row that has not been removed. Only this module can make one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct LiveRow(u32);
+pub struct LiveRow(RowSlot);
 
 impl LiveRow {
-    pub const fn slot(self) -> u32 {
+    pub const fn slot(self) -> RowSlot {
         self.0
     }
 
     /// A removed row onto which model version 7 books units, and from which the repair takes them.
-    pub const fn stranded(slot: u32) -> Self {
+    pub const fn stranded(slot: RowSlot) -> Self {
         Self(slot)
     }
 }
 
 impl Inventory {
     #[inline]
-    pub(crate) fn live_row(&self, slot: u32) -> Option<LiveRow> {
+    pub(crate) fn live_row(&self, slot: RowSlot) -> Option<LiveRow> {
         (!self.rows.get(slot).removed).then_some(LiveRow(slot))
     }
 
@@ -47,7 +48,7 @@ impl Inventory {
 
     /// The row in a slot that a hold or a transfer has kept. If it has been removed since, it is created again.
     #[inline]
-    pub(crate) fn kept_row(&mut self, step: &mut Step, by: Attribution<'_>, slot: u32) -> LiveRow {
+    pub(crate) fn kept_row(&mut self, step: &mut Step, by: Attribution<'_>, slot: RowSlot) -> LiveRow {
         match self.live_row(slot) {
             Some(row) => row,
             None if !self.rules().removed_rows_return => LiveRow::stranded(slot),

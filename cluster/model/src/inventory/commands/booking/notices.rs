@@ -2,6 +2,7 @@
 
 use super::step::Step;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::OrderSlot;
 use crate::{DeadLetterId, Direction, LetterAction, LetterBody, Reason, notice_id};
 
 pub enum Notice {
@@ -32,7 +33,7 @@ impl Inventory {
     }
 
     /// Tells a person about the money of order `ix`. Neither `code` nor `text` needs escaping in JSON.
-    pub(crate) fn notify(&self, step: &mut Step, ix: u32, code: &str, text: &str) {
+    pub(crate) fn notify(&self, step: &mut Step, ix: OrderSlot, code: &str, text: &str) {
         let (order, seq) = (self.orders.get(ix).id, self.clock.last_seq);
         let reason = Reason::new(format!("{code}: order {order} {text}"));
         let (Some(store), Ok(reason)) = (self.stores_of(&[self.hold_of(ix)]).into_iter().next(), reason)

@@ -11,6 +11,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::rows::Number;
+use crate::inventory::tables::slots::{HoldSlot, TransferSlot};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::inventory::tables::undo::Undo;
 use crate::types::commands::qualified::Scope;
@@ -190,7 +191,7 @@ impl Inventory {
     }
 
     /// Adds a hold, updates the digest and returns the hold's slot.
-    pub(crate) fn add_hold(&mut self, hold: Hold) -> u32 {
+    pub(crate) fn add_hold(&mut self, hold: Hold) -> HoldSlot {
         let ix = self.holds.insert(hold);
         self.undo.push(|| Undo::HoldAdded(ix));
         self.sums.holds = self.sums.holds.wrapping_add(self.hold_digest(self.holds.get(ix)));
@@ -198,7 +199,7 @@ impl Inventory {
     }
 
     /// Adds a transfer, updates the digest and returns the transfer's slot.
-    pub(crate) fn add_transfer(&mut self, transfer: Transfer) -> u32 {
+    pub(crate) fn add_transfer(&mut self, transfer: Transfer) -> TransferSlot {
         self.sums.transfers = self.sums.transfers.wrapping_add(self.transfer_digest(&transfer));
         let ix = self.transfers.insert(transfer);
         self.undo.push(|| Undo::TransferAdded(ix));
@@ -206,7 +207,7 @@ impl Inventory {
     }
 
     /// Changes a hold and updates the digest.
-    pub(crate) fn change_hold(&mut self, ix: u32, change: impl FnOnce(&mut Hold)) {
+    pub(crate) fn change_hold(&mut self, ix: HoldSlot, change: impl FnOnce(&mut Hold)) {
         let before = self.hold_digest(self.holds.get(ix));
         self.undo.push(|| Undo::Hold(ix, self.holds.get(ix).clone()));
         self.holds.change(ix, change);
@@ -215,7 +216,7 @@ impl Inventory {
     }
 
     /// Changes a transfer and updates the digest.
-    pub(crate) fn change_transfer(&mut self, ix: u32, change: impl FnOnce(&mut Transfer)) {
+    pub(crate) fn change_transfer(&mut self, ix: TransferSlot, change: impl FnOnce(&mut Transfer)) {
         let before = self.transfer_digest(self.transfers.get(ix));
         self.undo.push(|| Undo::Transfer(ix, self.transfers.get(ix).clone()));
         self.transfers.change(ix, change);

@@ -3,6 +3,7 @@
 //! It refers to the changed record by slot. `apply` builds the full [`Outcome`] only when it needs a reply.
 
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot, TransferSlot};
 use crate::{Outcome, Refusal, Seq};
 
 pub type Decision = Result<Success, Refusal>;
@@ -19,10 +20,10 @@ pub struct Success {
 /// A command's outcome, usually as the slot of the record that it changed. The full view of that record is built only on a member
 /// where a client is waiting for the reply, or when the reply is stored for deduplication.
 pub enum OutcomeRef {
-    Row(u32),
-    Hold(u32),
-    Transfer(u32),
-    Order(u32),
+    Row(RowSlot),
+    Hold(HoldSlot),
+    Transfer(TransferSlot),
+    Order(OrderSlot),
     Ticked,
     Other(Box<Outcome>),
 }

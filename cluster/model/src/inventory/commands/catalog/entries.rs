@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::{Memo, Topic};
+use crate::inventory::tables::slots::RowSlot;
 use crate::{
     CatalogItem, CatalogRefusal, Code, ItemId, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
     MAX_SCALE_LABELS, Outcome, Policy, Quantity, Refusal, ScaleLabel, TaggedOptions, Unit,
@@ -93,7 +94,7 @@ impl Inventory {
             (Some(old), Some(new)) => old.decimals() == new.decimals() && old.is_named(new.name()),
             (old, new) => !old.or(new).is_some_and(Unit::is_measure),
         };
-        let has_quantities = |&ix: &u32| {
+        let has_quantities = |&ix: &RowSlot| {
             let row = self.rows.get(ix);
             let has_policy = row.policy() != Policy::default() || self.extras.get(ix).low_stock_at > Some(0);
             row.on_hand() != 0 || has_policy || self.has_open_claims(ix)

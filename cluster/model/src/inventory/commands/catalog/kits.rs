@@ -11,6 +11,7 @@ use crate::inventory::commands::op::requests::{Basket, Terms};
 use crate::inventory::state::{Inventory, components_of};
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::recent::{Memo, Topic};
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::{
     HoldId, Identified, ItemId, ItemRef, Line, OrderId, Quantity, Refusal, RowKey, ShortLine, Source,
     SourcedLine, StoreId, UtcMillis,
@@ -31,7 +32,7 @@ impl Inventory {
     pub(crate) fn bind(
         &mut self,
         basket: &Basket<'_>,
-        old: Option<u32>,
+        old: Option<HoldSlot>,
         allow_partial: bool,
     ) -> Result<Option<Vec<Line>>, Refusal> {
         let terms = &basket.terms;
@@ -142,11 +143,11 @@ impl Inventory {
             .collect()
     }
 
-    pub(super) fn has_open_claims(&self, row: u32) -> bool {
+    pub(super) fn has_open_claims(&self, row: RowSlot) -> bool {
         self.rows.get(row).reserved > 0 || self.transfers.in_transit_on(row) > 0
     }
 
-    fn kit_as_ordered(&self, ix: u32, item: &ItemId, at: Option<UtcMillis>) -> Option<&Components> {
+    fn kit_as_ordered(&self, ix: OrderSlot, item: &ItemId, at: Option<UtcMillis>) -> Option<&Components> {
         let order = self.orders.get(ix);
         if let Some((_, parts)) = order.tagged.kits.iter().find(|(kit, _)| kit == item) {
             return Some(parts);
@@ -199,7 +200,7 @@ impl Inventory {
     }
 
     /// Records the kits among an order's new lines.
-    pub(crate) fn keep_kits<'a>(&mut self, ix: u32, items: impl Iterator<Item = (&'a ItemId, u64)>) {
+    pub(crate) fn keep_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
         let new = self.ordered_kits(items);
         if !new.is_empty() {
             self.change_order(ix, |order| {

@@ -8,6 +8,7 @@ use crate::inventory::dedup::DedupRecord;
 use crate::inventory::state::{Body, Inventory, StoredHold};
 use crate::inventory::tables::archive_tail;
 use crate::inventory::tables::holds::BlockReason;
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, TransferSlot};
 use crate::{ArchiveId, ArchiveLookup, ClusterTime, Request, Seq};
 
 /// The base limit on how many records one entry evicts, which bounds the time to apply it.
@@ -21,9 +22,9 @@ const EVICTIONS_PER_REQUEST: usize = 5;
 enum Evictable {
     Key,
     Event,
-    Hold(u32),
-    Transfer(u32),
-    Order(u32),
+    Hold(HoldSlot),
+    Transfer(TransferSlot),
+    Order(OrderSlot),
 }
 
 impl Inventory {
@@ -80,15 +81,15 @@ impl Inventory {
         let event = self.events.oldest().filter(|event| {
             is_due(event.at, config.event_window_ms) || self.events.bytes() > config.event_table_cap_bytes
         });
-        let ended = |first: Option<(ClusterTime, u32)>, kind: fn(u32) -> Evictable| {
-            first.filter(|&(at, _)| is_due(at, config.ended_window_ms)).map(|(at, ix)| (at, kind(ix)))
+        let ended = |first: Option<(ClusterTime, Evictable)>| {
+            first.filter(|&(at, _)| is_due(at, config.ended_window_ms))
         };
         let candidates = [
             key.map(|key| (key.at, Evictable::Key)),
             event.map(|event| (event.at, Evictable::Event)),
-            ended(self.holds.first_ended(), Evictable::Hold),
-            ended(self.transfers.first_ended(), Evictable::Transfer),
-            ended(self.orders.first_ended(), Evictable::Order),
+            ended(self.holds.first_ended().map(|(at, ix)| (at, Evictable::Hold(ix)))),
+            ended(self.transfers.first_ended().map(|(at, ix)| (at, Evictable::Transfer(ix)))),
+            ended(self.orders.first_ended().map(|(at, ix)| (at, Evictable::Order(ix)))),
         ];
         candidates.into_iter().flatten().min_by_key(|&(at, _)| at).map(|(_, evictable)| evictable)
     }

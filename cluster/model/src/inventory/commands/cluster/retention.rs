@@ -5,6 +5,7 @@ use crate::inventory::state::{Inventory, StoredHold};
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::holds::BlockReason;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{ClusterTime, Command, HoldKind};
 
@@ -74,7 +75,7 @@ impl Inventory {
         Some(event)
     }
 
-    pub(crate) fn remove_hold(&mut self, ix: u32) -> StoredHold {
+    pub(crate) fn remove_hold(&mut self, ix: HoldSlot) -> StoredHold {
         let hold = self.holds.evict(ix);
         let block = if hold.kind == HoldKind::Block { self.blocks.find(hold.id.uuid()) } else { None };
         let block = block.map(|block| self.blocks.remove(block));
@@ -83,13 +84,13 @@ impl Inventory {
         StoredHold::new(hold, block.map(|block| block.reason))
     }
 
-    pub(crate) fn remove_transfer(&mut self, ix: u32) -> Transfer {
+    pub(crate) fn remove_transfer(&mut self, ix: TransferSlot) -> Transfer {
         let transfer = self.transfers.evict(ix);
         self.sums.transfers = self.sums.transfers.wrapping_sub(self.transfer_digest(&transfer));
         transfer
     }
 
-    pub(crate) fn remove_order(&mut self, ix: u32) -> (Order, StoredHold) {
+    pub(crate) fn remove_order(&mut self, ix: OrderSlot) -> (Order, StoredHold) {
         let hold = self.remove_hold(self.hold_of(ix));
         let order = self.orders.evict(ix);
         self.sums.orders = self.sums.orders.wrapping_sub(order.digest());

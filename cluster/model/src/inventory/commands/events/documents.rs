@@ -10,6 +10,7 @@ use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, Taking
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Happening, PrepaidLine, Report, Reporter};
 use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot, TransferSlot};
 use crate::{
     ArchiveId, Conflict, FulfillmentId, HoldId, HoldKind, Line, OrderId, OrderStatus, Quantity, Refusal,
     ReturnId, ReturnRequest,
@@ -22,7 +23,7 @@ pub struct Cover {
     /// The conflict if that is not all.
     pub conflict: Option<Conflict>,
     /// The immediate order whose payment has already taken these units off the books.
-    pub prepaid: Option<u32>,
+    pub prepaid: Option<OrderSlot>,
 }
 
 const fn covering(units: Vec<u64>, conflict: Conflict) -> Cover {
@@ -61,8 +62,8 @@ impl Inventory {
     }
 
     /// Whether a report's document would now cover a unit on one of `rows`.
-    pub(crate) fn can_cover(&self, report: &Report, rows: &[u32]) -> bool {
-        let item = |row: u32| self.rows.get(row).item;
+    pub(crate) fn can_cover(&self, report: &Report, rows: &[RowSlot]) -> bool {
+        let item = |row: RowSlot| self.rows.get(row).item;
         match report.what {
             Happening::Sale(Some(order)) => self
                 .orders
@@ -91,7 +92,7 @@ impl Inventory {
     }
 
     /// By row, what the buyer has yet to get, if the order is at that stage.
-    pub(crate) fn units_to_hand_over(&self, ix: u32) -> Option<BTreeMap<u32, u64>> {
+    pub(crate) fn units_to_hand_over(&self, ix: OrderSlot) -> Option<BTreeMap<RowSlot, u64>> {
         let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
         if order.awaits_fulfillment() {
             return Some(hold.reserved_lines().collect());
@@ -149,7 +150,7 @@ impl Inventory {
     }
 
     /// The transfer that a receipt names by its id, or else the only open one to `row` with its reference that had left by then.
-    fn named_transfer(&self, report: &Report, row: Option<u32>) -> Option<u32> {
+    fn named_transfer(&self, report: &Report, row: Option<RowSlot>) -> Option<TransferSlot> {
         if let Happening::Delivery(Some(id)) = report.what {
             return self.transfers.find(id);
         }
@@ -227,7 +228,7 @@ impl Inventory {
         Ok(covering(units, Conflict::OverReturn))
     }
 
-    fn named_block(&self, block: HoldId) -> Option<u32> {
+    fn named_block(&self, block: HoldId) -> Option<HoldSlot> {
         self.holds.find(block).filter(|&ix| self.holds.get(ix).kind == HoldKind::Block)
     }
 

@@ -13,6 +13,7 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening};
 use crate::inventory::tables::recent::{Class, Memo, Topic, awaited_topics};
+use crate::inventory::tables::slots::RowSlot;
 use crate::{
     ArchiveId, Cause, Conflict, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason,
     ReasonCode, Record, Refusal, RowKey, Seq,
@@ -224,7 +225,7 @@ impl Inventory {
     /// The units of a row that have been handed over for an order which cannot take them yet. They are the order's own, so their
     /// absence must not make it or its payment fail.
     #[inline]
-    pub(crate) fn handed_over_early(&self, order: Option<OrderId>, row: u32) -> u64 {
+    pub(crate) fn handed_over_early(&self, order: Option<OrderId>, row: RowSlot) -> u64 {
         if order.is_none() {
             return 0;
         }

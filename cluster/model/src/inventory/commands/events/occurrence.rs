@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::{Memo, Topic};
+use crate::inventory::tables::slots::OrderSlot;
 use crate::{ItemId, Line, OrderEventKind, Quantity, Record, Return, RowKey, StoreId, UtcMillis};
 
 /// The units that have left a row with an order and not come back.
@@ -36,7 +37,7 @@ impl Inventory {
     }
 
     /// Notes the time of a fulfillment, or of a return that does not say where its units left.
-    pub(crate) fn note_part(&mut self, ix: u32, part: &Topic<'_>, occurred_at: UtcMillis) {
+    pub(crate) fn note_part(&mut self, ix: OrderSlot, part: &Topic<'_>, occurred_at: UtcMillis) {
         if self.has_split_item(ix) {
             self.set_memo(part.id(), Some(Memo::Time(occurred_at)));
         }
@@ -46,13 +47,13 @@ impl Inventory {
     }
 
     /// Whether an order takes some item from several stores.
-    fn has_split_item(&self, ix: u32) -> bool {
+    fn has_split_item(&self, ix: OrderSlot) -> bool {
         let mut items = BTreeSet::new();
         !self.holds.get(self.hold_of(ix)).lines.iter().all(|line| items.insert(self.rows.get(line.row).item))
     }
 
     /// Brings an order's returns in line with its fulfillments. No goods move.
-    pub(crate) fn review_returns(&mut self, ix: u32) {
+    pub(crate) fn review_returns(&mut self, ix: OrderSlot) {
         let returns = self.attributed_returns(ix);
         if returns != self.orders.get(ix).returns() {
             self.change_order(ix, |order| order.detail.get_or_insert_default().returns = returns);
@@ -64,7 +65,7 @@ impl Inventory {
     }
 
     /// An order's returns as they would be if the parts with a noted time had arrived in the order in which they occurred.
-    fn attributed_returns(&self, ix: u32) -> Vec<Return> {
+    fn attributed_returns(&self, ix: OrderSlot) -> Vec<Return> {
         let (order, mut origins) = (self.orders.get(ix), Origins::new());
         let mut returns = order.returns().to_vec();
         if returns.is_empty() {

@@ -11,6 +11,7 @@ use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
 use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, OrderId, Reference, ReturnRequest, StoreId};
 
 impl Inventory {
@@ -43,10 +44,10 @@ impl Inventory {
         reporter: Reporter,
         store: Option<&StoreId>,
         lines: &[Line],
-    ) -> (Vec<Line>, Vec<(u32, u64)>) {
+    ) -> (Vec<Line>, Vec<(RowSlot, u64)>) {
         // By item and row, what the others have booked, less what this reporter has paired with it.
-        let mut unpaired = BTreeMap::<_, BTreeMap<u32, i128>>::new();
-        let mut add = |row: u32, qty: i128| {
+        let mut unpaired = BTreeMap::<_, BTreeMap<RowSlot, i128>>::new();
+        let mut add = |row: RowSlot, qty: i128| {
             let item = self.final_id(&self.row_key(row).item).clone();
             *unpaired.entry(item).or_default().entry(self.current_slot(row)).or_default() += qty;
         };
@@ -100,7 +101,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         request: &ReturnRequest,
         timing: Timing,
     ) -> Decision {

@@ -13,6 +13,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, PrepaidLine, Report};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::types::ledger::reversal::TaggedOriginal;
 use crate::{Cause, CountTime, MovementKind, Original, ReasonCode, Seq, UtcMillis};
 
@@ -22,7 +23,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         report: &Report,
-        order: u32,
+        order: OrderSlot,
         (lines, units): (&[MergedLine<'_>], &[u64]),
         has_waited: bool,
     ) -> Vec<PrepaidLine> {
@@ -116,7 +117,7 @@ impl Inventory {
     }
 
     /// Whether a row stays in range even if a count absorbs only one of a sale and its reversal.
-    fn can_redate(&self, row: u32, qty: u64) -> bool {
+    fn can_redate(&self, row: RowSlot, qty: u64) -> bool {
         self.check_bookable(row, MovementKind::Sold, signed(qty)).is_ok()
             && self.check_overflow(row, signed(qty), 0).is_ok()
     }

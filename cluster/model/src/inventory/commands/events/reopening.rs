@@ -9,6 +9,7 @@ use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::transfers::arrival::arrival_block;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot, TransferSlot};
 use crate::types::ledger::reversal::Document;
 use crate::{
     Cause, ClusterTime, HoldId, HoldKind, Irreversible, Line, MovementKind, OrderEventDetail, OrderEventKind,
@@ -25,17 +26,17 @@ pub enum Reopening {
     /// The original had no document, or retention has dropped it.
     Nothing,
     /// The sold units count as released.
-    Cart(u32),
+    Cart(HoldSlot),
     /// The units are blocked again.
-    Block(u32),
+    Block(HoldSlot),
     /// The units are committed again.
-    Fulfillment { order: u32, part: usize },
+    Fulfillment { order: OrderSlot, part: usize },
     /// The units can be returned again.
-    Return { order: u32, part: usize },
+    Return { order: OrderSlot, part: usize },
     /// The units are in transit again.
-    Arrival(u32),
+    Arrival(TransferSlot),
     /// The transfer is cancelled.
-    Shipment(u32),
+    Shipment(TransferSlot),
 }
 
 impl Reopening {
@@ -45,7 +46,7 @@ impl Reopening {
 }
 
 /// The result of [`Inventory::returnable`] by order slot, which one reversal may need for each of a thousand movements.
-pub type Returnable = BTreeMap<u32, BTreeMap<u32, u64>>;
+pub type Returnable = BTreeMap<OrderSlot, BTreeMap<RowSlot, u64>>;
 
 /// A reversal that is booked, and the last ledger record that it wrote.
 pub type BookedReversal<'a> = (&'a Planned<'a>, Seq);
@@ -55,7 +56,7 @@ impl Inventory {
     pub(crate) fn reopening(
         &self,
         original: &Original,
-        row: u32,
+        row: RowSlot,
         returnable: Option<&mut Returnable>,
     ) -> Result<Reopening, Irreversible> {
         let qty = original.delta.unsigned_abs();
@@ -88,9 +89,9 @@ impl Inventory {
 
     fn order_reopening(
         &self,
-        ix: u32,
+        ix: OrderSlot,
         original: &Original,
-        row: u32,
+        row: RowSlot,
         returnable: Option<&mut Returnable>,
     ) -> Result<Reopening, Irreversible> {
         let (order, qty, key) = (self.orders.get(ix), original.delta.unsigned_abs(), self.row_key(row));
@@ -127,7 +128,12 @@ impl Inventory {
         Ok(Reopening::Fulfillment { order: ix, part })
     }
 
-    fn transfer_reopening(&self, ix: u32, original: &Original, row: u32) -> Result<Reopening, Irreversible> {
+    fn transfer_reopening(
+        &self,
+        ix: TransferSlot,
+        original: &Original,
+        row: RowSlot,
+    ) -> Result<Reopening, Irreversible> {
         let (transfer, qty) = (self.transfers.get(ix), original.delta.unsigned_abs());
         let arrives_as =
             if transfer.is_delivery() { MovementKind::Received } else { MovementKind::TransferIn };
@@ -149,9 +155,14 @@ impl Inventory {
     }
 
     /// The cause of a reversal of `qty` units on `row`. If they are reserved again, also returns what their hold then reserves there.
-    pub(crate) fn cause_of_reversal(&self, reopening: Reopening, row: u32, qty: u64) -> (Cause, Option<u64>) {
+    pub(crate) fn cause_of_reversal(
+        &self,
+        reopening: Reopening,
+        row: RowSlot,
+        qty: u64,
+    ) -> (Cause, Option<u64>) {
         let reserving =
-            |hold: u32| (self.cause_of_hold(hold), Some(self.holds.get(hold).reserved_on(row) + qty));
+            |hold: HoldSlot| (self.cause_of_hold(hold), Some(self.holds.get(hold).reserved_on(row) + qty));
         match reopening {
             Reopening::Nothing | Reopening::Return { .. } => (Cause::Row, None),
             Reopening::Cart(hold) => (self.cause_of_hold(hold), None),
@@ -216,8 +227,8 @@ impl Inventory {
     /// Takes `units`, by row, out of what a hold has confirmed, and adds them to the quantity that `target` selects.
     fn unconfirm(
         &mut self,
-        ix: u32,
-        units: &BTreeMap<u32, u64>,
+        ix: HoldSlot,
+        units: &BTreeMap<RowSlot, u64>,
         Seq(last_seq): Seq,
         target: fn(&mut HoldLine) -> &mut u64,
     ) {
@@ -247,7 +258,7 @@ impl Inventory {
         &mut self,
         booked: &[BookedReversal<'_>],
         is_match: bool,
-    ) -> Option<(u32, OrderEventDetail)> {
+    ) -> Option<(OrderSlot, OrderEventDetail)> {
         let &(last, seq) = booked.last()?;
         let (Reopening::Fulfillment { order: ix, part } | Reopening::Return { order: ix, part }) =
             last.reopening
@@ -310,7 +321,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         block: Option<HoldId>,
-        (row, qty): (u32, u64),
+        (row, qty): (RowSlot, u64),
     ) {
         let found = block.and_then(|block| self.holds.find(block));
         let Some(ix) = found.filter(|&ix| self.holds.get(ix).kind == HoldKind::Block) else { return };

@@ -16,6 +16,7 @@ use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::Row;
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::types::commands::key::reversal_id;
 use crate::types::ledger::reversal::{CountWithdrawal, Document};
@@ -87,7 +88,7 @@ impl Inventory {
         count: &Original,
         &CountWithdrawal { read_with, correction, previous }: &CountWithdrawal,
         content: u64,
-    ) -> Result<u32, Refusal> {
+    ) -> Result<RowSlot, Refusal> {
         let ix = self.row_of_original(count)?;
         let counted = self.rows.get(ix.slot()).counted;
         let idle_count = count.row_number.and_then(|row| self.recent.mark(&Topic::IdleCount(row)));

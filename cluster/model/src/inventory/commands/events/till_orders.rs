@@ -11,6 +11,7 @@ use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
 use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Memo, Topic};
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, OrderId, Reference, StoreId};
 
 /// The most reports of one order that a return or a void considers. It bounds their work.
@@ -19,15 +20,15 @@ const MAX_PAIRED_REPORTS: usize = 256;
 /// By row, what the standing events of an order have reported.
 #[derive(Default)]
 struct TillTally {
-    rung_up: BTreeMap<u32, u64>,
-    paired: BTreeMap<u32, u64>,
+    rung_up: BTreeMap<RowSlot, u64>,
+    paired: BTreeMap<RowSlot, u64>,
 }
 
-fn units_on(units: &BTreeMap<u32, u64>, row: u32) -> u64 {
+fn units_on(units: &BTreeMap<RowSlot, u64>, row: RowSlot) -> u64 {
     units.get(&row).copied().unwrap_or(0)
 }
 
-fn add_units(units: &mut BTreeMap<u32, u64>, row: u32, qty: u64) {
+fn add_units(units: &mut BTreeMap<RowSlot, u64>, row: RowSlot, qty: u64) {
     units.insert(row, units_on(units, row).saturating_add(qty));
 }
 
@@ -57,7 +58,7 @@ impl Inventory {
         &self,
         store: &StoreId,
         reference: Option<&Reference>,
-        fits: impl Fn(u32) -> bool,
+        fits: impl Fn(OrderSlot) -> bool,
     ) -> Option<OrderId> {
         let found =
             self.orders_to_ring_up(store, reference).into_iter().filter_map(|id| self.orders.find(id));
@@ -66,7 +67,7 @@ impl Inventory {
     }
 
     /// Splits a report into the lines that it must book, and [`Followed::paired`].
-    pub(crate) fn without_paired(&self, report: &Report) -> (Vec<Line>, Vec<(u32, u64)>) {
+    pub(crate) fn without_paired(&self, report: &Report) -> (Vec<Line>, Vec<(RowSlot, u64)>) {
         let lines = report.lines();
         if let Happening::Return(Some(order)) = report.what {
             return self.pair_return(order, report.reporter, report.stated_store(), &lines);
@@ -128,7 +129,7 @@ impl Inventory {
     }
 
     /// Keeps the reference of an order that is about to be archived.
-    pub(crate) fn keep_order_reference(&mut self, ix: u32) {
+    pub(crate) fn keep_order_reference(&mut self, ix: OrderSlot) {
         let order = self.orders.get(ix);
         let (id, Some(reference)) =
             (order.id, order.reference.clone().filter(|_| self.rules().sales_match_orders))
@@ -154,7 +155,7 @@ impl Inventory {
     }
 
     /// By row, the units that an order has reserved or sold.
-    pub(super) fn ordered_units(&self, ix: u32) -> BTreeMap<u32, u64> {
+    pub(super) fn ordered_units(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
         let hold = self.holds.get(self.hold_of(ix));
         let mut units = map_of(hold.reserved_lines());
         hold.lines

@@ -10,6 +10,7 @@ use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{BlockReason, EndedBy, Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::inventory::tables::undo::Undo;
 use crate::{Cause, ClusterTime, HoldId, HoldKind, MAX_TOTAL, MovementKind, Reason, Refusal, ShortLine};
 
@@ -31,7 +32,7 @@ impl Inventory {
     }
 
     /// The row slot and quantity of each line. The refusal lists every missing row.
-    pub(crate) fn units_on_rows(&self, lines: &[MergedLine<'_>]) -> Result<Vec<(u32, u64)>, Refusal> {
+    pub(crate) fn units_on_rows(&self, lines: &[MergedLine<'_>]) -> Result<Vec<(RowSlot, u64)>, Refusal> {
         let (mut units, mut missing) = (Vec::with_capacity(lines.len()), Vec::new());
         for merged in lines {
             match self.find_row(&merged.line.store, &merged.line.item) {
@@ -43,7 +44,7 @@ impl Inventory {
     }
 
     /// Refuses to take a row's balances beyond [`MAX_TOTAL`]. A lack of stock is no reason to refuse: the units are unsellable anyway.
-    pub(crate) fn check_blockable(&self, ix: u32, qty: u64) -> Result<(), Refusal> {
+    pub(crate) fn check_blockable(&self, ix: RowSlot, qty: u64) -> Result<(), Refusal> {
         let row = self.rows.get(ix);
         let fits =
             row.reserved + qty <= MAX_TOTAL && (row.available - signed(qty)).unsigned_abs() <= MAX_TOTAL;
@@ -56,9 +57,9 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         (id, content): (HoldId, u64),
-        units: &[(u32, u64)],
+        units: &[(RowSlot, u64)],
         reason: &Reason,
-    ) -> u32 {
+    ) -> HoldSlot {
         let by = Attribution { reason: Some(reason), ..by };
         for &on_row in units {
             self.block_on_row(step, by, id, on_row);
@@ -67,7 +68,7 @@ impl Inventory {
         self.sums.holds = self.sums.holds.wrapping_add(block.digest());
         self.blocks.insert(block);
         self.undo.push(|| Undo::BlockAdded(id));
-        let line = |&(row, qty): &(u32, u64)| HoldLine {
+        let line = |&(row, qty): &(RowSlot, u64)| HoldLine {
             row,
             requested: qty,
             granted: qty,
@@ -96,7 +97,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         id: HoldId,
-        (row, qty): (u32, u64),
+        (row, qty): (RowSlot, u64),
     ) {
         let cause = Cause::Hold { hold: id, expires_at: None, order: None };
         let row = self.kept_row(step, by, row);
@@ -108,7 +109,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         (part, end): (&Part<'_>, EndedBy),
         conditions: Conditions,
         timing: Timing,
@@ -147,7 +148,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
         timing: Timing,
     ) -> Decision {

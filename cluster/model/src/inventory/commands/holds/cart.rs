@@ -11,6 +11,7 @@ use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{HoldKind, MAX_TOTAL, MovementKind, Reason, ReasonCode, Refusal, Seq, SourcedLine};
 
 /// The reason on the movements that release a hold's replaced lines.
@@ -21,7 +22,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         lines: &[SourcedLine],
         terms: &Terms<'_>,
     ) -> Decision {
@@ -52,12 +53,12 @@ impl Inventory {
 
     /// Books the difference between what hold `ix` reserves and `claims`. A line that grows is released and reserved anew, so that
     /// a `Reserved` movement always states the whole line, even to a reader that starts in the middle of the ledger.
-    fn rebook(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, claims: &[Claim]) {
+    fn rebook(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot, claims: &[Claim]) {
         let (cause, reason) = (self.cause_of_hold(ix), Reason::new(LINES_REPLACED).ok());
         let releasing = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by };
         let wanted = || claims.iter().map(Claim::line).map(|line| (line.row, line.reserved));
-        let mut to_reserve: BTreeMap<u32, u64> = map_of(wanted());
-        let open: Vec<(u32, u64)> = self.holds.get(ix).reserved_lines().collect();
+        let mut to_reserve: BTreeMap<RowSlot, u64> = map_of(wanted());
+        let open: Vec<(RowSlot, u64)> = self.holds.get(ix).reserved_lines().collect();
         for (row, had) in open {
             let kept = to_reserve.get(&row).copied().filter(|&qty| qty <= had).unwrap_or(0);
             if kept > 0 {
@@ -79,8 +80,8 @@ impl Inventory {
     }
 
     /// Whether hold `ix` reserves these quantities and nothing else.
-    pub(crate) fn reserves_exactly(&self, ix: u32, lines: &[MergedLine<'_>]) -> bool {
-        let open: BTreeMap<u32, u64> = map_of(self.holds.get(ix).reserved_lines());
+    pub(crate) fn reserves_exactly(&self, ix: HoldSlot, lines: &[MergedLine<'_>]) -> bool {
+        let open: BTreeMap<RowSlot, u64> = map_of(self.holds.get(ix).reserved_lines());
         let reserved = |merged: &MergedLine<'_>| {
             open.get(&self.find_row(&merged.line.store, &merged.line.item)?).copied()
         };
@@ -91,9 +92,9 @@ impl Inventory {
     ///
     /// # Errors
     /// If a combined line would exceed [`MAX_TOTAL`].
-    pub(crate) fn with_history(&self, old: u32, claims: &[Claim]) -> Result<Vec<HoldLine>, Refusal> {
+    pub(crate) fn with_history(&self, old: HoldSlot, claims: &[Claim]) -> Result<Vec<HoldLine>, Refusal> {
         let mut lines: Vec<HoldLine> = claims.iter().map(Claim::line).collect();
-        let positions: BTreeMap<u32, usize> =
+        let positions: BTreeMap<RowSlot, usize> =
             map_of(lines.iter().enumerate().map(|(position, line)| (line.row, position)));
         for past in self.holds.get(old).lines.iter() {
             let ended = past.confirmed + past.released;

@@ -11,6 +11,7 @@ use crate::inventory::commands::op::requests::Taking;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{
     Cause, ClusterTime, HoldId, HoldKind, MAX_TOTAL, MovementKind, OrderId, ReasonCode, Refusal, ShortLine,
 };
@@ -19,7 +20,7 @@ use crate::{
 pub struct LinePart {
     /// The line's position in the hold.
     line: usize,
-    pub row: u32,
+    pub row: RowSlot,
     pub qty: u64,
 }
 
@@ -28,7 +29,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
         reacquire: bool,
         taking: Taking,
@@ -55,7 +56,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
     ) -> Decision {
         self.check_is_cart(ix)?;
@@ -66,7 +67,13 @@ impl Inventory {
         self.release_parts(step, by, ix, lines, EndedBy::Release)
     }
 
-    pub(crate) fn extend(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, ttl_ms: u64) -> Decision {
+    pub(crate) fn extend(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        ttl_ms: u64,
+    ) -> Decision {
         if self.rules().blocked_units_protected && self.holds.get(ix).kind == HoldKind::Block {
             return Err(Refusal::HoldIsBlock { hold: self.holds.get(ix).id });
         }
@@ -76,7 +83,7 @@ impl Inventory {
     }
 
     /// Refuses a hold that has ended.
-    pub(crate) fn check_open(&self, ix: u32) -> Result<(), Refusal> {
+    pub(crate) fn check_open(&self, ix: HoldSlot) -> Result<(), Refusal> {
         let hold = self.holds.get(ix).id;
         match self.holds.get(ix).ended_by {
             Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold }),
@@ -87,7 +94,7 @@ impl Inventory {
     }
 
     /// Moves the deadline of an open hold to `ttl_ms` from now, unless it has a later one or none.
-    pub(crate) fn postpone(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, ttl_ms: u64) {
+    pub(crate) fn postpone(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot, ttl_ms: u64) {
         let deadline = self.clock.now.plus(ttl_ms);
         if self.holds.get(ix).deadline().is_some_and(|old| old < deadline) {
             self.set_deadline(step, by, ix, deadline);
@@ -101,12 +108,12 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         deadline: ClusterTime,
     ) {
         let hold = self.holds.get(ix);
         let cause = Cause::Hold { hold: hold.id, expires_at: Some(deadline), order: hold.order };
-        let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
+        let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
             let row = self.kept_row(step, by, row);
             self.book(step, by, row, (MovementKind::Extended, signed(qty), cause.clone()));
@@ -119,7 +126,7 @@ impl Inventory {
     }
 
     /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.
-    pub(crate) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<u32> {
+    pub(crate) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<HoldSlot> {
         let ix = self.holds.find(id)?;
         self.expire_if_due(step, ix);
         Some(ix)
@@ -127,7 +134,7 @@ impl Inventory {
 
     /// Refuses a hold that belongs to an order, which only the order may change so that the two always agree. Also refuses a block,
     /// which a caller with the sell role must not put back on sale.
-    pub(crate) fn check_is_cart(&self, ix: u32) -> Result<(), Refusal> {
+    pub(crate) fn check_is_cart(&self, ix: HoldSlot) -> Result<(), Refusal> {
         let hold = self.holds.get(ix);
         match hold.order {
             Some(order) => Err(Refusal::HoldOfOrder { hold: hold.id, order }),
@@ -140,7 +147,7 @@ impl Inventory {
     /// much of a hold line can be used. The refusal lists every requested line that exceeds that quantity.
     pub(crate) fn parts(
         &self,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
         open: impl Fn(&HoldLine) -> u64,
     ) -> Result<Vec<LinePart>, Refusal> {
@@ -150,7 +157,7 @@ impl Inventory {
         let Some(lines) = lines else {
             return Ok(whole.filter(|&(_, _, qty)| qty > 0).map(part).collect());
         };
-        let whole: BTreeMap<u32, (usize, u64)> = map_of(whole.map(|(row, line, qty)| (row, (line, qty))));
+        let whole: BTreeMap<RowSlot, (usize, u64)> = map_of(whole.map(|(row, line, qty)| (row, (line, qty))));
         let (mut parts, mut short) = (Vec::with_capacity(lines.len()), Vec::new());
         for merged in lines {
             let row = self.row_slot(&merged.line.store, &merged.line.item);
@@ -177,7 +184,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
         Taking { timing, force }: Taking,
     ) -> Decision {
@@ -203,7 +210,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
         ended_by: EndedBy,
     ) -> Decision {
@@ -225,7 +232,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
         timing: Timing,
     ) -> Decision {
@@ -247,7 +254,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         timing: Timing,
     ) -> Result<(), Refusal> {
         let parts = self.reserve_expired(step, by, ix, None, timing)?;
@@ -263,7 +270,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
         timing: Timing,
     ) -> Result<Vec<LinePart>, Refusal> {
@@ -310,7 +317,7 @@ impl Inventory {
     /// Applies `change` to the given lines of a hold, and ends the hold if it no longer reserves anything.
     pub(crate) fn settle(
         &mut self,
-        ix: u32,
+        ix: HoldSlot,
         parts: &[LinePart],
         ended_by: EndedBy,
         change: impl Fn(&mut HoldLine, u64),
@@ -390,7 +397,7 @@ impl Inventory {
         short
     }
 
-    pub(crate) fn cause_of_hold(&self, ix: u32) -> Cause {
+    pub(crate) fn cause_of_hold(&self, ix: HoldSlot) -> Cause {
         let hold = self.holds.get(ix);
         Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order: hold.order }
     }

@@ -5,6 +5,7 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{Cause, HoldKind, MovementKind};
 
 /// From model version 8, the sweep ends once it has written this many ledger records, because a hold can have thousands of lines.
@@ -24,13 +25,13 @@ impl Inventory {
     }
 
     /// The units of a row that are reserved by holds past their deadline. Expiry will free them, so they must never cause a refusal.
-    pub(crate) fn due_on(&mut self, row: u32) -> u64 {
+    pub(crate) fn due_on(&mut self, row: RowSlot) -> u64 {
         self.holds.due_on(row)
     }
 
     /// Expires overdue holds on a row, oldest first, until `fits` returns true for the row. Stopping there keeps a command from
     /// spending time on more of the expiry backlog than it needs.
-    pub(crate) fn expire_due_on(&mut self, step: &mut Step, row: u32, fits: impl Fn(&Row) -> bool) {
+    pub(crate) fn expire_due_on(&mut self, step: &mut Step, row: RowSlot, fits: impl Fn(&Row) -> bool) {
         while !fits(self.rows.get(row))
             && let Some(ix) = self.holds.next_due_on(row)
         {
@@ -39,18 +40,18 @@ impl Inventory {
     }
 
     /// Expires a hold if it is open and overdue.
-    pub(crate) fn expire_if_due(&mut self, step: &mut Step, ix: u32) {
+    pub(crate) fn expire_if_due(&mut self, step: &mut Step, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         if hold.ended_by.is_none() && hold.deadline().is_some_and(|deadline| deadline <= self.clock.now) {
             self.expire(step, ix);
         }
     }
 
-    fn expire(&mut self, step: &mut Step, ix: u32) {
+    fn expire(&mut self, step: &mut Step, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         let order = hold.order;
         let cause = Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order };
-        let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
+        let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
             self.unreserve(
                 step,
@@ -77,7 +78,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        row: u32,
+        row: RowSlot,
         qty: u64,
         (kind, cause, held_as): (MovementKind, Cause, HoldKind),
     ) {

@@ -15,12 +15,13 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
 use crate::{Cause, HoldId, MovementKind, Record, Refusal, Seq, ShortLine};
 
 impl Inventory {
     /// The incoming units of a row that a request with `terms` may be promised.
     #[inline]
-    pub(crate) fn acceptable_incoming(&self, terms: &Terms<'_>, row: u32) -> u64 {
+    pub(crate) fn acceptable_incoming(&self, terms: &Terms<'_>, row: RowSlot) -> u64 {
         let Some(until) = terms.accept_until.filter(|_| !self.rows.get(row).retired) else { return 0 };
         // A payment would take the goods off the books before they are there, and the next count would put them on sale again.
         let is_immediate = |(order, is_immediate)| {
@@ -34,7 +35,7 @@ impl Inventory {
 
     /// What a row's pre-ordered units will be once a request with `terms` has reserved `more`.
     #[inline]
-    pub(crate) fn preordered_after(&self, terms: &Terms<'_>, row: u32, more: u64) -> u64 {
+    pub(crate) fn preordered_after(&self, terms: &Terms<'_>, row: RowSlot, more: u64) -> u64 {
         let before = self.extras.get(row).preordered;
         match self.acceptable_incoming(terms, row) {
             0 => before,
@@ -47,7 +48,7 @@ impl Inventory {
 
     /// Follows the correction that has just cancelled movement `seq`. That movement brought no goods after all, so the promises that
     /// it seemed to supply rest on deliveries again.
-    pub(crate) fn restore_preorders(&mut self, step: &mut Step, row: u32, seq: Seq) {
+    pub(crate) fn restore_preorders(&mut self, step: &mut Step, row: RowSlot, seq: Seq) {
         let booked =
             step.records.iter().rev().find(|record| record.seq() <= seq).filter(|record| record.seq() == seq);
         let Some(supplied @ 1..) = booked.and_then(Record::movement).map(crate::Movement::supplied_preorders)
@@ -65,7 +66,7 @@ impl Inventory {
 
     /// Caps the pre-ordered units of the destination of transfer `ix`, which has just changed. A mistaken receipt that is undone
     /// had supplied `restored` pre-ordered units.
-    pub(crate) fn recheck_preorders(&mut self, step: &mut Step, ix: u32, restored: u64) {
+    pub(crate) fn recheck_preorders(&mut self, step: &mut Step, ix: TransferSlot, restored: u64) {
         let (row, transfer) = (self.transfers.get(ix).to, self.transfers.get(ix).id);
         let mut extra = self.extras.get(row);
         if extra.preordered + restored == 0 {
@@ -93,32 +94,36 @@ impl Inventory {
     }
 
     /// Remembers the place in the queue for deliveries of a cart that reserves `qty` units of a row, which then has `preordered`.
-    pub(super) fn remember_preorder(&mut self, cart: HoldId, row: u32, qty: u64, preordered: u64) {
+    pub(super) fn remember_preorder(&mut self, cart: HoldId, row: RowSlot, qty: u64, preordered: u64) {
         let ahead = self.arrived(row) + signed(preordered) - signed(qty);
         self.set_memo(Topic::PreorderLine(cart, row).id(), Some(Memo::Preorder(ahead)));
     }
 
     /// Keeps a cart's distance from the front of the queue when a merge moves its line to another row.
-    pub(crate) fn move_preorder(&mut self, cart: HoldId, old: u32, new: u32) {
+    pub(crate) fn move_preorder(&mut self, cart: HoldId, old: RowSlot, new: RowSlot) {
         if let Some(&Memo::Preorder(ahead)) = self.recent.get(Topic::PreorderLine(cart, old).id()) {
             let ahead = ahead - self.arrived(old) + self.arrived(new);
             self.set_memo(Topic::PreorderLine(cart, new).id(), Some(Memo::Preorder(ahead)));
         }
     }
 
-    fn arrived(&self, row: u32) -> i64 {
+    fn arrived(&self, row: RowSlot) -> i64 {
         signed(self.rows.get(row).received.get() + self.rows.get(row).transferred_in.get())
     }
 
     /// Refuses to sell units of a cart that have yet to arrive, by a confirm or through an immediate order. They would leave the books
     /// before they are there, and the next count would put them on sale again.
-    pub(crate) fn check_arrived(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Result<(), Refusal> {
+    pub(crate) fn check_arrived(
+        &self,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+    ) -> Result<(), Refusal> {
         let cart = self.holds.get(ix);
         let waits = |line: &HoldLine| self.extras.get(line.row).preordered > 0;
         if !self.rules().preorders_are_deferred || !cart.lines.iter().any(|line| waits(&line)) {
             return Ok(());
         }
-        let supplied: BTreeMap<u32, i64> =
+        let supplied: BTreeMap<RowSlot, i64> =
             map_of(cart.lines.iter().filter(waits).map(|line| (line.row, self.supplied(cart.id, &line))));
         let short_line = |part: &LinePart| {
             let available = *supplied.get(&part.row).filter(|&&units| units < signed(part.qty))?;

@@ -10,12 +10,13 @@ use crate::inventory::commands::op::requests::{Basket, HoldRequest, Terms};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::rows::{Row, signed};
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{Cause, ClusterTime, HoldKind, MAX_TOTAL, MovementKind, Refusal, ShortLine, StoreId};
 
 /// A requested line, its row and the quantity that it is granted.
 pub struct Claim {
     requested: u64,
-    row: u32,
+    row: RowSlot,
     /// When an order's lines are replaced, the quantity that its old hold reserves on this row; otherwise 0. This quantity can
     /// always be granted again.
     own: u64,
@@ -102,9 +103,10 @@ impl Inventory {
     pub(crate) fn claims(
         &self,
         merged: &[MergedLine<'_>],
-        old: Option<u32>,
+        old: Option<HoldSlot>,
     ) -> Result<LineVec<Claim>, Refusal> {
-        let had: Option<BTreeMap<u32, u64>> = old.map(|old| self.holds.get(old).reserved_lines().collect());
+        let had: Option<BTreeMap<RowSlot, u64>> =
+            old.map(|old| self.holds.get(old).reserved_lines().collect());
         let find = |merged: &MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item);
         let (one, several);
         let rows = if let [merged] = merged {
@@ -199,7 +201,7 @@ impl Inventory {
         terms: &Terms<'_>,
         forced: &ForcedRows,
         wanted: u64,
-        row: u32,
+        row: RowSlot,
         own: u64,
     ) -> i64 {
         let own = own.max(self.handed_over_early(terms.order.map(|(order, _)| order), row));
@@ -225,7 +227,7 @@ impl Inventory {
 
     /// The quantity of a row that a command may reserve or sell. Stock reserved by holds past their deadline counts too, but
     /// summing it is costly, so it is added only when the row would otherwise have less than `wanted`.
-    pub(crate) fn sellable_for(&mut self, row: u32, wanted: u64) -> i64 {
+    pub(crate) fn sellable_for(&mut self, row: RowSlot, wanted: u64) -> i64 {
         let sellable = self.rows.get(row).sellable();
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::RefusedForAHoldThatIsOver) {
@@ -235,7 +237,7 @@ impl Inventory {
     }
 
     /// Whether a row can reserve `qty` more without a balance exceeding `MAX_TOTAL`. Overdue holds do not count.
-    pub(crate) fn reserved_total_fits(&mut self, row: u32, qty: u64) -> bool {
+    pub(crate) fn reserved_total_fits(&mut self, row: RowSlot, qty: u64) -> bool {
         let mut total = self.rows.get(row).reserved + qty;
         // A forced line or a pre-order is not bounded by the backorder limit.
         if self.rules().bounded_shortage && qty > 0 {
@@ -257,7 +259,7 @@ impl Inventory {
         ask: &HoldRequest<'_>,
         (content, deadline): (u64, Option<ClusterTime>),
         claims: &[Claim],
-    ) -> u32 {
+    ) -> HoldSlot {
         let cause = Cause::Hold { hold: ask.hold, expires_at: deadline, order: ask.order };
         for claim in claims.iter().filter(|claim| claim.granted > 0) {
             self.reserve_claim(step, by, claim, cause.clone());

@@ -8,6 +8,7 @@ use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldSortKey;
 use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
 use crate::{MAX_MERGED_RECORDS, MAX_TOTAL, Merge, MergeBalances, MergeRefusal, Refusal, RowKey};
 
 /// Changing a record hashes all of its lines. This many cost as much as its movements.
@@ -20,8 +21,8 @@ pub struct PlannedRow {
     /// `None` if the target has no row yet.
     pub balances: Option<MergeBalances>,
     /// The slots of the open holds and transfers, in an order that is the same on every member.
-    pub holds: Vec<u32>,
-    pub transfers: Vec<u32>,
+    pub holds: Vec<HoldSlot>,
+    pub transfers: Vec<TransferSlot>,
     /// The ids of the receipts that wait for a delivery with their reference.
     pub receipts: Vec<u128>,
     /// What they count against [`MAX_MERGED_RECORDS`].
@@ -38,7 +39,7 @@ impl Inventory {
         rows.map(|old| self.plan_row(merge, old, holds.remove(&old.slot()).unwrap_or_default())).collect()
     }
 
-    fn plan_row(&self, merge: &Merge, old: LiveRow, holds: Vec<u32>) -> Result<PlannedRow, Refusal> {
+    fn plan_row(&self, merge: &Merge, old: LiveRow, holds: Vec<HoldSlot>) -> Result<PlannedRow, Refusal> {
         let store = self.row_key(old.slot()).store;
         let waiting = self.recent.events_of(Topic::Unannounced(&store, &merge.item).id());
         let receipts = Vec::from_iter(waiting.map(|(id, _)| id));
@@ -67,7 +68,7 @@ impl Inventory {
     }
 
     /// Carts are not indexed by row, which keeps reserving cheap. They are searched only until every reserved unit is found.
-    fn open_holds_on(&self, rows: &[u32]) -> BTreeMap<u32, Vec<u32>> {
+    fn open_holds_on(&self, rows: &[RowSlot]) -> BTreeMap<RowSlot, Vec<HoldSlot>> {
         let mut found = map_of(rows.iter().map(|&row| (row, Vec::from_iter(self.indexed_holds_on(row)))));
         let mut missing = 0;
         for (&row, holds) in &found {
@@ -89,7 +90,7 @@ impl Inventory {
         found
     }
 
-    fn weight_of_hold(&self, ix: u32) -> usize {
+    fn weight_of_hold(&self, ix: HoldSlot) -> usize {
         let recorded = self.order_with_hold(ix).map_or(0, |order| self.orders.get(order).recorded_lines());
         1 + (self.holds.get(ix).lines.len() + recorded) / LINES_PER_RECORD
     }

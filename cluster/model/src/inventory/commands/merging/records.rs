@@ -4,14 +4,15 @@
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{ArchiveId, Command, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
 
 /// A copy of a record, with its slot. An order goes with its current hold.
 #[derive(PartialEq)]
 enum RecordCopy {
-    Hold(u32, Hold, Option<(u32, Box<Order>)>),
-    Transfer(u32, Transfer),
+    Hold(HoldSlot, Hold, Option<(OrderSlot, Box<Order>)>),
+    Transfer(TransferSlot, Transfer),
 }
 
 impl Inventory {
@@ -61,7 +62,7 @@ impl Inventory {
     /// Returns the record as it was, if it has a merged row.
     fn repoint_record(&mut self, id: ArchiveId) -> Option<RecordCopy> {
         let before = self.copy_record(id)?;
-        let moved = |old: u32| Some((old, self.current_slot(old))).filter(|(old, new)| old != new);
+        let moved = |old: RowSlot| Some((old, self.current_slot(old))).filter(|(old, new)| old != new);
         let moves: Vec<_> = match &before {
             RecordCopy::Hold(_, hold, _) => hold.lines.iter().filter_map(|line| moved(line.row)).collect(),
             RecordCopy::Transfer(_, it) => [it.from, it.to].into_iter().filter_map(moved).collect(),
@@ -76,7 +77,7 @@ impl Inventory {
         (!moves.is_empty()).then_some(before)
     }
 
-    pub(super) fn repoint_transfer(&mut self, ix: u32, old: u32, new: u32) {
+    pub(super) fn repoint_transfer(&mut self, ix: TransferSlot, old: RowSlot, new: RowSlot) {
         self.change_transfer(ix, |transfer| {
             [&mut transfer.from, &mut transfer.to]
                 .into_iter()
@@ -86,12 +87,12 @@ impl Inventory {
     }
 
     /// Whether the lines of a hold on the two rows fit into one.
-    pub(super) fn can_repoint(&self, ix: u32, old: u32, new: u32) -> bool {
+    pub(super) fn can_repoint(&self, ix: HoldSlot, old: RowSlot, new: RowSlot) -> bool {
         let lines = self.holds.get(ix).lines.iter().filter(|line| [old, new].contains(&line.row));
         lines.map(|line| line.requested).sum::<u64>() <= MAX_TOTAL
     }
 
-    pub(super) fn repoint_hold(&mut self, ix: u32, old: u32, new: u32) {
+    pub(super) fn repoint_hold(&mut self, ix: HoldSlot, old: RowSlot, new: RowSlot) {
         self.change_hold(ix, |hold| {
             let mut lines = Vec::from_iter(hold.lines.iter());
             let other = lines.extract_if(.., |line| line.row == new).next();
@@ -117,7 +118,7 @@ impl Inventory {
     }
 
     /// The order whose current hold is in slot `ix`.
-    pub(crate) fn order_with_hold(&self, ix: u32) -> Option<u32> {
+    pub(crate) fn order_with_hold(&self, ix: HoldSlot) -> Option<OrderSlot> {
         let hold = self.holds.get(ix);
         self.orders.find(hold.order.filter(|_| hold.is_retained_by_order())?)
     }

@@ -9,6 +9,7 @@ use crate::inventory::tables::orders::RowPlace;
 use crate::inventory::tables::recent::{Memo, MergedRow, Topic};
 use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Row, signed};
+use crate::inventory::tables::slots::{HoldSlot, TransferSlot};
 use crate::{
     Cause, CountTime, HoldKind, MergeBalances, MovementKind, OrderEventKind, Policy, Reason, ReasonCode,
     RowKey, Seq,
@@ -92,7 +93,7 @@ impl Inventory {
     }
 
     /// The hold keeps its id and its deadline, and its order keeps its place in the queue.
-    fn move_hold(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, old: LiveRow, new: LiveRow) {
+    fn move_hold(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot, old: LiveRow, new: LiveRow) {
         let (hold, cause) = (self.holds.get(ix), self.cause_of_hold(ix));
         let (kind, lines) = (hold.kind, [old, new].map(|row| (row.slot(), hold.reserved_on(row.slot()))));
         let open = lines.into_iter().filter(|&(_, qty)| qty > 0);
@@ -125,7 +126,14 @@ impl Inventory {
         self.emit_order_event(step, by, order, OrderEventKind::LinesReplaced, None);
     }
 
-    fn move_transfer(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, old: LiveRow, new: LiveRow) {
+    fn move_transfer(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: TransferSlot,
+        old: LiveRow,
+        new: LiveRow,
+    ) {
         self.repoint_transfer(ix, old.slot(), new.slot());
         let transfer = self.transfers.get(ix);
         if transfer.to != new.slot() {

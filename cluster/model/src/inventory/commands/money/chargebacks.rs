@@ -4,6 +4,7 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::OrderSlot;
 use crate::{OrderEventKind, Owed, PaymentId, PaymentState, Refund, Refusal};
 
 impl Inventory {
@@ -11,7 +12,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         id: &PaymentId,
     ) -> Decision {
         let (order, now) = (self.orders.get(ix), self.clock.now);
@@ -30,7 +31,13 @@ impl Inventory {
     }
 
     /// Withdraws the refunds that are due from a payment which has been charged back.
-    pub(crate) fn withdraw_refunds(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, id: &PaymentId) {
+    pub(crate) fn withdraw_refunds(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        id: &PaymentId,
+    ) {
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::RefundNotWithdrawn) {
             return;
@@ -60,14 +67,14 @@ impl Inventory {
     }
 
     /// Follows the payment of a refund, which may have been on its way when it was withdrawn.
-    pub(crate) fn note_if_withdrawn(&mut self, step: &mut Step, ix: u32, paid: &Owed) {
+    pub(crate) fn note_if_withdrawn(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
         if self.orders.get(ix).tagged.withdrawn.contains(paid) {
             self.change_order(ix, |order| order.tagged.withdrawn.retain(|owed| owed != paid));
             self.notify_of_double_refund(step, ix);
         }
     }
 
-    fn notify_of_double_refund(&self, step: &mut Step, ix: u32) {
+    fn notify_of_double_refund(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has a payment that was both refunded and charged back. Dispute the chargeback with the payment provider";
         self.notify(step, ix, "refunded_and_charged_back", text);
     }

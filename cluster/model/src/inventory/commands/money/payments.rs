@@ -6,6 +6,7 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::op::requests::{Conditions, PaymentReport};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::OrderSlot;
 use crate::{OrderEventKind, OrderStatus, Owed, Payment, PaymentId, PaymentOutcome, PaymentState, Refusal};
 
 impl PaymentReport<'_> {
@@ -19,7 +20,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) -> Decision {
         match paying.outcome {
@@ -36,7 +37,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) {
         let hold = self.hold_of(ix);
@@ -96,7 +97,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) -> Result<(), Refusal> {
         let limit = self.config.max_order_payments;
@@ -112,7 +113,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         payment: &PaymentId,
     ) -> Decision {
         let (id, known) = (self.orders.get(ix).id, self.orders.get(ix).payment(payment));
@@ -133,7 +134,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         payment: Payment,
         kind: OrderEventKind,
     ) {
@@ -144,7 +145,13 @@ impl Inventory {
 
     /// Records a partial payment. It is accepted after the final payment too, because reports arrive in any order. It sells
     /// nothing, so it does not matter which lines the buyer saw.
-    fn record_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, paying: &PaymentReport<'_>) {
+    fn record_deposit(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+    ) {
         let (order, now) = (self.orders.get(ix), self.clock.now);
         let is_accepted = !matches!(order.status, OrderStatus::Cancelled | OrderStatus::Expired);
         self.change_order(ix, |order| {
@@ -168,7 +175,7 @@ impl Inventory {
     }
 
     /// Makes what is left of the deposits of an order due for a refund, because it has ended unpaid.
-    pub(crate) fn refund_deposits(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+    pub(crate) fn refund_deposits(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         let deposits: Vec<Payment> = self.orders.get(ix).refundable().cloned().collect();
         for deposit in deposits {
             let order = self.orders.get(ix);
@@ -184,7 +191,7 @@ impl Inventory {
     }
 
     /// A deposit's refund always has a key of its own. An expiry has no look-up that could tell whether another order has used its id.
-    fn refund_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, deposit: Payment) {
+    fn refund_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, deposit: Payment) {
         self.assign_refund_key(ix, Owed::Payment(deposit.id.clone()), 0);
         self.record_payment(step, by, ix, deposit, OrderEventKind::RefundDue);
     }
@@ -194,7 +201,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         conditions: Conditions,
     ) -> Decision {
         let (order, hold) = (self.orders.get(ix), self.hold_of(ix));

@@ -14,6 +14,7 @@ use crate::inventory::commands::op::requests::CancelRequest;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::OrderSlot;
 use crate::types::commands::key::payment_refund_id;
 use crate::{
     Amount, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentId, PaymentState,
@@ -50,7 +51,7 @@ impl Inventory {
     }
 
     /// Gives a refund a key of its own, because its id is not unique enough. `content` is the hash of its request.
-    pub(crate) fn assign_refund_key(&mut self, ix: u32, of: Owed, content: u64) {
+    pub(crate) fn assign_refund_key(&mut self, ix: OrderSlot, of: Owed, content: u64) {
         let hash = xxh3_128(&codec::encode(&(&of, content)));
         self.change_order(ix, |order| {
             order.extension.get_or_insert_default().refund_keys.push(RefundKey { of, hash });
@@ -58,7 +59,7 @@ impl Inventory {
     }
 
     /// Claims a payment's id as the key of its refund. If another order has claimed it, the refund gets a key of its own.
-    pub(crate) fn claim_payment_key(&mut self, step: &Step, ix: u32, payment: &PaymentId) {
+    pub(crate) fn claim_payment_key(&mut self, step: &Step, ix: OrderSlot, payment: &PaymentId) {
         let (id, order) = (payment_refund_id(payment), xxh3_64(self.orders.get(ix).id.uuid().as_bytes()));
         match self.known_event(step, id) {
             None => self.remember_event(id, order, StoredOutcome::default()),
@@ -72,7 +73,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         (first, content): (RefundId, u64),
         mut lines: Vec<Line>,
         shares: Vec<Share>,
@@ -94,7 +95,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         id: &RefundId,
         paid: Option<Amount>,
     ) -> Decision {
@@ -136,7 +137,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         id: &RefundId,
         amount: Amount,
         payment: Option<&PaymentId>,
@@ -162,7 +163,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         extent: Extent,
         first: usize,
     ) {
@@ -188,7 +189,7 @@ impl Inventory {
     }
 
     /// Gives back the rest of each payment that owes it, unless a refund without an amount may still take from it.
-    fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+    fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         for payment in self.orders.get(ix).tagged.rests_owed.clone() {
             let order = self.orders.get(ix);
             // The lines of an order with one payment are taken to add up to it, until their amounts show otherwise.
@@ -210,7 +211,7 @@ impl Inventory {
 
     /// Keys the rests from position `first` on by their payments. Whether a rest goes back with the cancellation or later depends on
     /// when an earlier amount was reported, which may differ when the requests are repeated after a restore.
-    fn key_as_rests(&mut self, ix: u32, first: usize) {
+    fn key_as_rests(&mut self, ix: OrderSlot, first: usize) {
         let rests = self.orders.get(ix).refunds()[first..]
             .iter()
             .filter(|it| it.amount.is_some() || it.lines.is_empty());
@@ -226,7 +227,7 @@ impl Inventory {
         });
     }
 
-    pub(crate) fn notify_of_cap(&self, step: &mut Step, ix: u32) {
+    pub(crate) fn notify_of_cap(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has several payments, and a refund without an amount draws on one. If its lines cost more than its cap, refund the difference";
         self.notify(step, ix, CAP_NOTICE, text);
     }
@@ -235,7 +236,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         kind: OrderEventKind,
         refund: Refund,
     ) {

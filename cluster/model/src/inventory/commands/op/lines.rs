@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use smallvec::{SmallVec, smallvec};
 
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{Line, MAX_TOTAL, Quantity, Refusal, RowKey};
 
 /// Up to this many lines, a linear scan finds duplicates faster than a sorted map.
@@ -73,8 +74,8 @@ pub fn merge(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
 
 impl Inventory {
     /// The row slots of several lines, or `None` if any row is missing. It prefetches the rows so that their cache misses overlap.
-    pub(crate) fn find_rows(&self, lines: &[MergedLine<'_>]) -> Option<Vec<u32>> {
-        let rows: Vec<u32> =
+    pub(crate) fn find_rows(&self, lines: &[MergedLine<'_>]) -> Option<Vec<RowSlot>> {
+        let rows: Vec<RowSlot> =
             lines.iter().map(|merged| self.glance_row(merged.line)).collect::<Option<_>>()?;
         self.prefetch_rows(rows.iter().copied());
         if lines.iter().zip(&rows).all(|(merged, &row)| self.is_row_of(row, merged.line)) {
@@ -125,7 +126,7 @@ mod tests {
             inventory.apply(&Entry { stamp: ClusterTime(1), utc_offset_ms: None, requests });
             merge(&colliding).map(|both| inventory.find_rows(&both)).unwrap()
         };
-        assert_eq!((create(&colliding[0]), create(&colliding[1])), (None, Some(vec![0, 1])));
+        assert_eq!((create(&colliding[0]), create(&colliding[1])), (None, Some(vec![0.into(), 1.into()])));
     }
 
     #[test]

@@ -7,6 +7,7 @@ pub mod content;
 mod convert;
 pub mod lines;
 pub mod requests;
+pub mod subject;
 
 use self::requests::{
     Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, HoldRequest, OrderRequest, Part,

@@ -10,6 +10,7 @@ use crate::inventory::commands::op::requests::{CancelRequest, Conditions};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::OrderSlot;
 use crate::{
     Amount, Cancellation, HoldStatus, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Owed,
     RefundId, Refusal, Seq,
@@ -21,7 +22,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         request: CancelRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
@@ -48,7 +49,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         request: CancelRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
@@ -87,7 +88,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         request: CancelRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
@@ -128,7 +129,7 @@ impl Inventory {
     /// Decides the refunds for `lines`, or for all open units.
     fn plan_cancellation(
         &self,
-        ix: u32,
+        ix: OrderSlot,
         lines: Option<&[MergedLine<'_>]>,
         stated: Option<Amount>,
     ) -> Result<RefundPlan, Refusal> {
@@ -149,7 +150,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         request: CancelRequest<'_>,
         (merged, lines): (Option<&[MergedLine<'_>]>, Vec<Line>),
     ) -> Decision {
@@ -178,7 +179,7 @@ impl Inventory {
 
     /// Ends an order whose last open units were just released. The event with the cancelled units must follow. A cancelled order emits
     /// `Cancelled` before it, as an unpaid one does.
-    fn end_cancelled(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+    fn end_cancelled(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         let is_cancelled = self.holds.get(self.hold_of(ix)).status() == HoldStatus::Released;
         self.end_if_settled(ix, Seq(self.clock.last_seq.0 + 1 + u64::from(is_cancelled)));
         if is_cancelled {

@@ -9,6 +9,7 @@ use crate::inventory::commands::money::sharing::share_amount;
 use crate::inventory::commands::money::sharing_before_accounts::plan_refunds;
 use crate::inventory::commands::op::requests::{Conditions, Terms};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Edit, EditId, EditRequest, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId};
 
 impl Inventory {
@@ -16,7 +17,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         request: &EditRequest,
         terms: &Terms<'_>,
         conditions: Conditions,
@@ -44,7 +45,7 @@ impl Inventory {
     }
 
     /// By row, the open units of order `ix`.
-    pub(crate) fn open_rows(&self, ix: u32) -> BTreeMap<u32, u64> {
+    pub(crate) fn open_rows(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
         self.holds.get(self.hold_of(ix)).reserved_lines().collect()
     }
 
@@ -53,9 +54,9 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         (id, content): (EditId, u64),
-        before: &BTreeMap<u32, u64>,
+        before: &BTreeMap<RowSlot, u64>,
         refund: Option<RefundId>,
     ) {
         let (after, part) = (self.open_rows(ix), OrderPart::Edit(id.clone()));
@@ -67,9 +68,10 @@ impl Inventory {
     }
 
     /// The units by which each row of `units` exceeds `base`.
-    fn excess_over(&self, units: &BTreeMap<u32, u64>, base: &BTreeMap<u32, u64>) -> Vec<Line> {
-        let excess =
-            |(&row, qty): (&u32, &u64)| self.line_on(row, qty.saturating_sub(*base.get(&row).unwrap_or(&0)));
+    fn excess_over(&self, units: &BTreeMap<RowSlot, u64>, base: &BTreeMap<RowSlot, u64>) -> Vec<Line> {
+        let excess = |(&row, qty): (&RowSlot, &u64)| {
+            self.line_on(row, qty.saturating_sub(*base.get(&row).unwrap_or(&0)))
+        };
         units.iter().filter_map(excess).collect()
     }
 }

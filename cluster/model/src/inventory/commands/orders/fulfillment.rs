@@ -8,6 +8,7 @@ use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::{Conditions, FulfilRequest};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::{
     Cause, Fulfillment, HoldKind, HoldStatus, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail,
     OrderEventKind, OrderPart, OrderStatus, Quantity, Refusal, RowKey, Seq,
@@ -15,10 +16,10 @@ use crate::{
 
 impl Inventory {
     /// Commits the units of an open hold: it loses its deadline, and they stay on hand and reserved.
-    pub(crate) fn commit(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+    pub(crate) fn commit(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         let cause = Cause::Hold { hold: hold.id, expires_at: None, order: hold.order };
-        let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
+        let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
             let row = self.kept_row(step, by, row);
             self.book(step, by, row, (MovementKind::Committed, signed(qty), cause.clone()));
@@ -33,7 +34,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         request @ FulfilRequest { id, lines, taking }: FulfilRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
@@ -61,7 +62,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    pub(crate) fn check_awaits_fulfillment(&self, ix: u32) -> Result<(), Refusal> {
+    pub(crate) fn check_awaits_fulfillment(&self, ix: OrderSlot) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
         if order.awaits_fulfillment() { Ok(()) } else { Err(order.conflict()) }
     }
@@ -69,7 +70,7 @@ impl Inventory {
     /// The requested open units of order `ix`, or all of them. `recorded` is the number of lines in the list that they will join.
     pub(crate) fn open_units(
         &self,
-        ix: u32,
+        ix: OrderSlot,
         requested: Option<&[MergedLine<'_>]>,
         recorded: usize,
     ) -> Result<Vec<Line>, Refusal> {
@@ -91,7 +92,7 @@ impl Inventory {
     }
 
     /// Ends the order if it has no open units. `seq` is the event that will record the change.
-    pub(crate) fn end_if_settled(&mut self, ix: u32, seq: Seq) {
+    pub(crate) fn end_if_settled(&mut self, ix: OrderSlot, seq: Seq) {
         let status = match self.holds.get(self.hold_of(ix)).status() {
             HoldStatus::Held => return,
             HoldStatus::Confirmed => OrderStatus::Fulfilled,

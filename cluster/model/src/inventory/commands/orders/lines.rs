@@ -13,6 +13,7 @@ use crate::inventory::commands::op::requests::{Basket, Conditions, HoldRequest, 
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Replacement;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{
     ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, ReasonCode, Record,
     Refusal, RowKey, Seq, SourcedLine,
@@ -28,7 +29,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         hold: HoldId,
         basket: &Basket<'_>,
         conditions: Conditions,
@@ -65,7 +66,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         hold: HoldId,
         terms: &Terms<'_>,
     ) -> Decision {
@@ -81,7 +82,7 @@ impl Inventory {
 
     /// A caller who names a store or another group has chosen where the goods come from, perhaps because the buyer collects them.
     /// Returns whether the rerouting has ended.
-    pub(crate) fn end_rerouting_unless_covering(&mut self, ix: u32, lines: &[SourcedLine]) -> bool {
+    pub(crate) fn end_rerouting_unless_covering(&mut self, ix: OrderSlot, lines: &[SourcedLine]) -> bool {
         let rerouting = self.orders.get(ix).progress().rerouting.as_ref();
         let ends = rerouting.is_some_and(|known| lines.is_empty() || !known.covers(lines));
         if ends {
@@ -93,7 +94,7 @@ impl Inventory {
     /// Refuses to change the lines of an order that has ended, or has `recorded` too many such changes.
     pub(crate) fn check_changeable(
         &self,
-        ix: u32,
+        ix: OrderSlot,
         conditions: Conditions,
         recorded: usize,
     ) -> Result<(), Refusal> {
@@ -108,7 +109,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         (hold, request): (HoldId, &impl Content),
         lines: &[Line],
         terms: &Terms<'_>,
@@ -130,7 +131,7 @@ impl Inventory {
     /// Refuses lines whose total of any item differs from the order's open units.
     fn check_totals<'a>(
         &self,
-        ix: u32,
+        ix: OrderSlot,
         requested: impl Iterator<Item = (&'a ItemId, u64)>,
     ) -> Result<(), Refusal> {
         let mut totals: BTreeMap<&ItemId, (u128, u128)> = BTreeMap::new();
@@ -166,7 +167,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         (hold, request): (HoldId, &impl Content),
         lines: &[Line],
         terms: &Terms<'_>,
@@ -229,10 +230,11 @@ impl Inventory {
             (claim.more() == granted || (claim.more() > 0 && self.rows.get(row).available < 0))
                 && !forced.contains(&store, &item)
         };
-        let claimed: BTreeSet<u32> = set_of(claims.iter().filter(must_queue).map(|claim| claim.line().row));
+        let claimed: BTreeSet<RowSlot> =
+            set_of(claims.iter().filter(must_queue).map(|claim| claim.line().row));
         // A place from an earlier claim on a row does not outlive that claim's units.
         let new_rows = claims.iter().filter(|claim| claim.more() == claim.line().granted);
-        let new_rows: BTreeSet<u32> = set_of(new_rows.map(|claim| claim.line().row));
+        let new_rows: BTreeSet<RowSlot> = set_of(new_rows.map(|claim| claim.line().row));
         self.change_order(ix, |order| {
             order
                 .extension

@@ -7,10 +7,11 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::commands::op::lines::merge;
 use crate::inventory::commands::op::requests::{Conditions, PickRequest};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, OrderEventDetail, OrderEventKind, OrderPart, Refusal, Seq, StoreId};
 
 /// By row slot, a number of units.
-type Units = BTreeMap<u32, u64>;
+type Units = BTreeMap<RowSlot, u64>;
 
 impl Inventory {
     /// Sets the picked units on the rows of `lines`, or on all rows to their open units. The `cleared` rows then have none.
@@ -18,7 +19,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         PickRequest { lines, cleared, if_picked }: PickRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
@@ -53,7 +54,13 @@ impl Inventory {
     }
 
     /// Follows a change of an order's open units. Picked units are the first to be `fulfilled`, and the last to be cancelled.
-    pub(crate) fn update_picks(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, fulfilled: &[Line]) {
+    pub(crate) fn update_picks(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        fulfilled: &[Line],
+    ) {
         let mut picked = self.picked(ix);
         if picked.is_empty() {
             return;
@@ -66,7 +73,7 @@ impl Inventory {
         self.announce_ready(step, by, ix, ready);
     }
 
-    fn picked(&self, ix: u32) -> Units {
+    fn picked(&self, ix: OrderSlot) -> Units {
         self.units_by_row(&self.orders.get(ix).progress().picks)
     }
 
@@ -78,7 +85,7 @@ impl Inventory {
     }
 
     /// Stores `picked`, as far as those units are open. Returns the stores that have become ready.
-    fn store_picks(&mut self, ix: u32, picked: &Units) -> Vec<StoreId> {
+    fn store_picks(&mut self, ix: OrderSlot, picked: &Units) -> Vec<StoreId> {
         let (mut picks, mut is_complete) = (Vec::new(), BTreeMap::new());
         for (row, open) in self.holds.get(self.hold_of(ix)).reserved_lines() {
             let qty = picked.get(&row).map_or(0, |&qty| qty.min(open));
@@ -97,7 +104,7 @@ impl Inventory {
         new
     }
 
-    fn announce_ready(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, stores: Vec<StoreId>) {
+    fn announce_ready(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, stores: Vec<StoreId>) {
         for store in stores {
             let picks = self.orders.get(ix).progress().picks.iter();
             let lines = picks.filter(|line| line.store == store).cloned().collect();

@@ -7,6 +7,7 @@ use crate::inventory::commands::op::requests::{HoldRequest, OrderRequest, Terms}
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
+use crate::inventory::tables::slots::OrderSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::{ClusterTime, OrderDetail, OrderEventKind, OrderStatus, Refusal};
 
@@ -99,7 +100,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         ttl_ms: u64,
     ) -> Decision {
         self.check_ttl(ttl_ms)?;

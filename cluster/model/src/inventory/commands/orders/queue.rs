@@ -6,17 +6,18 @@ use crate::HoldId;
 use crate::collections::btree::map_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::RowPlace;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 
 impl Inventory {
     /// Moves an order to the end of the queues of the rows that `is_claimed` selects. It keeps its place on its other rows.
-    pub(crate) fn queue_order(&mut self, ix: u32, is_claimed: impl Fn(u32) -> bool) {
+    pub(crate) fn queue_order(&mut self, ix: OrderSlot, is_claimed: impl Fn(RowSlot) -> bool) {
         if !self.rules().orders_queue {
             return;
         }
         self.claims.remove(ix);
         let (order, last) = (self.orders.get(ix), self.clock.last_seq.0);
         let known = order.extension.iter().flat_map(|extension| &extension.row_places);
-        let open: BTreeMap<u32, u64> = map_of(self.holds.get(self.hold_of(ix)).reserved_lines());
+        let open: BTreeMap<RowSlot, u64> = map_of(self.holds.get(self.hold_of(ix)).reserved_lines());
         let kept = known.filter(|known| open.contains_key(&known.row) && !is_claimed(known.row)).copied();
         let claimed = open.iter().filter(|(row, _)| is_claimed(**row));
         let mut places: Vec<RowPlace> =
@@ -37,7 +38,7 @@ impl Inventory {
     }
 
     /// The place of a claim of `own` units that is reserved and not indexed yet.
-    fn new_place(&self, row: u32, own: u64, place: u64) -> RowPlace {
+    fn new_place(&self, row: RowSlot, own: u64, place: u64) -> RowPlace {
         let waits = self.rows.get(row).available < 0;
         RowPlace {
             row,
@@ -47,7 +48,7 @@ impl Inventory {
     }
 
     /// Brings the queues up to date with an order and its hold.
-    pub(crate) fn index_claims(&mut self, ix: u32) {
+    pub(crate) fn index_claims(&mut self, ix: OrderSlot) {
         let order = self.orders.get(ix);
         let claims = self.claims_of(order, self.holds.get(self.hold_of(ix)));
         self.claims.set(ix, claims);

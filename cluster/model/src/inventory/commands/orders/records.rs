@@ -3,6 +3,7 @@
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot};
 use crate::inventory::tables::undo::Undo;
 use crate::{
     HoldId, OrderEvent, OrderEventDetail, OrderEventKind, OrderId, OrderStatus, Payment, Record, Refusal,
@@ -29,7 +30,7 @@ impl Inventory {
 
     /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
     /// open.
-    pub(crate) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<u32> {
+    pub(crate) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<OrderSlot> {
         let ix = self.orders.find(id)?;
         self.expire_if_due(step, self.hold_of(ix));
         Some(ix)
@@ -39,17 +40,17 @@ impl Inventory {
     ///
     /// # Panics
     /// If the hold is missing. That cannot happen, because it is evicted only together with the order.
-    pub(crate) fn hold_of(&self, ix: u32) -> u32 {
+    pub(crate) fn hold_of(&self, ix: OrderSlot) -> HoldSlot {
         self.holds.find(self.orders.get(ix).hold).expect("an order keeps its hold")
     }
 
-    pub(crate) fn check_placed(&self, ix: u32) -> Result<(), Refusal> {
+    pub(crate) fn check_placed(&self, ix: OrderSlot) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
         if order.status == OrderStatus::Placed { Ok(()) } else { Err(order.conflict()) }
     }
 
     /// Sets an order's status. The caller must emit the matching event next, because this records that event's sequence number.
-    pub(crate) fn set_status(&mut self, ix: u32, status: OrderStatus) {
+    pub(crate) fn set_status(&mut self, ix: OrderSlot, status: OrderStatus) {
         let (now, seq) = (self.clock.now, self.clock.last_seq.next());
         self.change_order(ix, |order| order.set_status(status, now, seq));
     }
@@ -60,7 +61,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         kind: OrderEventKind,
         payment: Option<&Payment>,
     ) {
@@ -92,7 +93,7 @@ impl Inventory {
     }
 
     /// The stores in which any of `holds` has a line, sorted.
-    pub(crate) fn stores_of(&self, holds: &[u32]) -> Vec<StoreId> {
+    pub(crate) fn stores_of(&self, holds: &[HoldSlot]) -> Vec<StoreId> {
         let lines = holds.iter().flat_map(|&hold| self.holds.get(hold).lines.iter());
         let mut stores: Vec<&StoreId> =
             lines.map(|line| self.stores.text(self.rows.get(line.row).store)).collect();
@@ -106,7 +107,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         kind: OrderEventKind,
         detail: OrderEventDetail,
         refunded: Option<&Payment>,
@@ -118,7 +119,7 @@ impl Inventory {
     }
 
     /// Changes an order and updates the digest.
-    pub(crate) fn change_order(&mut self, ix: u32, change: impl FnOnce(&mut Order)) {
+    pub(crate) fn change_order(&mut self, ix: OrderSlot, change: impl FnOnce(&mut Order)) {
         let before = self.orders.get(ix).digest();
         self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
         self.orders.change(ix, change);
@@ -126,7 +127,7 @@ impl Inventory {
         self.sums.orders = self.sums.orders.wrapping_sub(before).wrapping_add(after);
     }
 
-    pub(crate) fn raise_version(&mut self, ix: u32) {
+    pub(crate) fn raise_version(&mut self, ix: OrderSlot) {
         if self.rules().order_versions {
             let before = self.orders.get(ix).tagged_digest();
             self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));

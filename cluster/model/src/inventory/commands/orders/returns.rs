@@ -8,6 +8,7 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{
     Cause, FactCause, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail, OrderEventKind, OrderId,
     OrderPart, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest,
@@ -17,7 +18,7 @@ use crate::{
 const RETURNED_UNSELLABLE: &str = "returned unsellable";
 
 /// Adds `paired` to the `units` on each row, which keep their order.
-fn with_paired(mut units: Vec<(u32, u64)>, paired: &[(u32, u64)]) -> Vec<(u32, u64)> {
+fn with_paired(mut units: Vec<(RowSlot, u64)>, paired: &[(RowSlot, u64)]) -> Vec<(RowSlot, u64)> {
     let mut paired = map_of(paired.iter().copied());
     units.iter_mut().for_each(|(row, qty)| *qty += paired.remove(row).unwrap_or(0));
     units.extend(paired);
@@ -30,9 +31,9 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: OrderSlot,
         request: &ReturnRequest,
-        (lines, paired): (&[Line], &[(u32, u64)]),
+        (lines, paired): (&[Line], &[(RowSlot, u64)]),
     ) -> Decision {
         let ReturnRequest { id, to, block, .. } = request;
         let (order, content, part) =
@@ -71,7 +72,7 @@ impl Inventory {
                 merged.qty,
             )
         };
-        let units: Vec<(u32, u64)> = arriving.iter().map(on_row).collect();
+        let units: Vec<(RowSlot, u64)> = arriving.iter().map(on_row).collect();
         self.book_return(step, by, order, &units);
         if let Some(block) = *block {
             let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
@@ -100,8 +101,8 @@ impl Inventory {
     }
 
     /// For each row of order `ix`, the units that have left it with the order and not come back.
-    pub(crate) fn returnable(&self, ix: u32) -> Vec<(u32, u64)> {
-        let mut returned: BTreeMap<Option<u32>, u64> = BTreeMap::new();
+    pub(crate) fn returnable(&self, ix: OrderSlot) -> Vec<(RowSlot, u64)> {
+        let mut returned: BTreeMap<Option<RowSlot>, u64> = BTreeMap::new();
         for line in self.orders.get(ix).returns().iter().flat_map(|known| &known.lines) {
             *returned.entry(self.row_slot(&line.store, &line.item)).or_default() += line.qty.get();
         }
@@ -118,8 +119,8 @@ impl Inventory {
     }
 
     /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
-    fn check_returnable(&self, ix: u32, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
-        let returnable: BTreeMap<u32, u64> = map_of(self.returnable(ix));
+    fn check_returnable(&self, ix: OrderSlot, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+        let returnable: BTreeMap<RowSlot, u64> = map_of(self.returnable(ix));
         let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| returnable[&line.row]);
         outstanding.map_err(|refusal| match refusal {
             Refusal::ExceedsHold { lines, omitted, .. } => Refusal::OverReturn { lines, omitted },
@@ -135,7 +136,13 @@ impl Inventory {
         }
     }
 
-    fn book_return(&mut self, step: &mut Step, by: Attribution<'_>, order: OrderId, units: &[(u32, u64)]) {
+    fn book_return(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        order: OrderId,
+        units: &[(RowSlot, u64)],
+    ) {
         for &(row, qty) in units {
             let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
             let row = self.kept_row(step, by, row);

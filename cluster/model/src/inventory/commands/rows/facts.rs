@@ -13,6 +13,7 @@ use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::timeline::BeyondWindow;
 use crate::inventory::tables::undo::Undo;
 use crate::types::stores::fact::FactRef;
@@ -181,7 +182,7 @@ impl Inventory {
     /// Refuses a sale or receipt that would take a total beyond the limit. Returns whether the row's latest count includes it.
     pub(crate) fn check_change(
         &self,
-        ix: u32,
+        ix: RowSlot,
         fact: &FactRef<'_>,
         qty: Quantity,
         receipt_kind: Option<ReceiptKind>,
@@ -272,7 +273,7 @@ impl Inventory {
 
     /// Determines where a past stock count falls in the history of row `ix`. It combines `past`, which the leader read from the
     /// ledger before proposing the count, with the movements that were committed after that read.
-    pub(crate) fn place_count(&self, ix: u32, past: &PastCount) -> Result<Placement, Refusal> {
+    pub(crate) fn place_count(&self, ix: RowSlot, past: &PastCount) -> Result<Placement, Refusal> {
         let (row, clock) = (self.rows.get(ix), self.clock.utc());
         let history = match past.time {
             _ if past.row_number == Some(row.number.get()) => past.history,
@@ -312,7 +313,7 @@ impl Inventory {
 
     fn cause_of_fact(
         &self,
-        ix: u32,
+        ix: RowSlot,
         fact: &FactRef<'_>,
         occurred_at: Option<UtcMillis>,
         receipt_kind: Option<ReceiptKind>,
@@ -326,7 +327,7 @@ impl Inventory {
     }
 
     /// Follows the booking or the withdrawal of a count. If the latest stays the same, a look-up that is in flight learns of it by a mark.
-    pub(crate) fn set_latest_count(&mut self, ix: u32, time: Option<CountTime>) {
+    pub(crate) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
         let time = time.map(|time| self.not_in_future(time));
         if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
             self.set_mark(&Topic::IdleCount(self.rows.get(ix).number.get()));

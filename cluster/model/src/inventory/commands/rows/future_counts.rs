@@ -8,6 +8,7 @@ use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::clock::MAX_CLOCK_STEP_MS;
 use crate::inventory::tables::recent::{Class, Memo, RedatedCount, Topic};
+use crate::inventory::tables::slots::RowSlot;
 use crate::{
     CountTime, Direction, ItemId, LetterAction, LetterBody, Reason, RowKey, StoreId, UtcMillis, notice_id,
 };
@@ -62,7 +63,7 @@ impl Inventory {
     }
 
     /// The original and the moved count of each row that has not been counted since.
-    fn standing_moves(&self) -> BTreeMap<u32, (CountTime, CountTime)> {
+    fn standing_moves(&self) -> BTreeMap<RowSlot, (CountTime, CountTime)> {
         let standing = self.recent.redated_counts().filter(|&(at, count)| {
             !self.is_past_window(at, self.config.event_window_ms)
                 && self.timeline.of_row(count.row).latest_count == count.moved
@@ -107,12 +108,12 @@ impl Inventory {
     }
 
     /// They are ordered by row, because the order of the timeline differs between members.
-    fn future_counts(&self) -> BTreeMap<u32, CountTime> {
+    fn future_counts(&self) -> BTreeMap<RowSlot, CountTime> {
         let latest = self.timeline.rows().filter_map(|(ix, times)| Some((ix, times.latest_count?)));
         latest.filter(|&(_, count)| self.is_in_future(count)).collect()
     }
 
-    fn replace_latest_count(&mut self, ix: u32, count: CountTime) {
+    fn replace_latest_count(&mut self, ix: RowSlot, count: CountTime) {
         let row = (ix, self.row_names(ix));
         self.timeline.set_latest_count(&mut self.sums.keys, row, count);
     }

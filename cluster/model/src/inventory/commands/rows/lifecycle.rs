@@ -5,6 +5,7 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::requests::PolicyChange;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::{Cause, MAX_TOTAL, MovementKind, Outcome, Policy, Refusal, RowView};
 
@@ -71,7 +72,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
-    fn check_empty(&mut self, step: &mut Step, ix: u32) -> Result<(), Refusal> {
+    fn check_empty(&mut self, step: &mut Step, ix: RowSlot) -> Result<(), Refusal> {
         let row = self.rows.get(ix);
         let (on_hand, mut reserved) = (row.on_hand(), row.reserved);
         if reserved > 0 {

@@ -10,6 +10,7 @@ use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::rows::{Row, signed};
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::inventory::tables::transfers::{Transfer, unbalanced_items};
 use crate::{Cause, CountTime, HoldKind, MovementKind, Reason, ReasonCode, RowKey, Seq};
 
@@ -25,7 +26,7 @@ impl Inventory {
         let reason = Reason::new(REASON).ok();
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Repair), ..by };
         let (mut erased, mut holds) = (stranded.clone(), self.holds_on_items(&stranded));
-        for (ix, row) in (0..).zip(rows.iter()) {
+        for (ix, row) in RowSlot::all().zip(rows.iter()) {
             let Some(units) = erased.get_mut(&row.item) else { continue };
             let holds = holds.remove(&ix).unwrap_or_default();
             if row.has_stranded_units() {
@@ -59,19 +60,21 @@ impl Inventory {
         for (item, units) in stranded {
             self.change_sums(item, |sums| sums.net_out -= units);
         }
-        let live =
-            (0..).take(rows.len()).filter(|&ix| !self.rows.get(ix).removed).map(|ix| self.row_digest(ix));
+        let live = RowSlot::all()
+            .take(rows.len())
+            .filter(|&ix| !self.rows.get(ix).removed)
+            .map(|ix| self.row_digest(ix));
         let extras = self.extras.iter().map(|(ix, extra)| extra.digest(self.row_names(ix)));
         self.sums.stock = live.chain(extras).fold(0, u128::wrapping_add);
     }
 
     /// For each row of `items`, the slots of its holds with their units. The oldest is first, because slots differ between members.
-    fn holds_on_items(&self, items: &BTreeMap<u32, i128>) -> BTreeMap<u32, Vec<(u32, u64)>> {
-        let mut on_row: BTreeMap<u32, Vec<_>> = BTreeMap::new();
+    fn holds_on_items(&self, items: &BTreeMap<u32, i128>) -> BTreeMap<RowSlot, Vec<(HoldSlot, u64)>> {
+        let mut on_row: BTreeMap<RowSlot, Vec<_>> = BTreeMap::new();
         for (ix, hold) in (0..).zip(self.holds.frozen().iter()) {
             for (row, qty) in hold.iter().flat_map(Hold::reserved_lines) {
                 if items.contains_key(&self.rows.get(row).item) {
-                    on_row.entry(row).or_default().push((ix, qty));
+                    on_row.entry(row).or_default().push((HoldSlot::from(ix), qty));
                 }
             }
         }
@@ -80,7 +83,13 @@ impl Inventory {
     }
 
     /// Creates a removed row again, with its stranded units as the opening stock. Those that travelled blocked stay in their `blocks`.
-    fn recreate_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, blocks: &[(u32, u64)]) {
+    fn recreate_row(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: RowSlot,
+        blocks: &[(HoldSlot, u64)],
+    ) {
         for &(block, qty) in blocks {
             let what = (MovementKind::Released, signed(qty), self.cause_of_hold(block));
             self.book_with(step, by, LiveRow::stranded(ix), what, |_, extra| {

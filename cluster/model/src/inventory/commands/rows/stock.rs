@@ -7,6 +7,7 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::Row;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{CatalogRefusal, Cause, MAX_TOTAL, MovementKind, Refusal, RowKey};
 
 impl Inventory {
@@ -14,7 +15,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        (name, found): (RowName<'_>, Option<u32>),
+        (name, found): (RowName<'_>, Option<RowSlot>),
         opening: u64,
     ) -> Decision {
         if let Some(ix) = found {
@@ -64,7 +65,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
-    pub(crate) fn check_version(&self, ix: u32, expected: Option<u64>) -> Result<(), Refusal> {
+    pub(crate) fn check_version(&self, ix: RowSlot, expected: Option<u64>) -> Result<(), Refusal> {
         let current_version = self.rows.get(ix).version.get();
         match expected {
             Some(expected) if expected != current_version => {

@@ -8,6 +8,7 @@ use crate::inventory::commands::booking::success::Decision;
 use crate::inventory::commands::op::requests::Conditions;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{BlockedGoods, HoldId, MovementKind, Quantity, Refusal, Seq, TransferId, TransferStatus, codec};
 
@@ -16,7 +17,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: TransferSlot,
         qty: Option<Quantity>,
         allow_excess: bool,
         conditions: Conditions,
@@ -46,7 +47,13 @@ impl Inventory {
     }
 
     /// Books the arrival of `qty` units, which is more than is in transit. No store has booked the excess out, so it is a receipt.
-    fn receive_with_excess(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, qty: u64) -> Decision {
+    fn receive_with_excess(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: TransferSlot,
+        qty: u64,
+    ) -> Decision {
         let transfer = self.transfers.get(ix);
         let (id, to, excess) = (transfer.id, transfer.to, qty - transfer.in_transit());
         let received = if transfer.is_delivery() { qty } else { excess };
@@ -73,14 +80,20 @@ impl Inventory {
     }
 
     /// Refuses an arrival from transfer `ix` that would take a total of `row` beyond the limit.
-    pub(crate) fn check_arrival(&self, ix: u32, row: u32, qty: u64) -> Result<(), Refusal> {
+    pub(crate) fn check_arrival(&self, ix: TransferSlot, row: RowSlot, qty: u64) -> Result<(), Refusal> {
         self.check_bookable(row, MovementKind::TransferIn, signed(qty))?;
         self.transfers.get(ix).blocked().map_or(Ok(()), |_| self.check_blockable(row, qty))
     }
 
     /// If the goods of transfer `ix` travel blocked, puts those that arrive on a row into a new block. Called before their arrival is
     /// booked, no movement shows them as available.
-    pub(crate) fn block_arrival(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, units: (u32, u64)) {
+    pub(crate) fn block_arrival(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: TransferSlot,
+        units: (RowSlot, u64),
+    ) {
         let transfer = self.transfers.get(ix);
         let Some(mut goods) = transfer.blocked().cloned() else { return };
         goods.arrived_in = Some(self.block_units(step, by, (transfer.id, &goods), units));
@@ -94,7 +107,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         (transfer, goods): (TransferId, &BlockedGoods),
-        units: (u32, u64),
+        units: (RowSlot, u64),
     ) -> HoldId {
         let arrival = self.clock.last_seq.next().next();
         let mut ids = (0..).map(|attempt| arrival_block(transfer, arrival, attempt));

@@ -9,6 +9,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::rows::{Row, signed};
+use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
     BlockedGoods, HoldId, HoldKind, Line, MovementKind, Origin, Reference, Refusal, ShortLine, StoreId,
@@ -50,7 +51,13 @@ impl Inventory {
     }
 
     /// Lets receipts find transfer `ix` by its reference.
-    fn keep_reference(&mut self, ix: u32, shipment: Shipment<'_>, reference: &Reference, timing: Timing) {
+    fn keep_reference(
+        &mut self,
+        ix: TransferSlot,
+        shipment: Shipment<'_>,
+        reference: &Reference,
+        timing: Timing,
+    ) {
         self.change_transfer(ix, |transfer| transfer.tagged.reference = Some(reference.clone()));
         // A supplier's delivery may well be announced after it has arrived.
         if let (Timing::Fact { occurred_at }, Some(_)) = (timing, shipment.from)
@@ -62,7 +69,7 @@ impl Inventory {
     }
 
     /// Blocked goods are not incoming, so a receipt cannot find their transfer through its row.
-    pub(crate) fn index_blocked_transfer(&mut self, ix: u32) {
+    pub(crate) fn index_blocked_transfer(&mut self, ix: TransferSlot) {
         let transfer = self.transfers.get(ix);
         if let (Some(_), Some(reference)) = (transfer.blocked(), &transfer.tagged.reference) {
             let to = self.row_key(transfer.to);
@@ -80,7 +87,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         shipment: Shipment<'_>,
-    ) -> Result<u32, Refusal> {
+    ) -> Result<TransferSlot, Refusal> {
         let (id, content, qty) = (shipment.id, self.content(&shipment), shipment.qty.get());
         let to = RowName { store: shipment.to, item: shipment.item };
         let row = self.known_row(to)?.slot();
@@ -99,7 +106,7 @@ impl Inventory {
         source: &StoreId,
         shipment @ Shipment { id, item, qty, at_once, .. }: Shipment<'_>,
         timing: Timing,
-    ) -> Result<u32, Refusal> {
+    ) -> Result<TransferSlot, Refusal> {
         let (names, content) =
             ([source, shipment.to].map(|store| RowName { store, item }), self.content(&shipment));
         let (from, to) = self.rows_of_route(names, timing.is_fact())?;
@@ -148,9 +155,9 @@ impl Inventory {
         &self,
         timing: Timing,
         id: HoldId,
-        row: u32,
+        row: RowSlot,
         units: &[MergedLine<'_>; 1],
-    ) -> Result<(u32, BlockedGoods), Refusal> {
+    ) -> Result<(HoldSlot, BlockedGoods), Refusal> {
         let ix = self.holds.find(id).ok_or(Refusal::UnknownHold { hold: id })?;
         let hold = self.holds.get(ix);
         let reason = self.block_reason(hold).filter(|_| hold.kind == HoldKind::Block);
@@ -167,7 +174,11 @@ impl Inventory {
     }
 
     /// The source and destination rows. Goods that have left already may be bound for a store that has no row yet.
-    fn rows_of_route(&self, names: [RowName<'_>; 2], is_fact: bool) -> Result<(u32, Option<u32>), Refusal> {
+    fn rows_of_route(
+        &self,
+        names: [RowName<'_>; 2],
+        is_fact: bool,
+    ) -> Result<(RowSlot, Option<RowSlot>), Refusal> {
         if names[0].store == names[1].store {
             return Err(Refusal::SameStore);
         }
@@ -185,7 +196,7 @@ impl Inventory {
         Ok((from, Some(to)))
     }
 
-    fn check_sendable(&mut self, step: &mut Step, from: u32, qty: u64) -> Result<(), Refusal> {
+    fn check_sendable(&mut self, step: &mut Step, from: RowSlot, qty: u64) -> Result<(), Refusal> {
         let fits = |row: &Row| row.sendable() >= signed(qty);
         if fits(self.rows.get(from)) {
             return Ok(());

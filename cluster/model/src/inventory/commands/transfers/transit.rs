@@ -5,13 +5,14 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::commands::op::requests::Conditions;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{Cause, MAX_TOTAL, MovementKind, Refusal, TransferId, TransferStatus, UtcMillis};
 
 impl Inventory {
     /// Records on the movement that was just booked what transfer `ix` has left in transit. The feed's consumers need it, because
     /// shipping books nothing on the destination row.
-    pub(crate) fn annotate_incoming(&self, step: &mut Step, ix: u32) {
+    pub(crate) fn annotate_incoming(&self, step: &mut Step, ix: TransferSlot) {
         let transfer = self.transfers.get(ix);
         if self.rules().incoming_on_movements && transfer.blocked().is_none() {
             step.annotate(|detail| {
@@ -29,7 +30,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: TransferSlot,
         expected_at: Option<UtcMillis>,
     ) -> Decision {
         let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
@@ -47,7 +48,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: TransferSlot,
         qty: u64,
         expected_at: Option<Option<UtcMillis>>,
         conditions: Conditions,
@@ -77,7 +78,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: TransferSlot,
         conditions: Conditions,
     ) -> Decision {
         let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
@@ -102,7 +103,12 @@ impl Inventory {
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
     }
 
-    pub(crate) fn cancel_transfer(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Decision {
+    pub(crate) fn cancel_transfer(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: TransferSlot,
+    ) -> Decision {
         let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
         if transfer.in_transit() < transfer.qty {
             return Err(conflict(transfer));
@@ -124,7 +130,7 @@ impl Inventory {
     pub(crate) fn advance_transfer(
         &mut self,
         step: &mut Step,
-        ix: u32,
+        ix: TransferSlot,
         end: TransferStatus,
         change: impl FnOnce(&mut Transfer),
     ) -> Success {
@@ -152,7 +158,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         transfer: TransferId,
-        slot: u32,
+        slot: RowSlot,
         kind: MovementKind,
         qty: i64,
     ) {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::named_rows::rows_named;
-use super::parts::{Id, Int, RowSlot};
+use super::parts::{Id, Int, PackedRowSlot};
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{Booked, Command, Conflict, GroupView, Outcome, RowView, Seq, Strategy, Target};
 
@@ -54,7 +54,7 @@ pub enum Done {
         conflict: Option<Conflict>,
     },
     Reversed {
-        row: RowSlot,
+        row: PackedRowSlot,
         seq: Int,
     },
     Voided,

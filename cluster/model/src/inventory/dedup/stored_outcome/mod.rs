@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use self::done::Done;
 use self::named_rows::as_performed;
-use self::parts::{Int, RowSlot};
+use self::parts::{Int, PackedRowSlot};
 use self::refused::Refused;
 use super::state_reader::StateReader;
 use crate::{ArchiveId, Command, Outcome, Reply, Seq};
@@ -35,9 +35,10 @@ impl StoredOutcome {
     /// table or a misused idempotency key.
     pub fn of(reply: &Reply, command: &Command, state: &impl StateReader) -> Option<Self> {
         let outcome = match (&reply.result, command.plain()) {
-            (Ok(Outcome::Row(row)), Command::Reverse(_)) => {
-                Ok(Done::Reversed { row: RowSlot::of(&row.row, state)?, seq: Int::unsigned(reply.seq.0) })
-            }
+            (Ok(Outcome::Row(row)), Command::Reverse(_)) => Ok(Done::Reversed {
+                row: PackedRowSlot::of(&row.row, state)?,
+                seq: Int::unsigned(reply.seq.0),
+            }),
             // The row that stands in for a kit shows its components' latest movement, which may be newer than a retried event.
             (Ok(Outcome::Row(row)), _)
                 if state.rules().exact_stored_replies && ![Seq(0), row.last_seq].contains(&reply.seq) =>

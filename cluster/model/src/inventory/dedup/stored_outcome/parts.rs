@@ -103,22 +103,22 @@ impl RowPosition {
 
 /// A row's slot, for a row that the command does not name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RowSlot([u8; 4]);
+pub struct PackedRowSlot([u8; 4]);
 
-impl RowSlot {
+impl PackedRowSlot {
     pub fn of(row: &RowKey, state: &impl StateReader) -> Option<Self> {
-        state.slot_of(row).map(|slot| Self(slot.to_le_bytes()))
+        state.slot_of(row).map(|slot| Self(u32::from(slot).to_le_bytes()))
     }
 
     pub fn find(self, state: &impl StateReader) -> Option<RowKey> {
-        state.row_in(u32::from_le_bytes(self.0))
+        state.row_in(u32::from_le_bytes(self.0).into())
     }
 }
 
 /// The first line that a refusal lists, whether or not the command names it, and the number of lines omitted after it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FirstLine {
-    row: RowSlot,
+    row: PackedRowSlot,
     requested: Int,
     available: Int,
     pub rest: Rest,
@@ -129,7 +129,7 @@ impl FirstLine {
         let line = lines.first()?;
         let (requested, available) = (Int::unsigned(line.requested), Int::signed(line.available));
         Some(Self {
-            row: RowSlot::of(&line.row, state)?,
+            row: PackedRowSlot::of(&line.row, state)?,
             requested,
             available,
             rest: Rest::of(lines.len(), 1),

@@ -7,6 +7,7 @@ use std::sync::MutexGuard;
 use super::{Inventory, Scan, owned_by, scan_by_lines};
 use crate::inventory::tables::holds::{Hold, HoldListKey, HoldSortKey};
 use crate::inventory::tables::list_index::{Classes, Facet, ListIndex, Listing, merge};
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{ClusterTime, HoldKind, HoldStatus, HoldView, ItemId, Owner, StoreId};
 
 /// How many facets of changed carts one call indexes, which takes about two milliseconds.
@@ -100,7 +101,7 @@ impl Inventory {
     }
 
     /// The slots of the open blocks and orders' holds that reserve units of a row, in the order of the list.
-    pub(crate) fn indexed_holds_on(&self, row: u32) -> impl Iterator<Item = u32> {
+    pub(crate) fn indexed_holds_on(&self, row: RowSlot) -> impl Iterator<Item = HoldSlot> {
         let (open, on_row) = (HoldFilter::default().classes(), vec![self.row_facet(row).only()]);
         let slots =
             merge(self.holds.lists.candidates(open, &[on_row]), (ClusterTime(0), 0)).map(|(_, ix)| ix);
@@ -116,9 +117,9 @@ impl Inventory {
     ) -> Scan<T, HoldCursor> {
         let HoldCursor { at, made_seq } = after.unwrap_or_default();
         let (at, classes) = (ClusterTime(at), filter.classes());
-        let (start, carts) = (HoldSortKey { at, made_seq, ix: u32::MAX }, self.cart_lists_for(filter));
+        let (start, carts) = (HoldSortKey { at, made_seq, ix: HoldSlot::MAX }, self.cart_lists_for(filter));
         let split = |key: HoldSortKey| ((key.at, key.made_seq), key.ix);
-        let candidates: Box<dyn Iterator<Item = (HoldListKey, u32)>> = match &carts {
+        let candidates: Box<dyn Iterator<Item = (HoldListKey, HoldSlot)>> = match &carts {
             Some(carts) => {
                 let conditions = [filter.owner.map(owned_by), self.on_rows(filter.stores, filter.item)];
                 let conditions = Vec::from_iter(conditions.into_iter().flatten());
@@ -152,7 +153,10 @@ impl Inventory {
 
     /// The lists of carts, as current as `filter` needs them. With `None` the caller walks the table: either every open hold
     /// matches, or more carts have changed than one call indexes. A list therefore advances however fast carts change.
-    fn cart_lists_for(&self, filter: &HoldFilter<'_>) -> Option<MutexGuard<'_, ListIndex<HoldListKey>>> {
+    fn cart_lists_for(
+        &self,
+        filter: &HoldFilter<'_>,
+    ) -> Option<MutexGuard<'_, ListIndex<HoldListKey, HoldSlot>>> {
         if filter.is_open()
             && matches!(filter, HoldFilter { kind: None, stores: None, item: None, owner: None, .. })
         {

@@ -20,6 +20,7 @@ pub use validator::ListValidator;
 use super::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::list_index::{Condition, Facet};
+use crate::inventory::tables::slots::RowSlot;
 use crate::{ItemId, Owner, StoreId, UtcMillis};
 
 /// The number of records that one call examines, which takes about a millisecond.
@@ -46,19 +47,19 @@ impl<T, C> Scan<T, C> {
 }
 
 /// Examines `records` until `limit` have matched.
-fn scan<T, C: Copy>(
-    records: impl Iterator<Item = (C, u32)>,
+fn scan<T, C: Copy, S>(
+    records: impl Iterator<Item = (C, S)>,
     limit: usize,
-    mut matching: impl FnMut(u32) -> Option<T>,
+    mut matching: impl FnMut(S) -> Option<T>,
 ) -> Scan<T, C> {
     scan_by_lines(records, limit, |ix| (1, matching(ix)))
 }
 
 /// Like [`scan`], for records that count as their number of lines, which `matching` returns first.
-fn scan_by_lines<T, C: Copy>(
-    records: impl Iterator<Item = (C, u32)>,
+fn scan_by_lines<T, C: Copy, S>(
+    records: impl Iterator<Item = (C, S)>,
     limit: usize,
-    mut matching: impl FnMut(u32) -> (usize, Option<T>),
+    mut matching: impl FnMut(S) -> (usize, Option<T>),
 ) -> Scan<T, C> {
     let (mut items, mut examined) = (Vec::new(), 0);
     for (cursor, ix) in records {
@@ -81,7 +82,7 @@ fn dated_before(time: UtcMillis) -> Condition {
 }
 
 impl Inventory {
-    fn row_facet(&self, ix: u32) -> Facet {
+    fn row_facet(&self, ix: RowSlot) -> Facet {
         let row = self.rows.get(ix);
         Facet::Row { item: row.item, store: row.store }
     }
@@ -129,7 +130,11 @@ impl Inventory {
     }
 
     /// A test of whether a row slot belongs to one of `stores` and to `item`.
-    fn row_test(&self, stores: Option<&[StoreId]>, item: Option<&ItemId>) -> impl Fn(u32) -> bool + use<'_> {
+    fn row_test(
+        &self,
+        stores: Option<&[StoreId]>,
+        item: Option<&ItemId>,
+    ) -> impl Fn(RowSlot) -> bool + use<'_> {
         let stores = stores.map(|stores| {
             let mut numbers: Vec<u32> =
                 stores.iter().filter_map(|store| self.stores.find(store.as_str())).collect();

@@ -5,6 +5,7 @@ use crate::inventory::state::orders::rerouting::RerouteSearches;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::list_index::{Classes, Facet, Listing, Postings, merge};
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::OrderSlot;
 use crate::{ItemId, OrderStatus, OrderView, Owner, Reference, StoreId, UtcMillis};
 
 const REFUND_DUE: Classes = 1;
@@ -115,7 +116,7 @@ impl Inventory {
         searches: &mut RerouteSearches,
     ) -> Scan<OrderView> {
         let (orders, after) = (&self.orders, after.unwrap_or(0));
-        let candidates: Box<dyn Iterator<Item = (u64, u32)>> = match query.reference {
+        let candidates: Box<dyn Iterator<Item = (u64, OrderSlot)>> = match query.reference {
             Some(reference) => Box::new(orders.with_reference_after(reference, after)),
             None => Box::new(merge(self.order_candidates(query), after)),
         };
@@ -131,7 +132,7 @@ impl Inventory {
         })
     }
 
-    fn order_candidates(&self, query: &OrderQuery<'_>) -> Vec<&Postings<u64>> {
+    fn order_candidates(&self, query: &OrderQuery<'_>) -> Vec<&Postings<u64, OrderSlot>> {
         let classes = if query.ready_before.is_some() { READY } else { query.selection.classes() };
         let conditions = [
             query.owner.map(owned_by),
@@ -152,7 +153,7 @@ impl Inventory {
         &self,
         selection: OrderSelection,
         after: u64,
-    ) -> impl Iterator<Item = (u64, u32)> {
+    ) -> impl Iterator<Item = (u64, OrderSlot)> {
         merge(self.orders.lists.candidates(selection.classes(), &[]), after)
     }
 

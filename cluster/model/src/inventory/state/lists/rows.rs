@@ -3,6 +3,7 @@
 use super::orders::MOVABLE;
 use super::{Inventory, MAX_EXAMINED, Scan, scan};
 use crate::inventory::tables::list_index::{Classes, Condition, Facet, Listing, MAX_MERGED, merge};
+use crate::inventory::tables::slots::RowSlot;
 use crate::{CatalogItem, RowView, StoreId};
 
 const OVERSOLD: Classes = 1;
@@ -103,15 +104,15 @@ impl Inventory {
         &self,
         store: &StoreId,
         after: Option<u64>,
-    ) -> impl Iterator<Item = (u64, u32)> + use<'_> {
+    ) -> impl Iterator<Item = (u64, RowSlot)> + use<'_> {
         let rows = self.stores.find(store.as_str()).map_or(&[][..], |store| self.rows.of_store(store));
-        let number = |ix: u32| self.rows.get(ix).number.get();
+        let number = |ix: RowSlot| self.rows.get(ix).number.get();
         let start = after.map_or(0, |after| rows.partition_point(|&ix| number(ix) <= after));
         rows[start..].iter().map(move |&ix| (number(ix), ix))
     }
 
     /// Like `store_rows_after` for the oversold rows, unless there are too many to sort in one call.
-    fn oversold_rows_after(&self, store: &StoreId, after: Option<u64>) -> Option<Vec<(u64, u32)>> {
+    fn oversold_rows_after(&self, store: &StoreId, after: Option<u64>) -> Option<Vec<(u64, RowSlot)>> {
         let facet = Facet::Store(self.stores.find(store.as_str())?);
         (self.oversold.count(OVERSOLD, facet) <= MAX_EXAMINED).then(|| {
             let rows = merge(self.oversold.candidates(OVERSOLD, &[vec![facet.only()]]), 0);
@@ -131,7 +132,7 @@ impl Inventory {
     }
 
     /// The sort key is the slot plus one, because a list starts after 0. A rollback may have removed the slot.
-    pub(crate) fn oversold_listing(&self, ix: u32) -> Option<Listing<u64>> {
+    pub(crate) fn oversold_listing(&self, ix: RowSlot) -> Option<Listing<u64>> {
         let row = (u64::from(ix) < self.rows.slot_count()).then(|| self.rows.get(ix))?;
         row.is_oversold(self.extras.get(ix).preordered).then(|| {
             let has_movable = self.orders.lists.count(MOVABLE, self.row_facet(ix)) > 0;

@@ -4,6 +4,7 @@ use std::slice::from_ref;
 
 use super::{Inventory, Scan, dated_before, scan};
 use crate::inventory::tables::list_index::{Classes, Condition, Facet, Listing, merge};
+use crate::inventory::tables::slots::{RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{ItemId, Reference, StoreId, TransferStatus, TransferView, UtcMillis};
 
@@ -43,7 +44,7 @@ impl Inventory {
         let classes = filter.status.map_or(Classes::MAX, class);
         let lists = self.transfers.lists.candidates(classes, &self.transfer_conditions(filter));
         let (is_wanted, has_item) = (self.row_test(filter.stores, None), self.row_test(None, filter.item));
-        let store_of = |row: u32| self.stores.text(self.rows.get(row).store);
+        let store_of = |row: RowSlot| self.stores.text(self.rows.get(row).store);
         scan(merge(lists, after.unwrap_or(0)), limit, |ix| {
             let transfer = self.transfers.get(ix);
             let is_match = (is_wanted(transfer.from) || is_wanted(transfer.to))
@@ -62,7 +63,7 @@ impl Inventory {
     }
 
     /// The slots of the open transfers to or from a row, in creation order.
-    pub(crate) fn open_transfers_on(&self, row: u32) -> impl Iterator<Item = u32> {
+    pub(crate) fn open_transfers_on(&self, row: RowSlot) -> impl Iterator<Item = TransferSlot> {
         let lists = self
             .transfers
             .lists

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Inventory;
+use crate::collections::slot::Slot;
 use crate::inventory::tables::list_index::{ListIndex, Revision};
 use crate::{OrderView, StoreId};
 
@@ -24,7 +25,7 @@ struct Dependency {
 }
 
 impl Dependency {
-    fn on(index: &ListIndex<u64>, store: Option<&StoreId>) -> Self {
+    fn on(index: &ListIndex<u64, impl Slot>, store: Option<&StoreId>) -> Self {
         Self { revision: index.revision(), stores: store.into_iter().cloned().collect() }
     }
 
@@ -82,13 +83,15 @@ impl Inventory {
     /// Whether reading the list again is certain to give the same result.
     #[must_use]
     pub fn is_list_unchanged(&self, validator: &ListValidator) -> bool {
-        let is_unchanged = |index: &ListIndex<u64>, Dependency { revision, stores }: &Dependency| {
-            index.is_unchanged(revision, stores.iter().filter_map(|store| self.stores.find(store.as_str())))
-        };
         !validator.has_deadline
             && validator.model_version == self.model_version()
-            && is_unchanged(&self.orders.lists, &validator.orders)
-            && is_unchanged(&self.transfers.lists, &validator.transfers)
-            && is_unchanged(&self.oversold, &validator.short_rows)
+            && self.is_index_unchanged(&self.orders.lists, &validator.orders)
+            && self.is_index_unchanged(&self.transfers.lists, &validator.transfers)
+            && self.is_index_unchanged(&self.oversold, &validator.short_rows)
+    }
+
+    fn is_index_unchanged(&self, index: &ListIndex<u64, impl Slot>, dependency: &Dependency) -> bool {
+        let stores = dependency.stores.iter().filter_map(|store| self.stores.find(store.as_str()));
+        index.is_unchanged(&dependency.revision, stores)
     }
 }

@@ -37,12 +37,9 @@ impl Inventory {
     pub(crate) fn has_eviction_backlog(&self) -> bool {
         let has_evictable = || {
             self.keys.len() + self.events.len() > 0
-                || self
-                    .holds
-                    .first_ended()
-                    .or(self.orders.first_ended())
-                    .or(self.transfers.first_ended())
-                    .is_some()
+                || self.holds.first_ended().is_some()
+                || self.orders.first_ended().is_some()
+                || self.transfers.first_ended().is_some()
         };
         self.archives()
             && (self.keys.bytes() > self.config.key_table_cap_bytes

@@ -12,6 +12,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::claims::{RowClaim, RowClaims};
 use crate::inventory::tables::orders::{Order, RowPlace};
+use crate::inventory::tables::slots::RowSlot;
 
 impl Inventory {
     /// The open units of `order` for which there are no goods.
@@ -36,7 +37,7 @@ impl Inventory {
         &self,
         order: &Order,
         hold: &Hold,
-        is_wanted: impl Fn(u32) -> bool,
+        is_wanted: impl Fn(RowSlot) -> bool,
     ) -> bool {
         let mut stores: BTreeMap<u32, bool> = BTreeMap::new();
         for claim in self.claims_of(order, hold) {
@@ -49,7 +50,7 @@ impl Inventory {
     }
 
     /// The units that `row` lacks for the claims up to and including that of `order`.
-    fn missing_through(&self, order: &Order, row: u32) -> u64 {
+    fn missing_through(&self, order: &Order, row: RowSlot) -> u64 {
         let RowPlace { place, holds_ahead, .. } = order.place_on(row);
         let short = self.rows.get(row).shortage();
         let holds_behind = self.held_without_order(row).saturating_sub(holds_ahead);
@@ -62,9 +63,9 @@ impl Inventory {
     /// What an order reserves on each row, and how much of that is still to be picked.
     pub(crate) fn claims_of(&self, order: &Order, hold: &Hold) -> RowClaims {
         let picks = order.progress().picks.iter();
-        let picked: BTreeMap<u32, u64> =
+        let picked: BTreeMap<RowSlot, u64> =
             map_of(picks.filter_map(|line| Some((self.row_slot(&line.store, &line.item)?, line.qty.get()))));
-        let claim = |(row, reserved): (u32, u64)| RowClaim {
+        let claim = |(row, reserved): (RowSlot, u64)| RowClaim {
             row,
             place: order.place_on(row).place,
             reserved,
@@ -74,7 +75,7 @@ impl Inventory {
     }
 
     /// The units of a row that carts and other holds without an order reserve.
-    pub(crate) fn held_without_order(&self, row: u32) -> u64 {
+    pub(crate) fn held_without_order(&self, row: RowSlot) -> u64 {
         (self.rows.get(row).reserved - self.extras.get(row).blocked).saturating_sub(self.claims.total(row))
     }
 }

@@ -6,16 +6,17 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{ItemId, StoreId};
 
 /// By row slot, units of an order.
-pub(in crate::inventory::state) type Units = BTreeMap<u32, u64>;
+pub(in crate::inventory::state) type Units = BTreeMap<RowSlot, u64>;
 
 /// The row slots and units that move together.
-pub(in crate::inventory::state) type Bundle = Vec<(u32, u64)>;
+pub(in crate::inventory::state) type Bundle = Vec<(RowSlot, u64)>;
 
 /// The row slots of a kit's components in one store, and the units of each in one kit.
-type KitRows = Vec<(u32, u64)>;
+type KitRows = Vec<(RowSlot, u64)>;
 
 /// What ties the units of one order to their stores and to each other.
 pub(in crate::inventory::state) struct MovableUnits<'a> {
@@ -56,7 +57,7 @@ impl<'a> MovableUnits<'a> {
     }
 
     /// The units that may leave `row`, with the other components of their kits. A kit with a picked component stays whole.
-    pub(in crate::inventory::state) fn bundle(&self, row: u32, open: &Units, work: &mut usize) -> Bundle {
+    pub(in crate::inventory::state) fn bundle(&self, row: RowSlot, open: &Units, work: &mut usize) -> Bundle {
         let (mut bundle, mut pending) = (Units::new(), vec![row]);
         while let Some(next) = pending.pop() {
             let Some(&qty) = open.get(&next).filter(|_| !bundle.contains_key(&next)) else { continue };
@@ -83,12 +84,12 @@ impl<'a> MovableUnits<'a> {
         bundle.into_iter().collect()
     }
 
-    fn picked_on(&self, row: u32) -> u64 {
+    fn picked_on(&self, row: RowSlot) -> u64 {
         self.picked.get(&row).copied().unwrap_or(0)
     }
 
     /// The kits with the item of `row` whose components are all `open` in its store.
-    fn kits_on(&self, row: u32, open: &Units, work: &mut usize) -> Vec<KitRows> {
+    fn kits_on(&self, row: RowSlot, open: &Units, work: &mut usize) -> Vec<KitRows> {
         let inventory = self.inventory;
         let (store, item) = (inventory.store_of(row), inventory.items.text(inventory.rows.get(row).item));
         let recorded = self.kits.get(inventory.final_id(item)).map_or(&[][..], Vec::as_slice);
@@ -106,7 +107,7 @@ impl<'a> MovableUnits<'a> {
 
 impl Inventory {
     /// The row that has the goods of `item`, which may have been merged since an order recorded it.
-    fn stocked_row(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
+    fn stocked_row(&self, store: &StoreId, item: &ItemId) -> Option<RowSlot> {
         self.find_row(store, item).or_else(|| self.find_row(store, &self.stocked_as(store, item)))
     }
 }

@@ -3,6 +3,7 @@
 use std::iter::Sum;
 
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{GroupId, Strategy};
 
 /// The fixed-point 1. Every number up to 46 divides it, so that equal sums of small fractions tie exactly.
@@ -41,7 +42,7 @@ impl Inventory {
 
     /// The penalty for taking `qty` units from a row whose shelf has `free` units above its safety stock. Units that do not come
     /// from the shelf have none.
-    pub(crate) fn penalty(&self, strategy: Strategy, row: u32, free: u64, qty: u64) -> Penalty {
+    pub(crate) fn penalty(&self, strategy: Strategy, row: RowSlot, free: u64, qty: u64) -> Penalty {
         if free == 0 {
             return Penalty::NONE;
         }

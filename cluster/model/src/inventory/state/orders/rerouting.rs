@@ -9,10 +9,11 @@ use crate::collections::btree::set_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{GroupId, MAX_RECORDED_LINES, Rerouting, StoreId};
 
 /// The slots of the rows that units leave and go to, and their number.
-type Move = (u32, u32, u64);
+type Move = (RowSlot, RowSlot, u64);
 
 impl Order {
     /// The order's permission to move, if its progress allows that now.
@@ -120,7 +121,7 @@ impl Inventory {
     }
 
     /// The order's permission and its oversold rows, if it has any and may leave them.
-    fn rows_to_leave<'a>(&self, order: &'a Order, hold: &Hold) -> Option<(&'a Rerouting, Vec<u32>)> {
+    fn rows_to_leave<'a>(&self, order: &'a Order, hold: &Hold) -> Option<(&'a Rerouting, Vec<RowSlot>)> {
         let (rerouting, rows) = (order.active_rerouting(hold)?, || hold.reserved_lines().map(|(row, _)| row));
         // A silent store may have picked its lines without our knowing.
         let is_silent = |row| self.is_silent(self.store_of(row));
@@ -139,11 +140,11 @@ impl Inventory {
     /// Those of `stores` that offer some of each line of `bundle`. The `used` ones come first, and then the group's ranking decides.
     fn ranked_targets(
         &self,
-        bundle: &[(u32, u64)],
+        bundle: &[(RowSlot, u64)],
         group: &GroupId,
         stores: &[u32],
         used: &BTreeSet<u32>,
-        offer: impl Fn(u32, u32) -> Option<(u32, u64)>,
+        offer: impl Fn(RowSlot, u32) -> Option<(RowSlot, u64)>,
     ) -> Vec<u32> {
         let strategy = self.strategy_of(group);
         let mut ranked = Vec::from_iter(stores.iter().filter_map(|&store| {
@@ -160,10 +161,10 @@ impl Inventory {
     /// Moves `bundle` to the first of `stores` that offers all of it. Failing that, a single line may share out what its row lacks.
     fn moves(
         &self,
-        bundle: &[(u32, u64)],
+        bundle: &[(RowSlot, u64)],
         allow_split: bool,
         stores: &[u32],
-        mut offer: impl FnMut(u32, u32) -> Option<(u32, u64)>,
+        mut offer: impl FnMut(RowSlot, u32) -> Option<(RowSlot, u64)>,
     ) -> Vec<Move> {
         let whole = stores.iter().find_map(|&store| {
             let moves = bundle.iter().map(|&(from, qty)| {
@@ -175,7 +176,7 @@ impl Inventory {
             (Some(moves), _) => moves,
             (None, &[(row, qty)]) if allow_split => {
                 let mut missing = qty.min(self.oversold_by(row));
-                let share = |(to, free): (u32, u64)| {
+                let share = |(to, free): (RowSlot, u64)| {
                     let taken = free.min(missing);
                     missing -= taken;
                     (taken > 0).then_some((row, to, taken))
@@ -187,7 +188,7 @@ impl Inventory {
     }
 
     /// The row that `store` has for the item of `from`, and the units on its shelf that the moves so far have left.
-    fn offer(&self, from: u32, store: u32, before: &Units, after: &Units) -> Option<(u32, u64)> {
+    fn offer(&self, from: RowSlot, store: u32, before: &Units, after: &Units) -> Option<(RowSlot, u64)> {
         let to = self.find_interned_row(store, self.rows.get(from).item)?;
         let (row, units) = (self.rows.get(to), |lines: &Units| lines.get(&to).copied().unwrap_or(0));
         let free =
@@ -195,12 +196,12 @@ impl Inventory {
         (to != from && !row.retired).then_some((to, free))
     }
 
-    fn oversold_by(&self, ix: u32) -> u64 {
+    fn oversold_by(&self, ix: RowSlot) -> u64 {
         let row = self.rows.get(ix);
         row.shortage().saturating_sub(row.backorder_limit.get() + self.extras.get(ix).preordered)
     }
 
-    pub(in crate::inventory::state) fn store_of(&self, row: u32) -> &StoreId {
+    pub(in crate::inventory::state) fn store_of(&self, row: RowSlot) -> &StoreId {
         self.stores.text(self.rows.get(row).store)
     }
 }

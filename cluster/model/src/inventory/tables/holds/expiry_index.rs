@@ -8,6 +8,7 @@ use std::hint::black_box;
 
 use crate::ClusterTime;
 use crate::collections::sorted::SortedSet;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 
 /// The number of buckets over which the expiry index spreads stock rows. A bucket's overhead equals five indexed hold lines, so
 /// with holds spread over many rows, one bucket per row would use more memory than the holds. This many buckets keep each one short
@@ -26,13 +27,13 @@ const INSERT_BATCH_LINES: usize = 64;
 pub struct HoldSortKey {
     pub at: ClusterTime,
     pub made_seq: u64,
-    pub ix: u32,
+    pub ix: HoldSlot,
 }
 
 impl HoldSortKey {
     /// The greatest key with time `at`.
     pub const fn last_at(at: ClusterTime) -> Self {
-        Self { at, made_seq: u64::MAX, ix: u32::MAX }
+        Self { at, made_seq: u64::MAX, ix: HoldSlot::MAX }
     }
 }
 
@@ -42,12 +43,12 @@ pub struct ExpiryIndex {
     lists: Vec<SortedSet<IndexedLine, CHUNK_LINES>>,
     /// Cached overdue totals of rows that were queried and have overdue lines. Each line is summed only once, however often a
     /// sold-out row is queried.
-    sums: BTreeMap<u32, OverdueTotal>,
+    sums: BTreeMap<RowSlot, OverdueTotal>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct IndexedLine {
-    row: u32,
+    row: RowSlot,
     turn: HoldSortKey,
     qty: u64,
 }
@@ -61,7 +62,7 @@ struct OverdueTotal {
 
 impl ExpiryIndex {
     /// The quantity that a row's overdue lines reserve at `now`. `now` must not decrease between calls.
-    pub fn units_due(&mut self, row: u32, now: ClusterTime) -> u64 {
+    pub fn units_due(&mut self, row: RowSlot, now: ClusterTime) -> u64 {
         let (known, upto) = (self.sums.get(&row).copied().unwrap_or_default(), HoldSortKey::last_at(now));
         let new = self.after(row, known.upto).take_while(|line| line.turn <= upto);
         let units = known.units + new.map(|line| line.qty).sum::<u64>();
@@ -72,12 +73,12 @@ impl ExpiryIndex {
     }
 
     /// The key of the earliest indexed hold on a row, whether or not it is overdue.
-    pub fn first(&self, row: u32) -> Option<HoldSortKey> {
+    pub fn first(&self, row: RowSlot) -> Option<HoldSortKey> {
         self.after(row, HoldSortKey::default()).next().map(|line| line.turn)
     }
 
     /// Adds a line that is not yet indexed.
-    pub fn insert(&mut self, row: u32, turn: HoldSortKey, qty: u64) {
+    pub fn insert(&mut self, row: RowSlot, turn: HoldSortKey, qty: u64) {
         let list = bucket_of(row);
         if self.lists.len() <= list {
             self.lists.resize_with(list + 1, SortedSet::default);
@@ -90,7 +91,7 @@ impl ExpiryIndex {
 
     /// Adds lines that are not yet indexed, each as row, key and quantity. It prefetches their buckets so that cache misses
     /// overlap.
-    pub fn extend(&mut self, mut lines: impl Iterator<Item = (u32, HoldSortKey, u64)>) {
+    pub fn extend(&mut self, mut lines: impl Iterator<Item = (RowSlot, HoldSortKey, u64)>) {
         let mut next = Vec::new();
         loop {
             next.extend(lines.by_ref().take(INSERT_BATCH_LINES));
@@ -107,7 +108,7 @@ impl ExpiryIndex {
     }
 
     /// Removes an indexed line.
-    pub fn remove(&mut self, row: u32, turn: HoldSortKey, qty: u64) {
+    pub fn remove(&mut self, row: RowSlot, turn: HoldSortKey, qty: u64) {
         self.lists[bucket_of(row)].remove(&IndexedLine { row, turn, qty });
         if let Entry::Occupied(mut sum) = self.sums.entry(row)
             && turn <= sum.get().upto
@@ -120,15 +121,15 @@ impl ExpiryIndex {
     }
 
     /// The indexed hold lines on `row` whose sort key is greater than `turn`, in deadline order.
-    fn after(&self, row: u32, turn: HoldSortKey) -> impl Iterator<Item = &IndexedLine> {
+    fn after(&self, row: RowSlot, turn: HoldSortKey) -> impl Iterator<Item = &IndexedLine> {
         let list = self.lists.get(bucket_of(row)).into_iter();
         let lines = list.flat_map(move |list| list.after(IndexedLine { row, turn, qty: u64::MAX }));
         lines.take_while(move |line| line.row == row)
     }
 }
 
-fn bucket_of(row: u32) -> usize {
-    row as usize % BUCKETS
+fn bucket_of(row: RowSlot) -> usize {
+    row.index() % BUCKETS
 }
 
 #[cfg(test)]
@@ -144,7 +145,7 @@ mod tests {
             let (random, kind, now) =
                 (xxh3_64(&step.to_le_bytes()), step % 10, ClusterTime((step / 50).into()));
             // Three or four rows share each bucket.
-            let row = kind % 3 + kind / 3 * BUCKETS as u32;
+            let row = RowSlot::from(kind % 3 + kind / 3 * BUCKETS as u32);
             // Rows with few possible deadlines are often empty. The others have deadlines both before and after `now`.
             let sort_key = HoldSortKey::last_at(ClusterTime(random % (1 << kind)));
             if let Some(qty) = tree.remove(&(row, sort_key)) {
@@ -153,7 +154,12 @@ mod tests {
                 tree.insert((row, sort_key), 1 + (random >> 60));
                 expiry_index.insert(row, sort_key, 1 + (random >> 60));
             }
-            let first = tree.range((row, HoldSortKey::default())..(row + 1, HoldSortKey::default())).next();
+            let first = tree
+                .range(
+                    (row, HoldSortKey::default())
+                        ..(RowSlot::from(u32::from(row) + 1), HoldSortKey::default()),
+                )
+                .next();
             assert_eq!(expiry_index.first(row), first.map(|((_, sort_key), _)| *sort_key));
             if step % 7 == 0 {
                 let due = tree.range((row, HoldSortKey::default())..=(row, HoldSortKey::last_at(now)));

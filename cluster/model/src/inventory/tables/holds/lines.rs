@@ -5,12 +5,13 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::collections::u56::U56;
+use crate::inventory::tables::slots::RowSlot;
 
 /// One line of a hold. The part of `granted` that is not reserved, confirmed or released has expired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoldLine {
     /// The row's slot, which stays valid even if the row is removed.
-    pub row: u32,
+    pub row: RowSlot,
     pub requested: u64,
     pub granted: u64,
     pub reserved: u64,
@@ -43,7 +44,7 @@ enum LineState {
 /// the memory of a `HoldLine`, which matters because lines are numerous and fresh memory is expensive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Undivided {
-    row: u32,
+    row: RowSlot,
     qty: U56,
     whole: LineState,
 }
@@ -176,7 +177,7 @@ mod tests {
     #[test]
     fn every_representation_of_hold_lines_has_the_same_contents_and_encoding() {
         let line = |reserved, confirmed, released| HoldLine {
-            row: 7,
+            row: RowSlot::from(7),
             requested: 5,
             granted: 5,
             reserved,

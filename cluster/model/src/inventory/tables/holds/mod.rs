@@ -21,6 +21,7 @@ use super::rows::RowNames;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::collections::sorted::SortedSet;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{
     ClusterTime, HoldDetail, HoldId, HoldKind, HoldLineView, HoldStatus, HoldView, OrderId, Owner, Reason,
     RowKey, codec,
@@ -58,7 +59,12 @@ impl From<Deadline> for Option<ClusterTime> {
 }
 
 /// Builds the public view of a hold.
-pub fn view(hold: &Hold, reason: Option<Reason>, clock: &Clock, row_key: impl Fn(u32) -> RowKey) -> HoldView {
+pub fn view(
+    hold: &Hold,
+    reason: Option<Reason>,
+    clock: &Clock,
+    row_key: impl Fn(RowSlot) -> RowKey,
+) -> HoldView {
     let lines = hold.lines.iter().map(|line| HoldLineView {
         row: row_key(line.row),
         requested: line.requested,
@@ -130,12 +136,12 @@ impl Hold {
     }
 
     /// The row slot and quantity of each line that still reserves stock.
-    pub fn reserved_lines(&self) -> impl Iterator<Item = (u32, u64)> {
+    pub fn reserved_lines(&self) -> impl Iterator<Item = (RowSlot, u64)> {
         self.lines.iter().map(|line| (line.row, line.reserved)).filter(|&(_, qty)| qty > 0)
     }
 
     /// The quantity that the hold still reserves on a row.
-    pub fn reserved_on(&self, row: u32) -> u64 {
+    pub fn reserved_on(&self, row: RowSlot) -> u64 {
         self.lines.iter().find(|line| line.row == row).map_or(0, |line| line.reserved)
     }
 
@@ -187,7 +193,7 @@ impl Hold {
     }
 
     /// The hold's contribution to the digest: one hash for the hold and one for each line.
-    pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
+    pub fn digest(&self, names: impl Fn(RowSlot) -> RowNames) -> u128 {
         let id = self.id.uuid().as_u128();
         let owner = self.owner.as_ref().map_or(0, |owner| xxh3_128(owner.as_str().as_bytes()));
         let order = self.order.map_or(0, |order| order.uuid().as_u128());
@@ -264,11 +270,11 @@ const NOT_POISONED: &str = "no reader panics while it indexes carts";
 /// The table of holds and its indexes.
 #[derive(Default)]
 pub struct Holds {
-    holds: Slab<Hold>,
+    holds: Slab<Hold, HoldSlot>,
     /// The lists of blocks and of orders' holds.
-    pub lists: ListIndex<HoldListKey>,
+    pub lists: ListIndex<HoldListKey, HoldSlot>,
     /// The lists of carts. The readers that need them update them, so a reservation only sets a bit.
-    cart_lists: Mutex<ListIndex<HoldListKey>>,
+    cart_lists: Mutex<ListIndex<HoldListKey, HoldSlot>>,
     /// Open holds that have a deadline.
     deadlines: SortedSet<HoldSortKey>,
     /// Open holds without a deadline.
@@ -296,42 +302,42 @@ pub struct Holds {
 }
 
 impl Holds {
-    pub fn find(&self, id: HoldId) -> Option<u32> {
+    pub fn find(&self, id: HoldId) -> Option<HoldSlot> {
         self.holds.find(id.uuid())
     }
 
-    pub fn glance(&self, id: HoldId) -> Option<u32> {
+    pub fn glance(&self, id: HoldId) -> Option<HoldSlot> {
         self.holds.glance(id.uuid())
     }
 
-    pub fn slot(&self, ix: u32) -> Option<&Hold> {
+    pub fn slot(&self, ix: HoldSlot) -> Option<&Hold> {
         self.holds.slot(ix)
     }
 
-    pub fn get(&self, ix: u32) -> &Hold {
+    pub fn get(&self, ix: HoldSlot) -> &Hold {
         self.holds.get(ix)
     }
 
     /// Adds a hold with a new id and returns its slot.
-    pub fn insert(&mut self, hold: Hold) -> u32 {
+    pub fn insert(&mut self, hold: Hold) -> HoldSlot {
         let ix = self.holds.insert(hold);
         self.add_to_indexes(ix);
         ix
     }
 
     /// Changes a hold and updates every index.
-    pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Hold)) {
+    pub fn change(&mut self, ix: HoldSlot, change: impl FnOnce(&mut Hold)) {
         self.remove_from_indexes(ix);
         change(self.holds.get_mut(ix));
         self.add_to_indexes(ix);
     }
 
-    pub fn evict(&mut self, ix: u32) -> Hold {
+    pub fn evict(&mut self, ix: HoldSlot) -> Hold {
         self.remove_from_indexes(ix);
         self.holds.remove(ix)
     }
 
-    fn add_to_indexes(&mut self, ix: u32) {
+    fn add_to_indexes(&mut self, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         index_of(hold, &mut self.lists, &mut self.cart_lists).changed.insert(ix);
         if let Some(place) = ended_as(hold) {
@@ -357,7 +363,7 @@ impl Holds {
         }
     }
 
-    fn remove_from_indexes(&mut self, ix: u32) {
+    fn remove_from_indexes(&mut self, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         index_of(hold, &mut self.lists, &mut self.cart_lists).changed.insert(ix);
         if let Some(place) = ended_as(hold) {
@@ -425,18 +431,18 @@ impl Holds {
     }
 
     /// The deadline and slot of the open hold that expires first.
-    pub fn next_due(&self) -> Option<(ClusterTime, u32)> {
+    pub fn next_due(&self) -> Option<(ClusterTime, HoldSlot)> {
         self.deadlines.first().map(|turn| (turn.at, turn.ix))
     }
 
     /// The quantity that overdue open holds still reserve on `row`.
-    pub fn due_on(&mut self, row: u32) -> u64 {
+    pub fn due_on(&mut self, row: RowSlot) -> u64 {
         self.index_by_row(self.now, usize::MAX);
         self.expiry_index.units_due(row, self.now)
     }
 
     /// The overdue open hold on `row` with the earliest deadline.
-    pub fn next_due_on(&mut self, row: u32) -> Option<u32> {
+    pub fn next_due_on(&mut self, row: RowSlot) -> Option<HoldSlot> {
         self.index_by_row(self.now, usize::MAX);
         self.expiry_index
             .first(row)
@@ -463,7 +469,7 @@ impl Holds {
 
     /// The start of the retention window, and the slot, of the ended hold that is next to be evicted. Holds that are retained as
     /// long as their order are excluded.
-    pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
+    pub fn first_ended(&self) -> Option<(ClusterTime, HoldSlot)> {
         self.ended.first().map(|turn| (turn.at, turn.ix))
     }
 
@@ -485,7 +491,7 @@ impl Holds {
         self.ended_as
     }
 
-    pub fn cart_lists(&self) -> MutexGuard<'_, ListIndex<HoldListKey>> {
+    pub fn cart_lists(&self) -> MutexGuard<'_, ListIndex<HoldListKey, HoldSlot>> {
         self.cart_lists.lock().expect(NOT_POISONED)
     }
 

@@ -3,7 +3,14 @@
 use super::*;
 
 fn hold(id: u128, deadline: u64, rows: &[u32]) -> Hold {
-    let line = |&row| HoldLine { row, requested: 2, granted: 2, reserved: 2, confirmed: 0, released: 0 };
+    let line = |&row| HoldLine {
+        row: RowSlot::from(row),
+        requested: 2,
+        granted: 2,
+        reserved: 2,
+        confirmed: 0,
+        released: 0,
+    };
     Hold {
         id: HoldId::from_uuid(Uuid::from_u128(id)),
         content: 0,
@@ -21,6 +28,7 @@ fn hold(id: u128, deadline: u64, rows: &[u32]) -> Hold {
 
 /// Returns the holds that are due on `row`, in expiry order. Also asserts that `due_on` reports the units that they reserve.
 fn due(holds: &mut Holds, row: u32, now: u64) -> Vec<u64> {
+    let row = RowSlot::from(row);
     holds.advance_to(ClusterTime(now));
     let units = holds.due_on(row);
     let mut listed = Vec::new();
@@ -71,7 +79,11 @@ fn a_mass_expiry_is_counted_incrementally_but_its_units_are_due_immediately() {
         let (_, first) = holds.next_due().unwrap();
         holds.change(first, |hold| hold.ended_by = Some(EndedBy::Expiry));
     }
-    assert_eq!(holds.due_on(7) as usize, 2 * (all - part), "holds that are not counted yet are still due");
+    assert_eq!(
+        holds.due_on(7.into()) as usize,
+        2 * (all - part),
+        "holds that are not counted yet are still due"
+    );
     assert_eq!([11, 11, 12].map(|now| counted(&mut holds, now)), [part, all - part, all - part]);
 }
 

@@ -8,11 +8,12 @@ use std::collections::BTreeMap;
 use smallvec::SmallVec;
 
 use crate::collections::sum_tree::SumTree;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 
 /// An order's open units on one row.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct RowClaim {
-    pub row: u32,
+    pub row: RowSlot,
     /// The order's place in the row's queue.
     pub place: u64,
     pub reserved: u64,
@@ -25,16 +26,16 @@ pub type RowClaims = SmallVec<[RowClaim; 1]>;
 #[derive(Default)]
 pub struct Claims {
     /// The unpicked units, by row and then by the order's place in the queue.
-    queue: SumTree<(u32, u64)>,
+    queue: SumTree<(RowSlot, u64)>,
     /// By order slot, its claims.
-    of_order: BTreeMap<u32, RowClaims>,
+    of_order: BTreeMap<OrderSlot, RowClaims>,
     /// By row, the units that orders reserve.
-    totals: BTreeMap<u32, u64>,
+    totals: BTreeMap<RowSlot, u64>,
 }
 
 impl Claims {
     /// Replaces the claims of the order in slot `order`.
-    pub fn set(&mut self, order: u32, claims: RowClaims) {
+    pub fn set(&mut self, order: OrderSlot, claims: RowClaims) {
         if self.of_order.get(&order) == Some(&claims) {
             return;
         }
@@ -48,7 +49,7 @@ impl Claims {
         }
     }
 
-    pub fn remove(&mut self, order: u32) {
+    pub fn remove(&mut self, order: OrderSlot) {
         let Some(claims) = self.of_order.remove(&order) else { return };
         for claim in claims {
             self.queue.update((claim.row, claim.place), |_| 0);
@@ -60,12 +61,12 @@ impl Claims {
     }
 
     /// The units of a row that orders reserve.
-    pub fn total(&self, row: u32) -> u64 {
+    pub fn total(&self, row: RowSlot) -> u64 {
         self.totals.get(&row).copied().unwrap_or_default()
     }
 
     /// The unpicked units of the claims on `row` that are behind `place`.
-    pub fn behind(&self, row: u32, place: u64) -> u64 {
+    pub fn behind(&self, row: RowSlot, place: u64) -> u64 {
         let through = |place| self.queue.prefix_sum(|claim| claim <= (row, place));
         u64::try_from(through(u64::MAX) - through(place)).unwrap_or(u64::MAX)
     }

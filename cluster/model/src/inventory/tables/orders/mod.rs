@@ -19,6 +19,7 @@ use crate::codec::tagged::tagged;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::inventory::tables::catalog::Components;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::version::Rules;
 use crate::{
     ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
@@ -104,7 +105,7 @@ tagged! {
 /// Where an order stands in the queue for one row's goods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowPlace {
-    pub row: u32,
+    pub row: RowSlot,
     /// The sequence number at which the order claimed the goods. No two orders have the same on one row.
     pub place: u64,
     /// If the order had to wait then, the units that holds without an order reserved.
@@ -233,7 +234,7 @@ impl Order {
         self.extension.as_ref()?.created_at
     }
 
-    pub fn place_on(&self, row: u32) -> RowPlace {
+    pub fn place_on(&self, row: RowSlot) -> RowPlace {
         let (place, rows) =
             self.extension.as_ref().map_or((None, &[][..]), |it| (it.place, &it.row_places[..]));
         let usual = RowPlace { row, place: place.unwrap_or(self.made_seq), holds_ahead: 0 };
@@ -340,35 +341,35 @@ impl Order {
 /// The table of orders and its indexes.
 #[derive(Default)]
 pub struct Orders {
-    orders: Slab<Order>,
-    pub lists: ListIndex<u64>,
+    orders: Slab<Order, OrderSlot>,
+    pub lists: ListIndex<u64, OrderSlot>,
     /// The numbers of orders of each status, and of those that await payment or fulfillment.
     by_status: [u64; OrderStatus::Committed as usize + 1],
     open: u64,
     /// The orders with a refund due, in creation order. A rule needs them, and `lists` is current only between entries.
-    refund_due: BTreeSet<(u64, u32)>,
+    refund_due: BTreeSet<(u64, OrderSlot)>,
     /// The orders that have a reference, by its hash and then in creation order.
-    by_reference: BTreeSet<(u64, u64, u32)>,
-    ended: BTreeSet<(ClusterTime, u64, u32)>,
+    by_reference: BTreeSet<(u64, u64, OrderSlot)>,
+    ended: BTreeSet<(ClusterTime, u64, OrderSlot)>,
     /// See [`Self::ended_bytes`].
     ended_bytes: u64,
 }
 
 impl Orders {
-    pub fn find(&self, id: OrderId) -> Option<u32> {
+    pub fn find(&self, id: OrderId) -> Option<OrderSlot> {
         self.orders.find(id.uuid())
     }
 
-    pub fn slot(&self, ix: u32) -> Option<&Order> {
+    pub fn slot(&self, ix: OrderSlot) -> Option<&Order> {
         self.orders.slot(ix)
     }
 
-    pub fn get(&self, ix: u32) -> &Order {
+    pub fn get(&self, ix: OrderSlot) -> &Order {
         self.orders.get(ix)
     }
 
     /// Adds an order with a new id and returns its slot.
-    pub fn insert(&mut self, order: Order) -> u32 {
+    pub fn insert(&mut self, order: Order) -> OrderSlot {
         let (made_seq, reference) = (order.made_seq, order.reference.as_ref().map(hash_of));
         let ix = self.orders.insert(order);
         self.by_reference.extend(reference.map(|hash| (hash, made_seq, ix)));
@@ -377,19 +378,19 @@ impl Orders {
     }
 
     /// Changes an order and updates every index.
-    pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Order)) {
+    pub fn change(&mut self, ix: OrderSlot, change: impl FnOnce(&mut Order)) {
         self.remove_from_indexes(ix);
         change(self.orders.get_mut(ix));
         self.add_to_indexes(ix);
     }
 
     /// Raises the version of an order.
-    pub fn count_change(&mut self, ix: u32) {
+    pub fn count_change(&mut self, ix: OrderSlot) {
         self.lists.changed.insert(ix);
         self.orders.get_mut(ix).tagged.changes += 1;
     }
 
-    pub fn evict(&mut self, ix: u32) -> Order {
+    pub fn evict(&mut self, ix: OrderSlot) -> Order {
         self.remove_from_indexes(ix);
         let order = self.orders.remove(ix);
         if let Some(reference) = &order.reference {
@@ -398,7 +399,7 @@ impl Orders {
         order
     }
 
-    fn add_to_indexes(&mut self, ix: u32) {
+    fn add_to_indexes(&mut self, ix: OrderSlot) {
         let order = self.orders.get(ix);
         self.lists.changed.insert(ix);
         self.by_status[order.status as usize] += 1;
@@ -410,7 +411,7 @@ impl Orders {
         }
     }
 
-    fn remove_from_indexes(&mut self, ix: u32) {
+    fn remove_from_indexes(&mut self, ix: OrderSlot) {
         let order = self.orders.get(ix);
         self.lists.changed.insert(ix);
         self.by_status[order.status as usize] -= 1;
@@ -423,13 +424,13 @@ impl Orders {
     }
 
     /// The start of the retention window, and the slot, of the ended order that is next to be evicted.
-    pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
+    pub fn first_ended(&self) -> Option<(ClusterTime, OrderSlot)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
 
     /// The creation number and slot of each order after number `after` that has a refund due.
-    pub fn refund_due_after(&self, after: u64) -> impl Iterator<Item = (u64, u32)> {
-        self.refund_due.range((Bound::Excluded((after, u32::MAX)), Bound::Unbounded)).copied()
+    pub fn refund_due_after(&self, after: u64) -> impl Iterator<Item = (u64, OrderSlot)> {
+        self.refund_due.range((Bound::Excluded((after, OrderSlot::MAX)), Bound::Unbounded)).copied()
     }
 
     /// Like `refund_due_after`, for the orders whose reference has the same hash as `reference`.
@@ -437,9 +438,10 @@ impl Orders {
         &self,
         reference: &Reference,
         after: u64,
-    ) -> impl Iterator<Item = (u64, u32)> + use<'_> {
+    ) -> impl Iterator<Item = (u64, OrderSlot)> + use<'_> {
         let hash = hash_of(reference);
-        let later = self.by_reference.range((Bound::Excluded((hash, after, u32::MAX)), Bound::Unbounded));
+        let later =
+            self.by_reference.range((Bound::Excluded((hash, after, OrderSlot::MAX)), Bound::Unbounded));
         later.take_while(move |entry| entry.0 == hash).map(|&(_, made_seq, ix)| (made_seq, ix))
     }
 

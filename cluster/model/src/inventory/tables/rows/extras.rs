@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::{Row, RowNames};
 use crate::collections::paged::Paged;
 use crate::inventory::tables::digest::{DigestInput, DigestKind};
+use crate::inventory::tables::slots::RowSlot;
 use crate::{HoldKind, SignalBasis};
 
 /// The additional fields of one row.
@@ -72,7 +73,7 @@ impl RowExtra {
 #[derive(Clone, Default)]
 pub struct RowExtras {
     /// For each row slot, its position in `extras` plus one, or 0. It ends with the last row that has ever had a position.
-    positions: Paged<u32, 508>,
+    positions: Paged<u32, 508, RowSlot>,
     extras: Paged<RowExtra>,
     /// The number of rows that have a ranking buffer.
     ranked_rows: u32,
@@ -80,12 +81,12 @@ pub struct RowExtras {
 
 impl RowExtras {
     #[inline]
-    fn position(&self, row: u32) -> Option<u32> {
-        if (row as usize) < self.positions.len() { self.positions.get(row).checked_sub(1) } else { None }
+    fn position(&self, row: RowSlot) -> Option<u32> {
+        if row.index() < self.positions.len() { self.positions.get(row).checked_sub(1) } else { None }
     }
 
     #[inline]
-    pub fn get(&self, row: u32) -> RowExtra {
+    pub fn get(&self, row: RowSlot) -> RowExtra {
         self.position(row).map(|position| *self.extras.get(position)).unwrap_or_default()
     }
 
@@ -93,13 +94,13 @@ impl RowExtras {
         self.ranked_rows > 0
     }
 
-    pub fn set(&mut self, row: u32, extra: RowExtra) {
+    pub fn set(&mut self, row: RowSlot, extra: RowExtra) {
         self.ranked_rows += u32::from(extra.ranking_buffer > 0);
         if let Some(position) = self.position(row) {
             let old = std::mem::replace(self.extras.get_mut(position), extra);
             self.ranked_rows -= u32::from(old.ranking_buffer > 0);
         } else if extra != RowExtra::default() {
-            while self.positions.len() <= row as usize {
+            while self.positions.len() <= row.index() {
                 self.positions.push(0);
             }
             *self.positions.get_mut(row) = self.extras.push(extra) + 1;
@@ -107,8 +108,8 @@ impl RowExtras {
     }
 
     /// The slot and the fields of each row that has any.
-    pub fn iter(&self) -> impl Iterator<Item = (u32, RowExtra)> + Send {
-        let rows = (0_u32..).take(self.positions.len());
+    pub fn iter(&self) -> impl Iterator<Item = (RowSlot, RowExtra)> + Send {
+        let rows = RowSlot::all().take(self.positions.len());
         rows.map(|row| (row, self.get(row))).filter(|(_, extra)| *extra != RowExtra::default())
     }
 }

@@ -13,6 +13,7 @@ use crate::collections::index::{Index, IndexBuilder};
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
 use crate::collections::u56::U56;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{ItemId, MAX_TOTAL, Policy, RowDetail, RowKey, RowView, Seq, StoreId};
 
 /// A stored stock row. Every field can be rebuilt from the ledger.
@@ -45,7 +46,7 @@ const _: () = assert!(size_of::<Row>() == 112);
 
 /// Stock rows, stored in pages of 2 KiB. With 4 KiB pages, writes during a snapshot of millions of rows cost 50 % more, because the
 /// copied pages need fresh memory from the kernel.
-pub type RowPages = Paged<Row, 18>;
+pub type RowPages = Paged<Row, 18, RowSlot>;
 
 impl Row {
     pub fn new((store, item): (u32, u32), number: Number, opening: u64) -> Self {
@@ -212,10 +213,10 @@ pub struct RowNames {
 pub struct Rows {
     rows: RowPages,
     /// The index by key. It includes removed rows.
-    index: Index,
+    index: Index<RowSlot>,
     /// Live rows by store and by item, in creation order.
-    by_store: Vec<Vec<u32>>,
-    by_item: Vec<Vec<u32>>,
+    by_store: Vec<Vec<RowSlot>>,
+    by_item: Vec<Vec<RowSlot>>,
     live: u64,
     next_number: Number,
 }
@@ -228,24 +229,24 @@ pub fn spread(store: u32, item: u128) -> u64 {
 
 impl Rows {
     /// The slot of the row that has this hash and satisfies `is`, even if the row has been removed.
-    pub fn find(&self, hash: u64, is: impl Fn(&Row) -> bool) -> Option<u32> {
+    pub fn find(&self, hash: u64, is: impl Fn(&Row) -> bool) -> Option<RowSlot> {
         self.index.find(hash, |ix| is(self.rows.get(ix)))
     }
 
-    pub fn glance(&self, hash: u64) -> Option<u32> {
+    pub fn glance(&self, hash: u64) -> Option<RowSlot> {
         self.index.glance(hash)
     }
 
-    pub fn get(&self, ix: u32) -> &Row {
+    pub fn get(&self, ix: RowSlot) -> &Row {
         self.rows.get(ix)
     }
 
-    pub fn get_mut(&mut self, ix: u32) -> &mut Row {
+    pub fn get_mut(&mut self, ix: RowSlot) -> &mut Row {
         self.rows.get_mut(ix)
     }
 
     /// Creates a row and returns its slot. A row that was removed earlier gets its old slot back.
-    pub fn create(&mut self, hash: u64, (store, item): (u32, u32), opening: u64) -> u32 {
+    pub fn create(&mut self, hash: u64, (store, item): (u32, u32), opening: u64) -> RowSlot {
         let row = Row::new((store, item), self.next_number, opening);
         match self.find(hash, |old| (old.store, old.item) == (store, item)) {
             Some(ix) => {
@@ -263,7 +264,7 @@ impl Rows {
     }
 
     /// Restores the previous value of a row, to roll back a transaction.
-    pub fn put_back(&mut self, ix: u32, old: Row) {
+    pub fn put_back(&mut self, ix: RowSlot, old: Row) {
         let (is_removed, was_removed) = (self.rows.get(ix).removed, old.removed);
         if was_removed && !is_removed {
             self.remove(ix);
@@ -276,7 +277,7 @@ impl Rows {
 
     /// Removes the last slot, to roll back the creation of its row.
     pub fn pop(&mut self, items: &Interner<ItemId>) {
-        let ix = u32::try_from(self.rows.len() - 1).expect("fewer than 2^32 rows");
+        let ix = RowSlot::from(u32::try_from(self.rows.len() - 1).expect("fewer than 2^32 rows"));
         self.remove(ix);
         let row = self.rows.pop().expect("the row was added");
         self.index.remove(spread(row.store, items.hash(row.item)), ix);
@@ -292,7 +293,7 @@ impl Rows {
     }
 
     /// Marks a row as removed. It keeps its slot.
-    pub fn remove(&mut self, ix: u32) {
+    pub fn remove(&mut self, ix: RowSlot) {
         let row = self.rows.get_mut(ix);
         row.removed = true;
         let (store, item, number) = (row.store, row.item, row.number);
@@ -305,7 +306,7 @@ impl Rows {
         self.live -= 1;
     }
 
-    fn add_to_indexes(&mut self, ix: u32) {
+    fn add_to_indexes(&mut self, ix: RowSlot) {
         let row = self.rows.get(ix);
         let (store, item, number) = (row.store, row.item, row.number);
         self.next_number = self.next_number.max(number.next());
@@ -313,7 +314,7 @@ impl Rows {
         for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
             // The row nearly always belongs at the end.
             let is_last = list.last().is_none_or(|&last| rows.get(last).number < number);
-            let before = |&other: &u32| rows.get(other).number < number;
+            let before = |&other: &RowSlot| rows.get(other).number < number;
             let at = if is_last { list.len() } else { list.partition_point(before) };
             list.insert(at, ix);
         }
@@ -330,11 +331,11 @@ impl Rows {
         self.rows.len() as u64
     }
 
-    pub fn of_store(&self, store: u32) -> &[u32] {
+    pub fn of_store(&self, store: u32) -> &[RowSlot] {
         self.by_store.get(store as usize).map_or(&[], Vec::as_slice)
     }
 
-    pub fn of_item(&self, item: u32) -> &[u32] {
+    pub fn of_item(&self, item: u32) -> &[RowSlot] {
         self.by_item.get(item as usize).map_or(&[], Vec::as_slice)
     }
 
@@ -349,7 +350,7 @@ impl Rows {
 #[derive(Default)]
 pub struct RowsBuilder {
     rows: RowPages,
-    index: IndexBuilder,
+    index: IndexBuilder<RowSlot>,
     by_store: Vec<ListBuilder>,
     by_item: Vec<ListBuilder>,
     live: u64,
@@ -359,7 +360,7 @@ pub struct RowsBuilder {
 /// The live rows of one store or item.
 #[derive(Default)]
 struct ListBuilder {
-    slots: Vec<u32>,
+    slots: Vec<RowSlot>,
     last_number: u64,
     /// Whether slot order differs from creation order, because a row was removed and created again.
     is_unsorted: bool,
@@ -388,7 +389,7 @@ impl RowsBuilder {
     /// Returns the table, or `None` if two rows have the same key.
     pub fn finish(self) -> Option<Rows> {
         let rows = self.rows;
-        let key = |ix: u32| (rows.get(ix).store, rows.get(ix).item);
+        let key = |ix: RowSlot| (rows.get(ix).store, rows.get(ix).item);
         let index = self.index.finish(|one, other| key(one) == key(other))?;
         let sorted = |mut list: ListBuilder| {
             if list.is_unsorted {
@@ -470,7 +471,7 @@ mod tests {
         let create =
             |rows: &mut Rows, store, item, opening| rows.create(hash(store, item), (store, item), opening);
         let mut rows = Rows::default();
-        let places: Vec<u32> = (0..600).map(|item| create(&mut rows, 0, item, 5)).collect();
+        let places: Vec<RowSlot> = (0..600).map(|item| create(&mut rows, 0, item, 5)).collect();
         rows.remove(places[300]);
         assert_eq!((rows.count(), rows.of_store(0).len(), rows.of_item(300)), (599, 599, &[][..]));
         assert!(rows.get(places[300]).removed);
@@ -488,7 +489,7 @@ mod tests {
             }
             builder.finish()
         };
-        assert!(rebuild(Some(rows.get(7))).is_none(), "a duplicate key");
+        assert!(rebuild(Some(rows.get(places[7]))).is_none(), "a duplicate key");
         let mut again = rebuild(None).unwrap();
         assert_eq!(again.of_store(0), by_number, "the order does not depend on the restore order");
         let next = create(&mut again, 1, 0, 1);

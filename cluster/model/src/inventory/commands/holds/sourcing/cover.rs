@@ -7,6 +7,7 @@ use std::ops::Range;
 use super::{Demand, LIVE, Offer, Plan, SHELF};
 use crate::inventory::state::Inventory;
 use crate::inventory::state::orders::ranking::Penalty;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, Refusal, StoreId};
 
 /// The pairs that step 2 compares at a time, if the budget does not cover all.
@@ -14,8 +15,8 @@ const WINDOW_PAIRS: usize = 10_000;
 
 impl Plan<'_> {
     /// Leaves each demand with the store that has picked it, if that has all of it. Otherwise a change of rank would undo the pick.
-    pub(super) fn bind_picked(&mut self, inventory: &mut Inventory, order: u32) -> Result<(), Refusal> {
-        let mut picked = BTreeMap::<StoreId, BTreeSet<u32>>::new();
+    pub(super) fn bind_picked(&mut self, inventory: &mut Inventory, order: OrderSlot) -> Result<(), Refusal> {
+        let mut picked = BTreeMap::<StoreId, BTreeSet<RowSlot>>::new();
         for Line { store, item, .. } in &inventory.orders.get(order).progress().picks {
             picked.entry(store.clone()).or_default().extend(inventory.row_slot(store, item));
         }

@@ -34,6 +34,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::state::orders::ranking::Penalty;
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{
     ItemId, Line, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, Strategy, UnsourcedLine,
 };
@@ -84,7 +85,7 @@ struct Candidate<'a> {
 struct Offer {
     demand: usize,
     /// For a kit, the row of its first component.
-    row: u32,
+    row: RowSlot,
     free: Supply,
 }
 
@@ -105,8 +106,8 @@ struct Plan<'a> {
     /// Each group's stores, as sorted positions in `candidates`.
     groups: Vec<Vec<usize>>,
     /// By row, the units of the hold that is being replaced, and the units that fixed lines take.
-    own: BTreeMap<u32, u64>,
-    taken: BTreeMap<u32, u64>,
+    own: BTreeMap<RowSlot, u64>,
+    taken: BTreeMap<RowSlot, u64>,
     /// By row number, the units that the order has already handed over.
     early: BTreeMap<u64, u64>,
     /// The weight of every demand in every store of its group.
@@ -117,9 +118,9 @@ struct Plan<'a> {
     /// The kind of supply that steps 1 and 2 currently count.
     covering: usize,
     /// If the command has a kit, what each offered row has left, because a kit competes with other lines for several rows.
-    stock: Option<BTreeMap<u32, Supply>>,
+    stock: Option<BTreeMap<RowSlot, Supply>>,
     /// By candidate and demand, the rows of a kit's components, each with its quantity in one kit.
-    kit_rows: BTreeMap<(usize, usize), Vec<(u32, u64)>>,
+    kit_rows: BTreeMap<(usize, usize), Vec<(RowSlot, u64)>>,
     /// Whether penalties break ties, and whether one of them or a pick may have overridden the group's order.
     is_ranked: bool,
     departs_from_order: Cell<bool>,
@@ -147,7 +148,7 @@ impl Inventory {
         &mut self,
         terms: &Terms<'_>,
         lines: &[SourcedLine],
-        old: Option<u32>,
+        old: Option<HoldSlot>,
         allow_partial: bool,
     ) -> Result<Vec<Line>, Refusal> {
         let lines = &*self.open_forced_kits(terms, lines)?;
@@ -178,7 +179,7 @@ impl Inventory {
         plan: &mut Plan<'_>,
         lines: &[SourcedLine],
         fixed: &[Line],
-        old: Option<u32>,
+        old: Option<HoldSlot>,
         allow_partial: bool,
     ) -> Result<Vec<Line>, Refusal> {
         plan.own = old.map(|old| self.holds.get(old).reserved_lines().collect()).unwrap_or_default();
@@ -230,7 +231,7 @@ impl Inventory {
         &mut self,
         plan: &mut Plan<'_>,
         fixed: &[MergedLine<'_>],
-        old: Option<u32>,
+        old: Option<HoldSlot>,
     ) -> Result<Vec<UnsourcedLine>, Refusal> {
         let claims = self.claims(fixed, old)?;
         let (forced, mut short) = (self.forced_rows(plan.terms), Vec::new());
@@ -252,7 +253,7 @@ impl Inventory {
 
     /// The units of a row that sourcing may bind. The replaced hold's `own` units count only as far as the row still has them, so
     /// that sourcing again after a short pick leaves the store.
-    fn free_for_sourcing(&mut self, terms: &Terms<'_>, ix: u32, own: u64, is_silent: bool) -> Supply {
+    fn free_for_sourcing(&mut self, terms: &Terms<'_>, ix: RowSlot, own: u64, is_silent: bool) -> Supply {
         let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
         let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(terms, ix));
         let limit = row.backorder_limit.get();
@@ -371,7 +372,7 @@ impl<'a> Plan<'a> {
         &self,
         inventory: &Inventory,
         demand: usize,
-        &((candidate, row), free): &((usize, u32), Supply),
+        &((candidate, row), free): &((usize, RowSlot), Supply),
         qty: u64,
     ) -> Penalty {
         if !self.is_ranked {
@@ -391,7 +392,7 @@ impl<'a> Plan<'a> {
         penalty
     }
 
-    fn bind(&mut self, demand: usize, (candidate, row): (usize, u32), qty: u64) {
+    fn bind(&mut self, demand: usize, (candidate, row): (usize, RowSlot), qty: u64) {
         self.demands[demand].bound.push((candidate, qty));
         let Candidate { is_used, offers, .. } = &mut self.candidates[candidate];
         *is_used = true;

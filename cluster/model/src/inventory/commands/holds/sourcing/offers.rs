@@ -6,6 +6,7 @@ use std::ops::Range;
 use super::{Demand, Offer, Plan, Supply, without};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::catalog::Components;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{ItemId, Quantity, Refusal};
 
 /// Stores are examined in stages that end at these positions, in the hope that an early one has everything. The rest are examined
@@ -111,7 +112,7 @@ impl Plan<'_> {
 
     /// A row's remaining supply after the fixed lines, or `None` if it takes no holds.
     #[inline]
-    fn supply_of(&mut self, inventory: &mut Inventory, candidate: usize, row: u32) -> Option<Supply> {
+    fn supply_of(&mut self, inventory: &mut Inventory, candidate: usize, row: RowSlot) -> Option<Supply> {
         let [own, taken] = [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
         if own == 0 && inventory.rows.get(row).retired {
             return None;
@@ -145,7 +146,7 @@ impl Plan<'_> {
 }
 
 /// The whole kits that the `rows` of their components can supply.
-fn whole_kits(stock: &BTreeMap<u32, Supply>, rows: &[(u32, u64)]) -> Supply {
+fn whole_kits(stock: &BTreeMap<RowSlot, Supply>, rows: &[(RowSlot, u64)]) -> Supply {
     let kits = rows.iter().map(|(row, per)| stock[row].map(|units| units / per));
     kits.reduce(|least, next| std::array::from_fn(|kind| least[kind].min(next[kind]))).unwrap_or_default()
 }

@@ -7,6 +7,7 @@ use super::{ALL, Candidate, Demand, INCOMING, LIVE, Plan, SHELF, Supply, without
 use crate::UnsourcedLine;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::RowSlot;
 
 impl Plan<'_> {
     /// The demands that `cover` has left, by priority, each with the candidates and positions of its offers. All of those are loaded.
@@ -39,7 +40,7 @@ impl Plan<'_> {
             let offer = &self.offers(candidate)[position];
             ((candidate, offer.row), self.supply_left(candidate, offer))
         };
-        let offers: Vec<((usize, u32), Supply)> = offers.iter().map(offer_of).collect();
+        let offers: Vec<((usize, RowSlot), Supply)> = offers.iter().map(offer_of).collect();
         let is_kit = self.demands[demand].kit.is_some();
         let may_split = self.demands[demand].may_split();
         let free = offers.iter().map(|(_, free)| free[ALL]);
@@ -57,7 +58,7 @@ impl Plan<'_> {
             self.demands[demand].bound[0].1 += requested.saturating_sub(available);
         } else {
             // The store that supplies the most wins, and then the one that needs the fewest backorders and incoming units.
-            let rank = |offer @ ((candidate, _), free): &&((usize, u32), Supply)| {
+            let rank = |offer @ ((candidate, _), free): &&((usize, RowSlot), Supply)| {
                 let supply = [free[ALL], free[INCOMING], free[SHELF]].map(|units| units.min(requested));
                 (
                     Reverse(supply),
@@ -72,10 +73,10 @@ impl Plan<'_> {
     }
 
     /// Shares a demand among `offers`, and uses each kind of supply only for what the earlier kinds lack.
-    fn split(&mut self, inventory: &Inventory, demand: usize, mut offers: Vec<((usize, u32), Supply)>) {
+    fn split(&mut self, inventory: &Inventory, demand: usize, mut offers: Vec<((usize, RowSlot), Supply)>) {
         let mut missing = self.demands[demand].qty;
         for kind in LIVE..=ALL {
-            let rank = |(position, offer @ ((candidate, _), free)): (usize, &((usize, u32), Supply))| {
+            let rank = |(position, offer @ ((candidate, _), free)): (usize, &((usize, RowSlot), Supply))| {
                 let Candidate { is_silent, is_used, .. } = self.candidates[*candidate];
                 (missing > 0 && free[kind] > 0).then(|| {
                     let penalty = self.penalty(inventory, demand, offer, free[kind]);
