@@ -12,6 +12,7 @@ mod cluster;
 mod events;
 mod guards;
 mod holds;
+mod legacy;
 mod merging;
 mod money;
 mod op;

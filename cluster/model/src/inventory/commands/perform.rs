@@ -1,7 +1,5 @@
 //! The one path from a request to its rule.
 
-use std::iter::zip;
-
 use super::booking::step::{Attribution, Step};
 use super::booking::success::{Decision, OutcomeRef, Success};
 use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
@@ -23,18 +21,16 @@ impl Inventory {
             key: request.key,
             actor: request.actor.clone(),
         });
-        let decision = self.with_merged_records(&request.command, |state| {
+        self.with_merged_records(&request.command, |state| {
             state.perform_renamed(step, request, renamed.as_ref())
-        });
-        self.sent_hashes.clear();
-        decision
+        })
     }
 
     /// `renamed` is the request without its aliases, if it has any.
     fn perform_renamed(&mut self, step: &mut Step, request: &Request, renamed: Option<&Request>) -> Decision {
         let current = renamed.unwrap_or(request);
         self.check_guards(step, current)?;
-        let operation = Operation::of(current, self.clock.model_version);
+        let mut operation = Operation::of(current, self.clock.model_version);
         // A retry is recognised by the ids that were sent, because what they stand for changes with each step of a merge.
         if renamed.is_some() {
             let sent = Operation::of(request, self.clock.model_version).op;
@@ -42,8 +38,7 @@ impl Inventory {
             if let Ok(Some(replayed)) = self.replay_earlier(step, &sent, subject) {
                 return Ok(replayed);
             }
-            self.sent_hashes =
-                zip(self.hashes_with_items(&operation.op), self.hashes_with_items(&sent)).collect();
+            self.keep_sent_content(&mut operation.op, &sent);
         }
         let subject = self.find_subject(step, &operation.op);
         self.check_limits(&operation.op, subject)?;
@@ -73,9 +68,13 @@ impl Inventory {
         }
         if (self.recent.has_pending() || self.recent.weight(Class::Prepaid) > 0) && step.records.len() > first
         {
-            success.last = Some(self.clock.last_seq);
+            let last = self.clock.last_seq;
+            success.last = Some(last);
             self.date_missed_goods(step, first);
             self.settle_pending(step, first);
+            if let (Some(_), Op::Order(_, op, _), Subject::Order(ix)) = (renamed, &operation.op, subject) {
+                self.share_sent_hash(ix, op, last);
+            }
         }
         Ok(success)
     }
@@ -201,9 +200,7 @@ impl Inventory {
                         self.replace_lines(step, by, ix, hold, basket, conditions)
                     }
                     OrderOp::Reroute(hold, ref terms) => self.reroute(step, by, ix, hold, terms),
-                    OrderOp::Edit(request, ref terms) => {
-                        self.edit_order(step, by, ix, request, terms, conditions)
-                    }
+                    OrderOp::Edit(ref edit) => self.edit_order(step, by, ix, edit, conditions),
                     OrderOp::Extend { ttl_ms } => self.extend_order(step, by, ix, ttl_ms),
                     OrderOp::Pay(ref report) => self.pay_order(step, by, ix, report),
                     OrderOp::Commit => self.commit_order(step, by, ix, conditions),

@@ -6,7 +6,7 @@
 use super::booking::step::Step;
 use super::booking::success::{OutcomeRef, Success};
 use super::money::chargebacks::new_chargebacks;
-use super::op::content::{Content, NewLines, hash_of, refund_hash, stocktake_hash};
+use super::op::content::{Content, NewLines, Unrefunded, hash_of, refund_hash, stocktake_hash};
 use super::op::requests::{CancelRequest, PaymentReport};
 use super::op::subject::Subject;
 use super::op::{HoldOp, Op, OrderOp, RowOp, TransferOp};
@@ -214,14 +214,12 @@ impl Inventory {
                 Ok(recorded.or(made.map(|known| Seq(known.made_seq).next())))
             }
             OrderOp::Reroute(hold, _) => Ok(replacements(*hold).next().map(|known| known.seq)),
-            OrderOp::Edit(request, terms) => {
-                self.made_part(order, OrderPart::Edit(request.id.clone()), &(order.id, *request, terms))
-            }
+            OrderOp::Edit(edit) => self.made_part(order, OrderPart::Edit(edit.request.id.clone()), edit),
             OrderOp::Fulfil(request) => {
                 self.made_part(order, OrderPart::Fulfillment(request.id.clone()), request)
             }
-            OrderOp::Return(request) => {
-                self.made_part(order, OrderPart::Return(request.id.clone()), *request)
+            OrderOp::Return(returned) => {
+                self.made_part(order, OrderPart::Return(returned.request.id.clone()), returned)
             }
             OrderOp::Pay(report) => earlier_payment(order, report),
             OrderOp::Commit => {
@@ -257,7 +255,7 @@ impl Inventory {
             if order.refund(id).is_some() && !request.no_refund {
                 return self.made_part(order, part, request);
             } else if order.part(&part).is_some() {
-                return self.made_part(order, part, &request.unrefunded_hash());
+                return self.made_part(order, part, &Unrefunded(*request));
             }
         }
         if request.lines.is_some() || order.ended_at.is_none() {

@@ -93,8 +93,6 @@ pub struct Inventory {
     pub(super) archive: ArchiveTail,
     pub(super) sums: Sums,
     pub(super) undo: UndoLog,
-    /// While a command with aliases runs, each content hash of its renamed form, and that of the form which was sent.
-    pub(super) sent_hashes: Vec<(u64, u64)>,
 }
 
 impl Default for Inventory {
@@ -142,7 +140,6 @@ impl Inventory {
             monitors: Monitors::default(),
             stocktakes: Stocktakes::default(),
             undo: UndoLog::default(),
-            sent_hashes: Vec::new(),
         }
     }
 

@@ -6,7 +6,7 @@ use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{MergedLine, part_of};
-use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, Taking};
+use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Happening, PrepaidLine, Report, Reporter};
 use crate::inventory::tables::recent::Topic;
@@ -138,8 +138,12 @@ impl Inventory {
             let id = unused_id(report, FulfillmentId::new, |id| {
                 known.fulfillments().iter().any(|part| part.id == *id)
             });
-            let request =
-                FulfilRequest { id: &id, lines: Some(&parts), taking: Taking { timing, force: false } };
+            let request = FulfilRequest {
+                id: &id,
+                lines: Some(&parts),
+                taking: Taking { timing, force: false },
+                sent_hash: None,
+            };
             self.fulfil(step, report.by(), ix, request, Conditions::default())?;
         } else if self.rules().pending_matches {
             cover.prepaid = Some(ix);
@@ -220,7 +224,8 @@ impl Inventory {
             let known = self.orders.get(ix).returns();
             let id = unused_id(report, ReturnId::new, |id| known.iter().any(|part| part.id == *id));
             let request = ReturnRequest { to: Some(report.store.clone()), ..ReturnRequest::new(id, lines) };
-            self.take_back(step, report.by(), ix, &request, (&request.lines, &[]))?;
+            let returned = OrderReturn { request: &request, sent_hash: None };
+            self.take_back(step, report.by(), ix, returned, (&request.lines, &[]))?;
             if let Some(time) = report.occurred_at.filter(|_| self.rules().pending_matches) {
                 self.note_part(ix, &Topic::Part(self.clock.last_seq), time.min(self.clock.utc().0));
             }

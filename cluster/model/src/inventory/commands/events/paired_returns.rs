@@ -8,11 +8,12 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::Decision;
 use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{merge, part_of};
+use crate::inventory::commands::op::requests::OrderReturn;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
-use crate::{Line, OrderId, Reference, ReturnRequest, StoreId};
+use crate::{Line, OrderId, Reference, StoreId};
 
 impl Inventory {
     /// The oldest order with `reference` that has any of a report's goods, from whichever store.
@@ -102,18 +103,19 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: &ReturnRequest,
+        returned: OrderReturn<'_>,
         timing: Timing,
     ) -> Decision {
+        let request = returned.request;
         // Units that have never left with the order are refused, even if a store has reported them.
         let has_left =
             self.parts(self.hold_of(ix), Some(&merge(&request.lines)?), |line| line.confirmed).is_ok();
         if !self.rules().returns_are_paired || !has_left {
-            return self.take_back(step, by, ix, request, (&request.lines, &[]));
+            return self.take_back(step, by, ix, returned, (&request.lines, &[]));
         }
         let (order, first, (now, _)) = (self.orders.get(ix).id, step.records.len(), self.clock.utc());
         let (rest, paired) = self.pair_return(order, Reporter::Document, request.to.as_ref(), &request.lines);
-        let success = self.take_back(step, by, ix, request, (&rest, &paired))?;
+        let success = self.take_back(step, by, ix, returned, (&rest, &paired))?;
         let mut by_store = BTreeMap::<StoreId, Followed>::new();
         for original in self.originals_in(step, first, self.clock.last_seq) {
             by_store.entry(original.row.store.clone()).or_default().booked.push(original);

@@ -12,7 +12,8 @@ use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
 use super::lines::MergedLine;
 use super::requests::{
-    Basket, BlockRequest, CancelRequest, FulfilRequest, HoldRequest, OrderRequest, Shipment, Terms,
+    Basket, BlockRequest, CancelRequest, FulfilRequest, HoldRequest, OrderEdit, OrderRequest, OrderReturn,
+    SentHash, Shipment, Terms,
 };
 use super::{Op, OrderOp};
 use crate::inventory::state::Inventory;
@@ -20,12 +21,15 @@ use crate::inventory::tables::digest;
 use crate::inventory::tables::digest::DigestKind;
 use crate::version::Rules;
 use crate::{
-    Amount, EditRequest, HoldId, Line, OrderId, PaymentId, Reference, ReturnRequest, SourcedLine,
-    StocktakeScope, StoreId, codec,
+    Amount, HoldId, Line, OrderId, PaymentId, Reference, SourcedLine, StocktakeScope, StoreId, codec,
 };
 
 pub trait Content {
     fn hash(&self, order: LineOrder) -> u64;
+
+    fn sent_hash(&self) -> SentHash {
+        None
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -49,27 +53,40 @@ impl Inventory {
     /// The hash to store for a request.
     #[inline]
     pub(crate) fn content(&self, request: &impl Content) -> u64 {
-        let hash =
-            request.hash(if self.rules().line_order_ignored { LineOrder::Sorted } else { LineOrder::AsSent });
-        self.sent_hashes.iter().find(|(renamed, _)| *renamed == hash).map_or(hash, |(_, sent)| *sent)
+        let order = if self.rules().line_order_ignored { LineOrder::Sorted } else { LineOrder::AsSent };
+        request.sent_hash().unwrap_or_else(|| request.hash(order))
     }
 
-    /// The hashes of `op` that cover item ids.
-    pub(crate) fn hashes_with_items(&self, op: &Op<'_>) -> Vec<u64> {
-        vec![match op {
-            Op::Reserve(request, basket) => self.content(&(request, basket)),
-            Op::Block(request) => self.content(request),
-            Op::Place(request) => self.content(request),
-            Op::Ship(shipment) => self.content(shipment),
-            Op::Order(id, OrderOp::ReplaceLines(_, basket), _) => self.content(&NewLines(*id, basket)),
-            Op::Order(id, OrderOp::Edit(request, terms), _) => self.content(&(*id, *request, terms)),
-            Op::Order(_, OrderOp::Fulfil(request), _) => self.content(request),
-            Op::Order(_, OrderOp::Return(request), _) => self.content(*request),
-            Op::Order(_, OrderOp::Cancel(request), _) => {
-                return vec![self.content(request), request.unrefunded_hash()];
+    /// Gives an operation whose aliases have been replaced the hashes of its `sent` form, as far as they cover item ids.
+    pub(crate) fn keep_sent_content(&self, renamed: &mut Op<'_>, sent: &Op<'_>) {
+        match (renamed, sent) {
+            (Op::Reserve(_, basket), Op::Reserve(request, sent)) => {
+                basket.sent_hash = Some(self.content(&(request, sent)));
             }
-            _ => return Vec::new(),
-        }]
+            (Op::Block(request), Op::Block(sent)) => request.sent_hash = Some(self.content(sent)),
+            (Op::Place(request), Op::Place(sent)) => request.basket.sent_hash = Some(self.content(sent)),
+            (Op::Ship(request), Op::Ship(sent)) => request.sent_hash = Some(self.content(sent)),
+            (Op::Order(id, renamed, _), Op::Order(_, sent, _)) => match (renamed, sent) {
+                (OrderOp::ReplaceLines(_, basket), OrderOp::ReplaceLines(_, sent)) => {
+                    basket.sent_hash = Some(self.content(&NewLines(*id, sent)));
+                }
+                (OrderOp::Edit(request), OrderOp::Edit(sent)) => {
+                    request.sent_hash = Some(self.content(sent));
+                }
+                (OrderOp::Fulfil(request), OrderOp::Fulfil(sent)) => {
+                    request.sent_hash = Some(self.content(sent));
+                }
+                (OrderOp::Return(request), OrderOp::Return(sent)) => {
+                    request.sent_hash = Some(self.content(sent));
+                }
+                (OrderOp::Cancel(request), OrderOp::Cancel(sent)) => {
+                    request.sent_hash = Some(self.content(sent));
+                    request.sent_unrefunded_hash = Some(sent.unrefunded_hash());
+                }
+                _ => {}
+            },
+            _ => {}
+        }
     }
 
     /// Whether a request repeats the one that stored the hash `known`, perhaps under older rules.
@@ -109,6 +126,10 @@ impl Basket<'_> {
 }
 
 impl Content for (&HoldRequest<'_>, &Basket<'_>) {
+    fn sent_hash(&self) -> SentHash {
+        self.1.sent_hash
+    }
+
     #[inline]
     fn hash(&self, order: LineOrder) -> u64 {
         let (request @ HoldRequest { ttl_ms, allow_partial, owner, .. }, basket) = self;
@@ -118,12 +139,20 @@ impl Content for (&HoldRequest<'_>, &Basket<'_>) {
 }
 
 impl Content for BlockRequest<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
     fn hash(&self, order: LineOrder) -> u64 {
         hash_of(&(order.of(self.lines), self.reason, self.reference))
     }
 }
 
 impl Content for OrderRequest<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.basket.sent_hash
+    }
+
     fn hash(&self, order: LineOrder) -> u64 {
         let Self { hold, basket, reference, .. } = self;
         basket.terms.mix(if let Some(goods) = basket.fixed_hash(hold, order) {
@@ -152,33 +181,66 @@ impl Content for OrderedLines<'_, '_> {
 pub struct NewLines<'a, 'b>(pub OrderId, pub &'a Basket<'b>);
 
 impl Content for NewLines<'_, '_> {
+    fn sent_hash(&self) -> SentHash {
+        self.1.sent_hash
+    }
+
     fn hash(&self, order: LineOrder) -> u64 {
         self.1.terms.mix(OrderedLines(self.0, self.1).hash(order))
     }
 }
 
-impl Content for (OrderId, &EditRequest, &Terms<'_>) {
+impl Content for OrderEdit<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
     fn hash(&self, _: LineOrder) -> u64 {
-        let (id, request, terms) = self;
+        let Self { order: id, request, terms, .. } = self;
         terms.mix(hash_of(&(id, &request.id, LineOrder::Sorted.of(&request.lines), request.refund)))
     }
 }
 
 impl Content for FulfilRequest<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
     fn hash(&self, order: LineOrder) -> u64 {
         hash_of(&self.lines.map(|lines| order.of(lines)))
     }
 }
 
-impl Content for ReturnRequest {
+impl Content for OrderReturn<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
     fn hash(&self, order: LineOrder) -> u64 {
-        hash_of(&(order.of(&self.lines), &self.to, self.block.is_some()))
+        hash_of(&(order.of(&self.request.lines), &self.request.to, self.request.block.is_some()))
     }
 }
 
 impl Content for CancelRequest<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
     fn hash(&self, order: LineOrder) -> u64 {
         hash_of(&(self.lines.map(|lines| order.of(lines)), self.amount))
+    }
+}
+
+/// A cancellation of committed units for which nothing is owed.
+pub struct Unrefunded<'a>(pub CancelRequest<'a>);
+
+impl Content for Unrefunded<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.0.sent_unrefunded_hash
+    }
+
+    fn hash(&self, _: LineOrder) -> u64 {
+        self.0.unrefunded_hash()
     }
 }
 
@@ -201,6 +263,10 @@ impl CancelRequest<'_> {
 }
 
 impl Content for Shipment<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
     fn hash(&self, _: LineOrder) -> u64 {
         let content = if let Some((origin, expected_at)) = self.notice {
             hash_of(&(self.item, origin, self.to, self.qty, expected_at))

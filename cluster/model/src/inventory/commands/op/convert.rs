@@ -1,8 +1,9 @@
 //! Converts the wire forms of all releases into operations. No rule reads a [`Command`] or its options.
 
 use super::requests::{
-    Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, HoldRequest, OrderRequest, Part,
-    PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest, Taking, Terms,
+    Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, HoldRequest, OrderEdit, OrderRequest,
+    OrderReturn, Part, PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest, Taking,
+    Terms,
 };
 use super::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use crate::inventory::commands::booking::step::{Attribution, RowName};
@@ -129,7 +130,13 @@ impl<'a> Converter<'a> {
             }
             Command::Block { hold, ref lines, ref reason, ref reference } => {
                 self.note(reason, reference);
-                Op::Block(BlockRequest { hold, lines, reason, reference: reference.as_ref() })
+                Op::Block(BlockRequest {
+                    hold,
+                    lines,
+                    reason,
+                    reference: reference.as_ref(),
+                    sent_hash: None,
+                })
             }
             Command::Unblock { hold, ref lines, write_off, ref reason, ref reference } => {
                 self.note(reason, reference);
@@ -150,7 +157,17 @@ impl<'a> Converter<'a> {
             } => {
                 self.note(reason, reference);
                 let from_block = self.options.from_block;
-                Op::Ship(Shipment { id, item, from: Some(from), from_block, to, qty, at_once, notice: None })
+                Op::Ship(Shipment {
+                    id,
+                    item,
+                    from: Some(from),
+                    from_block,
+                    to,
+                    qty,
+                    at_once,
+                    notice: None,
+                    sent_hash: None,
+                })
             }
             Command::Ship {
                 transfer: id,
@@ -165,7 +182,17 @@ impl<'a> Converter<'a> {
                 self.note(reason, reference);
                 let (notice, from_block) = (Some((&**from, expected_at)), self.options.from_block);
                 let from = if let Origin::Store(from) = &**from { Some(from) } else { None };
-                Op::Ship(Shipment { id, item, from, from_block, to, qty, at_once: false, notice })
+                Op::Ship(Shipment {
+                    id,
+                    item,
+                    from,
+                    from_block,
+                    to,
+                    qty,
+                    at_once: false,
+                    notice,
+                    sent_hash: None,
+                })
             }
             Command::ReceiveTransfer { qty: Some(_), .. } if self.key.is_none() => {
                 Op::Invalid(Refusal::KeyRequired)
@@ -250,7 +277,7 @@ impl<'a> Converter<'a> {
             OrderAction::Reroute { hold } => OrderOp::Reroute(hold, self.terms()),
             OrderAction::Edit(ref request) => {
                 self.note(&request.reason, None);
-                OrderOp::Edit(request, self.terms())
+                OrderOp::Edit(OrderEdit { order: id, request, terms: self.terms(), sent_hash: None })
             }
             OrderAction::Extend { ttl_ms } => OrderOp::Extend { ttl_ms },
             OrderAction::Pay { ref payment, outcome, amount, reacquire }
@@ -263,7 +290,7 @@ impl<'a> Converter<'a> {
                 OrderOp::Pick(PickRequest { lines: lines.as_deref(), cleared, if_picked })
             }
             OrderAction::Fulfil { fulfillment: ref id, ref lines } => {
-                OrderOp::Fulfil(FulfilRequest { id, lines: lines.as_deref(), taking })
+                OrderOp::Fulfil(FulfilRequest { id, lines: lines.as_deref(), taking, sent_hash: None })
             }
             OrderAction::Cancel { ref reason } => {
                 self.note(reason, None);
@@ -279,7 +306,7 @@ impl<'a> Converter<'a> {
             }
             OrderAction::Return(ref request) => {
                 self.note(&request.reason, None);
-                OrderOp::Return(request)
+                OrderOp::Return(OrderReturn { request, sent_hash: None })
             }
             OrderAction::Refund { ref payment } => OrderOp::PaymentRefunded(payment),
             OrderAction::RefundLines { ref refund } => {
@@ -307,7 +334,7 @@ impl<'a> Converter<'a> {
             Command::Reserve { lines, .. } => (Some(&lines[..]), &[][..]),
             _ => (command.properties().lines, command.sourced_lines()),
         };
-        Basket { fixed: Part::of(fixed), sourced, terms: self.terms() }
+        Basket { fixed: Part::of(fixed), sourced, terms: self.terms(), sent_hash: None }
     }
 
     fn terms(&self) -> Terms<'a> {

@@ -10,17 +10,18 @@ pub mod requests;
 pub mod subject;
 
 use self::requests::{
-    Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, HoldRequest, OrderRequest, Part,
-    PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest, Taking, Terms,
+    Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, HoldRequest, OrderEdit, OrderRequest,
+    OrderReturn, Part, PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest, Taking,
+    Terms,
 };
 use super::booking::step::{Attribution, RowName};
 use crate::inventory::tables::holds::EndedBy;
 use crate::types::stores::fact::FactRef;
 use crate::{
-    Action, Actor, Amount, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId, EditRequest,
+    Action, Actor, Amount, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId,
     EnrolmentAction, GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity,
-    RefundId, Refusal, ReturnRequest, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent,
-    StoreId, Strategy, SubscriptionId, TaggedOptions, TransferId, UtcMillis,
+    RefundId, Refusal, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent, StoreId,
+    Strategy, SubscriptionId, TaggedOptions, TransferId, UtcMillis,
 };
 
 /// A request, as the rules see it.
@@ -112,14 +113,14 @@ pub enum HoldOp<'a> {
 pub enum OrderOp<'a> {
     ReplaceLines(HoldId, Basket<'a>),
     Reroute(HoldId, Terms<'a>),
-    Edit(&'a EditRequest, Terms<'a>),
+    Edit(OrderEdit<'a>),
     Extend { ttl_ms: u64 },
     Pay(PaymentReport<'a>),
     Commit,
     Pick(PickRequest<'a>),
     Fulfil(FulfilRequest<'a>),
     Cancel(CancelRequest<'a>),
-    Return(&'a ReturnRequest),
+    Return(OrderReturn<'a>),
     PaymentRefunded(&'a PaymentId),
     RefundPaid(&'a RefundId, Option<Amount>),
 }

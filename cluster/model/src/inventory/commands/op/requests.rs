@@ -5,10 +5,14 @@ use serde::Serialize;
 use super::Timing;
 use super::lines::{LineVec, MergedLine, merge};
 use crate::{
-    Amount, Description, FulfillmentId, FulfillmentMode, HoldId, ItemId, Line, Metadata, OrderId, Origin,
-    Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, RefundId, Refusal, Rerouting, RowKey,
-    Secret, SignalBasis, Signals, SourcedLine, StoreId, TransferId, UtcMillis, WebhookUrl,
+    Amount, Description, EditRequest, FulfillmentId, FulfillmentMode, HoldId, ItemId, Line, Metadata,
+    OrderId, Origin, Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, RefundId, Refusal,
+    Rerouting, ReturnRequest, RowKey, Secret, SignalBasis, Signals, SourcedLine, StoreId, TransferId,
+    UtcMillis, WebhookUrl,
 };
+
+/// If a request's aliases have been replaced, the content hash of the form that was sent.
+pub type SentHash = Option<u64>;
 
 /// What a caller expects of an order, a block or a transfer. A retry is exempt, because its first attempt has usually changed that.
 #[derive(Clone, Copy, Default)]
@@ -73,6 +77,7 @@ pub struct Basket<'a> {
     pub fixed: Part<'a>,
     pub sourced: &'a [SourcedLine],
     pub terms: Terms<'a>,
+    pub sent_hash: SentHash,
 }
 
 impl Basket<'_> {
@@ -108,6 +113,7 @@ pub struct BlockRequest<'a> {
     pub lines: &'a [Line],
     pub reason: &'a Reason,
     pub reference: Option<&'a Reference>,
+    pub sent_hash: SentHash,
 }
 
 pub struct OrderRequest<'a> {
@@ -119,6 +125,19 @@ pub struct OrderRequest<'a> {
     /// `None` if the request does not choose, which makes the order immediate.
     pub fulfillment: Option<FulfillmentMode>,
     pub reference: Option<&'a Reference>,
+}
+
+pub struct OrderEdit<'a> {
+    pub order: OrderId,
+    pub request: &'a EditRequest,
+    pub terms: Terms<'a>,
+    pub sent_hash: SentHash,
+}
+
+#[derive(Clone, Copy)]
+pub struct OrderReturn<'a> {
+    pub request: &'a ReturnRequest,
+    pub sent_hash: SentHash,
 }
 
 pub struct PaymentReport<'a> {
@@ -144,6 +163,7 @@ pub struct FulfilRequest<'a> {
     pub id: &'a FulfillmentId,
     pub lines: Option<&'a [Line]>,
     pub taking: Taking,
+    pub sent_hash: SentHash,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -155,6 +175,9 @@ pub struct CancelRequest<'a> {
     pub charged_back: &'a [PaymentId],
     /// The id of the request's idempotency key.
     pub key: Option<u128>,
+    pub sent_hash: SentHash,
+    /// Like `sent_hash`, for a cancellation for which nothing is owed.
+    pub sent_unrefunded_hash: SentHash,
 }
 
 #[derive(Clone, Copy)]
@@ -169,6 +192,7 @@ pub struct Shipment<'a> {
     pub at_once: bool,
     /// The sender and the expected arrival, if the request announces them.
     pub notice: Option<(&'a Origin, Option<UtcMillis>)>,
+    pub sent_hash: SentHash,
 }
 
 /// The fields of a row's policy that a request sets. `None` leaves a field unchanged.

@@ -5,6 +5,7 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::commands::money::chargebacks::new_chargebacks;
 use crate::inventory::commands::money::sharing::{Extent, RefundPlan, share_amount, share_lines};
 use crate::inventory::commands::money::sharing_before_accounts::{plan_refunds, plan_single_refund};
+use crate::inventory::commands::op::content::Unrefunded;
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::{CancelRequest, Conditions};
 use crate::inventory::state::Inventory;
@@ -156,7 +157,7 @@ impl Inventory {
     ) -> Decision {
         let order = self.orders.get(ix);
         let id = request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, &lines));
-        let (content, was_paid) = (self.content(&request.unrefunded_hash()), order.is_paid());
+        let (content, was_paid) = (self.content(&Unrefunded(request)), order.is_paid());
         self.release_parts(step, by, self.hold_of(ix), merged, EndedBy::Release)?;
         self.end_cancelled(step, by, ix);
         let seq = self.clock.last_seq.next();

@@ -7,10 +7,10 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::commands::money::refunds::unused_refund_id;
 use crate::inventory::commands::money::sharing::share_amount;
 use crate::inventory::commands::money::sharing_before_accounts::plan_refunds;
-use crate::inventory::commands::op::requests::{Conditions, Terms};
+use crate::inventory::commands::op::requests::{Conditions, OrderEdit};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
-use crate::{Edit, EditId, EditRequest, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId};
+use crate::{Edit, EditId, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId};
 
 impl Inventory {
     pub(crate) fn edit_order(
@@ -18,12 +18,11 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: &EditRequest,
-        terms: &Terms<'_>,
+        edit @ OrderEdit { request, terms, .. }: &OrderEdit<'_>,
         conditions: Conditions,
     ) -> Decision {
         let (order, old) = (self.orders.get(ix), self.hold_of(ix));
-        let content = self.content(&(order.id, request, terms));
+        let content = self.content(edit);
         self.check_changeable(ix, conditions, order.progress().edited_lines())?;
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
             Some(amount) if self.rules().payment_accounts => share_amount(order, amount, None)?,

@@ -35,7 +35,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request @ FulfilRequest { id, lines, taking }: FulfilRequest<'_>,
+        request @ FulfilRequest { id, lines, taking, .. }: FulfilRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
         let (earlier, part) = (self.orders.get(ix).fulfillments(), OrderPart::Fulfillment(id.clone()));

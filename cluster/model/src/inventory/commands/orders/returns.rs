@@ -6,6 +6,7 @@ use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::lines::{MergedLine, merge};
+use crate::inventory::commands::op::requests::OrderReturn;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
@@ -32,12 +33,12 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: &ReturnRequest,
+        returned: OrderReturn<'_>,
         (lines, paired): (&[Line], &[(RowSlot, u64)]),
     ) -> Decision {
-        let ReturnRequest { id, to, block, .. } = request;
+        let ReturnRequest { id, to, block, .. } = returned.request;
         let (order, content, part) =
-            (self.orders.get(ix).id, self.content(request), OrderPart::Return(id.clone()));
+            (self.orders.get(ix).id, self.content(&returned), OrderPart::Return(id.clone()));
         let is_all_paired = lines.is_empty() && !paired.is_empty();
         let merged = if is_all_paired { Default::default() } else { merge(lines)? };
         self.check_returnable(ix, &merged)?;

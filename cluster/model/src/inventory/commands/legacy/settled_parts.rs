@@ -1,0 +1,30 @@
+//! The content hashes that model version 8 stores for the events which a request with aliases settles.
+
+use crate::Seq;
+use crate::inventory::commands::op::OrderOp;
+use crate::inventory::commands::op::content::{Content, LineOrder};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::slots::OrderSlot;
+
+impl Inventory {
+    /// Gives the sent hash of `op` to each fulfillment and return after the record `last` that has the content of its renamed form.
+    pub(crate) fn share_sent_hash(&mut self, ix: OrderSlot, op: &OrderOp<'_>, last: Seq) {
+        let request: &dyn Content = match op {
+            OrderOp::Fulfil(request) => request,
+            OrderOp::Return(request) => request,
+            _ => return,
+        };
+        let Some(sent) = request.sent_hash() else { return };
+        let renamed = request.hash(LineOrder::Sorted);
+        self.change_order(ix, |order| {
+            let Some(detail) = &mut order.detail else { return };
+            let fulfillments = detail.fulfillments.iter_mut().map(|part| (part.seq, &mut part.content));
+            let returns = detail.returns.iter_mut().map(|part| (part.seq, &mut part.content));
+            for (seq, content) in fulfillments.chain(returns) {
+                if seq > last && *content == renamed {
+                    *content = sent;
+                }
+            }
+        });
+    }
+}
