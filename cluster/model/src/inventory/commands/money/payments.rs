@@ -1,6 +1,6 @@
 //! An order's payments: the one that buys it, deposits, failures and their refunds. Also commits an order without a payment.
 
-use super::refunds::unused_refund_id;
+use super::refunds::{NewRefund, unused_refund_id};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::content::hash_of;
@@ -185,7 +185,8 @@ impl Inventory {
             } else if rest.map_or(self.rules().payment_accounts, |rest| rest.minor_units() > 0) {
                 let content = hash_of(&deposit.id);
                 let id = unused_refund_id(order, content);
-                self.record_refunds(step, by, ix, (id, content), Vec::new(), vec![(deposit.id, rest)]);
+                let shares = vec![(deposit.id, rest)];
+                self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
             }
         }
     }

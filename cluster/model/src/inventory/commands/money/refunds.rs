@@ -27,6 +27,15 @@ const MAX_REFUNDS: usize = 1000;
 /// The code of the notice that a buyer may have got less than the price of the cancelled lines.
 const CAP_NOTICE: &str = "refund_capped";
 
+/// What a request makes due: one refund for each of the `shares`. The first has the `id` and the `lines`.
+pub struct NewRefund {
+    pub id: RefundId,
+    /// The hash of the request.
+    pub content: u64,
+    pub lines: Vec<Line>,
+    pub shares: Vec<Share>,
+}
+
 /// An id that no refund or cancellation of `order` has. It is derived from the hash of a request, and is also its refund's key.
 pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
     let candidates = (0_u64..).map(|attempt| hash_of(&(content, attempt)));
@@ -68,16 +77,14 @@ impl Inventory {
         }
     }
 
-    /// Records a refund for each of `shares`. The first has the request's id and its `lines`.
     pub(crate) fn record_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        (first, content): (RefundId, u64),
-        mut lines: Vec<Line>,
-        shares: Vec<Share>,
+        refund: NewRefund,
     ) {
+        let NewRefund { id: first, content, mut lines, shares } = refund;
         for (position, (payment, amount)) in shares.into_iter().enumerate() {
             let id = match position {
                 0 => first.clone(),
@@ -154,7 +161,7 @@ impl Inventory {
         }
         let shares = share_amount(order, amount, payment)?;
         self.assign_refund_key(ix, Owed::Refund(id.clone()), content);
-        self.record_refunds(step, by, ix, (id.clone(), content), Vec::new(), shares);
+        self.record_refunds(step, by, ix, NewRefund { id: id.clone(), content, lines: Vec::new(), shares });
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
@@ -202,9 +209,10 @@ impl Inventory {
             let shares =
                 Vec::from_iter(account.map(|it| (payment.clone(), it.rest.filter(|_| !it.has_unpriced))));
             let first = order.refunds().len();
-            let id = (unused_refund_id(order, hash_of(&payment)), hash_of(&payment));
+            let content = hash_of(&payment);
+            let id = unused_refund_id(order, content);
             self.change_order(ix, |order| order.tagged.rests_owed.retain(|owed| *owed != payment));
-            self.record_refunds(step, by, ix, id, Vec::new(), shares);
+            self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
             self.key_as_rests(ix, first);
         }
     }

@@ -1,24 +1,68 @@
 //! Cancels an unpaid order, or open units of a committed one.
 
+use crate::inventory::commands::op::content::Unrefunded;
+use crate::inventory::tables::slots::OrderSlot;
+use std::borrow::Cow;
+
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::money::chargebacks::new_chargebacks;
+use crate::inventory::commands::money::refunds::NewRefund;
 use crate::inventory::commands::money::sharing::{Extent, RefundPlan, share_amount, share_lines};
-use crate::inventory::commands::money::sharing_before_accounts::{plan_refunds, plan_single_refund};
-use crate::inventory::commands::op::content::Unrefunded;
-use crate::inventory::commands::op::lines::{MergedLine, merge};
+use crate::inventory::commands::op::lines::{LineVec, MergedLine, merge};
 use crate::inventory::commands::op::requests::{CancelRequest, Conditions};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::orders::Order;
-use crate::inventory::tables::slots::OrderSlot;
 use crate::{
-    Amount, Cancellation, HoldStatus, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Owed,
-    RefundId, Refusal, Seq,
+    Cancellation, HoldStatus, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Owed,
+    PaymentId, RefundId, Refusal, Seq,
 };
 
+/// A cancellation that can no longer be refused.
+pub struct CancelPlan<'a> {
+    /// The payments of whose chargeback the request is the first report.
+    pub charged_back: Vec<PaymentId>,
+    pub effect: CancelEffect<'a>,
+}
+
+pub enum CancelEffect<'a> {
+    /// The order awaits payment. An expired one is cancelled so that a late payment can no longer buy it.
+    Unpaid {
+        is_expired: bool,
+    },
+    /// The order is committed but unpaid or wholly charged back, or its caller has waived the refund.
+    Unrefunded(UnrefundedCancellation<'a>),
+    Refunded(RefundedCancellation<'a>),
+}
+
+/// The open units that a cancellation releases.
+pub struct CancelledUnits<'a> {
+    /// The lines of the request, unless it is for all open units.
+    pub requested: Option<LineVec<MergedLine<'a>>>,
+    pub lines: Vec<Line>,
+    /// Whether no unit stays open.
+    pub takes_all: bool,
+    /// Whether no unit of the order has left.
+    pub is_unfulfilled: bool,
+}
+
+pub struct UnrefundedCancellation<'a> {
+    pub units: CancelledUnits<'a>,
+    pub id: RefundId,
+    /// Whether the lines may cost more than was charged back, which matters if another payment is reported later.
+    pub is_unpriced: bool,
+}
+
+pub struct RefundedCancellation<'a> {
+    pub requested: Option<LineVec<MergedLine<'a>>>,
+    pub refund: NewRefund,
+    /// The hash from which the refund's key derives, unless its id is its key.
+    pub key_content: Option<u64>,
+    pub extent: Extent,
+}
+
 impl Inventory {
-    /// Cancels units of an order. The request's chargebacks are recorded first, where the rules for refunds find them.
     pub(crate) fn cancel(
         &mut self,
         step: &mut Step,
@@ -27,155 +71,206 @@ impl Inventory {
         request: CancelRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
-        let order = self.orders.get(ix);
-        let (new, is_committed) = (new_chargebacks(order, request.charged_back)?, order.awaits_fulfillment());
-        let before = (!new.is_empty()).then(|| order.extension.clone());
-        if before.is_some() {
-            self.change_order(ix, |order| order.progress_mut().charged_back.extend_from_slice(&new));
+        if !self.rules().payment_accounts {
+            return self.cancel_before_accounts(step, by, ix, request, conditions);
         }
-        let cancel = if is_committed { Self::cancel_committed } else { Self::cancel_unpaid };
-        let success = cancel(self, step, by, ix, request, conditions).inspect_err(|_| {
-            if let Some(before) = before {
-                self.change_order(ix, |order| order.extension = before);
-            }
+        let plan = self.plan_cancellation(ix, request, conditions, |order, units| {
+            self.plan_refunded(order, request, units)
         })?;
-        if self.rules().payment_accounts {
-            new.iter().for_each(|payment| self.withdraw_refunds(step, by, ix, payment));
+        self.record_chargebacks(ix, &plan.charged_back);
+        self.apply_cancellation(step, by, ix, request, plan.effect);
+        for payment in &plan.charged_back {
+            self.withdraw_refunds(step, by, ix, payment);
         }
-        Ok(success)
+        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Cancels an order that awaits payment. An expired one is cancelled so that a late payment can no longer buy it.
+    /// Decides a cancellation. If money is owed, `plan_refunded` gets the order as it is after the request's chargebacks.
+    pub(crate) fn plan_cancellation<'a>(
+        &self,
+        ix: OrderSlot,
+        request: CancelRequest<'a>,
+        conditions: Conditions,
+        plan_refunded: impl FnOnce(&Order, CancelledUnits<'a>) -> Result<RefundedCancellation<'a>, Refusal>,
+    ) -> Result<CancelPlan<'a>, Refusal> {
+        let mut order = Cow::Borrowed(self.orders.get(ix));
+        let charged_back = new_chargebacks(&order, request.charged_back)?;
+        if !charged_back.is_empty() {
+            order.to_mut().progress_mut().charged_back.extend_from_slice(&charged_back);
+        }
+        if !order.awaits_fulfillment() {
+            let effect = plan_unpaid(&order, request)?;
+            self.check_conditions(conditions, self.hold_of(ix), None)?;
+            return Ok(CancelPlan { charged_back, effect });
+        }
+        self.check_conditions(conditions, self.hold_of(ix), request.lines)?;
+        let units = self.cancelled_units(ix, request.lines)?;
+        let effect = if owes_refund(&order, request) {
+            CancelEffect::Refunded(plan_refunded(&order, units)?)
+        } else {
+            let id = self.cancellation_id(&order, request, &units.lines);
+            let is_unpriced = order.is_paid() && !request.no_refund && request.amount.is_none();
+            CancelEffect::Unrefunded(UnrefundedCancellation { units, id, is_unpriced })
+        };
+        Ok(CancelPlan { charged_back, effect })
+    }
+
+    fn cancelled_units<'a>(
+        &self,
+        ix: OrderSlot,
+        lines: Option<&'a [Line]>,
+    ) -> Result<CancelledUnits<'a>, Refusal> {
+        let order = self.orders.get(ix);
+        let hold = self.hold_of(ix);
+        let requested = lines.map(merge).transpose()?;
+        let refunded = order.refunds().iter().map(|known| known.lines.len());
+        let unrefunded = order.progress().cancellations.iter().map(|known| known.lines.len());
+        Ok(CancelledUnits {
+            lines: self.open_units(ix, requested.as_deref(), refunded.chain(unrefunded).sum())?,
+            takes_all: requested.as_deref().is_none_or(|lines| self.reserves_exactly(hold, lines)),
+            is_unfulfilled: self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0),
+            requested,
+        })
+    }
+
+    fn plan_refunded<'a>(
+        &self,
+        order: &Order,
+        request: CancelRequest<'_>,
+        units: CancelledUnits<'a>,
+    ) -> Result<RefundedCancellation<'a>, Refusal> {
+        let plan = match request.amount {
+            Some(amount) => RefundPlan { shares: share_amount(order, amount, None)?, extent: Extent::Shares },
+            None => share_lines(order, units.takes_all, units.is_unfulfilled)?,
+        };
+        Ok(self.refunded_cancellation(order, request, units, plan))
+    }
+
+    /// Gives the refund for `units` its id and its key.
+    pub(crate) fn refunded_cancellation<'a>(
+        &self,
+        order: &Order,
+        request: CancelRequest<'_>,
+        CancelledUnits { requested, lines, .. }: CancelledUnits<'a>,
+        RefundPlan { shares, extent }: RefundPlan,
+    ) -> RefundedCancellation<'a> {
+        let id = self.cancellation_id(order, request, &lines);
+        let key_content = request.refund.map(|_| request.merged_hash(&lines));
+        let refund = NewRefund { id, content: self.content(&request), lines, shares };
+        RefundedCancellation { requested, refund, key_content, extent }
+    }
+
+    fn cancellation_id(&self, order: &Order, request: CancelRequest<'_>, lines: &[Line]) -> RefundId {
+        request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, lines))
+    }
+
+    pub(crate) fn record_chargebacks(&mut self, ix: OrderSlot, payments: &[PaymentId]) {
+        if !payments.is_empty() {
+            self.change_order(ix, |order| order.progress_mut().charged_back.extend_from_slice(payments));
+        }
+    }
+
+    pub(crate) fn apply_cancellation(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        request: CancelRequest<'_>,
+        effect: CancelEffect<'_>,
+    ) {
+        match effect {
+            CancelEffect::Unpaid { is_expired } => self.cancel_unpaid(step, by, ix, request, is_expired),
+            CancelEffect::Unrefunded(plan) => self.cancel_unrefunded(step, by, ix, request, plan),
+            CancelEffect::Refunded(plan) => self.cancel_refunded(step, by, ix, plan),
+        }
+    }
+
     fn cancel_unpaid(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
         request: CancelRequest<'_>,
-        conditions: Conditions,
-    ) -> Decision {
-        let (order, hold, content) =
-            (self.orders.get(ix), self.hold_of(ix), request.unpaid_hash(self.rules()));
-        // Its deposits go back whole, so the caller must not believe that it has refunded another amount.
-        let is_partial =
-            request.lines.is_some() || (request.amount.is_some() && order.accepted().next().is_some());
-        let kind = match order.status {
-            OrderStatus::Placed if !is_partial => OrderEventKind::Cancelled,
-            OrderStatus::Expired if !is_partial => OrderEventKind::CancelledAfterExpiry,
-            _ => return Err(order.conflict()),
-        };
-        self.check_conditions(conditions, hold, None)?;
-        if kind == OrderEventKind::Cancelled {
-            self.release_parts(step, by, hold, None, EndedBy::Release)?;
-        } else {
-            self.change_hold(hold, |hold| {
+        is_expired: bool,
+    ) {
+        let kind = if is_expired {
+            self.change_hold(self.hold_of(ix), |hold| {
                 hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.released += line.expired()));
                 hold.ended_by = Some(EndedBy::Release);
             });
-        }
+            OrderEventKind::CancelledAfterExpiry
+        } else {
+            self.release_cancelled(step, by, ix, None);
+            OrderEventKind::Cancelled
+        };
         self.set_status(ix, OrderStatus::Cancelled);
         self.emit_order_event(step, by, ix, kind, None);
-        if kind == OrderEventKind::Cancelled && !request.no_refund {
+        if !is_expired && !request.no_refund {
             self.refund_deposits(step, by, ix);
         }
-        if content.is_some() {
-            self.change_order(ix, |order| order.extension.get_or_insert_default().cancellation = content);
+        if let Some(content) = request.unpaid_hash(self.rules()) {
+            self.change_order(ix, |order| {
+                order.extension.get_or_insert_default().cancellation = Some(content);
+            });
         }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Releases open units of an order that awaits fulfillment, and records the refund for them.
-    fn cancel_committed(
+    fn cancel_refunded(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: CancelRequest<'_>,
-        conditions: Conditions,
-    ) -> Decision {
-        let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
-        self.check_conditions(conditions, hold, request.lines)?;
-        let merged = request.lines.map(merge).transpose()?;
-        let refunded = order.refunds().iter().map(|known| known.lines.len());
-        let recorded =
-            refunded.chain(order.progress().cancellations.iter().map(|known| known.lines.len())).sum();
-        let lines = self.open_units(ix, merged.as_deref(), recorded)?;
-        let is_waived = request.no_refund;
-        #[cfg(feature = "planted-bugs")]
-        let is_waived = is_waived && !crate::planted::is(crate::planted::Bug::RefundAfterChargeback);
-        let has_money = order.refundable().next().is_some();
-        let claims_deposits = request.amount.is_some_and(|amount| has_money || amount.minor_units() > 0);
-        if is_waived || !((order.is_paid() && has_money) || claims_deposits) {
-            return self.cancel_unrefunded(step, by, ix, request, (merged.as_deref(), lines));
+        plan: RefundedCancellation<'_>,
+    ) {
+        let first = self.orders.get(ix).refunds().len();
+        if let Some(content) = plan.key_content {
+            self.assign_refund_key(ix, Owed::Refund(plan.refund.id.clone()), content);
         }
-        let RefundPlan { shares, extent } = self.plan_cancellation(ix, merged.as_deref(), request.amount)?;
-        let id = match request.refund {
-            Some(id) => id.clone(),
-            None if self.rules().derived_refund_keys => self.generated_refund_id(order, request, &lines),
-            None => numbered_refund_id(order),
-        };
-        let (content, first) = (self.content(&request), order.refunds().len());
-        if self.rules().derived_refund_keys && request.refund.is_some() {
-            self.assign_refund_key(ix, Owed::Refund(id.clone()), request.merged_hash(&lines));
-        }
-
-        self.release_parts(step, by, hold, merged.as_deref(), EndedBy::Release)?;
+        self.release_cancelled(step, by, ix, plan.requested.as_deref());
         self.end_cancelled(step, by, ix);
-        self.record_refunds(step, by, ix, (id, content), lines, shares);
-        self.follow_up_refunds(step, by, ix, extent, first);
+        self.record_refunds(step, by, ix, plan.refund);
+        self.follow_up_refunds(step, by, ix, plan.extent, first);
         self.update_picks(step, by, ix, &[]);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Decides the refunds for `lines`, or for all open units.
-    fn plan_cancellation(
-        &self,
-        ix: OrderSlot,
-        lines: Option<&[MergedLine<'_>]>,
-        stated: Option<Amount>,
-    ) -> Result<RefundPlan, Refusal> {
-        let (order, hold, rules) = (self.orders.get(ix), self.hold_of(ix), self.rules());
-        let takes_all = lines.is_none_or(|lines| self.reserves_exactly(hold, lines));
-        let is_unfulfilled = self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0);
-        let shares = match stated {
-            None if rules.payment_accounts => return share_lines(order, takes_all, is_unfulfilled),
-            Some(amount) if rules.payment_accounts => share_amount(order, amount, None)?,
-            _ if rules.refunds_share_payments => plan_refunds(order, stated, takes_all && is_unfulfilled)?,
-            _ => vec![plan_single_refund(order, stated, takes_all)?],
-        };
-        Ok(RefundPlan { shares, extent: Extent::Shares })
-    }
-
-    /// Releases `lines` of an order that is unpaid or wholly charged back, or whose caller has waived the refund.
     fn cancel_unrefunded(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
         request: CancelRequest<'_>,
-        (merged, lines): (Option<&[MergedLine<'_>]>, Vec<Line>),
-    ) -> Decision {
-        let order = self.orders.get(ix);
-        let id = request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, &lines));
-        let (content, was_paid) = (self.content(&Unrefunded(request)), order.is_paid());
-        self.release_parts(step, by, self.hold_of(ix), merged, EndedBy::Release)?;
+        UnrefundedCancellation { units, id, is_unpriced }: UnrefundedCancellation<'_>,
+    ) {
+        self.release_cancelled(step, by, ix, units.requested.as_deref());
         self.end_cancelled(step, by, ix);
-        let seq = self.clock.last_seq.next();
-        let record = Cancellation { id: id.clone(), lines: lines.clone(), was_paid, seq, content };
-        // The lines may cost more than was charged back, which matters if another payment is reported later.
-        let is_unpriced =
-            self.rules().payment_accounts && was_paid && !request.no_refund && request.amount.is_none();
+        let record = Cancellation {
+            id: id.clone(),
+            lines: units.lines.clone(),
+            was_paid: self.orders.get(ix).is_paid(),
+            seq: self.clock.last_seq.next(),
+            content: self.content(&Unrefunded(request)),
+        };
         self.change_order(ix, |order| {
             order.progress_mut().cancellations.push(record);
             order.tagged.was_unpriced |= is_unpriced;
         });
-        let detail = OrderEventDetail { part: OrderPart::Refund(id), lines };
+        let detail = OrderEventDetail { part: OrderPart::Refund(id), lines: units.lines };
         self.emit_part_event(step, by, ix, OrderEventKind::LinesCancelled, detail, None);
         if self.orders.get(ix).status == OrderStatus::Cancelled && !request.no_refund {
             self.refund_deposits(step, by, ix);
         }
         self.update_picks(step, by, ix, &[]);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    fn release_cancelled(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        lines: Option<&[MergedLine<'_>]>,
+    ) {
+        self.release_parts(step, by, self.hold_of(ix), lines, EndedBy::Release)
+            .expect("the plan has checked the units");
     }
 
     /// Ends an order whose last open units were just released. The event with the cancelled units must follow. A cancelled order emits
@@ -189,9 +284,22 @@ impl Inventory {
     }
 }
 
-/// An unused refund id under model versions 5 and 6. Its number can repeat after a restore.
-fn numbered_refund_id(order: &Order) -> RefundId {
-    let numbers = order.refunds().len() + 1..;
-    let mut ids = numbers.filter_map(|number| RefundId::new(format!("R-{}-{number}", order.id.uuid())).ok());
-    ids.find(|id| order.refunds().iter().all(|known| known.id != *id)).expect("the numbers do not end")
+fn plan_unpaid<'a>(order: &Order, request: CancelRequest<'a>) -> Result<CancelEffect<'a>, Refusal> {
+    // Its deposits go back whole, so the caller must not believe that it has refunded another amount.
+    let is_partial =
+        request.lines.is_some() || (request.amount.is_some() && order.accepted().next().is_some());
+    match order.status {
+        OrderStatus::Placed if !is_partial => Ok(CancelEffect::Unpaid { is_expired: false }),
+        OrderStatus::Expired if !is_partial => Ok(CancelEffect::Unpaid { is_expired: true }),
+        _ => Err(order.conflict()),
+    }
+}
+
+fn owes_refund(order: &Order, request: CancelRequest<'_>) -> bool {
+    let is_waived = request.no_refund;
+    #[cfg(feature = "planted-bugs")]
+    let is_waived = is_waived && !crate::planted::is(crate::planted::Bug::RefundAfterChargeback);
+    let has_money = order.refundable().next().is_some();
+    let claims_deposits = request.amount.is_some_and(|amount| has_money || amount.minor_units() > 0);
+    !is_waived && ((order.is_paid() && has_money) || claims_deposits)
 }

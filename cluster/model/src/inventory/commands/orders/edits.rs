@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
-use crate::inventory::commands::money::refunds::unused_refund_id;
+use crate::inventory::commands::money::refunds::{NewRefund, unused_refund_id};
 use crate::inventory::commands::money::sharing::share_amount;
 use crate::inventory::commands::money::sharing_before_accounts::plan_refunds;
 use crate::inventory::commands::op::requests::{Conditions, OrderEdit};
@@ -36,8 +36,8 @@ impl Inventory {
         self.end_rerouting_unless_covering(ix, &request.lines);
         self.keep_kits(ix, request.lines.iter().map(|line| (&line.item, line.qty.get())));
         self.record_edit(step, by, ix, (request.id.clone(), content), &before, refund.clone());
-        if let Some(refund) = refund {
-            self.record_refunds(step, by, ix, (refund, content), Vec::new(), shares);
+        if let Some(id) = refund {
+            self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
         }
         self.update_picks(step, by, ix, &[]);
         Ok(Success::applied(OutcomeRef::Order(ix)))
