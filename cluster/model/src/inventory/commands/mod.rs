@@ -4,7 +4,7 @@
 //! guards -> op -> limits -> retry -> rule -> booking
 //! ```
 //!
-//! The other folders have the rules, by subject.
+//! The other folders have the rules, by subject. `legacy` has those that a later model version has replaced.
 
 mod booking;
 mod catalog;

@@ -3,12 +3,10 @@
 pub mod documents;
 pub mod matching;
 pub mod occurrence;
-pub mod paired_returns;
 pub mod prepaid;
 pub mod reopening;
 pub mod reports;
 pub mod reversal;
 pub mod store_events;
 pub mod substitution;
-pub mod till_orders;
 pub mod voids;

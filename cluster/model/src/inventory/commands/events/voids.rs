@@ -3,7 +3,7 @@
 
 use super::matching::MATCHED;
 use super::reports::scanned_fact;
-use super::reversal::{OnReturned, irreversible};
+use super::reversal::irreversible;
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::{Op, Operation};
@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// The reason of a void that states none.
-const VOIDED: &str = "voided";
+pub const VOIDED: &str = "voided";
 
 /// The notice for an event that conflicts when it is booked again. Its sender has had its response, and cannot store one.
 fn reinstated_conflict(store: StoreId, seq: Seq) -> LetterAction {
@@ -44,16 +44,17 @@ impl Inventory {
         void: &StoreEvent,
         voided: &EventId,
     ) -> Result<Option<Conflict>, Refusal> {
-        let (own, id) = (event_id(&void.store, &void.event.id), event_id(&void.store, voided));
+        if !self.rules().pending_matches {
+            return self.void_for_good(step, by, void, voided);
+        }
+        let own = event_id(&void.store, &void.event.id);
+        let id = event_id(&void.store, voided);
         let chain = Vec::from_iter(self.recent.chain(id));
         if chain.contains(&own) || chain.len() > MAX_VOID_CHAIN {
             return Err(irreversible(Irreversible::Kind));
         }
         let (mut report, default) = (self.report_of_event(by, void, false)?, Reason::new(VOIDED).ok());
         let by = Attribution { reason: by.reason.or(default.as_ref()), code: Some(ReasonCode::Voided), ..by };
-        if !self.rules().pending_matches {
-            return self.void_for_good(step, by, void, id);
-        }
         // Each event of the chain gains or loses a void in turn, up to the first for which that changes nothing.
         let (mut changed, mut document) = (Vec::<(u128, Followed)>::new(), None);
         for (id, gains) in chain.into_iter().zip([true, false].into_iter().cycle()) {
@@ -81,11 +82,17 @@ impl Inventory {
                 break;
             }
         }
-        changed.into_iter().for_each(|(id, event)| self.follow(step, id, event));
+        for (id, event) in changed {
+            self.follow(step, id, event);
+        }
         let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
-        order.into_iter().for_each(|order| self.review_pairs(step, order));
+        if let Some(order) = order {
+            self.review_pairs(step, order);
+        }
         // A hand-over of an immediate order frees its units without a record. What settles is then part of the void.
-        document.into_iter().for_each(|document| self.settle_document(step, document));
+        if let Some(document) = document {
+            self.settle_document(step, document);
+        }
         let order = order.filter(|&order| self.has_early_returns(order));
         report.what = Happening::Void(id, order);
         self.follow(
@@ -102,7 +109,7 @@ impl Inventory {
     }
 
     /// The movements of an event, or `None` if it has not arrived. Its id is then used up.
-    fn voided_originals(
+    pub(crate) fn voided_originals(
         &mut self,
         step: &Step,
         void: &StoreEvent,
@@ -121,21 +128,6 @@ impl Inventory {
             (_, Some(ReversalLookup::OutOfReach)) => Err(irreversible(Irreversible::TooOld)),
             (_, Some(ReversalLookup::NotYet | ReversalLookup::Absent(_)) | None) => Err(Refusal::StaleLookup),
         }
-    }
-
-    /// A void under model version 7, which cannot be voided itself.
-    fn void_for_good(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        void: &StoreEvent,
-        id: u128,
-    ) -> Result<Option<Conflict>, Refusal> {
-        let originals = self.voided_originals(step, void, id)?.unwrap_or_default();
-        let planned = self.plan_reversals(step, &originals, OnReturned::LeaveOrder)?;
-        let is_returned = self.plan_reversals(step, &originals, OnReturned::Refuse).is_err();
-        self.book_reversals(step, by, &planned, Some(&void.event.id), 0);
-        Ok(is_returned.then_some(Conflict::VoidedAfterReturn))
     }
 
     /// What the ledger knows of an event that gets its first void.

@@ -1,9 +1,9 @@
 //! Cancellations up to model version 7, in which a chargeback withdraws no refund.
 
+use super::sharing_before_accounts::{plan_refunds, plan_single_refund};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::money::sharing::{Extent, RefundPlan};
-use crate::inventory::commands::money::sharing_before_accounts::{plan_refunds, plan_single_refund};
 use crate::inventory::commands::op::requests::{CancelRequest, Conditions};
 use crate::inventory::commands::orders::cancellation::{CancelEffect, CancelledUnits, RefundedCancellation};
 use crate::inventory::state::Inventory;

@@ -1,5 +1,14 @@
 //! Superseded rules. Log entries replay under the model version that they were logged with, so the results of these rules must not
 //! change, even where they are wrong. A current rule chooses its predecessor here once, at its top.
 
-pub mod cancellation;
-pub mod settled_parts;
+mod arrival_order;
+mod cancellation;
+mod documents;
+mod orders;
+mod paired_returns;
+mod refunds;
+mod settled_parts;
+mod sharing_before_accounts;
+mod store_events;
+mod till_orders;
+mod voids;

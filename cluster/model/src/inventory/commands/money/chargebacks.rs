@@ -78,19 +78,6 @@ impl Inventory {
         let text = "has a payment that was both refunded and charged back. Dispute the chargeback with the payment provider";
         self.notify(step, ix, "refunded_and_charged_back", text);
     }
-
-    /// Withdraws the refunds that model version 7 has left due after a chargeback, and tells of those that a cap now limits.
-    pub(crate) fn review_older_refunds(&mut self, step: &mut Step, by: Attribution<'_>) {
-        for (_, ix) in Vec::from_iter(self.orders.refund_due_after(0)) {
-            let accounts = self.orders.get(ix).accounts();
-            if accounts.len() > 1 && accounts.iter().any(|account| account.has_unpriced) {
-                self.notify_of_cap(step, ix);
-            }
-            for payment in self.orders.get(ix).progress().charged_back.clone() {
-                self.withdraw_refunds(step, by, ix, &payment);
-            }
-        }
-    }
 }
 
 /// Those of the `named` payments that the order does not know to be charged back.

@@ -4,4 +4,3 @@ pub mod chargebacks;
 pub mod payments;
 pub mod refunds;
 pub mod sharing;
-pub mod sharing_before_accounts;

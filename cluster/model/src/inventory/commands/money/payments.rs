@@ -176,18 +176,30 @@ impl Inventory {
 
     /// Makes what is left of the deposits of an order due for a refund, because it has ended unpaid.
     pub(crate) fn refund_deposits(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
-        let deposits: Vec<Payment> = self.orders.get(ix).refundable().cloned().collect();
-        for deposit in deposits {
-            let order = self.orders.get(ix);
-            let rest = order.account(&deposit).rest;
-            if order.refunds().iter().all(|refund| refund.payment != deposit.id) {
-                self.refund_deposit(step, by, ix, Payment { state: PaymentState::RefundDue, ..deposit });
-            } else if rest.map_or(self.rules().payment_accounts, |rest| rest.minor_units() > 0) {
-                let content = hash_of(&deposit.id);
-                let id = unused_refund_id(order, content);
-                let shares = vec![(deposit.id, rest)];
-                self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
-            }
+        if !self.rules().payment_accounts {
+            return self.refund_deposits_before_accounts(step, by, ix);
+        }
+        for deposit in Vec::from_iter(self.orders.get(ix).refundable().cloned()) {
+            self.refund_rest_of_deposit(step, by, ix, deposit);
+        }
+    }
+
+    pub(crate) fn refund_rest_of_deposit(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        deposit: Payment,
+    ) {
+        let order = self.orders.get(ix);
+        let rest = order.account(&deposit).rest;
+        if order.refunds().iter().all(|refund| refund.payment != deposit.id) {
+            self.refund_deposit(step, by, ix, Payment { state: PaymentState::RefundDue, ..deposit });
+        } else if rest.is_none_or(|rest| rest.minor_units() > 0) {
+            let content = hash_of(&deposit.id);
+            let id = unused_refund_id(order, content);
+            let shares = vec![(deposit.id, rest)];
+            self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
         }
     }
 

@@ -5,12 +5,11 @@ use std::collections::BTreeMap;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::money::refunds::{NewRefund, unused_refund_id};
-use crate::inventory::commands::money::sharing::share_amount;
-use crate::inventory::commands::money::sharing_before_accounts::plan_refunds;
+use crate::inventory::commands::money::sharing::{Share, share_amount};
 use crate::inventory::commands::op::requests::{Conditions, OrderEdit};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
-use crate::{Edit, EditId, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId};
+use crate::{Amount, Edit, EditId, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId, Refusal};
 
 impl Inventory {
     pub(crate) fn edit_order(
@@ -25,8 +24,7 @@ impl Inventory {
         let content = self.content(edit);
         self.check_changeable(ix, conditions, order.progress().edited_lines())?;
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
-            Some(amount) if self.rules().payment_accounts => share_amount(order, amount, None)?,
-            Some(amount) => plan_refunds(order, Some(amount), false)?,
+            Some(amount) => self.plan_edit_refund(ix, amount)?,
             None => Vec::new(),
         };
         let refund = (!shares.is_empty()).then(|| unused_refund_id(order, content));
@@ -41,6 +39,13 @@ impl Inventory {
         }
         self.update_picks(step, by, ix, &[]);
         Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    fn plan_edit_refund(&self, ix: OrderSlot, amount: Amount) -> Result<Vec<Share>, Refusal> {
+        if !self.rules().payment_accounts {
+            return self.plan_edit_refund_before_accounts(ix, amount);
+        }
+        share_amount(self.orders.get(ix), amount, None)
     }
 
     /// By row, the open units of order `ix`.

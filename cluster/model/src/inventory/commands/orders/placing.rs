@@ -7,7 +7,7 @@ use crate::inventory::commands::op::requests::{HoldRequest, OrderRequest, Terms}
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
-use crate::inventory::tables::slots::OrderSlot;
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot};
 use crate::inventory::tables::undo::Undo;
 use crate::{ClusterTime, OrderDetail, OrderEventKind, OrderStatus, Refusal};
 
@@ -52,6 +52,38 @@ impl Inventory {
         ask: &HoldRequest<'_>,
         terms: &Terms<'_>,
     ) -> Result<u64, Refusal> {
+        if !self.rules().checkout_keeps_cart {
+            return self.adopt_cart_as_it_is(step, by, ask, terms);
+        }
+        let ix = self.find_cart_to_adopt(step, ask, terms)?;
+        let place = self.holds.get(ix).last_seq;
+        let old_deadline = self.holds.get(ix).deadline();
+        self.change_hold(ix, |hold| {
+            // On an order, released units mean cancelled ones.
+            let kept = hold.lines.iter().filter(|line| line.released == 0 || line.reserved > 0);
+            let without_released = |line: HoldLine| HoldLine {
+                requested: line.requested - line.released,
+                granted: line.granted - line.released,
+                released: 0,
+                ..line
+            };
+            hold.lines = kept.map(without_released).collect();
+            hold.order = ask.order;
+            hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
+        });
+        let may_set = |new: &ClusterTime| old_deadline.is_none_or(|old| old < *new);
+        if let Some(deadline) = self.checkout_deadline(ix, ask.ttl_ms).filter(may_set) {
+            self.set_deadline(step, by, ix, deadline);
+        }
+        Ok(place)
+    }
+
+    pub(crate) fn find_cart_to_adopt(
+        &mut self,
+        step: &mut Step,
+        ask: &HoldRequest<'_>,
+        terms: &Terms<'_>,
+    ) -> Result<HoldSlot, Refusal> {
         let ix = self.find_and_expire_hold(step, ask.hold).ok_or(Refusal::UnknownHold { hold: ask.hold })?;
         self.check_is_cart(ix)?;
         self.check_open(ix)?;
@@ -67,33 +99,16 @@ impl Inventory {
         if matches!(terms.order, Some((_, true))) {
             self.check_arrived(ix, None)?;
         }
-        let place = self.holds.get(ix).last_seq;
-        let (keeps_cart, old_deadline) = (self.rules().checkout_keeps_cart, self.holds.get(ix).deadline());
-        self.change_hold(ix, |hold| {
-            // On an order, released units mean cancelled ones.
-            if keeps_cart {
-                let kept = hold.lines.iter().filter(|line| line.released == 0 || line.reserved > 0);
-                let without_released = |line: HoldLine| HoldLine {
-                    requested: line.requested - line.released,
-                    granted: line.granted - line.released,
-                    released: 0,
-                    ..line
-                };
-                hold.lines = kept.map(without_released).collect();
-            }
-            hold.order = ask.order;
-            hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
-        });
-        let may_set = |new: &ClusterTime| !keeps_cart || old_deadline.is_none_or(|old| old < *new);
-        let wanted = if old_deadline.is_some() {
-            self.deadline_of(ask.ttl_ms)
+        Ok(ix)
+    }
+
+    /// The deadline that a checkout asks for. The default applies only to a cart that has none.
+    pub(crate) fn checkout_deadline(&self, cart: HoldSlot, ttl_ms: Option<u64>) -> Option<ClusterTime> {
+        if self.holds.get(cart).deadline().is_some() {
+            self.deadline_of(ttl_ms)
         } else {
-            self.order_deadline(ask.ttl_ms)
-        };
-        if let Some(deadline) = wanted.filter(may_set) {
-            self.set_deadline(step, by, ix, deadline);
+            self.order_deadline(ttl_ms)
         }
-        Ok(place)
     }
 
     pub(crate) fn extend_order(

@@ -12,7 +12,7 @@ use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{
     Cause, FactCause, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail, OrderEventKind, OrderId,
-    OrderPart, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest,
+    OrderPart, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest, StoreId,
 };
 
 /// The reason of the block for a return that states none.
@@ -36,26 +36,21 @@ impl Inventory {
         returned: OrderReturn<'_>,
         (lines, paired): (&[Line], &[(RowSlot, u64)]),
     ) -> Decision {
+        if !self.rules().returns_create_rows {
+            self.check_return_has_rows(ix, lines, returned.request.to.as_ref())?;
+        }
         let ReturnRequest { id, to, block, .. } = returned.request;
         let (order, content, part) =
             (self.orders.get(ix).id, self.content(&returned), OrderPart::Return(id.clone()));
         let is_all_paired = lines.is_empty() && !paired.is_empty();
         let merged = if is_all_paired { Default::default() } else { merge(lines)? };
         self.check_returnable(ix, &merged)?;
-        let arriving: Vec<Line> = lines
-            .iter()
-            .map(|line| Line { store: to.as_ref().unwrap_or(&line.store).clone(), ..line.clone() })
-            .collect();
-        let arriving = self.without_kits(arriving)?;
+        let arriving = self.arriving_lines(lines, to.as_ref())?;
         let arriving = if is_all_paired { Default::default() } else { merge(&arriving)? };
         let has_row =
             |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
-        // From model version 7 on, a store without a row for the item gets one.
-        let stocked: Vec<_> = arriving
-            .iter()
-            .filter(|merged| !self.rules().returns_create_rows || has_row(merged))
-            .copied()
-            .collect();
+        // A store without a row for the item gets one.
+        let stocked: Vec<_> = arriving.iter().filter(has_row).copied().collect();
         for (row, qty) in with_paired(self.units_on_rows(&stocked)?, paired) {
             self.check_bookable(row, MovementKind::Received, signed(qty))?;
             if block.is_some() {
@@ -101,6 +96,12 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
+    /// Returned `lines` on the rows that they come back to.
+    pub(crate) fn arriving_lines(&self, lines: &[Line], to: Option<&StoreId>) -> Result<Vec<Line>, Refusal> {
+        let arriving = |line: &Line| Line { store: to.unwrap_or(&line.store).clone(), ..line.clone() };
+        self.without_kits(lines.iter().map(arriving).collect())
+    }
+
     /// For each row of order `ix`, the units that have left it with the order and not come back.
     pub(crate) fn returnable(&self, ix: OrderSlot) -> Vec<(RowSlot, u64)> {
         let mut returned: BTreeMap<Option<RowSlot>, u64> = BTreeMap::new();
@@ -120,7 +121,7 @@ impl Inventory {
     }
 
     /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
-    fn check_returnable(&self, ix: OrderSlot, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+    pub(crate) fn check_returnable(&self, ix: OrderSlot, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
         let returnable: BTreeMap<RowSlot, u64> = map_of(self.returnable(ix));
         let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| returnable[&line.row]);
         outstanding.map_err(|refusal| match refusal {

@@ -1,6 +1,5 @@
 //! The rules for stock rows.
 
-pub mod arrival_order;
 pub mod facts;
 pub mod future_counts;
 pub mod lifecycle;

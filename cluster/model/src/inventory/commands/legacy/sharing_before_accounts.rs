@@ -1,6 +1,6 @@
 //! How model versions 5 to 7 decide the amounts of refunds. Old log entries replay under these rules; `sharing` has the current ones.
 
-use super::sharing::{Share, share_out, total_in};
+use crate::inventory::commands::money::sharing::{Share, share_out, total_in};
 use crate::inventory::tables::orders::Order;
 use crate::{Amount, Payment, Refusal};
 

@@ -1,9 +1,9 @@
 //! Sales, receipts and counts under model versions 1 and 2, which apply them as they arrive. That is wrong for late ones, but old log
 //! entries and backups replay under these rules. `facts` has the current ones.
 
-use super::stock::out_of_range;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
 use crate::types::stores::fact::FactRef;

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::collections::btree::{map_of, set_of};
+use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
-use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Memo, Topic};
+use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, OrderId, Reference, StoreId};
 
@@ -126,43 +126,6 @@ impl Inventory {
         for (.., id) in set_of(paired.map(turn)) {
             self.rebook_events(step, &[id]);
         }
-    }
-
-    /// Keeps the reference of an order that is about to be archived.
-    pub(crate) fn keep_order_reference(&mut self, ix: OrderSlot) {
-        let order = self.orders.get(ix);
-        let (id, Some(reference)) =
-            (order.id, order.reference.clone().filter(|_| self.rules().sales_match_orders))
-        else {
-            return;
-        };
-        let stores = set_of(self.ordered_units(ix).into_keys().map(|row| self.row_key(row).store));
-        let mut keep = |store: Option<&StoreId>| {
-            let topic = Topic::OrderReference(store, &reference);
-            let mut orders = self.recent.archived_orders(&topic).to_vec();
-            if !orders.contains(&id) && orders.len() < MAX_ORDERS_PER_REFERENCE {
-                orders.push(id);
-                self.set_memo(topic.id(), Some(Memo::Orders(orders.clone())));
-            }
-            orders.contains(&id)
-        };
-        // Any store may take the goods back. But if each store numbers its own orders, one list is too short.
-        if !stores.is_empty() && !keep(None) {
-            for store in &stores {
-                keep(Some(store));
-            }
-        }
-    }
-
-    /// By row, the units that an order has reserved or sold.
-    pub(super) fn ordered_units(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
-        let hold = self.holds.get(self.hold_of(ix));
-        let mut units = map_of(hold.reserved_lines());
-        hold.lines
-            .iter()
-            .filter(|line| line.confirmed > 0)
-            .for_each(|line| add_units(&mut units, line.row, line.confirmed));
-        units
     }
 
     /// Leaves out `report` itself, which may be about to be booked again.

@@ -1,0 +1,222 @@
+//! How model versions 7 and 8 book the units of a report that its order or transfer covers.
+
+use std::collections::BTreeMap;
+
+use crate::collections::btree::map_of;
+use crate::inventory::commands::booking::step::Step;
+use crate::inventory::commands::events::documents::{Cover, cover_each, covering, unused_id};
+use crate::inventory::commands::op::Timing;
+use crate::inventory::commands::op::lines::{MergedLine, part_of};
+use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::{Happening, PrepaidLine, Report, Reporter};
+use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::slots::{OrderSlot, RowSlot, TransferSlot};
+use crate::{
+    ArchiveId, Conflict, FulfillmentId, Line, OrderId, OrderStatus, Quantity, Refusal, ReturnId,
+    ReturnRequest,
+};
+
+impl Inventory {
+    pub(crate) fn cover(
+        &mut self,
+        step: &mut Step,
+        report: &Report,
+        lines: &[MergedLine<'_>],
+    ) -> Result<Cover, Refusal> {
+        let timing = Timing::Fact { occurred_at: report.occurred_at.unwrap_or(self.clock.utc().0) };
+        match report.what {
+            Happening::Sale(Some(order)) => self.hand_over(step, report, order, lines, timing),
+            Happening::Return(Some(order)) if self.rules().pending_matches => {
+                self.take_return(step, report, order, lines)
+            }
+            Happening::Return(Some(order)) => {
+                cover_each(lines, |line| self.take_return(step, report, order, &[*line]))
+            }
+            Happening::Return(None) if report.reporter == Reporter::Staff => {
+                Ok(covering(Vec::new(), Conflict::UnknownOrder))
+            }
+            Happening::Delivery(_) => cover_each(lines, |line| self.take_delivery(step, report, line)),
+            Happening::Waste(Some(block)) => {
+                cover_each(lines, |line| self.discard(step, report, block, line, timing))
+            }
+            Happening::Sale(None)
+            | Happening::Return(None)
+            | Happening::Waste(None)
+            | Happening::Count { .. }
+            | Happening::Void(..) => Ok(Cover::default()),
+        }
+    }
+
+    /// Whether a report's document would now cover a unit on one of `rows`.
+    pub(crate) fn can_cover(&self, report: &Report, rows: &[RowSlot]) -> bool {
+        let item = |row: RowSlot| self.rows.get(row).item;
+        match report.what {
+            Happening::Sale(Some(order)) => self
+                .orders
+                .find(order)
+                .and_then(|ix| self.units_to_hand_over(ix))
+                .is_some_and(|units| rows.iter().any(|row| units.get(row) > Some(&0))),
+            Happening::Return(Some(order)) => self.orders.find(order).is_some_and(|ix| {
+                self.returnable(ix)
+                    .iter()
+                    .any(|&(from, qty)| qty > 0 && rows.iter().any(|&row| item(row) == item(from)))
+            }),
+            Happening::Delivery(_) => rows.iter().any(|&row| {
+                self.named_transfer(report, Some(row))
+                    .map(|ix| self.transfers.get(ix))
+                    .is_some_and(|it| it.to == row && it.in_transit() > 0)
+            }),
+            Happening::Waste(Some(block)) => self
+                .named_block(block)
+                .is_some_and(|ix| rows.iter().any(|&row| self.holds.get(ix).reserved_on(row) > 0)),
+            Happening::Sale(None)
+            | Happening::Return(None)
+            | Happening::Waste(None)
+            | Happening::Count { .. }
+            | Happening::Void(..) => false,
+        }
+    }
+
+    /// By row, what the buyer has yet to get, if the order is at that stage.
+    pub(crate) fn units_to_hand_over(&self, ix: OrderSlot) -> Option<BTreeMap<RowSlot, u64>> {
+        let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
+        if order.awaits_fulfillment() {
+            return Some(hold.reserved_lines().collect());
+        }
+        let mut units = map_of(hold.lines.iter().map(|line| (line.row, line.confirmed)));
+        for PrepaidLine { row, qty, .. } in self
+            .recent
+            .events_of(Topic::Document(ArchiveId::Order(order.id)).id())
+            .flat_map(|(_, it)| &it.handed_over)
+        {
+            units.entry(self.current_slot(*row)).and_modify(|left| *left = left.saturating_sub(*qty));
+        }
+        (order.status == OrderStatus::Paid).then_some(units)
+    }
+
+    fn hand_over(
+        &mut self,
+        step: &mut Step,
+        report: &Report,
+        order: OrderId,
+        lines: &[MergedLine<'_>],
+        timing: Timing,
+    ) -> Result<Cover, Refusal> {
+        let Some(ix) = self.find_and_expire_order(step, order) else {
+            return Ok(covering(Vec::new(), Conflict::UnknownOrder));
+        };
+        let known = self.orders.get(ix);
+        let Some(open) = self.units_to_hand_over(ix) else {
+            return Ok(covering(Vec::new(), Conflict::OrderStatus(known.status)));
+        };
+        let covered = |merged: &MergedLine<'_>| {
+            let row = self.row_slot(&merged.line.store, &merged.line.item);
+            row.and_then(|row| open.get(&row)).map_or(0, |&qty| qty.min(merged.qty))
+        };
+        let mut cover = covering(lines.iter().map(covered).collect(), Conflict::ExceedsOrder);
+        let parts = Vec::from_iter(
+            lines.iter().zip(&cover.units).filter_map(|(merged, &qty)| part_of(merged.line, qty)),
+        );
+        if parts.is_empty() {
+            return Ok(cover);
+        }
+        if known.is_deferred() {
+            let id = unused_id(report, FulfillmentId::new, |id| {
+                known.fulfillments().iter().any(|part| part.id == *id)
+            });
+            let request = FulfilRequest {
+                id: &id,
+                lines: Some(&parts),
+                taking: Taking { timing, force: false },
+                sent_hash: None,
+            };
+            self.fulfil(step, report.by(), ix, request, Conditions::default())?;
+        } else if self.rules().pending_matches {
+            cover.prepaid = Some(ix);
+        } else {
+            cover.conflict = Some(Conflict::SoldAtPayment);
+        }
+        Ok(cover)
+    }
+
+    /// The transfer that a receipt names by its id, or else the only open one to `row` with its reference that had left by then.
+    fn named_transfer(&self, report: &Report, row: Option<RowSlot>) -> Option<TransferSlot> {
+        if let Happening::Delivery(Some(id)) = report.what {
+            return self.transfers.find(id);
+        }
+        let (reference, row) = (report.reference.as_ref()?, row?);
+        let blocked = self.recent.blocked_transfers(&Topic::Reference(
+            &report.store,
+            &self.row_key(row).item,
+            reference,
+        ));
+        let blocked =
+            blocked.iter().filter_map(|&id| self.transfers.find(id)).map(|ix| self.transfers.get(ix));
+        let had_left =
+            |id| report.occurred_at.is_none_or(|time| self.recent.time(&Topic::Departure(id)) <= Some(time));
+        let mut named = self.transfers.arriving_with(row, reference).chain(blocked).filter(|it| {
+            it.tagged.reference.as_ref() == Some(reference) && it.in_transit() > 0 && had_left(it.id)
+        });
+        self.transfers.find(named.next().filter(|_| named.next().is_none())?.id)
+    }
+
+    fn take_delivery(
+        &mut self,
+        step: &mut Step,
+        report: &Report,
+        arrived: &MergedLine<'_>,
+    ) -> Result<Cover, Refusal> {
+        let row = self.row_slot(&arrived.line.store, &arrived.line.item);
+        let Some(ix) = self.named_transfer(report, row) else {
+            return Ok(Cover {
+                conflict: report.what.document().map(|_| Conflict::UnknownTransfer),
+                ..Cover::default()
+            });
+        };
+        if row != Some(self.transfers.get(ix).to) {
+            return Ok(covering(Vec::new(), Conflict::OtherRow));
+        }
+        let covered = arrived.qty.min(self.transfers.get(ix).in_transit());
+        if let Ok(qty) = Quantity::new(covered) {
+            self.receive_transfer(step, report.by(), ix, Some(qty), false, Conditions::default())?;
+        }
+        Ok(covering(vec![covered], Conflict::OverReceipt))
+    }
+
+    fn take_return(
+        &mut self,
+        step: &mut Step,
+        report: &Report,
+        order: OrderId,
+        returned: &[MergedLine<'_>],
+    ) -> Result<Cover, Refusal> {
+        let Some(ix) = self.find_and_expire_order(step, order) else {
+            return Ok(covering(Vec::new(), Conflict::UnknownOrder));
+        };
+        let mut origins =
+            Vec::from_iter(self.returnable(ix).into_iter().map(|(row, qty)| (self.row_key(row), qty)));
+        // The event does not say which store the units left from, so the store's own come first.
+        origins.sort_by_key(|(row, _)| row.store != report.store);
+        let (mut lines, mut units) = (Vec::new(), vec![0; returned.len()]);
+        for (merged, covered) in returned.iter().zip(&mut units) {
+            for (row, outstanding) in origins.iter().filter(|(row, _)| row.item == merged.line.item) {
+                if let Ok(qty) = Quantity::new((merged.qty - *covered).min(*outstanding)) {
+                    *covered += qty.get();
+                    lines.push(Line { store: row.store.clone(), item: row.item.clone(), qty });
+                }
+            }
+        }
+        if !lines.is_empty() {
+            let known = self.orders.get(ix).returns();
+            let id = unused_id(report, ReturnId::new, |id| known.iter().any(|part| part.id == *id));
+            let request = ReturnRequest { to: Some(report.store.clone()), ..ReturnRequest::new(id, lines) };
+            let returned = OrderReturn { request: &request, sent_hash: None };
+            self.take_back(step, report.by(), ix, returned, (&request.lines, &[]))?;
+            if let Some(time) = report.occurred_at.filter(|_| self.rules().pending_matches) {
+                self.note_part(ix, &Topic::Part(self.clock.last_seq), time.min(self.clock.utc().0));
+            }
+        }
+        Ok(covering(units, Conflict::OverReturn))
+    }
+}
