@@ -62,5 +62,6 @@ export function describe({ kind, qty, receiptKind, orderId, reversedKind, alread
   if (reversedKind === "RECEIVED" && orderId) return { label: text.returnUndone(), factor };
   if (reversedKind) return { label: REVERSALS[reversedKind] ?? label, factor };
   if (kind === "RECEIVED" && (receiptKind === "RETURN" || orderId)) return { label: text.returned(), factor };
+  if (kind === "EXPECTED" && qty === 0) return { label: text.deliveryUpdated(), factor };
   return { label: kind === "EXPECTED" && qty < 0 ? text.withdrawn() : label, factor };
 }

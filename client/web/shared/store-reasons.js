@@ -31,6 +31,7 @@ const STORED = {
   REROUTED: "rerouted",
   CART_EDITED: "the hold's lines were replaced",
   ORDER_EDITED: "the order's lines were replaced",
+  REFUND_HELD: "held until a person releases it",
   RETURNED_UNSELLABLE: "returned unsellable",
 };
 

@@ -70,4 +70,5 @@ export const text = messages({
     es: "Las ventas, las recepciones y los conteos aparecen aquí al instante.",
     pt: "Vendas, recebimentos e contagens aparecem aqui em tempo real.",
   },
+  deliveryUpdated: { en: "Delivery updated", es: "Envío actualizado", pt: "Remessa atualizada" },
 });

@@ -23,4 +23,5 @@ export const reasons = messages({
   CART_EDITED: { en: "the hold's lines were replaced", es: "se modificó el carrito", pt: "o carrinho foi alterado" },
   ORDER_EDITED: { en: "the order's lines were replaced", es: "se modificó el pedido", pt: "o pedido foi alterado" },
   RETURNED_UNSELLABLE: { en: "returned unsellable", es: "devuelto, no apto para la venta", pt: "devolvido, impróprio para venda" },
+  REFUND_HELD: { en: "held for a decision", es: "retenido hasta que se decida", pt: "retido até uma decisão" },
 });

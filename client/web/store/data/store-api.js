@@ -14,7 +14,7 @@ import { request } from "./store-connection.js";
  * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[], mergedInto?: string,
  *   unit?: import("../../shared/store-measures.js").Unit }} CatalogItem
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
- *   expectedAt?: string }} Line
+ *   expectedAt?: string, reported?: Record<string, number> }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, createdAt?: string, lines: Line[],
  *   ready?: { storeId: string, readyAt: string }[], version?: number, rerouteGroupId?: string,
  *   edits?: { editId: string, added: import("./store-write.js").Units[], removed: import("./store-write.js").Units[] }[],
@@ -22,7 +22,8 @@ import { request } from "./store-connection.js";
  *   payments?: { paymentId: string, chargedBack?: boolean }[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
- *   received: number, inTransit: number, fromBlockId?: string, reference?: string }} Transfer
+ *   received: number, inTransit: number, fromBlockId?: string, reference?: string, version?: number,
+ *   reported?: Record<string, number> }} Transfer
  * @typedef {{ seq: number, at: string, occurredAt?: string, kind: string, storeId: string, itemId: string, qty: number, onHand: number,
  *   available: number, reserved: number, committed?: number, blocked?: number, preordered?: number, actor?: string, reason?: string,
  *   reference?: string, orderId?: string, transferId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
@@ -31,7 +32,8 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
  *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number, submitted?: boolean, heldItems?: number,
- *   uncounted?: string, counters?: { counterId: string, name?: string, by?: string, status: string, at: string }[] }} Stocktake
+ *   version?: number, uncounted?: string,
+ *   counters?: { counterId: string, name?: string, by?: string, status: string, at: string }[] }} Stocktake
  * @typedef {{ tallyId: string, qty: number, place?: string, occurredAt: string, revision: number, by?: string, withdrawn?: boolean }} Tally
  * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number,
  *   result?: string,

@@ -3,7 +3,7 @@
 
 import { markGap, remember } from "./store-activity.js";
 import { nodeTimeMs } from "./store-clock.js";
-import { announceChange, changed, copy, dropArrivedWrites, idOf, merged, pruneDetails, putRow } from "./store-copy.js";
+import { PAIRING_VERSION, announceChange, changed, copy, dropArrivedWrites, idOf, merged, pruneDetails, putRow } from "./store-copy.js";
 
 /** @typedef {import("./store-api.js").StoreChanges} StoreChanges */
 
@@ -74,6 +74,7 @@ function applyLine(line) {
   const droppedEntries = applyCatalog(line);
   applyScaleLabels(line);
   applyLists(line);
+  detectPairing(line);
   if (rows.length > 0 && !line.current) markGap();
   remember(movements);
   announceChange({
@@ -108,6 +109,15 @@ function applyScaleLabels({ catalogDigest, scaleLabels = [] }) {
   if (!catalogDigest || JSON.stringify(scaleLabels) === JSON.stringify(copy.catalog.scaleLabels ?? [])) return;
   copy.catalog.scaleLabels = scaleLabels;
   changed("catalog");
+}
+
+/**
+ * An idle page does not read the model version, but must know of a raise before staff report goods that others have reported.
+ * @param {StoreChanges} line
+ */
+function detectPairing({ orders = [], transfers = [] }) {
+  const hasReports = [...orders.flatMap(({ lines }) => lines), ...transfers].some(({ reported }) => reported);
+  if (hasReports) copy.status.modelVersion = Math.max(copy.status.modelVersion, PAIRING_VERSION);
 }
 
 /** @param {StoreChanges} line */

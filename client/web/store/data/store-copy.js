@@ -24,6 +24,8 @@ import { clear, save } from "./store-storage.js";
 const SHOP_FLOOR_VERSION = 7;
 /** The model version from which one stream brings the whole copy. */
 const STREAM_VERSION = 8;
+/** The model version that pairs the reports of several systems, and gives transfers and stocktakes a version. */
+export const PAIRING_VERSION = 9;
 /** These parts are stored together with the position in the feed, and the others each by itself. */
 const CHECKPOINT_PARTS = /** @type {const} */ (["rows", "catalog", "lists"]);
 const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes"]);
@@ -81,6 +83,8 @@ const writtenAt = new Map();
 export const hasShopFloorFeatures = () => copy.status.modelVersion >= SHOP_FLOOR_VERSION;
 
 export const isStreamed = () => copy.status.modelVersion >= STREAM_VERSION;
+
+export const pairsReports = () => copy.status.modelVersion >= PAIRING_VERSION;
 
 /**
  * Whether the stream brings this item's row and catalog entry.

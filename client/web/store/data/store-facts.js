@@ -3,15 +3,16 @@
 // were queued before the cluster or the page was upgraded.
 //
 // A write is first sent with its conditions, which let only one of two devices book the same goods. If it is refused, the units that
-// nobody else has booked are sent as store events, which no state of their document can refuse.
+// no colleague has reported are sent as store events, which no state of their document can refuse.
 
 import { recover } from "./store-api.js";
 import { request } from "./store-connection.js";
+import { duplicateHandOvers, duplicateReceipts, lineOf } from "./store-reports.js";
 
 /**
  * @typedef {import("./store-outbox.js").Entry} Entry
  * @typedef {import("./store-write.js").Units} Units
- * @typedef {{ itemId: string, qty: number, duplicates: number }} Goods `duplicates` were booked by others since the device saw the
+ * @typedef {{ itemId: string, qty: number, duplicates: number }} Goods `duplicates` were reported by colleagues since the device saw the
  *   document.
  */
 
@@ -21,29 +22,26 @@ const REPEATABLE = ["storeEvent", "receive", "block", "closeTransfer"];
 /** @param {string} path */
 const findDocument = (path) => request(path).catch(recover([403, 404, 410], null));
 
-/** @type {(record: { lines: Omit<Units, "qty">[] } | undefined, units: Units) => any} */
-const lineOf = (record, { storeId, itemId }) => record?.lines.find((line) => line.storeId === storeId && line.itemId === itemId);
-
 /**
  * For each command that names a document, the members of its event and its goods.
  * @type {Record<string, (command: any, effects: import("./store-copy.js").Effects) => Promise<{ event: object, goods: Goods[] }>>}
  */
 const EVENTS = {
-  async fulfilOrder({ orderId, lines }, { orders }) {
+  async fulfilOrder({ orderId, lines, reporter }, { orders }) {
     const order = await findDocument(`/orders/${orderId}`);
     /** @param {Units} units */
     const goods = (units) => ({
       ...units,
-      duplicates: (lineOf(order, units)?.confirmed ?? 0) - (lineOf(orders?.[0], units).confirmed - units.qty),
+      duplicates: duplicateHandOvers({ reporter }, units.qty, lineOf(orders?.[0], units), lineOf(order, units)),
     });
     return { event: { type: "FULFILLMENT", orderId }, goods: lines.map(goods) };
   },
-  // Colleagues may share a delivery or a block, so units that still fit it are no duplicates.
-  async receiveTransfer({ transferId, qty, ifOpenQty = qty }, { transfers = [] }) {
+  async receiveTransfer({ transferId, qty, ifOpenQty, reporter }, { transfers = [] }) {
     const [[seen], now] = [transfers.filter((line) => line.transferId === transferId), await findDocument(`/transfers/${transferId}`)];
-    const duplicates = now && qty > now.inTransit ? now.received - (seen.qty - ifOpenQty) : 0;
+    const duplicates = duplicateReceipts({ reporter, qty, ifOpenQty }, seen, now);
     return { event: { type: "RECEIPT", transferId }, goods: [{ itemId: seen.itemId, qty, duplicates }] };
   },
+  // Colleagues may share a block, so units that still fit it are no duplicates.
   async writeOff({ holdId, lines: [units], ifOpenQty = units.qty }, { blocks }) {
     const [seen, now] = [lineOf(blocks?.[0], units), lineOf(await findDocument(`/holds/${holdId}`), units)];
     const duplicates = now && units.qty > now.reserved ? ifOpenQty - now.reserved - (now.released - (seen?.released ?? 0)) : 0;
@@ -53,7 +51,7 @@ const EVENTS = {
 
 /** @type {(command: any, eventId: string, entry: Entry) => Promise<{ command: any, duplicated?: string[] }>} */
 async function converted(command, eventId, { store, createdAt, effects = {} }) {
-  const { op, reason, reference, occurredAt = new Date(createdAt).toISOString() } = command;
+  const { op, reason, reference, reporter, occurredAt = new Date(createdAt).toISOString() } = command;
   // A fact creates its row.
   if (op === "createSku") return { command: null };
   if (!(op in EVENTS)) return { command: { ...command, fromBlockId: undefined } };
@@ -67,6 +65,7 @@ async function converted(command, eventId, { store, createdAt, effects = {} }) {
       occurredAt,
       reason,
       reference,
+      reporter,
       ...event,
       ...(op === "fulfilOrder" ? { lines } : lines[0]),
     },

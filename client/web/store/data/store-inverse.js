@@ -3,6 +3,7 @@
 
 import { REASONS } from "../../shared/store-reasons.js";
 import { text } from "../messages/messages-outbox.js";
+import { addedBy, lineOf } from "./store-reports.js";
 import { batch, fact } from "./store-write.js";
 
 /**
@@ -25,6 +26,30 @@ export function repickCommand({ orderId, lines }, packed) {
   return { op: "pickOrder", orderId, lines: packed.map(pick) };
 }
 
+/**
+ * Units that others have reported too stay handed over, so only the rest are picked again.
+ * @type {(command: any, order: import("./store-api.js").Order) => object[]}
+ */
+function repicks(command, order) {
+  /** @type {Units[]} */
+  const lines = command.lines.map((/** @type {object} */ line) => ({ storeId: command.storeId, ...line }));
+  const reopened = lines
+    .map((units) => ({ ...units, qty: addedBy(command, units.qty, lineOf(order, units)) }))
+    .filter(({ qty }) => qty > 0);
+  return reopened.length > 0 ? [repickCommand(order, reopened)] : [];
+}
+
+/**
+ * The body of an undo without its picks, if only those were refused because a later report keeps their units handed over.
+ * @type {(write: Write, failures: import("./store-write.js").Refusal[]) => object | null}
+ */
+export function withoutRepicks({ body }, failures) {
+  const [reversal, repick] = body.commands ?? [];
+  if (reversal?.op !== "reverse" || repick?.op !== "pickOrder") return null;
+  const staysHandedOver = failures.every(({ index, code }) => index === 1 && ["exceeds_order", "order_conflict"].includes(code));
+  return staysHandedOver ? batch(reversal).body : null;
+}
+
 /** @type {(command: any, outcome: { seq: number }) => object[]} */
 const reverse = (_, { seq }) => [{ op: "reverse", seq, reason: REASON }];
 
@@ -40,19 +65,12 @@ const INVERSES = {
   writeOff: reverse,
   fulfilOrder(command, { body }, { isPacked }) {
     const fulfillment = body.fulfillments.find((/** @type {any} */ part) => part.fulfillmentId === command.fulfillmentId);
-    return [...reverse(command, fulfillment), ...(isPacked ? [repickCommand(body, command.lines)] : [])];
+    return [...reverse(command, fulfillment), ...(isPacked ? repicks(command, body) : [])];
   },
-  storeEvent({ storeId, eventId, lines }, { body }, { isPacked, effects }) {
+  storeEvent(command, { body }, { isPacked, effects }) {
+    const { storeId, eventId, lines } = command;
     const order = isPacked && lines && !body.conflict && effects?.orders?.[0];
-    const repicks = order
-      ? [
-          repickCommand(
-            order,
-            lines.map((/** @type {Units} */ line) => ({ ...line, storeId })),
-          ),
-        ]
-      : [];
-    return [fact("VOID", { storeId, voidsEventId: eventId, reason: REASON }), ...repicks];
+    return [fact("VOID", { storeId, voidsEventId: eventId, reason: REASON }), ...(order ? repicks(command, order) : [])];
   },
   block: ({ holdId, lines }) => [{ op: "releaseBlock", holdId, lines, reason: REASON }],
   count: (_, { seq }) => [{ op: "reverse", seq, reason: REASON, withdrawCount: true }],

@@ -3,6 +3,7 @@
 // settles the write, so nothing that a user dismisses on the device can lose them.
 
 import { nodeTimeMs } from "./store-clock.js";
+import { pairsReports } from "./store-copy.js";
 
 /**
  * @typedef {import("./store-outbox.js").Entry} Entry
@@ -45,12 +46,8 @@ export function noticesOf({ id, store, owner, staff, createdAt, summary, body, e
   /** @param {Finding} finding */
   function notice(finding) {
     const request = finding.index === undefined ? entered : body.commands[finding.index];
-    const {
-      eventId = `${id}-${finding.index ?? "all"}`,
-      itemId = items.length === 1 ? items[0] : undefined,
-      orderId,
-      transferId,
-    } = request;
+    const { eventId = `${id}-${finding.index ?? "all"}`, itemId = items.length === 1 ? items[0] : undefined } = request;
+    const { orderId, transferId } = request.commands?.[0] ?? request;
     const details = {
       change: summary,
       device: owner ?? undefined,
@@ -61,7 +58,7 @@ export function noticesOf({ id, store, owner, staff, createdAt, summary, body, e
       transferId,
       request: JSON.stringify(request),
     };
-    return { op: "notice", storeId: store, eventId, reason: reasonOf(finding), details };
+    return { op: "notice", storeId: store, eventId, cause: pairsReports() ? finding.code : undefined, reason: reasonOf(finding), details };
   }
   return { path: "/batch", body: { commands: findings.map(notice) }, summary, hasOwnIds: true, isNotice: true };
 }

@@ -13,7 +13,7 @@ import { connectionChange, isOnline, isOutage, isTransient, request, sleep } fro
 import { absorb, copy, flush, isStreamed, putRows, redraw, refreshScreen } from "./store-copy.js";
 import { withCurrentVersion } from "./store-decision.js";
 import { asFacts, hasFacts } from "./store-facts.js";
-import { hasInverse, inverseOf } from "./store-inverse.js";
+import { hasInverse, inverseOf, withoutRepicks } from "./store-inverse.js";
 import { findingsOf, isPhysical, noticesOf } from "./store-notices.js";
 import { appended, isSafeToSend, mayHaveApplied, nextRequest } from "./store-queue.js";
 import { staffName } from "./store-staff.js";
@@ -296,6 +296,11 @@ async function fail(group, error) {
     const facts = await asFacts(head, failures[0]);
     if (facts.caveat && facts.body.commands.length === 0) return refuse(group, [facts.caveat]);
     await changeEach([head.id], (entry) => (entry.entered ? entry : { ...entry, ...facts, attempts: 0 }));
+    return true;
+  }
+  const reversal = withoutRepicks(head, failures);
+  if (reversal) {
+    await changeEach([head.id], (entry) => (entry.entered ? entry : { ...entry, entered: entry.body, body: reversal, attempts: 0 }));
     return true;
   }
   // A 403 concerns the caller, and says nothing about an earlier attempt.

@@ -3,7 +3,7 @@
 
 import { nodeTimeMs, sampleClock } from "./store-clock.js";
 import { request } from "./store-connection.js";
-import { changed, copy, hasShopFloorFeatures, isStreamed, redraw } from "./store-copy.js";
+import { changed, copy, hasShopFloorFeatures, pairsReports, redraw } from "./store-copy.js";
 
 /** A page that works at its model version looks for a newer one this often. */
 const VERSION_CHECK_MS = 60_000;
@@ -31,7 +31,7 @@ export function recheckVersion() {
 }
 
 export async function readVersion() {
-  if (!mayVersionFall && (isStreamed() || (hasShopFloorFeatures() && performance.now() < versionDueAt))) return;
+  if (!mayVersionFall && (pairsReports() || (hasShopFloorFeatures() && performance.now() < versionDueAt))) return;
   const { modelVersion = 0 } = await request("/cluster");
   copy.status.modelVersion = Math.max(mayVersionFall ? 0 : copy.status.modelVersion, modelVersion);
   [mayVersionFall, versionDueAt] = [false, performance.now() + VERSION_CHECK_MS];

@@ -5,18 +5,22 @@ import { openLines } from "./store-api.js";
 import { copy, isStreamed, listed } from "./store-copy.js";
 import { waiting } from "./store-outbox.js";
 import { blocks } from "./store-records.js";
+import { addedBy, lineOf } from "./store-reports.js";
 
 /** @type {(onHand: number, item: string, command: any, effects?: import("./store-copy.js").Effects) => number} */
 function afterCommand(onHand, item, command, effects) {
   const { op, type, transferId, lines = [command] } = command;
-  if (op === "receiveTransfer")
-    return effects?.transfers?.some((line) => line.transferId === transferId && line.itemId === item) ? onHand + command.qty : onHand;
+  if (op === "receiveTransfer") {
+    const after = effects?.transfers?.find((line) => line.transferId === transferId && line.itemId === item);
+    return after ? onHand + addedBy(command, command.qty, after) : onHand;
+  }
   const units = lines.find((/** @type {{ itemId?: string }} */ line) => line.itemId === item);
   if (!units) return onHand;
   if (op === "count" || type === "COUNT") return units.counted;
   if (op === "adjust") return onHand + units.delta;
   if (op === "receive" || type === "RETURN") return onHand + units.qty;
-  return op === "fulfilOrder" || op === "writeOff" || command.fromStoreId === copy.store ? onHand - units.qty : onHand;
+  if (op === "fulfilOrder") return onHand - addedBy(command, units.qty, lineOf(effects?.orders?.[0], units));
+  return op === "writeOff" || command.fromStoreId === copy.store ? onHand - units.qty : onHand;
 }
 
 /** @param {string} item */

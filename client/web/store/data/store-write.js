@@ -6,7 +6,7 @@ import { newUuid, randomHex } from "../../shared/ids.js";
 import { text } from "../messages/messages-outbox.js";
 import { nameOf } from "./store-catalog.js";
 import { now } from "./store-clock.js";
-import { copy, hasShopFloorFeatures } from "./store-copy.js";
+import { copy, hasShopFloorFeatures, pairsReports } from "./store-copy.js";
 
 /**
  * @typedef {object} Write
@@ -82,6 +82,12 @@ export const batch = (...commands) => ({
  * @param {{ ifOpenQty?: number, ifHoldId?: string }} expected
  */
 export const conditions = (expected) => (hasShopFloorFeatures() ? expected : {});
+
+/** @type {(record: { version?: number }) => { ifVersion?: number }} The condition that a transfer or a stocktake is as it was seen. */
+export const unchanged = ({ version }) => (pairsReports() ? { ifVersion: version } : {});
+
+/** Lets the cluster pair a hand-over, a receipt or a return with the till's or the shop's report of it. */
+export const byStaff = () => (pairsReports() ? { reporter: "STAFF" } : {});
 
 /** Makes a command a fact of this moment, which is booked correctly however late it arrives. An older cluster cannot date commands. */
 export const dated = () => (hasShopFloorFeatures() ? { occurredAt: now() } : {});

@@ -280,4 +280,15 @@ export const text = messages({
     es: "Ningún pedido con ese número tiene este artículo, así que la devolución se registró sin pedido.",
     pt: "Nenhum pedido com esse número tem este item, então a devolução foi registrada sem pedido.",
   },
+  sameGoods: { en: "The same goods: {qty} in all", es: "La misma mercadería: {qty} en total", pt: "A mesma mercadoria: {qty} no total" },
+  furtherGoods: {
+    en: "Further goods: {qty} more, {total} in all",
+    es: "Mercadería adicional: {qty} más, {total} en total",
+    pt: "Mercadoria adicional: mais {qty}, {total} no total",
+  },
+  refundHeld: {
+    en: "The refund waits for head office to release it.",
+    es: "El reembolso espera que la oficina central lo libere.",
+    pt: "O reembolso aguarda a liberação do escritório central.",
+  },
 });

@@ -139,4 +139,9 @@ export const text = messages({
     pt: "As contagens de todos os celulares são descartadas, e o estoque fica como está.",
   },
   discarded: { en: "discarded {name}", es: "se descartó {name}", pt: "descarte de {name}" },
+  changedSinceReview: {
+    en: "Somebody has changed this stocktake since you reviewed it. Review it again, and then post it.",
+    es: "Alguien cambió este inventario después de su revisión. Revíselo de nuevo y luego aplíquelo.",
+    pt: "Alguém alterou este inventário depois da sua revisão. Revise-o de novo e depois lance-o.",
+  },
 });

@@ -150,4 +150,20 @@ export const text = messages({
     pt: "Há uma remessa anunciada com {qty} deste item. Se for esta, cancele e receba por lá, ou ela continuará pendente.",
   },
   addsItem: { en: "This adds the item to the store.", es: "Esto agrega el artículo a la tienda.", pt: "Isto adiciona o item à loja." },
+  sameGoods: {
+    en: "The same goods: my number includes them",
+    es: "La misma mercadería: mi cantidad la incluye",
+    pt: "A mesma mercadoria: minha quantidade a inclui",
+  },
+  furtherGoods: {
+    en: "Further goods: add my number to them",
+    es: "Mercadería adicional: sumar mi cantidad",
+    pt: "Mercadoria adicional: somar minha quantidade",
+  },
+  alreadyBooked: { en: "{qty} already booked", es: "ya registrado: {qty}", pt: "já registrado: {qty}" },
+  exceptReported: {
+    en: "Units that the till or the shop has reported are booked only once.",
+    es: "Las unidades que informó la caja o la tienda en línea se registran una sola vez.",
+    pt: "As unidades que o caixa ou a loja virtual informou são registradas só uma vez.",
+  },
 });

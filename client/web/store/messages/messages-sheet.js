@@ -77,4 +77,14 @@ export const text = messages({
     es: "Este dispositivo no conoce {code}, y no hay conexión para buscarlo.",
     pt: "Este dispositivo não conhece {code}, e não há conexão para buscá-lo.",
   },
+  othersReported: {
+    en: "Already booked from another system: {goods} ({totals}).",
+    es: "Ya registrado desde otro sistema: {goods} ({totals}).",
+    pt: "Já registrado por outro sistema: {goods} ({totals}).",
+  },
+  sameOrFurther: {
+    en: "Choose whether yours are the same goods or further ones.",
+    es: "Indique si es la misma mercadería o mercadería adicional.",
+    pt: "Indique se é a mesma mercadoria ou mercadoria adicional.",
+  },
 });

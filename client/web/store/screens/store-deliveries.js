@@ -3,6 +3,7 @@
 
 import { h } from "../../shared/elements.js";
 import { around, dateTime } from "../../shared/locale.js";
+import { reportedText } from "../../shared/reporters.js";
 import { beep, rejectScan } from "../../shared/store-toast.js";
 import { amount, times, totalAmount } from "../data/store-amounts.js";
 import { hasRole } from "../data/store-api.js";
@@ -10,6 +11,7 @@ import { isKit, nameOf } from "../data/store-catalog.js";
 import { copy } from "../data/store-copy.js";
 import { pollList } from "../data/store-poll.js";
 import { transfers } from "../data/store-records.js";
+import { othersOnly } from "../data/store-reports.js";
 import { text } from "../messages/messages-receipts.js";
 import {
   actions,
@@ -65,7 +67,10 @@ const origin = (line) => [
 ];
 
 /** @param {Transfer} line */
-const receivedNote = ({ received, itemId }) => received > 0 && ` · ${text.alreadyReceived({ qty: amount(received, itemId) })}`;
+function receivedNote(line) {
+  const reporters = othersOnly(line) > 0 ? ` (${reportedText(line, amount)})` : "";
+  return line.received > 0 && ` · ${text.alreadyReceived({ qty: amount(line.received, line.itemId) })}${reporters}`;
+}
 
 /** @type {(transfer: Transfer, attributes?: Record<string, string>) => HTMLElement} */
 function receiveButton(transfer, attributes) {

@@ -4,6 +4,7 @@
 import { h } from "../../shared/elements.js";
 import { dateTime } from "../../shared/locale.js";
 import { NOTHING, totalOf, withCount } from "../../shared/quantity.js";
+import { reportedText } from "../../shared/reporters.js";
 import { beep, notify, rejectScan } from "../../shared/store-toast.js";
 import { amount, times, totalAmount, unitOf } from "../data/store-amounts.js";
 import { openLines, unitsInStore } from "../data/store-api.js";
@@ -11,6 +12,7 @@ import { isKit, nameOf, units } from "../data/store-catalog.js";
 import { copy, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
 import { pollList } from "../data/store-poll.js";
 import { orders } from "../data/store-records.js";
+import { othersOnly } from "../data/store-reports.js";
 import { text } from "../messages/messages-orders.js";
 import {
   actions,
@@ -78,8 +80,9 @@ function badges(order) {
 }
 
 /** @param {Line} line */
-const lineNotes = ({ itemId, confirmed, backordered, expectedAt }) => [
+const lineNotes = ({ itemId, confirmed, backordered, expectedAt, reported }) => [
   confirmed > 0 && badge(text.qtyHandedOver({ qty: amount(confirmed, itemId) })),
+  othersOnly({ reported }) > 0 && badge(reportedText({ itemId, reported }, amount), "warn"),
   copy.rows.get(itemId)?.oversold && badge(text.short(), "bad"),
   backordered
     ? h(

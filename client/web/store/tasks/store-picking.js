@@ -10,14 +10,16 @@ import { amount, times, unitOf } from "../data/store-amounts.js";
 import { hasOpenUnits, hasRole, openLines, unitsInStore } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
-import { changed, copy, hasShopFloorFeatures, isStreamed } from "../data/store-copy.js";
+import { changed, copy, hasShopFloorFeatures, isStreamed, pairsReports } from "../data/store-copy.js";
 import { basisOf } from "../data/store-decision.js";
 import { enqueue, waiting } from "../data/store-outbox.js";
 import { orders } from "../data/store-records.js";
-import { batch, conditions, dated, fact, randomId, takesBlockedUnits } from "../data/store-write.js";
+import { addedBy, lineOf, othersOnly, withReport } from "../data/store-reports.js";
+import { batch, byStaff, conditions, dated, fact, randomId, takesBlockedUnits } from "../data/store-write.js";
 import { text } from "../messages/messages-orders.js";
 import { itemName, notice, userText } from "../store-dom.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview } from "./store-fields.js";
+import { sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
 import { countCommand } from "./store-tasks.js";
 
@@ -205,10 +207,19 @@ function afterRerouting(seen) {
   const outline = (order) =>
     JSON.stringify(
       unitsToHandOver(order)
-        .parts.map(({ line, qty }) => [line.itemId, line.confirmed, qty])
+        .parts.map(({ line, qty }) => [line.itemId, line.confirmed, othersOnly(line), qty])
         .sort(),
     );
   return latest && outline(latest) === outline(seen) ? latest : seen;
+}
+
+/** @type {(wanted: { line: Line, qty: number }, index: number) => ReturnType<typeof sameGoodsField>} */
+function sameHandOverField({ line, qty }, index) {
+  const { itemId } = line;
+  return sameGoodsField(`goods-${index}`, () => [line], {
+    same: text.sameGoods({ qty: amount(othersOnly(line), itemId) }),
+    further: text.furtherGoods({ qty: amount(qty, itemId), total: amount(othersOnly(line) + qty, itemId) }),
+  });
 }
 
 /** @param {Order} seen */
@@ -218,34 +229,48 @@ export function handOver(seen) {
   let order = seen;
   let { parts, isPicked, isPart } = unitsToHandOver(order);
   const items = parts.map(({ line }) => line.itemId);
+  const contested = parts.filter(({ line }) => othersOnly(line) > 0);
+  const questions = new Map(contested.map((wanted, index) => [wanted.line.itemId, sameHandOverField(wanted, index)]));
   const short = items.filter((item) => copy.rows.get(item)?.oversold);
   /** @param {{ line: Line, qty: number }} wanted */
   function takesBlocked({ line: { itemId }, qty }) {
     const row = copy.rows.get(itemId);
     return (
-      row !== undefined && row.blocked > 0 && qty > row.onHand - row.blocked && !waiting().some((entry) => entry.items?.includes(itemId))
+      row !== undefined &&
+      row.blocked > 0 &&
+      qty > Math.max(0, row.onHand - row.blocked) &&
+      !waiting().some((entry) => entry.items?.includes(itemId))
     );
   }
   function write() {
     order = afterRerouting(seen);
     ({ parts, isPicked, isPart } = unitsToHandOver(order));
+    parts = parts.map(({ line, qty }) => ({ line, qty: questions.get(line.itemId)?.read() ? 0 : qty }));
+    isPart ||= parts.some(({ qty }) => qty === 0);
+    // Without lines, the command would also fulfil other stores' units. Only what exceeds the others' total is booked.
+    const given = parts.map(({ line, qty }) => part(line, othersOnly(line) + qty));
+    const ifOpenQty = parts.reduce((sum, { line }) => sum + line.reserved + othersOnly(line), 0);
     // The cluster does not check a dated fulfillment.
     const blocked = parts.filter(takesBlocked).map(({ line }) => line.itemId);
     if (blocked.length > 0) throw new InvalidInput(takesBlockedUnits(blocked));
     /** @param {Line} line */
     function rest(line) {
-      const qty = parts.find((given) => given.line === line)?.qty ?? 0;
-      return { reserved: line.reserved - qty, confirmed: line.confirmed + qty, picked: Math.max(0, picked(order, line) - qty) };
+      const qty = parts.find((wanted) => wanted.line === line)?.qty ?? 0;
+      return {
+        reserved: line.reserved - qty,
+        confirmed: line.confirmed + qty,
+        picked: Math.max(0, picked(order, line) - qty),
+        ...(pairsReports() && withReport(line, lineOf({ lines: given }, line)?.qty ?? 0)),
+      };
     }
-    // Without lines, the command would also fulfil other stores' units.
-    const given = parts.map(({ line, qty }) => part(line, qty));
     return {
       ...batch({
         op: "fulfilOrder",
         orderId,
         fulfillmentId: randomId(),
         lines: given,
-        ...conditions({ ifHoldId, ifOpenQty: openUnits(parts.map(({ line }) => line)) }),
+        ...conditions({ ifHoldId, ifOpenQty }),
+        ...byStaff(),
         ...dated(),
       }),
       effects: { orders: [withLines(order, rest)] },
@@ -261,11 +286,15 @@ export function handOver(seen) {
       unpaidNote(order),
       short.length > 0 && !isPicked && notice(...around((names) => text.storeIsShort({ names }), userText(short.map(nameOf).join(", ")))),
       h("p", {}, [!isPicked && text.nothingScanned(), text.confirmLeaving(), isPart && text.restStays()].filter(Boolean).join(" ")),
-      h(
-        "ul",
-        { class: "s-lines" },
-        parts.map(({ line, qty }) => h("li", {}, h("b", { class: "s-qty" }, times(qty, line.itemId)), itemName(line.itemId))),
-      ),
+      contested.length < parts.length &&
+        h(
+          "ul",
+          { class: "s-lines" },
+          parts
+            .filter((wanted) => !contested.includes(wanted))
+            .map(({ line, qty }) => h("li", {}, h("b", { class: "s-qty" }, times(qty, line.itemId)), itemName(line.itemId))),
+        ),
+      ...[...questions.values()].map(({ element }) => element),
     ],
     write,
     isCurrent: () =>
@@ -283,9 +312,14 @@ export function handOver(seen) {
  * @param {string} item
  */
 function unsentHandOvers(item) {
-  const commands = waiting().flatMap(({ body, entered, isUndone }) => (isUndone ? [] : ((entered ?? body).commands ?? [])));
-  const lines = commands.flatMap((command) => (command.op === "fulfilOrder" ? command.lines : []));
-  return lines.reduce((sum, { storeId, itemId, qty }) => sum + (storeId === copy.store && itemId === item ? qty : 0), 0);
+  const row = { storeId: copy.store, itemId: item };
+  let gone = 0;
+  for (const { body, entered = body, effects, isUndone } of waiting()) {
+    for (const command of isUndone ? [] : (entered.commands ?? [])) {
+      if (command.op === "fulfilOrder") gone += addedBy(command, lineOf(command, row)?.qty ?? 0, lineOf(effects?.orders?.[0], row));
+    }
+  }
+  return gone;
 }
 
 /**
@@ -337,6 +371,9 @@ export function emptyShelfFields({ itemId, reserved }, index, found) {
     summary: () => isOn() && text.countedInstead({ goods: units((found() ?? 0) + others.read(), itemId), qty: amount(onHand, itemId) }),
   };
 }
+
+/** @type {(response: { outcomes: { body: { heldRefunds?: object[] } }[] }) => boolean} */
+const holdsRefund = ({ outcomes }) => outcomes.some(({ body }) => body.heldRefunds?.length);
 
 /**
  * Records the units found as picked, and optionally counts the short items and cancels the missing units.
@@ -425,6 +462,7 @@ export function shortPick(caller, order) {
       question: () =>
         [isReroutable(order) && keepsFromMoving(), ...entries.map(({ shelf }) => shelf.question())].filter(Boolean).join(" ") || null,
       write,
+      saved: (/** @type {any} */ response) => (cancel.input.checked && holdsRefund(response) ? text.refundHeld() : ""),
       isCurrent: () =>
         hasOpenUnits(
           `/orders/${orderId}`,

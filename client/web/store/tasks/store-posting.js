@@ -12,6 +12,7 @@ import { copy, isStreamed } from "../data/store-copy.js";
 import { waiting } from "../data/store-outbox.js";
 import { stocktakes } from "../data/store-records.js";
 import { catchUp } from "../data/store-sync.js";
+import { unchanged } from "../data/store-write.js";
 import { text } from "../messages/messages-posting.js";
 import { itemName, notice } from "../store-dom.js";
 import { statusReport, unfinishedNames } from "./store-counters.js";
@@ -26,6 +27,7 @@ import { difference, stocktakeName, total } from "./store-stocktaking.js";
 
 /** The sheet that posts a stocktake names at most this many items of a kind. */
 const MAX_NAMED = 8;
+const POSTING_REFUSALS = { version_conflict: text.changedSinceReview() };
 
 /** @param {StocktakeLine} line */
 const added = ({ variance }) => Math.max(0, variance ?? 0);
@@ -56,6 +58,7 @@ async function readReview({ stocktakeId, status }) {
     lines,
     unfinished,
     countedItems,
+    version: current.version,
     fingerprint: JSON.stringify([unfinished, countedItems, lines.map((line) => [line.itemId, total(line)])]),
   };
 }
@@ -157,7 +160,8 @@ export function postStocktake(stocktake) {
       const effects = { stocktakes: [{ ...stocktake, status: "POSTING", submitted: false }] };
       return {
         path: `${stocktakePath(stocktakeId)}/post`,
-        body: { uncounted: zeroing.read().rule },
+        body: { uncounted: zeroing.read().rule, ...unchanged(review) },
+        refusals: POSTING_REFUSALS,
         effects,
         summary: text.posted({ name }),
         hasOwnIds: true,
@@ -185,12 +189,17 @@ export function postStocktake(stocktake) {
 /** @param {Stocktake} stocktake */
 export function postLateTallies(stocktake) {
   const name = stocktakeName(stocktake);
-  function write() {
-    checkCanPost();
-    return { path: `${stocktakePath(stocktake.stocktakeId)}/post-late`, body: {}, summary: text.posted({ name }) };
-  }
   async function form() {
-    const { lines, fingerprint } = await readReview(stocktake);
+    const { lines, fingerprint, version } = await readReview(stocktake);
+    function write() {
+      checkCanPost();
+      return {
+        path: `${stocktakePath(stocktake.stocktakeId)}/post-late`,
+        body: unchanged({ version }),
+        refusals: POSTING_REFUSALS,
+        summary: text.posted({ name }),
+      };
+    }
     const question = () => (largeOf(lines).length > 0 ? text.makesLarge({ count: largeOf(lines).length }) : null);
     return { body: describe(lines), question, write, isCurrent: async () => (await readReview(stocktake)).fingerprint === fingerprint };
   }

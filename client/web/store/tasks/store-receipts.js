@@ -8,17 +8,20 @@ import { amount, decimalsOf, times, totalAmount } from "../data/store-amounts.js
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { request } from "../data/store-connection.js";
-import { copy, hasShopFloorFeatures, isStreamed } from "../data/store-copy.js";
+import { copy, hasShopFloorFeatures, isStreamed, pairsReports } from "../data/store-copy.js";
 import { waiting } from "../data/store-outbox.js";
 import { transfers } from "../data/store-records.js";
-import { batch, conditions, dated, randomId } from "../data/store-write.js";
+import { allocate, othersOnly, withReport } from "../data/store-reports.js";
+import { batch, byStaff, conditions, dated, randomId, unchanged } from "../data/store-write.js";
 import { text } from "../messages/messages-receipts.js";
 import { button, itemName, notice } from "../store-dom.js";
 import { InvalidInput, checkboxField, isLarge, quantityField, stockPreview, textField } from "./store-fields.js";
+import { othersText, sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
 import { newBlock } from "./store-tasks.js";
 
 /** @typedef {import("../data/store-api.js").Transfer} Transfer */
+/** @typedef {import("../data/store-reports.js").Arrival} Arrival */
 
 /** A delivery often multiplies the stock, so only one of this size is queried. */
 const LARGE_DELIVERY = 100;
@@ -36,22 +39,24 @@ export const deliveryId = (transfer) =>
 /** @param {Transfer[]} lines */
 const unitsInTransit = (lines) => lines.reduce((sum, { inTransit }) => sum + inTransit, 0);
 
-/** @type {(transfer: Transfer, qty: number) => object} */
-const receipt = ({ transferId, inTransit }, qty) => ({
+/** @type {(arrival: Arrival) => object} */
+const receipt = ({ line, paired, added }) => ({
   op: "receiveTransfer",
-  transferId,
-  qty,
-  allowExcess: qty > inTransit || undefined,
-  ...conditions({ ifOpenQty: inTransit }),
+  transferId: line.transferId,
+  qty: paired + added,
+  allowExcess: added > line.inTransit || undefined,
+  ...conditions({ ifOpenQty: line.inTransit + othersOnly(line) }),
+  ...byStaff(),
   ...dated(),
 });
 
 /** @type {(transfer: Transfer, missing: number) => object} */
-const closure = ({ transferId }, missing) => ({
+const closure = ({ transferId, version }, missing) => ({
   op: "closeTransfer",
   transferId,
   reason: REASONS.DID_NOT_ARRIVE,
   ...conditions({ ifOpenQty: missing }),
+  ...unchanged({ version }),
 });
 
 /**
@@ -90,21 +95,20 @@ export function readDamage(field, item, arrived, reason) {
   return qty > 0 ? { ...newBlock(item, qty, reason), qty, text: text.damaged({ qty: amount(qty, item) }) } : null;
 }
 
-/**
- * Fills an item's lines in order. The last one takes any excess.
- * @type {(lines: Transfer[], arrived: number, isClosed: boolean) => { commands: (object | false)[], after: Transfer }[]}
- */
-function fillLines(lines, arrived, isClosed) {
-  let left = arrived;
-  return lines.map((line) => {
-    const qty = line === lines.at(-1) ? left : Math.min(left, line.inTransit);
-    const rest = Math.max(0, line.inTransit - qty);
-    left -= qty;
-    return {
-      commands: [qty > 0 && receipt(line, qty), isClosed && rest > 0 && closure(line, rest)],
-      after: { ...line, received: line.received + qty, inTransit: isClosed ? 0 : rest },
-    };
-  });
+/** @type {(arrival: Arrival, isClosed: boolean) => { commands: (object | false)[], after: Transfer }} */
+function bookArrival(arrival, isClosed) {
+  const { line, paired, added } = arrival;
+  const qty = paired + added;
+  const rest = Math.max(0, line.inTransit - added);
+  // The device cannot know the version that its own receipt gives the line, so a closure after that has only `ifOpenQty`.
+  const after = {
+    ...line,
+    received: line.received + added,
+    inTransit: isClosed ? 0 : rest,
+    version: undefined,
+    ...(pairsReports() && withReport(line, qty)),
+  };
+  return { commands: [qty > 0 && receipt(arrival), isClosed && rest > 0 && closure(qty > 0 ? after : line, rest)], after };
 }
 
 /**
@@ -131,26 +135,43 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       min: 0,
       max: hasShopFloorFeatures() ? undefined : expected,
     });
-    const all = button(text.allExpected(some(expected)), () => qty.suggest(expected), {
+    const same = sameGoodsField("goods", () => latest(lines), { same: text.sameGoods(), further: text.furtherGoods() });
+    let isSuggested = scanned === undefined;
+    qty.element.addEventListener("store-input", () => (isSuggested = false));
+    same.element.addEventListener("change", () => {
+      if (!isSuggested) return;
+      qty.suggest(same.peek() || transfer.inTransit);
+      isSuggested = true;
+    });
+    const all = button("", () => qty.suggest(expected + same.peek()), {
       class: "s-secondary",
       "data-action": "all-expected",
     });
     const damaged = damagedField(itemId);
     const close = checkboxField("close", text.closeRest());
     const excessNote = notice();
-    const excess = () => (qty.peek() ?? expected) - unitsInTransit(latest(lines));
+    const excess = () => Math.max(0, (qty.peek() ?? expected) - same.peek()) - unitsInTransit(latest(lines));
     function onInput() {
+      all.textContent = text.allExpected(some(expected + same.peek()));
       close.element.hidden = excess() >= 0;
       excessNote.hidden = excess() <= 0;
       excessNote.textContent = text.excessNote(some(excess()));
     }
     function write() {
       const arrived = qty.read();
+      const known = arrived > 0 ? Math.min(arrived, same.read()) : 0;
       const missing = close.input.checked ? Math.max(0, -excess()) : 0;
       if (arrived === 0 && missing === 0) throw new InvalidInput(text.enterArrived(), qty.input);
       const damage = readDamage(damaged, itemId, arrived, REASONS.DAMAGED_ON_DELIVERY);
-      const filled = fillLines(latest(lines), arrived, missing > 0).filter(({ commands }) => commands.some(Boolean));
-      const remarks = [excess() > 0 && text.excess(some(excess())), missing > 0 && text.missing(some(missing)), damage?.text];
+      const filled = allocate(latest(lines), arrived, known > 0)
+        .map((arrival) => bookArrival(arrival, missing > 0))
+        .filter(({ commands }) => commands.some(Boolean));
+      const remarks = [
+        known > 0 && text.alreadyBooked(some(known)),
+        excess() > 0 && text.excess(some(excess())),
+        missing > 0 && text.missing(some(missing)),
+        damage?.text,
+      ];
       return {
         ...batch(...filled.flatMap(({ commands }) => commands), damage?.command),
         effects: { transfers: filled.map(({ after }) => after), ...damage?.effects },
@@ -160,13 +181,19 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
     }
     function question() {
       const goods = units(qty.read(), itemId);
-      if (haveChanged(lines)) return text.changedMeanwhile({ ...some(unitsInTransit(latest(lines))), goods });
+      if (haveChanged(lines)) {
+        // The copy drops a line that has ended, and with it who has reported its goods.
+        const mayPair = same.peek() > 0 || (pairsReports() && latest(lines).some(({ inTransit }) => inTransit === 0));
+        const change = text.changedMeanwhile({ ...some(unitsInTransit(latest(lines))), goods });
+        return mayPair ? `${change} ${text.exceptReported()}` : change;
+      }
       return excess() > 0 && isLarge(expected, excess(), itemId) ? text.largeExcess({ ...some(expected), goods }) : null;
     }
     const blocked = lines.filter(({ fromBlockId }) => fromBlockId).length;
     const blockedNote = blocked > 0 && notice(blocked === lines.length ? text.arriveBlocked() : text.someArriveBlocked());
     const body = [
       blockedNote,
+      same.element,
       qty.element,
       scanned !== undefined && all,
       close.element,
@@ -202,9 +229,11 @@ export function endDelivery(reference, lines, ending) {
     }
     function write() {
       if (chosen().length === 0) throw new InvalidInput(text.onlyShortLeft(), rest.input);
+      const arrivals = chosen().flatMap((line) => allocate([line], isReceived ? line.inTransit : 0, false));
+      const ended = arrivals.map((arrival) => bookArrival(arrival, !isReceived));
       return {
-        ...batch(...chosen().map((line) => (isReceived ? receipt : closure)(line, line.inTransit))),
-        effects: { transfers: chosen().map((line) => ({ ...line, inTransit: 0 })) },
+        ...batch(...ended.flatMap(({ commands }) => commands)),
+        effects: { transfers: ended.map(({ after }) => after) },
         summary: (isReceived ? text.receivedAll : text.missingAll)({ reference, total: total() }),
         items: chosen().map(({ itemId }) => itemId),
         isByLine: true,
@@ -218,6 +247,7 @@ export function endDelivery(reference, lines, ending) {
       ),
       isReceived && lines.some(({ fromBlockId }) => fromBlockId) && notice(text.someArriveBlocked()),
       list,
+      ...short.filter(othersOnly).map((line) => notice(othersText([line]))),
       short.length > 0 && rest.element,
     ];
     return { body, onInput, write, isCurrent: async () => !haveChanged(lines) && areCurrent(lines) };
@@ -251,6 +281,7 @@ export function receiveUnannounced(itemId, scanned, reference) {
         reference: paper.read() || undefined,
         eventId: randomId(),
         occurredAt: now(),
+        ...byStaff(),
       };
       // Of two arrivals of a new item, the second must not create the row again.
       const isNew = !copy.rows.has(itemId) && !waiting().some(({ items }) => items?.includes(itemId));

@@ -7,7 +7,7 @@ import { matchInCopy, nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { copy, isStreamed } from "../data/store-copy.js";
 import { waiting } from "../data/store-outbox.js";
-import { batch, fact, randomId } from "../data/store-write.js";
+import { batch, byStaff, fact, randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-orders.js";
 import { notice } from "../store-dom.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
@@ -26,7 +26,7 @@ export function takeBack(itemId, scanned) {
     function write() {
       const damage = readDamage(damaged, itemId, qty.read(), REASONS.RETURNED_DAMAGED);
       const [orderReference, goods] = [order?.read(), units(qty.read(), itemId)];
-      const returned = { itemId, qty: qty.read(), reference: receipt.read() || undefined };
+      const returned = { itemId, qty: qty.read(), reference: receipt.read() || undefined, ...byStaff() };
       const command = orderReference
         ? fact("RETURN", { ...returned, orderReference })
         : { op: "receive", storeId, kind: "RETURN", ...returned, eventId: randomId(), occurredAt: now() };

@@ -169,7 +169,7 @@ class SheetDialog {
     form.onInput?.();
     this.submit.disabled = false;
     this.say("", "wait");
-    const first = this.fields.querySelector("input");
+    const first = [...this.fields.querySelectorAll("input")].find(({ type }) => type !== "radio");
     // A filled-in field is often right as it is, and the on-screen keyboard would cover the button.
     if (first && !this.#burst.text && (first.value === "" || !matchMedia("(pointer: coarse)").matches)) first.focus();
     for (const code of this.#nextScans.splice(0)) this.scan(code);
