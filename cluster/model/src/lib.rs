@@ -47,6 +47,7 @@ pub use types::orders::fulfillment::{
     ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
     OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest, TaggedOrder,
 };
+pub use types::orders::held::{HeldRefund, HoldCause};
 pub use types::orders::progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting};
 pub use types::orders::sourcing::{
     GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, Strategy, UnsourcedLine,
@@ -60,7 +61,7 @@ pub use types::replies::refusal::{Refusal, ShortLine};
 pub use types::replies::view::{
     Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,
 };
-pub use types::scans::identify::{CodeIndex, Identified, PerScan, identify};
+pub use types::scans::identify::{CodeIndex, Identified, PerScan, QtyCounts, QtyRule, identify};
 pub use types::scans::scale_label::{MAX_SCALE_LABELS, ScaleLabel};
 pub use types::stores::catalog::{
     CatalogItem, CatalogRefusal, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
@@ -68,8 +69,11 @@ pub use types::stores::catalog::{
 };
 pub use types::stores::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
 pub use types::stores::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
-pub use types::stores::letter::{LetterKind, LetterSummary, letter_id};
-pub use types::stores::merge::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergeRefusal};
+pub use types::stores::letter::{
+    CauseCode, CauseCodeError, LetterCause, LetterKind, LetterSummary, letter_id,
+};
+pub use types::stores::merge::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergePreview, MergeRefusal};
+pub use types::stores::reporter::{Reported, Reporter};
 pub use types::stores::stocktake::{
     CountResult, Counter, CounterReport, CounterStatus, LineCursor, MAX_COUNTERS, MAX_ITEM_TALLIES,
     MAX_LATE_ITEMS, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS, MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKE_TALLIES,

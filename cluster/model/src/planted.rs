@@ -69,6 +69,10 @@ pub enum Bug {
     ElectionOutrunsDisk,
     /// Planted bug: a leader uses its own wall clock although a majority disagrees with it, as in release 0.4.
     OwnClockTrusted,
+    /// Planted bug: the totals of all reporters are added up.
+    ReportsAddedUp,
+    /// Planted bug: a refund stays due although its goods have left.
+    RefundNotHeld,
 }
 
 impl Bug {

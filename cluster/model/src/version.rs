@@ -131,4 +131,26 @@ rules! {
     reroutes_by_line: 8,
     /// What a clock that was ahead has dated in the future does not hide later sales and counts.
     clock_corrections: 9,
+    /// Orders and transfers keep their reports, from which one rule decides what is booked.
+    filed_reports: 9,
+    /// A refund waits for a person if its goods have left or if it needs an amount, and names the goods that were paid for.
+    held_refunds: 9,
+    /// A dead letter stores its cause.
+    typed_letter_causes: 9,
+    /// An idempotency key stores every refusal that depends on the state and is not retryable.
+    all_refusals_stored: 9,
+    /// Waste and deliveries are refused if their quantity could count either labels or units.
+    ambiguous_labels_refused: 9,
+    /// A kit takes no stock of its untracked components.
+    kits_skip_untracked: 9,
+    /// A caller that may void only its own events can void one that was refused.
+    refused_events_have_senders: 9,
+    /// Transfers and stocktakes have versions.
+    transfer_and_stocktake_versions: 9,
+    /// A merge keeps a target's balance only if that includes the goods of the old row.
+    kept_balances_checked: 9,
+    /// A stocktake records a count that a later one supersedes, so that it takes effect if that one is withdrawn.
+    superseded_tallies_recorded: 9,
+    /// A merge links its two adjustments, and withdrawing a count finds the counts from before a rename.
+    undo_follows_merges: 9,
 }

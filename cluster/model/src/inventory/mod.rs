@@ -66,7 +66,8 @@ impl Inventory {
     ///   every entry with requests must end with one that covers at least as much. Without look-ups, nothing is ever dropped.
     /// - **Stock in overdue holds counts as free.** A command that lacks stock first expires the overdue holds on its rows, oldest
     ///   first. A command on an overdue hold expires that hold first.
-    /// - **A refusal changes nothing** except the clock, overdue holds, the idempotency key table, and which records are in memory.
+    /// - **A refusal changes nothing** except the clock, overdue holds, the idempotency key table, which records are in memory, and
+    ///   the record of who has sent an event with unknown goods.
     /// - **Unicode ids need [`UNICODE_IDS_VERSION`].** Before it, a command with one gets [`Refusal::ModelVersion`]. That refusal is
     ///   not stored under its key, so the command can be retried after the version has been raised.
     /// - **Atomic batches.** The requests that [`Command::Atomic`] groups take effect together or not at all. If any is refused, it
@@ -120,6 +121,7 @@ impl Inventory {
         let room = (4 * entry.requests.len()).min(2 * DRAIN_THRESHOLD);
         let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };
         self.sweep(&mut step);
+        self.raise_due_reviews(&mut step);
         self.forget_recent(entry.requests.len());
         let mut rest = &entry.requests[..];
         if !self.archives() {
@@ -269,6 +271,8 @@ impl Inventory {
             let outcome = if is_resolved { StoredOutcome::resolved(first_seq, reply.seq) } else { outcome };
             self.remember_event(key.id, key.fingerprint, outcome);
             self.note_booked_event(step, id, (first_record, reply.seq), request);
+        } else if let Err(Refusal::Catalog(_) | Refusal::UnknownItem { .. }) = reply.result {
+            self.note_refused_event(Key { id, ..key }, request.actor.as_ref());
         }
         reply
     }

@@ -1,8 +1,8 @@
 //! Parses the actions and the tagged options, and reads the fields that need model version 8 or later.
 
 use holdfast_model::{
-    Action, ApiKeyAction, Command, Merge, MergeBalances, RoleName, RunId, ScaleLabel, Seq, TaggedOptions,
-    Unit, UtcMillis,
+    Action, ApiKeyAction, Command, LetterCause, LetterKind, Merge, MergeBalances, Owed, RoleName, RunId,
+    ScaleLabel, Seq, TaggedOptions, Unit, UtcMillis,
 };
 use uuid::Uuid;
 
@@ -22,6 +22,11 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             reason: args.parse("reason")?,
         },
         "chargeback" => Action::Chargeback { order: args.order()?, payment: args.payment()? },
+        "dispute_won" => Action::ReverseChargeback { order: args.order()?, payment: args.payment()? },
+        "release_refund" => {
+            Action::ReleaseRefund { order: args.order()?, refund: owed(args)?, amount: args.amount()? }
+        }
+        "dismiss_refund" => Action::DismissRefund { order: args.order()?, refund: owed(args)? },
         "merge" => {
             let balances = args.flag("add").then_some(MergeBalances::Add);
             let balances = balances.or(args.flag("keep").then_some(MergeBalances::Keep));
@@ -76,6 +81,9 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.seq_is_last_seen = args.flag("last_seen");
     options.staff = args.parse("staff")?;
     options.own_only = args.flag("own_only");
+    options.qty_counts =
+        args.take("counts").map(|name| serde_json::from_value(name.to_uppercase().into())).transpose()?;
+    options.letter_cause = letter_cause(args)?.map(Box::new);
     options.correction = args.flag("correction");
     options.tracked = args.parse("tracked")?;
     let decimals = args.parse("decimals")?.unwrap_or(0);
@@ -83,6 +91,15 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.keep_quantities = args.flag("keep_quantities");
     options.refunded = args.amount_of("refunded")?;
     Ok(options)
+}
+
+fn letter_cause(args: &mut Args) -> Result<Option<LetterCause>, Failure> {
+    let Some(code) = args.parse("cause")? else { return Ok(None) };
+    let mut cause = LetterCause::new(LetterKind::Failure, code);
+    cause.event = args.parse("of_event")?;
+    cause.item = args.parse("of_item")?;
+    cause.barcode = args.parse("of_code")?;
+    Ok(Some(cause))
 }
 
 /// A posted stocktake's run has the stocktake's number.
@@ -123,4 +140,11 @@ impl Shop {
         };
         Ok(shown.filter(|text| !text.is_empty()).unwrap_or_else(nothing))
     }
+}
+
+fn owed(args: &mut Args) -> Result<Owed, Failure> {
+    Ok(match args.parse("payment")? {
+        Some(payment) => Owed::Payment(payment),
+        None => Owed::Refund(args.word("a refund")?.parse()?),
+    })
 }

@@ -3,9 +3,9 @@
 use std::fmt::{Debug, Display};
 
 use holdfast_model::{
-    CatalogFilter, HoldFilter, HoldKind, HoldStatus, Inventory, ItemId, OrderQuery, OrderSelection,
-    OrderStatus, OrderView, Owed, PaymentState, RowFilter, Scan, StoreId, TransferFilter, TransferStatus,
-    UtcMillis,
+    CatalogFilter, HoldFilter, HoldKind, HoldStatus, Inventory, ItemId, MergePreview, OrderQuery,
+    OrderSelection, OrderStatus, OrderView, Owed, PaymentState, RowFilter, Scan, StoreId, TransferFilter,
+    TransferStatus, UtcMillis,
 };
 
 use super::args::{Args, Failure};
@@ -44,11 +44,34 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
                 .chain(page.next.map(|next| format!("more after {next}")))
                 .collect()
         }
+        "letter_summary" => vec![serde_json::to_string(&inventory.dead_letter_summary(args.letter()?))?],
+        "transfer_version" => {
+            version(inventory.transfer(args.transfer()?).and_then(|it| it.detail.tagged.version))
+        }
+        "stocktake_version" => version(inventory.stocktake_version(super::stocktakes::id(args)?)),
+        "merge_preview" => {
+            match inventory.merge_preview(&args.word("an item")?.parse()?, &args.word("its target")?.parse()?)
+            {
+                Ok(stores) => stores.iter().map(merge_preview).collect(),
+                Err(refusal) => vec![refusal.show()],
+            }
+        }
         "refund_keys" => refund_keys(&inventory.order(args.order()?).ok_or("no such order")?),
         "find_rows" | "find_holds" | "find_orders" | "find_transfers" => find(inventory, name, args)?,
         _ => return Err(format!("no such command: {name}").into()),
     };
     Ok(if lines.is_empty() { nothing() } else { lines.join("\n") })
+}
+
+fn version(version: Option<u64>) -> Vec<String> {
+    Vec::from_iter(version.map(|version| format!("version {version}")))
+}
+
+fn merge_preview(preview: &MergePreview) -> String {
+    let MergePreview { store, on_hand, after_add, .. } = preview;
+    let into = preview.into_on_hand.map_or_else(nothing, |units| units.to_string());
+    let kept = preview.after_keep.map_or_else(|| "refused".to_owned(), |units| units.to_string());
+    format!("{store} {on_hand} into {into}: add {after_add}, keep {kept}")
 }
 
 /// The idempotency keys of an order's refunds. They must never change between releases, or an upgrade would pay refunds twice.

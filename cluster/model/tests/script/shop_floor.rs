@@ -120,6 +120,9 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
         .take("basis")
         .map(|basis| if basis == "shelf" { SignalBasis::Shelf } else { SignalBasis::Sellable });
     options.tagged = super::actions::tagged_options(args)?;
+    options.tagged.reporter =
+        args.take("reporter").map(|name| serde_json::from_value(name.to_uppercase().into())).transpose()?;
+    options.tagged.order_reference = args.parse("order_ref")?;
     options.tagged.ranking_buffer = args.parse("ranking")?;
     options.tagged.strategy =
         args.take("strategy").map(|name| serde_json::from_value(name.to_uppercase().into())).transpose()?;

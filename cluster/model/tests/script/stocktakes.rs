@@ -13,7 +13,7 @@ use super::args::{Args, Failure};
 use super::shop_floor::goods;
 use super::show::Show;
 
-fn id(args: &mut Args) -> Result<StocktakeId, Failure> {
+pub fn id(args: &mut Args) -> Result<StocktakeId, Failure> {
     Ok(StocktakeId::from_uuid(Uuid::from_u128(args.number("a stocktake")?.into())))
 }
 

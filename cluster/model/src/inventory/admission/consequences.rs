@@ -6,14 +6,17 @@ use super::work::{DELIVERY, HISTORY, SCANNED};
 use crate::collections::btree::set_of;
 use crate::inventory::tables::recent::Topic;
 use crate::{
-    Action, ArchiveId, Command, FactKind, ItemRef, OrderAction, Quantity, ReceiptKind, RowKey,
-    StoreEventKind, Target,
+    Action, ArchiveId, Command, FactKind, ItemRef, OrderAction, QtyCounts, QtyRule, Quantity, ReceiptKind,
+    RowKey, StoreEventKind, Target,
 };
 
 /// Storing one line of an event whose booking may have to change.
 const FOLLOWED: u64 = 6000;
 /// Reversing one line of such an event, and booking it again.
 const REBOOKED: u64 = 4 * FOLLOWED;
+
+/// About the size of one booked line in the reports of a document.
+const FILED_LINE_BYTES: u64 = 100;
 
 impl Admission<'_> {
     /// `rows` are those of the command's own lines, and `change` is the work of changing its record once.
@@ -55,8 +58,51 @@ impl Admission<'_> {
         waiting.map(|(events, lines)| lines * REBOOKED + events * (change + lines * per_line)).sum()
     }
 
-    /// A report reads the others of its order. A store's return, a void or a reversal may also book them again.
+    /// Any change of a document reads its reports, and one that brings or removes a report may book them all again.
+    fn filing_work(&mut self, command: &Command, rows: u64, change: u64) -> u64 {
+        let inventory = self.inventory;
+        let is_report = command.event().is_some()
+            || command.fact().is_some()
+            || matches!(
+                command.plain(),
+                Command::ReceiveTransfer { .. }
+                    | Command::Order { action: OrderAction::Fulfil { .. } | OrderAction::Return(_), .. }
+            );
+        let markers = inventory.document_markers(command).into_iter();
+        let marked = markers.filter_map(|marker| inventory.events.find(marker)?.outcome.refers_to());
+        let mut work = 0;
+        for id in inventory.needed_records(command).chain(marked) {
+            let bytes = match id {
+                ArchiveId::Order(_) => {
+                    self.read_record(id, |_, order| order.map_or(0, |it| it.tagged.reports.bytes()))
+                }
+                ArchiveId::Transfer(_) => {
+                    inventory.find_document(id).map(|slot| inventory.packed_reports(slot).bytes())
+                }
+                ArchiveId::Hold(_) | ArchiveId::Key(_) | ArchiveId::Event(_) => continue,
+            };
+            let stored = bytes.unwrap_or(0) as u64 / FILED_LINE_BYTES;
+            if !is_report && stored == 0 && self.pending().all(|it| it.waiting.is_empty()) {
+                continue;
+            }
+            let topic = Topic::Review(id).id();
+            let (events, lines) = self.waiting_under(topic);
+            work += (stored + lines) * REBOOKED + (stored + events) * change;
+            if is_report {
+                work += rows * FOLLOWED;
+                let (events, lines) = self.footprint.waiting.entry(topic).or_default();
+                *events += 1;
+                *lines += rows.max(1);
+            }
+        }
+        work
+    }
+
+    /// Under model version 8, a report reads the others of its order. A store's return, a void or a reversal may also book them again.
     fn pairing_work(&mut self, command: &Command, rows: u64, change: u64) -> u64 {
+        if self.inventory.rules().filed_reports {
+            return self.filing_work(command, rows, change);
+        }
         let (is_followed, may_rebook) = match command.plain() {
             Command::Order { action: OrderAction::Return(_), .. } => (true, false),
             Command::Reverse(_) => (false, true),
@@ -123,7 +169,10 @@ impl Admission<'_> {
             }
         };
         let FactKind::Receipt(_, ReceiptKind::Delivery) = kind else { return None };
-        let goods = self.inventory.goods_of(&named, Quantity::ONE, command.occurred_at(), None).ok()?;
+        let goods = self
+            .inventory
+            .goods_of(&named, Quantity::ONE, QtyRule::Stated(QtyCounts::Units), command.occurred_at(), None)
+            .ok()?;
         let awaited = goods.iter().map(|(item, _)| {
             let deliveries = self.inventory.find_row(store, item).map_or(0, |row| self.deliveries_on(row));
             (Topic::Reference(store, item, reference).id(), deliveries)
@@ -145,7 +194,7 @@ impl Admission<'_> {
 
     /// Each refund that a chargeback withdraws gets an order event.
     fn withdrawing_work(&self, command: &Command, change: u64) -> u64 {
-        let is_chargeback = matches!(command.plain(), Command::Action(action) if matches!(**action, Action::Chargeback { .. }))
+        let is_chargeback = matches!(command.plain(), Command::Action(action) if matches!(**action, Action::Chargeback { .. } | Action::ReverseChargeback { .. }))
             || !command.options().charged_back.is_empty();
         let Some(id) = command.order().filter(|_| is_chargeback).map(ArchiveId::Order) else { return 0 };
         let known = self.read_record(id, |_, order| order.map_or(0, |it| it.refunds().len() as u64));

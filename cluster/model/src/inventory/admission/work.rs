@@ -435,7 +435,10 @@ fn has_applied(order: &Order, action: &Action) -> bool {
     match action {
         Action::Refund { refund, .. } => order.refunds().iter().any(|known| known.id == *refund),
         Action::Chargeback { payment, .. } => order.progress().charged_back.contains(payment),
-        Action::AmendDelivery { .. }
+        Action::ReleaseRefund { .. }
+        | Action::DismissRefund { .. }
+        | Action::ReverseChargeback { .. }
+        | Action::AmendDelivery { .. }
         | Action::Merge(_)
         | Action::RotateKey { .. }
         | Action::ExpireSecrets { .. }

@@ -186,9 +186,11 @@ impl Frozen {
                     audit.fault(3, || format!("hold {}: a line's quantities do not add up", hold.id));
                 }
             }
-            let is_empty_cart =
-                hold.ended_by.is_none() && hold.order.is_none() && hold.kind == HoldKind::Reservation;
-            if hold.is_open() != hold.ended_by.is_none() && !is_empty_cart {
+            // A cart can be emptied, and all goods of an unpaid order can have been handed over.
+            let may_be_empty = hold.ended_by.is_none()
+                && hold.kind == HoldKind::Reservation
+                && (hold.order.is_none() || !hold.is_emptied());
+            if hold.is_open() != hold.ended_by.is_none() && !may_be_empty {
                 audit.fault(3, || format!("hold {}: {:?} does not match its lines", hold.id, hold.status()));
             }
         }

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::xxh3_128_with_seed;
 
 use super::report::Violation;
+use crate::types::orders::held::REFUND_HELD;
 use crate::{
     Cause, HoldId, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, OrderPart,
     OrderStatus, PaymentId, Record, RefundId, Seq,
@@ -108,6 +109,14 @@ impl OpenWork {
             {
                 !is_placed || may_be_placed
             }
+            // A withdrawn refund becomes due again with its lines.
+            OrderEventKind::LinesCancelled if self.was_withdrawn(event) => true,
+            // Another reporter has booked the units.
+            OrderEventKind::Fulfilled
+                if event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty()) =>
+            {
+                !is_placed
+            }
             OrderEventKind::Placed => is_placed && !self.placed.contains(&event.order),
             OrderEventKind::LinesReplaced if is_open => may_be_committed,
             OrderEventKind::LinesReplaced => is_placed && may_be_placed,
@@ -155,6 +164,12 @@ impl OpenWork {
         self.replay_refund(event)
     }
 
+    fn was_withdrawn(&self, event: &OrderEvent) -> bool {
+        let part = event.detail.as_ref().map(|detail| &detail.part);
+        let (Some(payment), Some(OrderPart::Refund(refund))) = (&event.payment, part) else { return false };
+        self.withdrawn.contains(&(event.order, payment.clone(), Some(refund.clone())))
+    }
+
     fn replay_refund(&mut self, event: &OrderEvent) -> Result<(), String> {
         let due = event.payment.clone().map(|payment| (event.order, payment));
         let for_lines = match event.detail.as_ref().map(|detail| &detail.part) {
@@ -175,20 +190,26 @@ impl OpenWork {
                     Some(due) => self.due_for_lines.remove(due),
                     None => self.due.remove(&due),
                 };
-                was_due || self.first > Seq(1)
+                was_due
+                    || event.reason.as_ref().is_some_and(|it| it.as_str() == REFUND_HELD)
+                    || self.first > Seq(1)
             }
             (OrderEventKind::LinesRefunded | OrderEventKind::Refunded, Some(due))
                 if self.withdrawn.remove(&owed(&due)) =>
             {
                 true
             }
-            (OrderEventKind::LinesCancelled, Some(_)) => {
+            (OrderEventKind::LinesCancelled, Some(due)) => {
+                self.withdrawn.remove(&owed(&due));
                 for_lines.is_some_and(|due| self.due_for_lines.insert(due))
             }
             (OrderEventKind::LinesRefunded, Some(_)) => {
                 for_lines.is_some_and(|due| self.due_for_lines.remove(&due) || self.first > Seq(1))
             }
-            (OrderEventKind::RefundDue, Some(due)) => self.due.insert(due),
+            (OrderEventKind::RefundDue, Some(due)) => {
+                self.withdrawn.remove(&owed(&due));
+                self.due.insert(due)
+            }
             (OrderEventKind::Refunded, Some(due)) => self.due.remove(&due) || self.first > Seq(1),
             (OrderEventKind::Paid | OrderEventKind::PartlyPaid | OrderEventKind::PaymentFailed, Some(_)) => {
                 true

@@ -50,6 +50,12 @@ impl Frozen {
                 .map(|totals| totals.get(&key).copied().unwrap_or_default());
             (0..found.len()).for_each(|list| unmatched[list] -= usize::from(found[list] > 0));
             let (left, released) = (u128::from(line.confirmed), u128::from(line.released));
+            // An unpaid order only shows what has been sold for it.
+            let left = if order.status == OrderStatus::Placed && !order.tagged.uncovered.is_empty() {
+                0
+            } else {
+                left
+            };
             if (order.is_deferred() && found[0] != left)
                 || found[1] > released
                 || (found[2] > left && !order.tagged.has_early_returns)
@@ -94,7 +100,8 @@ impl Frozen {
             }
             for known in order.payments.iter().filter(|known| known.payment.state == PaymentState::RefundDue)
             {
-                if order.tagged.withdrawn.contains(&Owed::Payment(known.payment.id.clone())) {
+                let owed = Owed::Payment(known.payment.id.clone());
+                if order.tagged.withdrawn.contains(&owed) || order.is_suspended(&owed) {
                     continue;
                 }
                 let is_told = work.due.contains(&(order.id, known.payment.id.clone()));
@@ -111,10 +118,16 @@ impl Frozen {
             order
                 .refunds()
                 .iter()
-                .filter(|refund| !order.is_withdrawn(refund))
+                .filter(|refund| {
+                    !order.is_withdrawn(refund) && !order.is_suspended(&Owed::Refund(refund.id.clone()))
+                })
                 .map(|refund| (order.id, refund))
         });
-        let stored = stored.filter(|(_, refund)| refund.is_due() && refund.seq >= first);
+        let stored = stored.filter(|(order, refund)| {
+            // An older refund may have been released since.
+            refund.is_due()
+                && (refund.seq >= first || work.due_for_lines.contains(&(*order, refund.id.clone())))
+        });
         if stored.map(|(order, refund)| (order, refund.id.clone())).collect::<BTreeSet<_>>()
             != work.due_for_lines
         {

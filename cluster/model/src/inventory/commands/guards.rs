@@ -4,9 +4,13 @@ use std::collections::BTreeSet;
 
 use super::booking::step::Step;
 use super::op::requests::Conditions;
+use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::{Fetched, Inventory, OutOfScope, ScopeCheck};
+use crate::inventory::tables::followed::Followed;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
-use crate::{Actor, Command, CommandOptions, Line, Original, Qualified, Refusal, Request, RowKey, StoreId};
+use crate::{
+    Actor, Command, CommandOptions, Key, Line, Original, Qualified, Refusal, Request, RowKey, StoreId,
+};
 
 impl Inventory {
     #[inline]
@@ -21,6 +25,22 @@ impl Inventory {
         if options.tagged.own_only && !self.undoes_own(step, command, request.actor.as_ref()) {
             return Err(Refusal::NotOwnMovement);
         }
+        if let Command::Reverse(reverse) = command
+            && (scope.is_some() || options.tagged.own_only)
+        {
+            // A paired report has no movement that would show whose it is.
+            for report in self.reports_named(step, reverse.seq, command.originals()) {
+                if options.tagged.own_only && report.actor != request.actor {
+                    return Err(Refusal::NotOwnMovement);
+                }
+                let stores = step.scope_of(request.actor.as_ref());
+                if let Some(line) =
+                    report.goods.iter().find(|line| scope.is_some() && !stores.contains(&line.store))
+                {
+                    return Err(Refusal::OutOfScope { store: Some(line.store.clone()) });
+                }
+            }
+        }
         only_row.as_ref().map_or(Ok(()), |row| self.check_only_row(command, row))
     }
 
@@ -28,7 +48,11 @@ impl Inventory {
     fn undoes_own(&self, step: &Step, command: &Command, actor: Option<&Actor>) -> bool {
         let are_own = |originals: &[Original]| originals.iter().all(|it| it.tagged.actor.as_ref() == actor);
         let Some(id) = command.voided_event() else { return are_own(command.originals()) };
-        if let Some(event) = self.recent.event(id) {
+        if self.is_own_refused_event(step, id, actor) {
+            return true;
+        }
+        let filed = command.event().and_then(|(store, _)| self.filed_event(step, store, id).ok()?);
+        if let Some(event) = self.recent.event(id).or(filed.as_ref()) {
             let is_own_report = event.report.as_ref().is_some_and(|it| it.actor.as_ref() == actor);
             return if event.booked.is_empty() { is_own_report } else { are_own(&event.booked) };
         }
@@ -36,6 +60,31 @@ impl Inventory {
         let booked_in_entry = step.voided.get(&id).and_then(Option::as_deref);
         self.known_event(step, id).is_some()
             && are_own(booked_in_entry.unwrap_or_else(|| command.originals()))
+    }
+
+    /// Remembers who has sent an event whose goods are unknown. It waits as a dead letter, and its sender may yet void it.
+    #[cold]
+    pub(crate) fn note_refused_event(&mut self, event: Key, sender: Option<&Actor>) {
+        // An archived marker is written again, which spares every event a second look-up.
+        if let Some(marker) = self.sender_marker(event.id, sender)
+            && self.events.find(marker).is_none()
+        {
+            self.remember_event(marker, event.fingerprint, StoredOutcome::default());
+        }
+    }
+
+    /// Whether `actor` has sent the event `id` and was refused. It stays that caller's if an administrator replays it, but not if another
+    /// event has taken its id.
+    fn is_own_refused_event(&self, step: &Step, id: u128, actor: Option<&Actor>) -> bool {
+        let marker = self.sender_marker(id, actor).and_then(|marker| self.known_event(step, marker));
+        let Some(refused) = marker else { return false };
+        match self.known_event(step, id) {
+            None => true,
+            Some(known) if known.outcome.is_voided() => {
+                self.recent.event(id).is_none_or(Followed::is_awaited)
+            }
+            Some(known) => known.fingerprint == refused.fingerprint,
+        }
     }
 
     fn check_scope(

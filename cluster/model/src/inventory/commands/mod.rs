@@ -17,6 +17,7 @@ mod merging;
 mod money;
 mod op;
 mod orders;
+mod pairing;
 mod perform;
 mod retry;
 mod rows;

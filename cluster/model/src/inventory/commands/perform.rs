@@ -5,10 +5,11 @@ use super::booking::success::{Decision, OutcomeRef, Success};
 use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
 use super::op::subject::Subject;
 use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
+use super::pairing::requests::ReceiptRequest;
 use super::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::Class;
-use crate::{Action, Refusal, Request, Target};
+
+use crate::{Action, Refusal, Request, StocktakeAction, Target};
 
 impl Inventory {
     /// Applies a request whose idempotency key and event id are new.
@@ -21,7 +22,8 @@ impl Inventory {
             key: request.key,
             actor: request.actor.clone(),
         });
-        self.with_merged_records(&request.command, |state| {
+        let marked = self.marked_documents(step, &request.command);
+        self.with_merged_records(&request.command, marked, |state| {
             state.perform_renamed(step, request, renamed.as_ref())
         })
     }
@@ -45,12 +47,13 @@ impl Inventory {
         if let Some(replayed) = self.replay_earlier(step, &operation.op, subject)? {
             return Ok(replayed);
         }
-        self.check_order_version(&operation.op, subject)?;
+        self.check_document_version(&operation, subject)?;
         let first = step.records.len();
         let mut success = self.run(step, &operation, subject)?;
-        // A reversal takes the time of its original.
+        // A reversal takes the time of its original, and a filed report dates its own movements.
         if let Timing::Fact { occurred_at } = operation.timing
             && !matches!(operation.op, Op::Reverse(_))
+            && !(self.rules().filed_reports && operation.op.is_report())
         {
             self.date_movements(step, first, None, occurred_at);
             self.note_occurrence(step, first, occurred_at);
@@ -66,30 +69,30 @@ impl Inventory {
             step.link_movements(first);
             self.add_to_run(step, first, operation.tagged.run, operation.tagged.book_entry);
         }
-        if (self.recent.has_pending() || self.recent.weight(Class::Prepaid) > 0) && step.records.len() > first
-        {
-            let last = self.clock.last_seq;
-            success.last = Some(last);
-            self.date_missed_goods(step, first);
-            self.settle_pending(step, first);
-            if let (Some(_), Op::Order(_, op, _), Subject::Order(ix)) = (renamed, &operation.op, subject) {
-                self.share_sent_hash(ix, op, last);
-            }
+        if step.records.len() > first {
+            success.last.get_or_insert(self.clock.last_seq);
+            self.settle_after(step, first, &operation.op, subject);
         }
         Ok(success)
     }
 
     #[inline]
-    fn check_order_version(&self, op: &Op<'_>, subject: Subject) -> Result<(), Refusal> {
-        let expected = match op {
-            Op::Order(_, _, conditions) => conditions.version,
-            Op::Action(action, conditions) if matches!(action.properties().target, Target::Order(_)) => {
-                conditions.version
+    fn check_document_version(&self, operation: &Operation<'_>, subject: Subject) -> Result<(), Refusal> {
+        let Some(expected) = operation.tagged.if_version else { return Ok(()) };
+        let current = match (&operation.op, subject) {
+            (Op::Order(..) | Op::Action(..), Subject::Order(ix)) => Some(self.orders.get(ix).version()),
+            (Op::Transfer(..) | Op::Action(..), Subject::Transfer(ix)) => {
+                self.transfer_version(self.transfers.get(ix))
+            }
+            (&Op::Stocktake(id, StocktakeAction::Post(_)), _) => self.stocktake_version(id),
+            // Without held items it changes nothing, as on a retry.
+            (&Op::Stocktake(id, StocktakeAction::PostLate), _) if self.held_stocktake_items(id) > 0 => {
+                self.stocktake_version(id)
             }
             _ => None,
         };
-        match expected.and(subject.order()).map(|ix| self.orders.get(ix).version()) {
-            Some(current_version) if Some(current_version) != expected => {
+        match current {
+            Some(current_version) if current_version != expected => {
                 Err(Refusal::VersionConflict { current_version })
             }
             _ => Ok(()),
@@ -205,9 +208,9 @@ impl Inventory {
                     OrderOp::Pay(ref report) => self.pay_order(step, by, ix, report),
                     OrderOp::Commit => self.commit_order(step, by, ix, conditions),
                     OrderOp::Pick(request) => self.pick(step, by, ix, request, conditions),
-                    OrderOp::Fulfil(request) => self.fulfil(step, by, ix, request, conditions),
+                    OrderOp::Fulfil(request) => self.report_fulfillment(step, by, ix, request, conditions),
                     OrderOp::Cancel(request) => self.cancel(step, by, ix, request, conditions),
-                    OrderOp::Return(request) => self.record_return(step, by, ix, request, timing),
+                    OrderOp::Return(request) => self.report_return(step, by, ix, request, timing),
                     OrderOp::PaymentRefunded(payment) => self.refund(step, by, ix, payment),
                     OrderOp::RefundPaid(refund, amount) => self.refund_lines(step, by, ix, refund, amount),
                 }
@@ -216,9 +219,13 @@ impl Inventory {
             Op::Transfer(transfer, op, conditions) => {
                 let ix = subject.transfer().ok_or(Refusal::UnknownTransfer { transfer })?;
                 match op {
-                    TransferOp::Receive { qty, allow_excess } => {
-                        self.receive_transfer(step, by, ix, qty, allow_excess, conditions)
-                    }
+                    TransferOp::Receive { qty, allow_excess, .. } => self.report_receipt(
+                        step,
+                        by,
+                        ix,
+                        ReceiptRequest { qty, allow_excess, timing },
+                        conditions,
+                    ),
                     TransferOp::Reschedule(expected_at) => self.reschedule(step, by, ix, expected_at),
                     TransferOp::Close => self.close_transfer(step, by, ix, conditions),
                     TransferOp::Cancel => self.cancel_transfer(step, by, ix),
@@ -233,6 +240,15 @@ impl Inventory {
                     }
                     Action::Chargeback { order, ref payment } => {
                         self.charge_back(step, by, known_order(order)?, payment)
+                    }
+                    Action::ReverseChargeback { order, ref payment } => {
+                        self.reverse_chargeback(step, by, known_order(order)?, payment)
+                    }
+                    Action::ReleaseRefund { order, ref refund, amount } => {
+                        self.release_refund(step, by, known_order(order)?, refund, amount)
+                    }
+                    Action::DismissRefund { order, ref refund } => {
+                        self.dismiss_refund(known_order(order)?, refund)
                     }
                     Action::Merge(ref merge) => self.merge_item(step, by, merge, conditions.version),
                     Action::SetScaleLabels { ref rules } => self.set_scale_labels(rules),
@@ -257,7 +273,9 @@ impl Inventory {
             Op::Unsubscribe(subscription) => {
                 self.unsubscribe(subject.subscription().ok_or(Refusal::UnknownSubscription { subscription })?)
             }
-            Op::DeadLetter(id, action) => self.act_on_letter(step, id, subject.letter(), action),
+            Op::DeadLetter(id, action) => {
+                self.act_on_letter(step, id, subject.letter(), action, tagged.letter_cause.as_deref())
+            }
             Op::ApiKey(name, action) => self.act_on_api_key(name, action),
             Op::Enrolment(name, action) => self.act_on_enrolment(name, action),
             Op::Configure(changes) => self.configure(changes),

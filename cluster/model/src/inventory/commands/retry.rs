@@ -6,12 +6,14 @@
 use super::booking::step::Step;
 use super::booking::success::{OutcomeRef, Success};
 use super::money::chargebacks::new_chargebacks;
+use super::money::held::after_release;
 use super::op::content::{Content, NewLines, Unrefunded, hash_of, refund_hash, stocktake_hash};
 use super::op::requests::{CancelRequest, PaymentReport};
 use super::op::subject::Subject;
 use super::op::{HoldOp, Op, OrderOp, RowOp, TransferOp};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, Hold};
+use crate::inventory::tables::orders::held::RefundHold;
 use crate::inventory::tables::orders::{Order, OrderPayment};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
@@ -164,6 +166,28 @@ impl Inventory {
                 let is_reached = self.orders.get(ix).progress().charged_back.contains(payment);
                 (by_state(is_reached, 0), OutcomeRef::Order(ix))
             }
+            Action::ReverseChargeback { payment, .. } => {
+                let ix = subject.order()?;
+                let order = self.orders.get(ix);
+                let is_reached = order.tagged.disputes_won.contains(payment)
+                    && !order.progress().charged_back.contains(payment);
+                (by_state(is_reached, 0), OutcomeRef::Order(ix))
+            }
+            Action::ReleaseRefund { refund, amount, .. } => {
+                let ix = subject.order()?;
+                let order = self.orders.get(ix);
+                (
+                    by_state(order.hold_of(refund) == Some(after_release(order, refund, *amount)), 0),
+                    OutcomeRef::Order(ix),
+                )
+            }
+            Action::DismissRefund { refund, .. } => {
+                let ix = subject.order()?;
+                (
+                    by_state(self.orders.get(ix).hold_of(refund) == Some(RefundHold::Dismissed), 0),
+                    OutcomeRef::Order(ix),
+                )
+            }
             Action::Merge(_)
             | Action::RotateKey { .. }
             | Action::ExpireSecrets { .. }
@@ -314,7 +338,12 @@ fn earlier_payment(order: &Order, report: &PaymentReport<'_>) -> Earlier {
 fn earlier_on_transfer(transfer: &Transfer, op: TransferOp) -> Earlier {
     let is_received = transfer.status == TransferStatus::Received;
     let is_reached = match op {
-        TransferOp::Receive { qty, .. } => is_received && transfer.shortfall == 0 && qty.is_none(),
+        TransferOp::Receive { qty, reporter, .. } => {
+            // A reporter that confirms what others have booked is filed, in case those are voided.
+            let has_told =
+                reporter.is_none_or(|reporter| transfer.tagged.reports.unpack().is_complete_for(reporter));
+            is_received && transfer.shortfall == 0 && qty.is_none() && has_told
+        }
         TransferOp::Close => is_received && transfer.shortfall > 0,
         TransferOp::Cancel => transfer.status == TransferStatus::Cancelled,
         TransferOp::Reschedule(expected_at) => transfer.expected_at() == expected_at,

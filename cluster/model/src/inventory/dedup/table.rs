@@ -33,6 +33,9 @@ pub struct DedupRecord {
 impl DedupRecord {
     /// The record's contribution to the digest.
     pub fn digest(&self, kind: DigestKind) -> u128 {
+        if self.outcome.heap_bytes() > 0 {
+            return digest::hash(kind, &codec::encode(self));
+        }
         // A variable-length integer can take one byte more than its in-memory size.
         let mut buffer = [0; RECORD_BYTES as usize + 16];
         digest::hash(kind, codec::encode_in(self, &mut buffer))
@@ -51,6 +54,7 @@ pub struct DedupTable {
     next: u64,
     /// Maps an id to the low 32 bits of its record's number. That is unambiguous, because fewer than 2^32 records are retained.
     index: Index,
+    heap_bytes: u64,
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "keys' ids are hashes, so their low half spreads well")]
@@ -81,7 +85,12 @@ impl DedupTable {
 
     /// The size of the records, in bytes.
     pub fn bytes(&self) -> u64 {
-        self.len() * RECORD_BYTES
+        self.len() * RECORD_BYTES + self.heap_bytes
+    }
+
+    /// The sum of the retained outcomes' [`StoredOutcome::heap_bytes`].
+    pub const fn heap_bytes(&self) -> u64 {
+        self.heap_bytes
     }
 
     /// Whether one more record would exceed the size limit.
@@ -97,6 +106,7 @@ impl DedupTable {
     /// Appends a record. Its id must be new, and it must not be older than the last record.
     pub fn push(&mut self, record: DedupRecord) {
         let id = record.id;
+        self.heap_bytes += record.outcome.heap_bytes();
         match self.pages.back_mut() {
             Some(page) if page.len() < PAGE => Arc::make_mut(page).push(record),
             _ => {
@@ -114,6 +124,7 @@ impl DedupTable {
     pub fn pop(&mut self) {
         let Some(record) = self.pages.back_mut().and_then(|page| Arc::make_mut(page).pop()) else { return };
         self.next -= 1;
+        self.heap_bytes -= record.outcome.heap_bytes();
         self.index.remove(spread(record.id), low(self.next));
         if self.pages.back().is_some_and(|page| page.is_empty()) {
             self.pages.pop_back();
@@ -127,6 +138,7 @@ impl DedupTable {
     /// Evicts the oldest record, if any.
     pub fn evict_oldest(&mut self) {
         let Some(id) = self.oldest().map(|record| record.id) else { return };
+        self.heap_bytes -= self.at(self.head).outcome.heap_bytes();
         self.index.remove(spread(id), low(self.head));
         self.head += 1;
         if self.head == self.first + PAGE as u64 {

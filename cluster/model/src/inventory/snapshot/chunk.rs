@@ -21,8 +21,8 @@ use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::types::replies::detail::TransferExtension;
 use crate::{
     Actor, ArchivedRecord, CatalogItem, Config, DeadLetterId, GroupId, GroupView, HoldId, ItemId,
-    OrderDetail, OrderId, Retention, ScaleLabel, SignalBasis, Signals, StoreId, Strategy, SubscriptionId,
-    TaggedItem, TaggedTransfer, TransferDetail, TransferId, UtcMillis,
+    LetterCause, OrderDetail, OrderId, Retention, ScaleLabel, SignalBasis, Signals, StoreId, Strategy,
+    SubscriptionId, TaggedItem, TaggedTransfer, TransferDetail, TransferId, UtcMillis,
 };
 
 /// One chunk of a snapshot. The header comes first and counts the records that follow, so that a missing chunk is detected.
@@ -82,6 +82,7 @@ pub(super) enum Chunk {
     RankingBuffers(Vec<(RowSlot, u64)>),
     GroupStrategies(Vec<(GroupId, Strategy)>),
     TaggedKeys(Vec<(Actor, TaggedKey)>),
+    LetterCauses(Vec<(DeadLetterId, Box<LetterCause>)>),
 }
 
 #[derive(Serialize, Deserialize)]

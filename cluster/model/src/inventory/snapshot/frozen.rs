@@ -180,6 +180,11 @@ impl Frozen {
             batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::RankingBuffers),
             batches(strategies, encoded_bytes, Chunk::GroupStrategies),
             batches(keys, encoded_bytes, Chunk::TaggedKeys),
+            batches(
+                self.letters().filter_map(|letter| Some((letter.id, letter.cause.clone()?))),
+                encoded_bytes,
+                Chunk::LetterCauses,
+            ),
         ])
     }
 

@@ -231,6 +231,12 @@ impl<T: LargeTables> Restorer<T> {
                 letters.get_mut(ix).at_utc = Some(at_utc);
                 Ok(())
             }),
+            Chunk::LetterCauses(causes) => causes.into_iter().try_for_each(|(id, cause)| {
+                let letters = &mut self.inventory.letters;
+                let ix = letters.find(id.uuid()).ok_or_else(|| invalid("a dead letter's cause"))?;
+                letters.change(ix, |letter| letter.cause = Some(cause));
+                Ok(())
+            }),
             Chunk::ApiKeyTimes(times) => times.into_iter().try_for_each(|(name, at_utc)| {
                 let key =
                     self.inventory.api_keys.remove(&name).ok_or_else(|| invalid("an API key's time"))?;

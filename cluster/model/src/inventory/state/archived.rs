@@ -159,11 +159,12 @@ impl ArchivedRecord {
         Body::of(self, u64::MAX).is_some()
     }
 
-    /// For an idempotency key, the record that its stored reply shows. A look-up that finds the key must look that up too.
+    /// For an idempotency key, the record that its stored reply shows, and for a marker its document. A look-up that finds
+    /// either must look that up too.
     #[must_use]
     pub fn refers_to(&self) -> Option<ArchiveId> {
-        let ArchiveId::Key(_) = self.id else { return None };
-        let Body::Key(key) = Body::of(self, 0)? else { return None };
+        let (ArchiveId::Key(_) | ArchiveId::Event(_)) = self.id else { return None };
+        let (Body::Key(key) | Body::Event(key)) = Body::of(self, 0)? else { return None };
         key.outcome.refers_to()
     }
 }

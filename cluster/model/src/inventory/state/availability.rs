@@ -132,7 +132,7 @@ impl Inventory {
         };
         let mut pairs = Vec::with_capacity(items.len() * stores.len());
         for item in items {
-            let Some(components) = self.catalog.components(item) else {
+            let Some(components) = self.stocked_components(item) else {
                 append(item, &of_row, &mut pairs);
                 continue;
             };

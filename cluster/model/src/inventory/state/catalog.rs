@@ -25,6 +25,8 @@ pub struct FrozenCatalog {
     pub digest: u128,
     /// Like `digest`, for the kits alone.
     pub kits_digest: u128,
+    /// Like `digest`, for kits, aliases and untracked items.
+    pub rowless_digest: u128,
 }
 
 /// Selects catalog items. An item must meet every condition that is set.
@@ -35,6 +37,8 @@ pub struct CatalogFilter {
     pub words: String,
     /// The item is a kit.
     pub only_kits: bool,
+    /// The item is a kit, an alias or untracked.
+    pub only_rowless: bool,
 }
 
 impl FrozenCatalog {
@@ -49,6 +53,9 @@ impl FrozenCatalog {
             return Page { items: Vec::new(), next: None };
         }
         let mut matches = |entry: &CatalogEntry| {
+            if filter.only_rowless && !entry.is_rowless() {
+                return false;
+            }
             let Some(text) = entry.name().filter(|_| !filter.only_kits || entry.components.is_some()) else {
                 return false;
             };
@@ -155,6 +162,7 @@ impl Inventory {
             entries: catalog.frozen(),
             digest: catalog.digest(),
             kits_digest: catalog.kits_digest(),
+            rowless_digest: catalog.rowless_digest(),
         }
     }
 
@@ -177,8 +185,11 @@ impl Inventory {
         let by_id =
             |id: &str| ItemId::verbatim(id).ok().filter(|item| self.is_item(item, at)).map(Identified::from);
         let by_code = |code: &str| {
-            self.code_as_of(code, at)
-                .map(|(item, qty)| Identified { item, per_scan: PerScan::Units(qty.get()) })
+            self.code_as_of(code, at).map(|(item, qty)| Identified {
+                item,
+                per_scan: PerScan::Units(qty.get()),
+                lacks_weight: false,
+            })
         };
         match named {
             ItemRef::Id(item) => by_id(item.as_str()).or_else(|| by_code(item.as_str())),
@@ -228,6 +239,14 @@ impl Inventory {
         past.map(|(_, parts)| parts).or_else(|| self.catalog.components(item))
     }
 
+    /// The components of which a kit takes stock. If none is tracked, those are all of them, because a hold needs a line.
+    pub(crate) fn stocked_components(&self, kit: &ItemId) -> Option<Components> {
+        let parts = self.catalog.components(kit)?;
+        let tracked = || parts.iter().filter(|(part, _)| !self.catalog.tags(part).untracked);
+        let is_mixed = self.rules().kits_skip_untracked && (1..parts.len()).contains(&tracked().count());
+        Some(if is_mixed { tracked().cloned().collect() } else { Components::clone(parts) })
+    }
+
     pub(crate) fn has_rows(&self, item: &ItemId) -> bool {
         !self.item_slots(item).is_empty()
     }
@@ -242,7 +261,7 @@ impl Inventory {
         let mut view = rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0);
         let Ok(found) = self.resolve(&ItemRef::Id(view.row.item.clone()), None) else { return view };
         let item = self.stocked_as(&view.row.store, &found.item);
-        let Some(components) = self.catalog.components(&item) else {
+        let Some(components) = self.stocked_components(&item) else {
             return self.row(&view.row.store, &item).unwrap_or(view);
         };
         let (mut available, mut on_hand) = (i64::MAX, i64::MAX);

@@ -11,15 +11,18 @@ use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{self, DigestKind};
 use crate::inventory::tables::holds::{self, Hold};
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::recent::{Class, REVIEW_DELAY_MS};
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::rows;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::inventory::tables::transfers::Transfer;
+use crate::types::stores::reporter::PackedReports;
 use crate::version::{ARCHIVE_VERSION, Rules};
 use crate::{
     ClusterTime, Command, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind, HoldView, ItemId,
     LetterStatus, Line, OrderId, OrderStatus, OrderView, Quantity, Reason, RowKey, RowView, Seq, StoreId,
-    SubscriptionId, SubscriptionView, TaggedItem, TransferDetail, TransferId, TransferView, codec,
+    SubscriptionId, SubscriptionView, TaggedItem, TaggedTransfer, TransferDetail, TransferId, TransferView,
+    codec,
 };
 
 /// The interval between ticks while records wait to be archived, in milliseconds. It paces the eviction of a large backlog.
@@ -266,7 +269,17 @@ impl Inventory {
     pub fn next_tick(&self) -> Option<ClusterTime> {
         let eviction = self.has_eviction_backlog().then(|| self.clock.now.plus(EVICTION_TICK_MS));
         let silence = self.monitors.next_due().map(|(deadline, _)| *deadline);
-        [self.next_deadline(), silence, self.holds.next_indexing_time(), eviction].into_iter().flatten().min()
+        let review = self.recent.oldest(Class::Reviews).map(|(since, _)| since.plus(REVIEW_DELAY_MS));
+        [self.next_deadline(), silence, review, self.holds.next_indexing_time(), eviction]
+            .into_iter()
+            .flatten()
+            .min()
+    }
+
+    /// The number of orders with a held refund.
+    #[must_use]
+    pub fn held_refund_count(&self) -> u64 {
+        self.orders.refund_held_count()
     }
 
     /// Counts the records of each kind.
@@ -327,6 +340,11 @@ impl Inventory {
         Some(Line { store, item, qty: Quantity::new(qty).ok()? })
     }
 
+    /// Every change of a transfer has a movement, so its last one serves as its version.
+    pub(crate) fn transfer_version(&self, transfer: &Transfer) -> Option<u64> {
+        self.rules().transfer_and_stocktake_versions.then_some(transfer.last_seq)
+    }
+
     pub(crate) fn transfer_view(&self, transfer: &Transfer) -> TransferView {
         let (from, to) = (self.row_key(transfer.from), self.row_key(transfer.to));
         TransferView {
@@ -340,7 +358,11 @@ impl Inventory {
             shortfall: transfer.shortfall,
             returned: transfer.returned,
             detail: TransferDetail {
-                tagged: transfer.tagged.clone(),
+                tagged: TaggedTransfer {
+                    reports: PackedReports::default(),
+                    version: self.transfer_version(transfer),
+                    ..transfer.tagged.clone()
+                },
                 ..transfer.detail.as_deref().cloned().unwrap_or_default()
             },
         }

@@ -134,6 +134,15 @@ impl Inventory {
         self.stocktakes.get(id).map(|stocktake| stocktake.header.clone())
     }
 
+    /// The value for a conditional posting, from model version 9 on. It changes with the stocktake's tallies and its progress.
+    #[must_use]
+    pub fn stocktake_version(&self, id: StocktakeId) -> Option<u64> {
+        self.stocktakes
+            .get(id)
+            .filter(|_| self.rules().transfer_and_stocktake_versions)
+            .map(Stocktake::version)
+    }
+
     /// A stocktake's counters, in the order of their ids.
     pub fn stocktake_counters(&self, id: StocktakeId) -> impl Iterator<Item = &Counter> {
         self.stocktakes.get(id).into_iter().flat_map(|stocktake| stocktake.counters().values())

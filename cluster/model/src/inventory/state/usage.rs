@@ -106,6 +106,8 @@ impl Inventory {
                 | Class::Runs
                 | Class::Carts
                 | Class::Redated
+                | Class::Deliveries
+                | Class::Reviews
                 | Class::References => (170, 50),
             };
             self.recent.count(class) * record + self.recent.weight(class) * line

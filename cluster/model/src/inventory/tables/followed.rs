@@ -23,7 +23,7 @@ pub struct Report {
     pub actor: Option<Actor>,
     pub reason: Option<Reason>,
     pub reference: Option<Reference>,
-    pub reporter: Reporter,
+    pub reporter: Sender,
     /// Whether `store` is only where the units of a return had left, because the shop did not say where they came back.
     pub is_store_assumed: bool,
 }
@@ -34,19 +34,21 @@ impl Report {
     }
 
     pub fn is_rung_up(&self) -> bool {
-        self.reporter == Reporter::Till
+        self.reporter == Sender::Till
     }
 }
 
 /// Who has linked goods to an order. Different reporters may describe the same goods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Reporter {
+pub enum Sender {
     /// A caller that names its document, if any, by id.
     Document,
     /// A till, whose sale or return has the order's reference.
     Till,
     /// See [`crate::StoreEventKind::TakeBack`].
     Staff,
+    /// A caller that has named its reporter.
+    Stated(crate::Reporter),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,6 +66,8 @@ pub enum Happening {
     },
     /// The voided event, and the order to which the void has left returns without their hand-over.
     Void(u128, Option<OrderId>),
+    /// A sale for an order with this reference, which does not exist yet.
+    NamedSale(Reference),
 }
 
 impl Happening {
@@ -72,7 +76,7 @@ impl Happening {
             Self::Sale(order) | Self::Return(order) | Self::Void(_, order) => order.map(ArchiveId::Order),
             Self::Delivery(transfer) => transfer.map(ArchiveId::Transfer),
             Self::Waste(block) => block.map(ArchiveId::Hold),
-            Self::Count { .. } => None,
+            Self::Count { .. } | Self::NamedSale(_) => None,
         }
     }
 }
@@ -104,7 +108,7 @@ pub struct Followed {
     pub first_booked: Vec<(Seq, Option<ItemId>)>,
     /// What it has handed over for an immediate order.
     pub handed_over: Vec<PrepaidLine>,
-    /// By row, the units of an order that it has not booked, because another [`Reporter`] has.
+    /// By row, the units of an order that it has not booked, because another [`Sender`] has.
     pub paired: Vec<(RowSlot, u64)>,
     /// For a void, the id that it names.
     pub voided_id: Option<EventId>,
@@ -135,7 +139,7 @@ impl Followed {
         self.report.as_ref()?.what.document()
     }
 
-    /// The order with whose other reports it is or may be paired.
+    /// Under model version 8, the order with whose other reports it is or may be paired.
     pub fn pairing_order(&self) -> Option<OrderId> {
         let report = self.report.as_ref()?;
         match report.what {

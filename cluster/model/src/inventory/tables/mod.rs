@@ -16,6 +16,7 @@ pub mod monitors;
 pub mod orders;
 pub mod recent;
 pub mod registry;
+pub mod reports;
 pub mod rows;
 pub mod slots;
 pub mod stocktakes;

@@ -16,6 +16,7 @@ use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::digest;
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::followed::{Followed, Happening, MAX_VOID_CHAIN, Report};
+use crate::inventory::tables::reports::Review;
 use crate::{
     ArchiveId, ClusterTime, CountTime, DeadLetterId, HoldId, ItemId, MergeBalances, OrderId, Original,
     Quantity, Reference, RunId, Seq, StoreId, TransferId, UtcMillis, codec,
@@ -23,6 +24,9 @@ use crate::{
 
 /// The most orders with one reference that a till's sale considers, in memory and in the archive. It bounds the work of the sale.
 pub const MAX_ORDERS_PER_REFERENCE: usize = 8;
+
+/// How long paired totals may differ before a person is told.
+pub const REVIEW_DELAY_MS: u64 = 24 * 60 * 60_000;
 
 /// The classes of records. Each has its own limit, so that a flood of one cannot displace another.
 #[derive(Clone, Copy)]
@@ -49,10 +53,14 @@ pub enum Class {
     Returns,
     /// The counts that have followed a step back of the clock, which may yet prove to be the mistake.
     Redated,
+    /// The references of archived deliveries, which a till may yet report.
+    Deliveries,
+    /// The notices that wait for reports to agree.
+    Reviews,
 }
 
 impl Class {
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 14] = [
         Self::Pending,
         Self::Unannounced,
         Self::Followed,
@@ -65,6 +73,8 @@ impl Class {
         Self::References,
         Self::Returns,
         Self::Redated,
+        Self::Deliveries,
+        Self::Reviews,
     ];
 
     /// The records' name for an operator.
@@ -81,6 +91,8 @@ impl Class {
             Self::Carts => "kits in carts",
             Self::References => "references of archived orders",
             Self::Returns => "returns of orders",
+            Self::Deliveries => "references of archived deliveries",
+            Self::Reviews => "reports that differ",
             Self::Redated => "counts that a clock correction has moved",
         }
     }
@@ -89,8 +101,8 @@ impl Class {
     pub const fn limit(self) -> u64 {
         match self {
             Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid | Self::Returns => 50_000,
-            Self::Catalog | Self::Carts | Self::References => 500_000,
-            Self::Marks | Self::Documents | Self::Runs | Self::Redated => 100_000,
+            Self::Catalog | Self::Carts | Self::References | Self::Deliveries => 500_000,
+            Self::Marks | Self::Documents | Self::Runs | Self::Redated | Self::Reviews => 100_000,
         }
     }
 }
@@ -125,6 +137,11 @@ pub enum Memo {
     Orders(Vec<OrderId>),
     Merge(Box<MergedRow>),
     Redated(Box<RedatedCount>),
+    /// The archived transfers with a [`Topic::Deliveries`], each after its creation number, newest first.
+    Deliveries(Vec<(u64, TransferId)>),
+    /// See [`Topic::MergedRows`].
+    Rows(Vec<RowSlot>),
+    Review(Box<Review>),
 }
 
 tagged! {
@@ -178,6 +195,17 @@ pub enum Topic<'a> {
     Return(Seq, &'a StoreId),
     /// The latest count of the row in this slot.
     Redated(RowSlot),
+    /// The transfers to a row that have a reference.
+    Deliveries(RowSlot, &'a Reference),
+    /// The rows that were merged into this one.
+    MergedRows(RowSlot),
+    Review(ArchiveId),
+    /// When the report with this id has handed over units of an immediate order.
+    Prepaid(u128),
+    /// See [`named_order_topic`].
+    NamedOrder(&'a str),
+    /// The report with this creation number.
+    Unnamed(u64),
 }
 
 impl Topic<'_> {
@@ -204,7 +232,9 @@ impl Recent {
             Memo::Code(past) => (Class::Catalog, past.len()),
             Memo::Kit(past) => (Class::Catalog, past.iter().map(|(_, parts)| parts.len()).sum()),
             Memo::Mark(_) | Memo::Preorder(_) => (Class::Marks, 1),
-            Memo::Merge(_) => (Class::Catalog, 1),
+            Memo::Merge(_) | Memo::Rows(_) => (Class::Catalog, 1),
+            Memo::Deliveries(transfers) => (Class::Deliveries, transfers.len()),
+            Memo::Review(_) => (Class::Reviews, 1),
             Memo::Time(_) => (Class::Documents, 1),
             Memo::Blocked(transfers) => (Class::Documents, transfers.len()),
             Memo::Cart(kits) => (Class::Carts, kits.iter().map(|(_, parts)| parts.len()).sum()),
@@ -222,6 +252,7 @@ impl Recent {
 
 fn class_of(event: &Followed) -> Class {
     match &event.report {
+        Some(Report { what: Happening::NamedSale(_), .. }) if event.is_pending => Class::Pending,
         Some(report) if event.is_pending && report.what.document().is_none() => Class::Unannounced,
         _ if event.is_pending => Class::Pending,
         Some(Report { what: Happening::Return(Some(_)), .. }) => Class::Returns,
@@ -255,8 +286,16 @@ fn payment_topic(row: RowSlot, seq: u64) -> u128 {
     (u128::from(u32::from(row)) << 64) | u128::from(seq)
 }
 
+/// The topic under which sales wait for an order with this reference. A cashier may not mind its case.
+pub fn named_order_topic(reference: &Reference) -> u128 {
+    Topic::NamedOrder(&reference.as_str().trim().to_ascii_lowercase()).id()
+}
+
 /// The topics under which a report waits for its document.
 pub fn awaited_topics(report: &Report) -> Vec<u128> {
+    if let Happening::NamedSale(reference) = &report.what {
+        return vec![named_order_topic(reference)];
+    }
     match (report.what.document(), &report.reference) {
         (Some(document), _) => vec![Topic::Document(document).id()],
         (None, Some(reference)) => report
@@ -299,6 +338,18 @@ impl RecentTable {
 
     pub fn archived_orders(&self, topic: &Topic<'_>) -> &[OrderId] {
         if let Some(Memo::Orders(orders)) = self.get(topic.id()) { orders } else { &[] }
+    }
+
+    pub fn archived_deliveries(&self, topic: &Topic<'_>) -> &[(u64, TransferId)] {
+        if let Some(Memo::Deliveries(transfers)) = self.get(topic.id()) { transfers } else { &[] }
+    }
+
+    pub fn merged_rows(&self, row: RowSlot) -> &[RowSlot] {
+        if let Some(Memo::Rows(rows)) = self.get(Topic::MergedRows(row).id()) { rows } else { &[] }
+    }
+
+    pub fn has_topics(&self) -> bool {
+        !self.by_topic.is_empty()
     }
 
     /// The events that a topic finds, with their ids.

@@ -89,6 +89,14 @@ impl Stocktake {
         self.lines_digest.wrapping_add(self.header_digest)
     }
 
+    /// A hash of what a reviewer approves, which a stocktake from an older release has too. Counters' reports are no part of it.
+    pub fn version(&self) -> u64 {
+        let counters =
+            self.counters.values().map(|it| StocktakeRecord::Counter(it.clone()).digest(self.header.id));
+        // 48 bits are exact in JavaScript.
+        (counters.fold(self.digest(), u128::wrapping_sub) >> 80) as u64
+    }
+
     pub fn covers(&self, item: &ItemId) -> bool {
         (self.header.scope_items.is_none() || self.items.contains(item))
             && self.header.prefix.as_ref().is_none_or(|prefix| item.as_str().starts_with(prefix.as_str()))

@@ -22,6 +22,10 @@ use crate::{
     TransferId, TransferStatus, UtcMillis, codec,
 };
 
+/// The most open and ended transfers to a row that one reference finds. They bound the work of a receipt.
+const MAX_OPEN_PER_REFERENCE: usize = 16;
+pub const MAX_ENDED_PER_REFERENCE: usize = 8;
+
 /// A stored transfer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transfer {
@@ -190,6 +194,11 @@ fn hash_of(reference: Option<&Reference>) -> u32 {
     reference.map_or(0, |reference| xxh3_64(reference.as_str().as_bytes()) as u32)
 }
 
+fn reference_key(transfer: &Transfer) -> Option<(RowSlot, u32, bool, u64)> {
+    let reference = transfer.tagged.reference.as_ref()?;
+    Some((transfer.to, hash_of(Some(reference)), transfer.ended_at.is_none(), transfer.made_seq))
+}
+
 /// The table of transfers, its indexes and the per-item totals.
 #[derive(Default)]
 pub struct Transfers {
@@ -206,6 +215,10 @@ pub struct Transfers {
     /// can exceed `MAX_TOTAL`.
     under_way: BTreeMap<RowSlot, u128>,
     sums: Paged<ItemSums>,
+    /// The transfers with a reference: by destination, the hash of the reference, whether they are open, and creation.
+    by_reference: BTreeMap<(RowSlot, u32, bool, u64), TransferSlot>,
+    /// The size of the ended transfers' reports.
+    ended_report_bytes: usize,
 }
 
 impl Transfers {
@@ -243,7 +256,9 @@ impl Transfers {
     fn add_to_indexes(&mut self, ix: TransferSlot) {
         self.lists.changed.insert(ix);
         let transfer = self.transfers.get(ix);
+        self.by_reference.extend(reference_key(transfer).map(|key| (key, ix)));
         if let Some(at) = transfer.ended_at {
+            self.ended_report_bytes += transfer.tagged.reports.bytes();
             self.ended.insert((at, transfer.made_seq, ix));
             return;
         }
@@ -266,7 +281,11 @@ impl Transfers {
     fn remove_from_indexes(&mut self, ix: TransferSlot) {
         self.lists.changed.insert(ix);
         let transfer = self.transfers.get(ix);
+        if let Some(key) = reference_key(transfer) {
+            self.by_reference.remove(&key);
+        }
         if let Some(at) = transfer.ended_at {
+            self.ended_report_bytes -= transfer.tagged.reports.bytes();
             self.ended.remove(&(at, transfer.made_seq, ix));
             return;
         }
@@ -320,6 +339,16 @@ impl Transfers {
             .map(|&(_, ix)| self.get(ix))
     }
 
+    /// The oldest open and the newest ended transfers to a row that have `reference`.
+    pub fn with_reference(&self, row: RowSlot, reference: &Reference) -> impl Iterator<Item = TransferSlot> {
+        let hash = hash_of(Some(reference));
+        let range =
+            |is_open| self.by_reference.range((row, hash, is_open, 0)..=(row, hash, is_open, u64::MAX));
+        let found =
+            range(true).take(MAX_OPEN_PER_REFERENCE).chain(range(false).rev().take(MAX_ENDED_PER_REFERENCE));
+        found.map(|(_, ix)| *ix).filter(move |&ix| self.get(ix).tagged.reference.as_ref() == Some(reference))
+    }
+
     /// The units that are expected at a row within `times`, capped at `MAX_TOTAL`.
     pub fn due_within(&self, row: RowSlot, times: impl RangeBounds<UtcMillis>) -> u64 {
         if self.arrivals(row).is_none() {
@@ -352,7 +381,7 @@ impl Transfers {
     /// The approximate memory of the ended transfers, which counts against the limit on recent history. It decides eviction, so
     /// changing it needs a new model version.
     pub fn ended_bytes(&self) -> u64 {
-        256 * self.ended.len() as u64
+        (256 * self.ended.len() + self.ended_report_bytes) as u64
     }
 
     pub fn open_count(&self) -> u64 {

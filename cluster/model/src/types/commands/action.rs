@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Actor, Amount, Command, Effect, Merge, OrderId, PaymentId, Properties, Quantity, Reason, RefundId, Role,
-    ScaleLabel, SecretHash, Target, TransferId, UtcMillis,
+    Actor, Amount, Command, Effect, Merge, OrderId, Owed, PaymentId, Properties, Quantity, Reason, RefundId,
+    Role, ScaleLabel, SecretHash, Target, TransferId, UtcMillis,
 };
 
 /// A command of model version 8 or later. It converts into a [`Command`].
@@ -64,6 +64,29 @@ pub enum Action {
         /// The [`crate::KeySecret::number`] of the one to end. `None` ends all old ones.
         number: Option<u64>,
     },
+    /// Makes a held refund due.
+    ReleaseRefund {
+        /// The order.
+        order: OrderId,
+        /// The held refund.
+        refund: Owed,
+        /// If set, refunds of this amount take its place. The order's payments share it.
+        amount: Option<Amount>,
+    },
+    /// Decides that a held refund is not owed.
+    DismissRefund {
+        /// The order.
+        order: OrderId,
+        /// The held refund.
+        refund: Owed,
+    },
+    /// Records that a dispute was won, so that the payment is back. The refunds that its chargeback withdrew are due again.
+    ReverseChargeback {
+        /// The order.
+        order: OrderId,
+        /// The payment.
+        payment: PaymentId,
+    },
 }
 
 impl From<Action> for Command {
@@ -78,6 +101,11 @@ impl Action {
         match *self {
             Self::Refund { order, .. } | Self::Chargeback { order, .. } => {
                 Properties::new(Role::Sell, Target::Order(order), Effect::Updates, true, 8)
+            }
+            Self::ReleaseRefund { order, .. }
+            | Self::DismissRefund { order, .. }
+            | Self::ReverseChargeback { order, .. } => {
+                Properties::new(Role::Sell, Target::Order(order), Effect::Updates, true, 9)
             }
             Self::Merge(_) => Properties {
                 batchable: false,
@@ -100,7 +128,13 @@ impl Action {
     pub(crate) const fn ids(&self) -> (Option<&PaymentId>, Option<&RefundId>) {
         match self {
             Self::Refund { payment, refund, .. } => (payment.as_ref(), Some(refund)),
-            Self::Chargeback { payment, .. } => (Some(payment), None),
+            Self::Chargeback { payment, .. } | Self::ReverseChargeback { payment, .. } => {
+                (Some(payment), None)
+            }
+            Self::ReleaseRefund { refund, .. } | Self::DismissRefund { refund, .. } => match refund {
+                Owed::Payment(payment) => (Some(payment), None),
+                Owed::Refund(refund) => (None, Some(refund)),
+            },
             Self::AmendDelivery { .. }
             | Self::Merge(_)
             | Self::RotateKey { .. }
@@ -113,6 +147,7 @@ impl Action {
     pub(crate) const fn work(&self) -> u64 {
         match self {
             Self::Refund { .. } | Self::Chargeback { .. } | Self::AmendDelivery { .. } => 2,
+            Self::ReleaseRefund { .. } | Self::DismissRefund { .. } | Self::ReverseChargeback { .. } => 4,
             Self::SetScaleLabels { .. } => crate::MAX_SCALE_LABELS as u64,
             // The digest covers the key's stores.
             Self::RotateKey { .. } | Self::ExpireSecrets { .. } => crate::MAX_KEY_STORES as u64 / 10,

@@ -96,6 +96,8 @@ impl Request {
             let listed = stores + options.forced.len() + options.if_picked.len() + options.charged_back.len();
             extra += OPTIONS_BYTES + listed * LINE_BYTES + options.metadata.bytes();
             extra += options.tagged.staff.as_ref().map_or(0, |name| name.as_str().len());
+            extra +=
+                options.tagged.letter_cause.as_ref().map_or(0, |cause| crate::codec::encode(cause).len());
         }
         self.command.for_each_id(|id| extra += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
         if let Command::Stocktake { action, .. } = self.command.plain() {

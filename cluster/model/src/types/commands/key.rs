@@ -39,9 +39,24 @@ pub(crate) fn event_id(store: &crate::StoreId, event: &crate::EventId) -> u128 {
     Key::new("event", Some(store.as_str()), event.as_str(), 0).id
 }
 
+/// The id in the table of store events that marks `sender` as having sent the refused event with the id `event`.
+pub(crate) fn refused_event_id(event: u128, sender: &crate::Actor) -> u128 {
+    Key::new("refused", Some(sender.as_str()), &event.to_string(), 0).id
+}
+
 /// The id in the table of store events that marks a movement as reversed.
 pub(crate) fn reversal_id(seq: crate::Seq) -> u128 {
     Key::new("reversal", None, &seq.to_string(), 0).id
+}
+
+/// The id in the table of store events of the marker that names the document with which an event is filed.
+pub(crate) fn filed_event_id(event: u128) -> u128 {
+    xxh3_128(&codec::encode(&("filed event", event)))
+}
+
+/// The same for a ledger record that does not name the document of its report.
+pub(crate) fn filed_record_id(seq: crate::Seq) -> u128 {
+    xxh3_128(&codec::encode(&("filed record", seq)))
 }
 
 /// The id in the table of store events that marks a payment's id as the key of a refund.

@@ -335,8 +335,10 @@ impl Command {
 
             Self::Action(action) => action.properties(),
             Self::Qualified(qualified) => {
-                let (plain, model_version) =
-                    (qualified.command.properties(), if qualified.is_tagged { 8 } else { 7 });
+                let (plain, model_version) = (
+                    qualified.command.properties(),
+                    if qualified.is_tagged { qualified.options.tagged.model_version() } else { 7 },
+                );
                 if plain.model_version > model_version {
                     plain
                 } else {

@@ -11,8 +11,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
-    Action, Amount, Command, Description, HoldId, LetterBody, Metadata, PaymentId, Reference, Request,
-    Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy, Target, Unit, UtcMillis, codec,
+    Action, Amount, Command, Description, HoldId, LetterAction, LetterBody, LetterCause, Metadata, PaymentId,
+    QtyCounts, Reference, Reporter, Request, Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy,
+    Target, Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -68,7 +69,7 @@ pub struct CommandOptions {
 tagged! {
     /// The options from model version 8 on. A fact, a new row, a heartbeat, a group and a change of the catalog take only these.
     pub struct TaggedOptions {
-        /// If set, a command on an order or a catalog entry is refused unless that has this version.
+        /// If set, a command on an order, a transfer, a stocktake or a catalog entry is refused unless that has this version.
         1 => pub if_version: Option<u64>,
         /// The run that the command's movements belong to.
         2 => pub run: Option<RunId>,
@@ -95,10 +96,33 @@ tagged! {
         12 => pub strategy: Option<Strategy>,
         /// If set, a row's ranking buffer from now on.
         13 => pub ranking_buffer: Option<u64>,
+        /// Who reports a sale, a hand-over, a return or a receipt. Without it, the form of the request decides.
+        14 => pub reporter: Option<Reporter>,
+        /// The reference or the id of the order whose goods a sale hands over.
+        15 => pub order_reference: Option<Reference>,
+        /// What the quantities beside an event's codes count.
+        16 => pub qty_counts: Option<QtyCounts>,
+        /// Why a dead letter is kept.
+        17 => pub letter_cause: Option<Box<LetterCause>>,
         /// The name of the person who used the caller's device. The leader adds it after it has taken the fingerprint.
         20 => pub staff: Option<Description>,
         /// A guard: a reversal or a void is refused unless the same caller booked what it undoes.
         21 => pub own_only: bool,
+    }
+}
+
+impl TaggedOptions {
+    /// The model version that the options need, if any is set.
+    pub(crate) const fn model_version(&self) -> u32 {
+        if self.reporter.is_some()
+            || self.order_reference.is_some()
+            || self.qty_counts.is_some()
+            || self.letter_cause.is_some()
+        {
+            9
+        } else {
+            8
+        }
     }
 }
 
@@ -152,7 +176,7 @@ impl<'de> Deserialize<'de> for Qualified {
         let is_tagged = tagged.if_any().is_some();
         let is_only_tagged =
             is_tagged && options == CommandOptions::default() && scope.is_none() && only_row.is_none();
-        if command.can_be_qualified() || (is_only_tagged && command.takes_tagged_options()) {
+        if command.can_be_qualified() || (is_only_tagged && command.is_qualified_by(&tagged)) {
             Ok(Self { command, options: CommandOptions { tagged, ..options }, scope, only_row, is_tagged })
         } else {
             Err(invalid())
@@ -169,7 +193,7 @@ impl Command {
         if self.plain().takes_tagged_options() {
             let command = std::mem::replace(self.plain_mut(), Self::Tick);
             let options = CommandOptions { tagged: options.tagged, ..CommandOptions::default() };
-            return if is_tagged {
+            return if is_tagged && command.is_qualified_by(&options.tagged) {
                 Self::Qualified(Box::new(Qualified {
                     command,
                     options,
@@ -201,11 +225,17 @@ impl Command {
     /// cluster has been upgraded, must not book twice.
     pub(crate) fn without_labels(&self) -> Option<Self> {
         let Self::Qualified(qualified) = self else { return None };
-        let unlabel =
-            |it: &mut TaggedOptions| (it.run, it.book_entry, it.seq_is_last_seen) = Default::default();
         let command = qualified.is_tagged.then(|| qualified.command.clone())?;
         let mut options = qualified.options.clone();
-        unlabel(&mut options.tagged);
+        options.tagged = TaggedOptions {
+            run: None,
+            book_entry: false,
+            seq_is_last_seen: false,
+            reporter: None,
+            qty_counts: None,
+            letter_cause: None,
+            ..options.tagged
+        };
         Some(command.with_options(options))
     }
 
@@ -261,6 +291,12 @@ impl Command {
         if let Self::Qualified(qualified) = self { Some(qualified) } else { None }
     }
 
+    /// A node of model version 8 cannot decode a dead letter with options, so one has them only together with its cause.
+    const fn is_qualified_by(&self, tagged: &TaggedOptions) -> bool {
+        self.takes_tagged_options()
+            && (tagged.letter_cause.is_some() || !matches!(self, Self::DeadLetter { .. }))
+    }
+
     const fn takes_tagged_options(&self) -> bool {
         if let Self::Action(action) = self {
             return matches!(**action, Action::Merge(_));
@@ -274,6 +310,7 @@ impl Command {
                 | Self::Fact(_)
                 | Self::StoreEvent(_)
                 | Self::Heartbeat(_)
+                | Self::DeadLetter { action: LetterAction::Keep { .. }, .. }
                 | Self::SetGroup { .. }
                 | Self::PutCatalogItem(_)
                 | Self::DeleteCatalogItem { .. }

@@ -10,13 +10,13 @@ tagged! {
     pub struct TaggedMovement {
         /// The first record of the same command. It is unset on that record, and on movements that only reserve or release.
         1 => pub first_seq: Option<Seq>,
-        /// The movement that this one reverses or cancels.
+        /// The movement that this one reverses or cancels. In a merge, it is the one that emptied the old row.
         2 => pub corrects: Option<Seq>,
         /// Why Holdfast booked the movement.
         3 => pub reason_code: Option<ReasonCode>,
         /// The import or the stocktake that booked it.
         4 => pub run: Option<RunId>,
-        /// Whether a count only restates the books.
+        /// Whether a count only restates the books, or a merge has kept its target's balance.
         5 => pub book_entry: bool,
         /// What a count said.
         6 => pub count: Option<StatedCount>,

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::tagged::tagged;
 use crate::{
-    Amount, Backorder, EditId, FulfillmentId, HoldId, ItemId, Line, OrderProgress, Owner, PaymentId, Reason,
-    Reference, RefundId, ReturnId, Seq, SourcedLine, StoreId, UtcMillis,
+    Amount, Backorder, EditId, FulfillmentId, HeldRefund, HoldId, ItemId, Line, OrderProgress, Owner,
+    PaymentId, Reason, Reference, RefundId, Reported, ReturnId, Seq, SourcedLine, StoreId, UtcMillis,
 };
 
 /// The maximum number of lines that an order records in its fulfillments. Its refunds and its returns each have the same limit.
@@ -239,11 +239,15 @@ tagged! {
     pub struct TaggedOrder {
         /// It rises with every change of the order.
         1 => pub version: Option<u64>,
-        /// The refunds that a chargeback has withdrawn. They are not among the order's refunds, unless they were paid all the same.
+        /// The refunds that a chargeback or a person has withdrawn. They are not among the order's refunds, unless they were paid all the same.
         2 => pub withdrawn_refunds: Vec<Refund>,
         /// The same for whole payments, which are shown as accepted and charged back.
         3 => pub withdrawn_payments: Vec<PaymentId>,
         /// For each payment with refunds that have no amount, the most that those may add up to.
         4 => pub refund_caps: Vec<(PaymentId, Amount)>,
+        /// The refunds that wait for a person. They are not among the order's refunds, and a held payment is shown as accepted.
+        5 => pub held_refunds: Vec<HeldRefund>,
+        /// The totals of hand-overs with which a report that names its reporter is paired.
+        6 => pub reported: Vec<Reported>,
     }
 }

@@ -7,9 +7,10 @@
 use serde::{Deserialize, Serialize};
 
 use crate::codec::tagged::tagged;
+use crate::types::stores::reporter::PackedReports;
 use crate::{
-    FactCause, HoldId, OrderId, Reason, Reference, Reversal, SignalBasis, Signals, StoreId, TaggedMovement,
-    TransferId, UtcMillis,
+    FactCause, HoldId, OrderId, Reason, Reference, Reported, Reversal, SignalBasis, Signals, StoreId,
+    TaggedMovement, TransferId, UtcMillis,
 };
 
 /// The parts of a row's reserved quantity, its incoming stock and its low-stock level.
@@ -171,5 +172,11 @@ tagged! {
     pub struct TaggedTransfer {
         /// The document that announced the goods, such as a purchase order. A receipt can name it instead of the transfer.
         1 => pub reference: Option<Reference>,
+        /// The totals of receipts with which a report that names its reporter is paired.
+        2 => pub reported: Vec<Reported>,
+        /// The receipts themselves. A view does not have them.
+        3 => pub(crate) reports: PackedReports,
+        /// The value for a conditional write, from model version 9 on. Only a view has it.
+        4 => pub version: Option<u64>,
     }
 }

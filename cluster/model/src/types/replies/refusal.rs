@@ -166,7 +166,7 @@ pub enum Refusal {
         /// The requested adjustment.
         delta: i64,
     },
-    /// The version of the row, order or catalog entry differs from the one that the caller expected.
+    /// The version of the row, order, transfer, stocktake or catalog entry differs from the one that the caller expected.
     VersionConflict {
         /// The row's current version.
         current_version: u64,
@@ -397,13 +397,12 @@ pub enum Refusal {
     OrderHistoryFull,
     /// The command had no effect, because another command of its atomic batch was refused.
     BatchAborted,
-    /// The command needs a store that its caller lacks. This refusal is never stored in the dedup table.
+    /// The command needs a store that its caller lacks.
     OutOfScope {
         /// That store, or `None` if the command concerns all stores.
         store: Option<StoreId>,
     },
-    /// A confirm or release of a whole hold was addressed to one row, and the hold has units on others. This refusal is never stored in
-    /// the dedup table.
+    /// A confirm or release of a whole hold was addressed to one row, and the hold has units on others.
     HoldOnOtherRows {
         /// The hold that the command named.
         hold: HoldId,
@@ -446,25 +445,25 @@ pub enum Refusal {
     },
     /// The movement has already been reversed, for another reason.
     AlreadyReversed,
-    /// The command contradicts the catalog, or names what it lacks. It is never stored under an idempotency key.
+    /// The command contradicts the catalog, or names what it lacks.
     Catalog(CatalogRefusal),
-    /// The request accepts only live stores, and needs a silent one. It is never stored under an idempotency key.
+    /// The request accepts only live stores, and needs a silent one.
     StoreSilent {
         /// The silent store.
         store: StoreId,
     },
-    /// [`crate::MAX_MONITORED_STORES`] stores send heartbeats already. It is never stored under an idempotency key.
+    /// [`crate::MAX_MONITORED_STORES`] stores send heartbeats already.
     MonitoringFull,
-    /// A command on a stocktake is not possible. It is never stored under an idempotency key.
+    /// A command on a stocktake is not possible.
     Stocktake(crate::StocktakeRefusal),
-    /// The enrolment code is unknown, used or expired. It is never stored under an idempotency key.
+    /// The enrolment code is unknown, used or expired.
     InvalidEnrolment,
     /// A row of the order has another number of picked units than the caller expected.
     PicksChanged {
         /// The current number.
         picked: u64,
     },
-    /// The caller may reverse or void only what it has booked itself. It is never stored under an idempotency key.
+    /// The caller may reverse or void only what it has booked itself.
     NotOwnMovement,
 }
 

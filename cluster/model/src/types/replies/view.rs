@@ -236,7 +236,10 @@ impl OrderView {
             lines.retain(|line| stores.contains(&line.store));
             !lines.is_empty()
         };
-        detail.fulfillments.retain_mut(|fulfillment| has_own_lines(&mut fulfillment.lines));
+        // So does a fulfillment whose units another reporter has booked. A reversed one has no content hash.
+        detail.fulfillments.retain_mut(|it| has_own_lines(&mut it.lines) || (is_whole && it.content != 0));
+        detail.tagged.reported.retain(|total| stores.contains(&total.row.store));
+        detail.tagged.held_refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));
         detail.tagged.withdrawn_refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));
         if self.hold.lines.is_empty() {
             (detail.tagged.withdrawn_payments, detail.tagged.refund_caps) = Default::default();

@@ -1,5 +1,7 @@
 //! Tries the readings of a scan against a catalog. What the catalog has literally wins over every other reading.
 
+use serde::{Deserialize, Serialize};
+
 use super::{Contents, Reading, gs1, retail};
 use crate::types::values::barcode::{key_of, without_symbology};
 use crate::{CatalogRefusal, Code, ItemId, ItemRef, Quantity, ScaleLabel, Unit};
@@ -32,6 +34,32 @@ pub enum PerScan {
     Unweighed,
 }
 
+/// What the quantity beside a code counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+#[non_exhaustive]
+pub enum QtyCounts {
+    /// Packs with this code. Each has the weight on its label, or the code's quantity in the catalog.
+    Labels,
+    /// Whole units of the item, such as grams. The code only names the item.
+    Units,
+}
+
+/// How the quantity beside a code is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum QtyRule {
+    /// As its sender has stated.
+    Stated(QtyCounts),
+    /// As in [`Identified::units`].
+    Till,
+    /// Like `Till`, but one label without a weight is never taken for one gram.
+    Delivery,
+    /// Like `Delivery`. Part of a pack can be wasted, so a number between 1 and the label's weight is ambiguous too.
+    Waste,
+}
+
 /// The meaning of an id or a scan.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
@@ -40,11 +68,13 @@ pub struct Identified {
     pub item: ItemId,
     /// What one scan stands for.
     pub per_scan: PerScan,
+    /// Whether the code names a weighed item, and neither it nor the catalog has a weight for it.
+    pub(crate) lacks_weight: bool,
 }
 
 impl From<ItemId> for Identified {
     fn from(item: ItemId) -> Self {
-        Self { item, per_scan: PerScan::Units(1) }
+        Self { item, per_scan: PerScan::Units(1), lacks_weight: false }
     }
 }
 
@@ -60,6 +90,23 @@ impl Identified {
             PerScan::Units(each) | PerScan::Weight(each) => Ok(stated.saturating_mul(each)),
             PerScan::Unweighed if stated == 1 => Err(CatalogRefusal::WeightRequired(self.item.clone())),
             PerScan::Unweighed => Ok(stated),
+        }
+    }
+
+    /// The units that `stated` means under `rule`.
+    ///
+    /// # Errors
+    /// If the weight of a weighed item is missing or ambiguous.
+    pub fn units_by(&self, stated: u64, rule: QtyRule) -> Result<u64, CatalogRefusal> {
+        let weight_required = || Err(CatalogRefusal::WeightRequired(self.item.clone()));
+        match (rule, self.per_scan) {
+            _ if stated == 0 => Ok(0),
+            (QtyRule::Stated(QtyCounts::Units), _) => Ok(stated),
+            (QtyRule::Stated(QtyCounts::Labels), _) if self.lacks_weight => weight_required(),
+            (QtyRule::Stated(QtyCounts::Labels), _) => Ok(stated.saturating_mul(self.units(1)?)),
+            (QtyRule::Delivery | QtyRule::Waste, _) if self.lacks_weight && stated == 1 => weight_required(),
+            (QtyRule::Waste, PerScan::Weight(weight)) if (2..weight).contains(&stated) => weight_required(),
+            (QtyRule::Till | QtyRule::Delivery | QtyRule::Waste, _) => self.units(stated),
         }
     }
 
@@ -91,8 +138,11 @@ pub fn identify<I: CodeIndex>(
                 (None, Ok(item)) if index.is_item(&item)? => (item, Quantity::ONE),
                 (None, _) => continue,
             };
-            let per_scan = per_scan(&contents, qty.get(), index.unit(&item)?);
-            return Ok(Some(Identified { item, per_scan }));
+            let unit = index.unit(&item)?;
+            let is_weighed = unit.as_ref().is_some_and(Unit::is_fine_grained);
+            let per_scan = per_scan(&contents, qty.get(), unit);
+            let lacks_weight = is_weighed && matches!(per_scan, PerScan::Units(1) | PerScan::Unweighed);
+            return Ok(Some(Identified { item, per_scan, lacks_weight }));
         }
     }
     Ok(None)

@@ -109,7 +109,7 @@ pub enum CatalogRefusal {
     InvalidUnit,
     /// The item has quantities whose meaning would change with its unit.
     UnitInUse(ItemId),
-    /// The item is weighed, and neither its label nor the event states a weight.
+    /// The item is weighed, and neither its label nor the event states a weight, or the quantity could count labels or units.
     WeightRequired(ItemId),
     /// The scale-label rule at this position is malformed, overlaps an earlier one, or is one too many.
     InvalidScaleLabel(u64),

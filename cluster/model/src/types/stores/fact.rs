@@ -7,8 +7,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ClusterTime, Command, CountBasis, Event, ItemId, Quantity, Reason, ReceiptKind, Reference, Seq, StoreId,
-    UtcMillis,
+    ClusterTime, Command, CountBasis, Event, ItemId, QtyRule, Quantity, Reason, ReceiptKind, Reference, Seq,
+    StoreId, UtcMillis,
 };
 
 /// A sale, receipt or count that has already happened. A fact is never refused for lack of stock.
@@ -47,6 +47,16 @@ pub enum FactKind {
         /// The ledger sequence number of the last stock movement that the counted quantity already includes.
         as_of_seq: Option<Seq>,
     },
+}
+
+impl FactKind {
+    /// How the quantity beside a code is read, unless the sender states that. A return mirrors its sale.
+    pub(crate) const fn qty_rule(self) -> QtyRule {
+        match self {
+            Self::Receipt(_, ReceiptKind::Delivery) => QtyRule::Delivery,
+            Self::Sale(_) | Self::Receipt(_, ReceiptKind::Return) | Self::Count { .. } => QtyRule::Till,
+        }
+    }
 }
 
 /// The time that a store states for a [`Fact`].

@@ -1,37 +1,146 @@
-//! What a dead letter is about. Every release has stored letters as a reason and a JSON body, so the summary is read from those.
-//!
-//! It decides which event id a deletion uses up, so changing that part needs a new model version.
+//! What a dead letter is about. Its sender states that as a [`LetterCause`], by which letters are grouped and pages word them.
 
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
-use serde_json::value::RawValue;
+use std::borrow::Cow;
+use std::fmt;
+use std::str::FromStr;
+
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::{Code, DeadLetterId, Direction, EventId, ItemId, notice_id};
+use crate::codec::tagged::tagged;
+use crate::{CatalogRefusal, Code, DeadLetterId, EventId, ItemId, MergeRefusal, Refusal};
 
-/// The cause of an event that could not be read.
-const MALFORMED: &str = "malformed";
+/// The longest [`CauseCode`], which is twice as long as any error code.
+const MAX_CAUSE_BYTES: usize = 64;
+
+/// An error code or the name of a notice, such as `unknown_item`. The set is open, because a service can be newer than its cluster.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct CauseCode(Cow<'static, str>);
+
+/// The error for a string that is not a [`CauseCode`].
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("a cause must be 1 to 64 lower-case letters, digits and underscores")]
+#[non_exhaustive]
+pub struct CauseCodeError;
+
+impl CauseCode {
+    /// An event could not be read.
+    pub const MALFORMED: Self = Self(Cow::Borrowed("malformed"));
+    /// A store did not accept a webhook message.
+    pub const DELIVERY_FAILED: Self = Self(Cow::Borrowed("delivery_failed"));
+    const EVENT_EXISTS: Self = Self(Cow::Borrowed("event_exists"));
+
+    /// The code for a constant of the program.
+    ///
+    /// # Panics
+    /// If `code` is not valid.
+    #[must_use]
+    pub fn from_static(code: &'static str) -> Self {
+        code.parse().expect("a constant is a valid cause")
+    }
+
+    /// The code as a string slice.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl Default for CauseCode {
+    fn default() -> Self {
+        Self(Cow::Borrowed("other"))
+    }
+}
+
+impl FromStr for CauseCode {
+    type Err = CauseCodeError;
+
+    fn from_str(text: &str) -> Result<Self, CauseCodeError> {
+        let is_valid = (1..=MAX_CAUSE_BYTES).contains(&text.len())
+            && text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_'));
+        if is_valid { Ok(Self(text.to_owned().into())) } else { Err(CauseCodeError) }
+    }
+}
+
+impl fmt::Display for CauseCode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl<'de> Deserialize<'de> for CauseCode {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        String::deserialize(deserializer)?.parse().map_err(D::Error::custom)
+    }
+}
+
+tagged! {
+    /// Why a dead letter exists, and what it is about. It is stored from model version 9 on.
+    pub struct LetterCause {
+        /// Whether the letter can be replayed.
+        1 => pub kind: LetterKind,
+        /// What went wrong.
+        2 => pub code: CauseCode,
+        /// The event that the letter is about.
+        3 => pub event: Option<EventId>,
+        /// The item that it is about.
+        4 => pub item: Option<ItemId>,
+        /// The barcode that it is about.
+        5 => pub barcode: Option<Code>,
+    }
+}
+
+impl LetterCause {
+    /// A cause that names no event and no goods.
+    #[must_use]
+    pub fn new(kind: LetterKind, code: CauseCode) -> Self {
+        Self { kind, code, ..Self::default() }
+    }
+
+    /// Takes the item or the barcode that the refusal of an event names, if it names one.
+    #[must_use]
+    pub fn about(mut self, refusal: &Refusal) -> Self {
+        match refusal {
+            Refusal::Catalog(CatalogRefusal::UnknownCode(code)) => self.barcode = Some(code.clone()),
+            Refusal::Catalog(
+                CatalogRefusal::UnknownItem(item)
+                | CatalogRefusal::IsKit(item)
+                | CatalogRefusal::IsAlias(item, _)
+                | CatalogRefusal::WeightRequired(item)
+                | CatalogRefusal::Merge(MergeRefusal::EarlierCount(item)),
+            ) => self.item = Some(item.clone()),
+            Refusal::UnknownItem { rows, .. } | Refusal::ItemRetired { rows, .. } => {
+                self.item = rows.first().map(|row| row.item.clone()).or(self.item);
+            }
+            Refusal::QuantityOutOfRange { row: Some(row) } => self.item = Some(row.item.clone()),
+            _ => {}
+        }
+        self
+    }
+}
 
 /// Whether a dead letter can be replayed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 #[non_exhaustive]
 pub enum LetterKind {
     /// Nothing was booked or delivered. It can be replayed.
+    #[default]
     Failure,
     /// A person must make a decision. There is nothing to replay.
     Notice,
 }
 
 /// The properties by which dead letters are grouped.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct LetterSummary {
     /// Whether the letter can be replayed.
     pub kind: LetterKind,
-    /// The code with which its reason starts, such as `unknown_item`.
+    /// What went wrong, such as `unknown_item`.
     pub cause: String,
     /// The event that it is about.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -44,66 +153,18 @@ pub struct LetterSummary {
     pub code: Option<Code>,
 }
 
-/// The members of a body or of one of its lines. Each is read separately, because any of them may be invalid.
-#[derive(Default, Clone, Copy, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Members<'a> {
-    #[serde(borrow)]
-    notice: Option<&'a RawValue>,
-    event_id: Option<&'a RawValue>,
-    item_id: Option<&'a RawValue>,
-    code: Option<&'a RawValue>,
-    lines: Option<&'a RawValue>,
-}
-
-fn read<T: DeserializeOwned>(member: Option<&RawValue>) -> Option<T> {
-    serde_json::from_str(member?.get()).ok()
-}
-
-impl Members<'_> {
-    /// The line whose item or code `reason` names, as `S1/A` or as `"4011"`.
-    fn line_named_in(&self, reason: &str) -> Option<Self> {
-        let lines: Vec<&RawValue> = serde_json::from_str(self.lines?.get()).ok()?;
-        let reason = format!("{reason},");
-        lines.into_iter().filter_map(|line| serde_json::from_str(line.get()).ok()).find(|line: &Self| {
-            read::<ItemId>(line.item_id).is_some_and(|item| reason.contains(&format!("/{item},")))
-                || read::<String>(line.code).is_some_and(|code| reason.contains(&format!("{code:?}")))
-        })
+impl From<LetterCause> for LetterSummary {
+    fn from(LetterCause { kind, code, event, item, barcode }: LetterCause) -> Self {
+        Self { kind, cause: code.to_string(), event_id: event, item_id: item, code: barcode }
     }
 }
 
 impl LetterSummary {
-    /// Summarizes the letter `id` of `store`.
-    #[must_use]
-    pub fn of(id: DeadLetterId, store: &str, direction: Direction, reason: &str, body: &[u8]) -> Self {
-        let members: Members<'_> = match direction {
-            Direction::FromStore => serde_json::from_slice(body).unwrap_or_default(),
-            Direction::ToStore => Members::default(),
-        };
-        let event_id: Option<EventId> = read(members.event_id);
-        let is_code =
-            |text: &str| !text.is_empty() && text.bytes().all(|it| matches!(it, b'a'..=b'z' | b'_'));
-        let cause = match reason.split_once(": ") {
-            Some((code, _)) if is_code(code) => code,
-            _ if direction == Direction::ToStore => "delivery_failed",
-            _ if event_id.is_none() => MALFORMED,
-            _ => "other",
-        };
-        // Releases before model version 8 derived a conflict's id from the event id as it was sent.
-        let spellings = [event_id.as_ref().map(ToString::to_string), read(members.event_id)];
-        let is_conflict = spellings.iter().flatten().any(|event| id == notice_id(store, event));
-        // A till can send the body of a notice as an event, but the id of that letter is the body's hash.
-        let is_notice = read::<String>(members.notice).is_some_and(|code| code == cause)
-            && id != letter_id(&[store.as_bytes(), body]);
-        let kind = if is_conflict || is_notice { LetterKind::Notice } else { LetterKind::Failure };
-        let goods = members.line_named_in(reason).unwrap_or(members);
-        Self { kind, cause: cause.to_owned(), event_id, item_id: read(goods.item_id), code: read(goods.code) }
-    }
-
     /// The event id that deleting the letter uses up. A malformed event can never be booked, so its id stays free for the corrected
     /// one. A reused id belongs to the earlier event.
     pub(crate) fn discarded_event(self) -> Option<EventId> {
-        let keeps_id = self.kind == LetterKind::Notice || matches!(&*self.cause, MALFORMED | "event_exists");
+        let keeps_id = self.kind == LetterKind::Notice
+            || [CauseCode::MALFORMED, CauseCode::EVENT_EXISTS].iter().any(|code| code.as_str() == self.cause);
         self.event_id.filter(|_| !keeps_id)
     }
 }
@@ -112,37 +173,4 @@ impl LetterSummary {
 #[must_use]
 pub fn letter_id(parts: &[&[u8]]) -> DeadLetterId {
     DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(&parts.join(&0))))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn refused(reason: &str, body: &str) -> LetterSummary {
-        let id = letter_id(&[b"S1", body.as_bytes()]);
-        LetterSummary::of(id, "S1", Direction::FromStore, reason, body.as_bytes())
-    }
-
-    #[test]
-    fn an_invalid_member_does_not_hide_the_others() {
-        let summary = refused("malformed: eventId", r#"{"eventId":7,"itemId":"A","lines":{}}"#);
-        assert_eq!((summary.event_id, summary.item_id), (None, "A".parse().ok()));
-        assert_eq!(refused("the body is not JSON: EOF", "{").cause, "malformed");
-    }
-
-    #[test]
-    fn a_hand_over_is_about_the_line_that_was_refused() {
-        let body = r#"{"lines":[{"itemId":"A"},{"itemId":"AB"},{"code":"40"},{"code":"4011"}]}"#;
-        assert_eq!(refused("unknown_item: not stocked: S1/AB", body).item_id, "AB".parse().ok());
-        assert_eq!(refused(r#"unknown_code: no item has the code "4011""#, body).code, "4011".parse().ok());
-    }
-
-    #[test]
-    fn a_refused_event_cannot_pass_for_a_notice() {
-        for body in [r#"{"notice":"over_return"}"#, r#"{"eventId":"e"}"#] {
-            let (id, reason) = (notice_id("S1", "e"), "over_return: check the order");
-            let notice = LetterSummary::of(id, "S1", Direction::FromStore, reason, body.as_bytes());
-            assert_eq!((notice.kind, refused(reason, body).kind), (LetterKind::Notice, LetterKind::Failure));
-        }
-    }
 }

@@ -37,8 +37,25 @@ impl Merge {
 pub enum MergeBalances {
     /// The sum, because the rows count different goods.
     Add,
-    /// The target's balance, because it includes the same goods already.
+    /// The target's balance, because it includes the same goods already. From model version 9 on, a row from which goods have only
+    /// left gets the sum.
     Keep,
+}
+
+/// What a merge would do to one store's units on hand.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MergePreview {
+    /// A store with a row of the item that becomes an alias.
+    pub store: StoreId,
+    /// The units on that row.
+    pub on_hand: i64,
+    /// The units on the target's row, if the store has one.
+    pub into_on_hand: Option<i64>,
+    /// The result of [`MergeBalances::Add`].
+    pub after_add: i64,
+    /// The result of [`MergeBalances::Keep`], or `None` if that is refused because of this store.
+    pub after_keep: Option<i64>,
 }
 
 /// Why a merge, or a request that it has overtaken, is refused.
@@ -48,7 +65,7 @@ pub enum MergeRefusal {
     SameItem,
     /// The items differ in their unit, or in whether they are tracked.
     DifferentUnits,
-    /// The store has both rows, and the request has no [`MergeBalances`].
+    /// The store has both rows, and the request has no [`MergeBalances`] or would keep a balance that may be outdated.
     BothRows(StoreId),
     /// A stocktake that has not ended counts one of the items.
     Stocktake(StoreId, StocktakeId),

@@ -3,7 +3,9 @@
 pub mod catalog;
 pub mod fact;
 pub mod heartbeat;
+mod legacy_letter;
 pub mod letter;
 pub mod merge;
+pub mod reporter;
 pub mod stocktake;
 pub mod store_event;

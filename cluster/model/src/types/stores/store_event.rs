@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     ArchiveId, Code, Command, CountLookup, Event, EventId, FactKind, HoldId, ItemId, ItemRef, OrderId,
-    OrderStatus, Quantity, Reason, Reference, ReversalLookup, Seq, StoreId, TransferId,
+    OrderStatus, QtyRule, Quantity, Reason, Reference, ReversalLookup, Seq, StoreId, TransferId,
 };
 
 /// Something that has happened in a store. [`crate::Fact`] has the events that concern only a row.
@@ -100,6 +100,22 @@ pub enum StoreEventKind {
         /// The number of units.
         qty: Quantity,
     },
+}
+
+impl StoreEventKind {
+    /// How the quantity beside a code is read, unless the sender states that.
+    pub(crate) const fn qty_rule(&self) -> QtyRule {
+        match self {
+            Self::Scan { kind, .. } => kind.qty_rule(),
+            Self::Receipt { .. } => QtyRule::Delivery,
+            Self::Waste { .. } => QtyRule::Waste,
+            Self::Fulfillment { .. }
+            | Self::Return { .. }
+            | Self::Substitution { .. }
+            | Self::TakeBack { .. }
+            | Self::Void { .. } => QtyRule::Till,
+        }
+    }
 }
 
 /// The outcome of a [`StoreEvent`].

@@ -97,6 +97,11 @@ impl Unit {
         self.decimals > 0 || measure_named(self.name()).is_some()
     }
 
+    /// Whether a quantity of 1, such as a gram, is too little to be a pack.
+    pub(crate) fn is_fine_grained(&self) -> bool {
+        self.decimals > 0 || ["g", "ml", "cm"].map(measure_named).contains(&measure_named(self.name()))
+    }
+
     /// Converts a whole quantity of the unit `from` to the nearest one of this unit, if they measure the same thing.
     #[must_use]
     pub fn convert(&self, qty: u64, from: &Self) -> Option<u64> {

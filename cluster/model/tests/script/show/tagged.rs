@@ -14,8 +14,25 @@ impl Show for TaggedOrder {
             joined([format!("withdrawn refund {}", refund.id), refund.lines.show(), payment, amount], " ")
         });
         let payments = self.withdrawn_payments.iter().map(|payment| format!("withdrawn payment {payment}"));
+        let held = self.held_refunds.iter().map(|held| {
+            let amount = held.amount.map(|amount| amount.show()).unwrap_or_default();
+            joined(
+                [
+                    format!("held {}", held.cause.name()),
+                    held.lines.show(),
+                    format!("of payment {}", held.payment),
+                    amount,
+                ],
+                " ",
+            )
+        });
         joined(
-            [if_some("version", self.version)].into_iter().chain(caps).chain(refunds).chain(payments),
+            [if_some("version", self.version)]
+                .into_iter()
+                .chain(caps)
+                .chain(refunds)
+                .chain(payments)
+                .chain(held),
             "\n",
         )
     }

@@ -56,9 +56,8 @@ impl Inventory {
             if is_counted {
                 let by = Attribution {
                     actor: actor.as_ref(),
-                    reason: None,
-                    code: None,
                     reference: reference.as_ref(),
+                    ..Attribution::default()
                 };
                 self.cancel_counted_movement(step, by, (ix, seq), delta);
             }

@@ -6,7 +6,7 @@ use super::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::{Class, Memo, Recent, Topic};
 use crate::inventory::tables::undo::Undo;
-use crate::{Record, RunId};
+use crate::{ClusterTime, Record, RunId};
 
 /// The base limit on how many records of a class one entry forgets. Each request raises it by one.
 const FORGOTTEN_PER_ENTRY: usize = 256;
@@ -14,7 +14,12 @@ const FORGOTTEN_PER_ENTRY: usize = 256;
 impl Inventory {
     /// Stores or removes a recent record.
     pub(crate) fn set_memo(&mut self, id: u128, memo: Option<Memo>) {
-        let new = memo.map(|memo| Recent { id, at: self.clock.now, memo: Arc::new(memo) });
+        self.set_memo_since(id, memo, self.clock.now);
+    }
+
+    /// Like [`Self::set_memo`], for a record whose age counts from `at`.
+    pub(crate) fn set_memo_since(&mut self, id: u128, memo: Option<Memo>, at: ClusterTime) {
+        let new = memo.map(|memo| Recent { id, at, memo: Arc::new(memo) });
         let digest = |record: &Option<Recent>| record.as_ref().map_or(0, Recent::digest);
         let (added, old) = (digest(&new), self.recent.set(id, new));
         self.sums.keys = self.sums.keys.wrapping_sub(digest(&old)).wrapping_add(added);
@@ -28,7 +33,11 @@ impl Inventory {
     /// Forgets the records that are past the event window, and all that the previous entry has put beyond a limit.
     pub(crate) fn forget_recent(&mut self, requests: usize) {
         for class in Class::ALL {
-            let mut budget = if matches!(class, Class::Runs) { 0 } else { FORGOTTEN_PER_ENTRY + requests };
+            let mut budget = if matches!(class, Class::Runs | Class::Reviews) {
+                0
+            } else {
+                FORGOTTEN_PER_ENTRY + requests
+            };
             while let Some((at, id)) = self.recent.oldest(class)
                 && (self.recent.weight(class) > class.limit()
                     || (budget > 0 && self.is_past_window(at, self.config.event_window_ms)))

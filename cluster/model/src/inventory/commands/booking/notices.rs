@@ -3,11 +3,29 @@
 use super::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{DeadLetterId, Direction, LetterAction, LetterBody, Reason, notice_id};
+use crate::{
+    CauseCode, DeadLetterId, Direction, LetterAction, LetterBody, LetterCause, LetterKind, Reason, StoreId,
+    notice_id,
+};
 
 pub enum Notice {
-    Raise(DeadLetterId, LetterAction),
+    Raise(DeadLetterId, LetterAction, Box<LetterCause>),
     Close(DeadLetterId),
+}
+
+impl Notice {
+    pub fn raise(id: DeadLetterId, store: StoreId, cause: LetterCause, reason: Reason, body: String) -> Self {
+        let body = LetterBody::new(body.into_bytes());
+        Self::Raise(
+            id,
+            LetterAction::Keep { store, direction: Direction::FromStore, reason, body },
+            Box::new(cause),
+        )
+    }
+}
+
+pub fn notice_cause(code: &'static str) -> LetterCause {
+    LetterCause::new(LetterKind::Notice, CauseCode::from_static(code))
 }
 
 impl Inventory {
@@ -23,17 +41,17 @@ impl Inventory {
     #[cold]
     fn store_notices(&mut self, step: &mut Step) {
         for notice in std::mem::take(&mut step.notices) {
-            let (id, action) = match notice {
-                Notice::Raise(id, keep) => (id, keep),
-                Notice::Close(id) => (id, LetterAction::Remove),
+            let (id, action, cause) = match notice {
+                Notice::Raise(id, keep, cause) => (id, keep, Some(cause)),
+                Notice::Close(id) => (id, LetterAction::Remove, None),
             };
             // A notice may never have been stored, and a full table has an alert of its own. The order shows what has happened in any case.
-            _ = self.act_on_letter(step, id, self.letters.find(id.uuid()), &action);
+            _ = self.act_on_letter(step, id, self.letters.find(id.uuid()), &action, cause.as_deref());
         }
     }
 
     /// Tells a person about the money of order `ix`. Neither `code` nor `text` needs escaping in JSON.
-    pub(crate) fn notify(&self, step: &mut Step, ix: OrderSlot, code: &str, text: &str) {
+    pub(crate) fn notify(&self, step: &mut Step, ix: OrderSlot, code: &'static str, text: &str) {
         let (order, seq) = (self.orders.get(ix).id, self.clock.last_seq);
         let reason = Reason::new(format!("{code}: order {order} {text}"));
         let (Some(store), Ok(reason)) = (self.stores_of(&[self.hold_of(ix)]).into_iter().next(), reason)
@@ -41,10 +59,7 @@ impl Inventory {
             return;
         };
         let body = format!(r#"{{"notice":"{code}","orderId":"{order}","seq":{seq}}}"#);
-        let (id, body) = (notice_id(code, &order.to_string()), LetterBody::new(body.into_bytes()));
-        step.notices.push(Notice::Raise(
-            id,
-            LetterAction::Keep { store, direction: Direction::FromStore, reason, body },
-        ));
+        let id = notice_id(code, &order.to_string());
+        step.notices.push(Notice::raise(id, store, notice_cause(code), reason, body));
     }
 }

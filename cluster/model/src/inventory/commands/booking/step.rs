@@ -18,7 +18,8 @@ use crate::types::commands::qualified::Scope;
 use crate::types::values::signal::StockLevel;
 use crate::{
     Actor, ArchiveId, ArchivedRecord, Command, Description, ItemId, Movement, MovementDetail, MovementKind,
-    OrderEventKind, Original, Reason, ReasonCode, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,
+    OrderEventKind, Original, QtyCounts, Reason, ReasonCode, Record, Reference, Refusal, Reporter, Request,
+    RowKey, Seq, StoreId,
 };
 
 /// The context of the entry that is being applied, and its output so far.
@@ -157,6 +158,11 @@ pub struct Attribution<'a> {
     pub reason: Option<&'a Reason>,
     pub reference: Option<&'a Reference>,
     pub code: Option<ReasonCode>,
+    /// Who reports the goods and for which order, if the request says so. The ledger records neither.
+    pub reporter: Option<Reporter>,
+    pub order_reference: Option<&'a Reference>,
+    /// What the sender says that the quantities beside its codes count.
+    pub qty_counts: Option<QtyCounts>,
 }
 
 /// A borrowed row key.

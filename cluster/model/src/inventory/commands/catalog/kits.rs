@@ -13,8 +13,8 @@ use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::{
-    HoldId, Identified, ItemId, ItemRef, Line, OrderId, Quantity, Refusal, RowKey, ShortLine, Source,
-    SourcedLine, StoreId, UtcMillis,
+    HoldId, Identified, ItemId, ItemRef, Line, OrderId, QtyCounts, QtyRule, Quantity, Refusal, RowKey,
+    ShortLine, Source, SourcedLine, StoreId, UtcMillis,
 };
 
 #[derive(Default)]
@@ -83,9 +83,12 @@ impl Inventory {
         for line in lines {
             match &line.source {
                 Source::Store(store) if forced.contains(store, &line.item) => {
-                    let parts =
-                        components_of(&line.item, self.catalog.components(&line.item), line.qty.get())?
-                            .into_iter();
+                    let parts = components_of(
+                        &line.item,
+                        self.stocked_components(&line.item).as_ref(),
+                        line.qty.get(),
+                    )?
+                    .into_iter();
                     opened.extend(parts.map(|(item, qty)| SourcedLine {
                         source: line.source.clone(),
                         item,
@@ -103,10 +106,11 @@ impl Inventory {
         &self,
         named: &ItemRef,
         qty: Quantity,
+        rule: QtyRule,
         at: Option<UtcMillis>,
         order: Option<OrderId>,
     ) -> Result<Vec<(ItemId, Quantity)>, Refusal> {
-        let (item, qty) = self.units_of(self.resolve(named, at)?, qty.get())?;
+        let (item, qty) = self.units_of(self.resolve(named, at)?, qty.get(), rule)?;
         match order.filter(|_| self.rules().dated_catalog).and_then(|order| self.orders.find(order)) {
             Some(ix) => components_of(&item, self.kit_as_ordered(ix, &item, at), qty),
             None if self.catalog.tags(&item).untracked => components_of(&item, None, qty),
@@ -114,12 +118,26 @@ impl Inventory {
         }
     }
 
-    /// The item and its units in a `stated` quantity. An untracked item needs no weight.
-    pub(crate) fn units_of(&self, found: Identified, stated: u64) -> Result<(ItemId, u64), Refusal> {
-        let units = if self.catalog.tags(self.final_id(&found.item)).untracked {
-            found.units(stated).unwrap_or(stated)
+    /// How an event's quantities are read: as `stated`, or else by the `usual` rule for its kind.
+    pub(crate) fn qty_rule(&self, stated: Option<QtyCounts>, usual: QtyRule) -> QtyRule {
+        if self.rules().ambiguous_labels_refused {
+            stated.map_or(usual, QtyRule::Stated)
         } else {
-            found.units(stated)?
+            QtyRule::Till
+        }
+    }
+
+    /// The item and its units in a `stated` quantity. An untracked item needs no weight.
+    pub(crate) fn units_of(
+        &self,
+        found: Identified,
+        stated: u64,
+        rule: QtyRule,
+    ) -> Result<(ItemId, u64), Refusal> {
+        let units = if self.catalog.tags(self.final_id(&found.item)).untracked {
+            found.units_by(stated, rule).unwrap_or(stated)
+        } else {
+            found.units_by(stated, rule)?
         };
         Ok((found.item, units))
     }
@@ -175,7 +193,7 @@ impl Inventory {
         if !self.rules().dated_catalog || !self.catalog.has_kits() {
             return Vec::new();
         }
-        let kits = items.filter_map(|(item, _)| Some((item.clone(), self.catalog.components(item)?.clone())));
+        let kits = items.filter_map(|(item, _)| Some((item.clone(), self.stocked_components(item)?)));
         map_of(kits).into_iter().collect()
     }
 

@@ -9,7 +9,7 @@ use crate::inventory::state::{Body, Inventory, StoredHold};
 use crate::inventory::tables::archive_tail;
 use crate::inventory::tables::holds::BlockReason;
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, TransferSlot};
-use crate::{ArchiveId, ArchiveLookup, ClusterTime, Request, Seq};
+use crate::{ArchiveId, ArchiveLookup, ClusterTime, Command, Request, Seq};
 
 /// The base limit on how many records one entry evicts, which bounds the time to apply it.
 const EVICTIONS_PER_ENTRY: usize = 256;
@@ -102,7 +102,10 @@ impl Inventory {
             }
             Evictable::Event => Body::Event(self.remove_oldest_event()?),
             Evictable::Hold(ix) => Body::Hold(self.remove_hold(ix)),
-            Evictable::Transfer(ix) => Body::Transfer(self.remove_transfer(ix)),
+            Evictable::Transfer(ix) => {
+                self.keep_delivery_reference(ix);
+                Body::Transfer(self.remove_transfer(ix))
+            }
             Evictable::Order(ix) => {
                 self.keep_order_reference(ix);
                 let (order, hold) = self.remove_order(ix);
@@ -126,7 +129,11 @@ impl Inventory {
                 Some(record) => record.outcome.refers_to(),
                 None => self.archived_key(step, key.id)?.outcome.refers_to(),
             });
-            for id in self.needed_records(&request.command).chain(shown) {
+            for id in self
+                .needed_records(&request.command)
+                .chain(shown)
+                .chain(self.marked_documents(step, &request.command))
+            {
                 if !self.archive.is_newer_than_all(id)
                     && !self.is_in_tables(id)
                     && let Some(body) = self.archived(step, id)
@@ -135,6 +142,19 @@ impl Inventory {
                 }
             }
         }
+    }
+
+    /// The documents with which the reports are filed that a void or a reversal takes back.
+    #[inline]
+    pub(crate) fn marked_documents(&self, step: &Step, command: &Command) -> Vec<ArchiveId> {
+        self.document_markers(command)
+            .into_iter()
+            .filter_map(|marker| self.marked_document(step, marker))
+            .collect()
+    }
+
+    pub(crate) fn marked_document(&self, step: &Step, marker: u128) -> Option<ArchiveId> {
+        self.known_event(step, marker)?.outcome.refers_to()
     }
 
     fn put_back(&mut self, body: Body) {

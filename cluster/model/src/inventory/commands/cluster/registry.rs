@@ -9,7 +9,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::registry::{
     DeadLetter, LIVE_SECRETS, RegistryRecord, Subscription, letter_bytes,
 };
-use crate::{DeadLetterId, LetterAction, LetterStatus, Outcome, Refusal, SubscriptionId};
+use crate::{DeadLetterId, LetterAction, LetterCause, LetterStatus, Outcome, Refusal, SubscriptionId};
 
 impl Inventory {
     pub(crate) fn unsubscribe(&mut self, ix: u32) -> Decision {
@@ -58,8 +58,8 @@ impl Inventory {
         self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(after);
     }
 
-    /// Allocates the creation number of a subscription or dead letter.
-    fn next_number(&mut self) -> u64 {
+    /// Allocates the creation number of a subscription, a dead letter or a report without an event id.
+    pub(crate) fn next_number(&mut self) -> u64 {
         self.clock.last_number += 1;
         self.clock.last_number
     }
@@ -70,6 +70,7 @@ impl Inventory {
         id: DeadLetterId,
         found: Option<u32>,
         action: &LetterAction,
+        cause: Option<&LetterCause>,
     ) -> Decision {
         let known = found.ok_or(Refusal::UnknownDeadLetter { letter: id });
         match action {
@@ -84,10 +85,15 @@ impl Inventory {
                     at: self.clock.now,
                     number: 0,
                     at_utc: self.rules().fixed_creation_times.then(|| self.clock.utc().0),
+                    cause: cause.filter(|_| self.rules().typed_letter_causes).cloned().map(Box::new),
                 };
                 let Some(ix) = found else { return self.keep_letter(letter) };
                 // The redelivery of a requeued letter has failed.
-                self.change_letter(ix, |known| (known.status, known.reason) = (letter.status, letter.reason));
+                self.change_letter(ix, |known| {
+                    known.status = letter.status;
+                    known.reason = letter.reason;
+                    known.cause = letter.cause;
+                });
                 Ok(Success::applied(Outcome::DeadLetter(id)))
             }
             LetterAction::Requeue => {

@@ -1,68 +1,81 @@
-//! The units of a report that its document covers, and the discard of those that a block covers.
+//! Books the goods of a report that no order or transfer takes. A block may still have those that were thrown away.
 
-use crate::inventory::commands::booking::step::Step;
+use super::store_events::{WASTE, plain_movement};
+use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::op::Timing;
-use crate::inventory::commands::op::lines::MergedLine;
+use crate::inventory::commands::op::lines::{MergedLine, part_of};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::Report;
-use crate::inventory::tables::slots::{HoldSlot, OrderSlot};
-use crate::{Conflict, HoldId, HoldKind, Refusal};
-
-#[derive(Default)]
-pub struct Cover {
-    /// The covered units of each line. Lines beyond the list have none.
-    pub units: Vec<u64>,
-    /// The conflict if that is not all.
-    pub conflict: Option<Conflict>,
-    /// The immediate order whose payment has already taken these units off the books.
-    pub prepaid: Option<OrderSlot>,
-}
-
-pub const fn covering(units: Vec<u64>, conflict: Conflict) -> Cover {
-    Cover { units, conflict: Some(conflict), prepaid: None }
-}
+use crate::inventory::tables::followed::{Happening, Report};
+use crate::inventory::tables::slots::HoldSlot;
+use crate::{EventId, HoldId, HoldKind, Line, Original, Reason, Refusal, UtcMillis};
 
 impl Inventory {
     pub(crate) fn named_block(&self, block: HoldId) -> Option<HoldSlot> {
         self.holds.find(block).filter(|&ix| self.holds.get(ix).kind == HoldKind::Block)
     }
 
-    pub(crate) fn discard(
+    /// Books `lines` of a report at `time`, and returns their movements. One that `has_waited` cannot be refused any more.
+    pub(crate) fn book_unfiled(
         &mut self,
         step: &mut Step,
         report: &Report,
-        block: HoldId,
-        wasted: &MergedLine<'_>,
-        timing: Timing,
-    ) -> Result<Cover, Refusal> {
-        let (found, row) = (self.named_block(block), self.row_slot(&wasted.line.store, &wasted.line.item));
-        let qty = found.zip(row).map_or(0, |(ix, row)| self.holds.get(ix).reserved_on(row).min(wasted.qty));
-        if let Some(ix) = found.filter(|_| qty > 0) {
-            self.write_off(step, report.by(), ix, Some(&[MergedLine { qty, ..*wasted }]), timing)?;
+        lines: &[Line],
+        time: Option<UtcMillis>,
+        has_waited: bool,
+    ) -> Result<Vec<Original>, Refusal> {
+        let first = step.records.len();
+        let block =
+            if let Happening::Waste(Some(block)) = report.what { self.named_block(block) } else { None };
+        let timing = Timing::Fact { occurred_at: time.unwrap_or(self.clock.utc().0) };
+        let mut rest = Vec::new();
+        for line in lines {
+            let on_block = block.zip(self.row_slot(&line.store, &line.item));
+            let mut qty =
+                on_block.map_or(0, |(ix, row)| self.holds.get(ix).reserved_on(row).min(line.qty.get()));
+            if let Some(ix) = block.filter(|_| qty > 0)
+                && let Err(refusal) =
+                    self.write_off(step, report.by(), ix, Some(&[MergedLine { line, qty }]), timing)
+            {
+                if !has_waited && step.records.len() == first {
+                    return Err(refusal);
+                }
+                qty = 0;
+            }
+            rest.extend(part_of(line, line.qty.get() - qty));
         }
-        Ok(covering(vec![qty], Conflict::ExceedsBlock))
+        let waste = Reason::new(WASTE).ok().filter(|_| matches!(report.what, Happening::Waste(_)));
+        let by = Attribution { reason: report.reason.as_ref().or(waste.as_ref()), ..report.by() };
+        self.book_plain(step, by, &report.what, rest);
+        self.date_movements_at(step, first, report.event.as_ref(), time);
+        Ok(self.originals_in(step, first, self.clock.last_seq))
     }
-}
 
-/// Books each line on the event's document. There are several only for a kit. Once one is booked the event cannot be refused any more,
-/// so a later line that the document refuses is not covered.
-pub fn cover_each(
-    lines: &[MergedLine<'_>],
-    mut cover: impl FnMut(&MergedLine<'_>) -> Result<Cover, Refusal>,
-) -> Result<Cover, Refusal> {
-    let mut all = cover(&lines[0])?;
-    all.units.resize(1, 0);
-    all.units.extend(lines[1..].iter().map(|line| cover(line).map_or(0, |it| it.units.iter().sum())));
-    Ok(all)
+    /// Books goods without a document. A report is checked when it arrives. If its row has reached the largest total by the time that
+    /// it takes over from another, its units are left to the next count.
+    pub(crate) fn book_plain(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        what: &Happening,
+        lines: Vec<Line>,
+    ) {
+        for Line { store, item, qty } in &self.without_kits(lines).unwrap_or_default() {
+            let (kind, qty, cause) = plain_movement(what, qty.get());
+            let row = self.row_or_create(step, by, RowName { store, item });
+            if self.check_bookable(row.slot(), kind, qty).is_ok() {
+                self.book(step, by, row, (kind, qty, cause));
+            }
+        }
+    }
 }
 
 /// An id for an order's fulfillment, return or edit: the event's id, unless the order has used it. Event ids are unique only within a store.
 pub fn unused_id<T, E>(
-    report: &Report,
+    event: Option<&EventId>,
     new: impl Fn(String) -> Result<T, E>,
     is_used: impl Fn(&T) -> bool,
 ) -> T {
     let texts =
-        report.event.iter().map(ToString::to_string).chain((1_u64..).map(|number| format!("event-{number}")));
+        event.iter().map(ToString::to_string).chain((1_u64..).map(|number| format!("event-{number}")));
     texts.filter_map(|text| new(text).ok()).find(|id| !is_used(id)).expect("the numbers do not end")
 }

@@ -5,18 +5,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::reopening::Reopening;
-use super::reversal::{OnReturned, Planned};
+use super::reversal::OnReturned;
 use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::op::Op;
+use crate::inventory::commands::op::subject::Subject;
+use crate::inventory::commands::pairing::file::DocumentSlot;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening};
+use crate::inventory::tables::followed::{Followed, Happening, Sender};
 use crate::inventory::tables::recent::{Class, Memo, Topic, awaited_topics};
 use crate::inventory::tables::slots::RowSlot;
 use crate::{
     ArchiveId, Cause, Conflict, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason,
-    ReasonCode, Record, Refusal, RowKey, Seq,
+    ReasonCode, Record, Refusal, Reporter, Seq,
 };
 
 /// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
@@ -24,12 +26,9 @@ use crate::{
 const MAX_WAITING_EVENTS: usize = 256;
 const MAX_WAITING_LINES: usize = 2000;
 
-/// Settling an event rehashes its whole order, so one command settles at most this many events times lines of the order. That is all
-/// that can wait for an order of up to 390 lines. The others settle at the order's next change.
-const MAX_SETTLING_WORK: usize = 100_000;
-
 /// What marks a movement as reversed by a match, where a caller's reversal has the hash of its reason.
 pub const MATCHED: u64 = 1;
+pub const MATCHED_REASON: &str = "matched with its document";
 
 impl Inventory {
     /// Stores an event, and closes its notice if its conflict is over.
@@ -48,80 +47,93 @@ impl Inventory {
         self.set_memo(id, Some(Memo::Event(Box::new(event))));
     }
 
-    /// Settles what waits for the documents that the records from position `first` on have changed.
-    pub(crate) fn settle_pending(&mut self, step: &mut Step, first: usize) {
-        if !self.recent.has_pending() {
-            return;
+    /// Books what a command, whose records start at position `first`, has made possible for earlier reports.
+    #[inline]
+    pub(crate) fn settle_after(&mut self, step: &mut Step, first: usize, op: &Op<'_>, subject: Subject) {
+        if !self.rules().filed_reports {
+            return self.settle_followed_after(step, first, op, subject);
         }
-        let documents = set_of(step.records[first..].iter().filter_map(|record| match record {
-            Record::Order(event) => Some(ArchiveId::Order(event.order)),
-            Record::Movement(Movement { cause: Cause::Transfer { transfer }, .. }) => {
-                Some(ArchiveId::Transfer(*transfer))
+        if self.recent.weight(Class::Prepaid) > 0 {
+            self.date_missed_goods(step, first);
+        }
+        match (op, subject) {
+            // A report has been reconciled with the others already.
+            _ if op.is_report() => {}
+            (Op::Ship(shipment), _) => {
+                if let Some(ix) = self.transfers.find(shipment.id) {
+                    self.review_new_delivery(step, ix);
+                }
             }
-            Record::Movement(Movement {
-                kind: MovementKind::Blocked | MovementKind::Reversed,
-                cause: Cause::Hold { hold, .. },
-                ..
-            }) => Some(ArchiveId::Hold(*hold)),
-            Record::Movement(_) => None,
-        }));
-        documents.into_iter().for_each(|document| self.settle_document(step, document));
+            (_, Subject::Order(ix)) => self.review_reports(step, DocumentSlot::Order(ix)),
+            (_, Subject::Transfer(ix)) => self.review_reports(step, DocumentSlot::Transfer(ix)),
+            _ if self.recent.has_pending() || matches!(op, Op::Reverse(_) | Op::Action(..)) => {
+                for document in changed_documents(step, first) {
+                    self.settle_document(step, document);
+                }
+            }
+            _ => {}
+        }
     }
 
+    /// Books what a change of a document has made possible for its other reports.
     pub(crate) fn settle_document(&mut self, step: &mut Step, document: ArchiveId) {
-        let mut topics = vec![Topic::Document(document).id()];
-        if let ArchiveId::Transfer(id) = document
-            && let Some(transfer) = self.transfers.find(id).map(|ix| self.transfers.get(ix))
-            && let Some(reference) = &transfer.tagged.reference
-        {
-            let RowKey { store, item } = self.row_key(transfer.to);
-            topics.push(Topic::Reference(&store, &item, reference).id());
+        if !self.rules().filed_reports {
+            return self.settle_followed_after_void(step, document);
         }
-        // Goods leave before they come back, whatever the clocks of two stores say.
+        if let Some(slot) = self.find_document(document) {
+            return self.review_reports(step, slot);
+        }
+        let waiting = self.recent.events_of(Topic::Document(document).id());
         let turn = |(id, event): (u128, &Followed)| {
-            let report = event.report.as_ref().filter(|_| event.is_pending)?;
-            let tie = (report.event.clone(), event.booked.first().map(|it| it.seq));
-            Some((!matches!(report.what, Happening::Sale(_)), report.occurred_at, tie, id))
+            event.report.as_ref().map(|it| (it.occurred_at, it.event.clone(), id))
         };
-        let order = if let ArchiveId::Order(id) = document { self.orders.find(id) } else { None };
-        let (lines, mut work) = (order.map_or(0, |ix| self.holds.get(self.hold_of(ix)).lines.len()), 0);
-        for (.., id) in
-            set_of(topics.into_iter().flat_map(|topic| self.recent.events_of(topic)).filter_map(turn))
-        {
+        for (.., id) in set_of(waiting.filter_map(turn)) {
             let first = step.records.len();
             self.settle_event(step, id);
             step.link_movements(first);
-            work += if step.records.len() > first { lines } else { 0 };
-            if work >= MAX_SETTLING_WORK {
-                break;
-            }
         }
     }
 
+    /// Books waiting waste on its block, or a waiting receipt on its delivery.
     pub(crate) fn settle_event(&mut self, step: &mut Step, id: u128) {
-        let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { return };
-        if let Happening::Void(_, Some(order)) = report.what {
-            let event = event.clone();
-            if let Some(ix) = self.orders.find(order) {
-                self.review_returns(ix);
-            }
-            if !self.has_early_returns(order) {
-                self.follow(step, id, Followed { is_pending: false, is_settled: true, ..event });
-            }
-            return;
+        if !self.rules().filed_reports {
+            return self.settle_followed_event(step, id);
         }
-        let rows =
-            Vec::from_iter(event.uncovered().filter_map(|it| {
-                self.find_row(&it.row.store, &self.stocked_as(&it.row.store, &it.row.item))
-            }));
-        if self.can_cover(report, &rows) {
-            self.rebook_events(step, &[id]);
+        let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { return };
+        if let Happening::Waste(Some(block)) = report.what {
+            let Some(block) = self.named_block(block).map(|ix| self.holds.get(ix)) else { return };
+            let is_blocked =
+                |it: &Original| self.row_of_original(it).is_ok_and(|row| block.reserved_on(row.slot()) > 0);
+            if event.uncovered().any(is_blocked) {
+                self.rebook_events(step, &[id]);
+            }
+        } else if let Some(DocumentSlot::Transfer(ix)) =
+            self.documents_of_event(event).into_iter().find_map(|id| self.find_document(id))
+        {
+            self.review_new_delivery(step, ix);
+        }
+    }
+
+    /// Ends the conflicts of voids that left an order with returns of goods which had not left.
+    pub(crate) fn settle_early_returns(&mut self, step: &mut Step, order: OrderId) {
+        let waiting = self.recent.events_of(Topic::Document(ArchiveId::Order(order)).id());
+        for id in Vec::from_iter(waiting.filter_map(|(id, event)| event.voided_event().map(|_| id))) {
+            self.settle_void(step, id, order);
+        }
+    }
+
+    pub(crate) fn settle_void(&mut self, step: &mut Step, id: u128, order: OrderId) {
+        if let Some(ix) = self.orders.find(order) {
+            self.review_returns(ix);
+        }
+        if let Some(event) = self.recent.event(id).filter(|_| !self.has_early_returns(order)) {
+            self.follow(step, id, Followed { is_pending: false, is_settled: true, ..event.clone() });
         }
     }
 
     /// Takes back the bookings of some events, and then books them again in this order.
     pub(crate) fn rebook_events(&mut self, step: &mut Step, ids: &[u128]) {
-        let (mut unbooked, reason) = (Vec::new(), Reason::new("matched with its document").ok());
+        let (mut unbooked, reason) = (Vec::new(), Reason::new(MATCHED_REASON).ok());
         for &id in ids {
             let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { continue };
             let (mut event, report) = (event.clone(), report.clone());
@@ -150,22 +162,9 @@ impl Inventory {
         self.book_reversals(step, by, &planned, void, if void.is_some() { 0 } else { MATCHED });
         // The order shows no trace of an event that never happened, and the next booking takes the same id. The shop's own
         // return stays, so that its retry is recognised.
-        if let Some(&Planned {
-            reopening:
-                reopening @ (Reopening::Fulfillment { order, part } | Reopening::Return { order, part }),
-            ..
-        }) = planned
-            .first()
-            .filter(|_| void.is_some() || event.report.as_ref().is_some_and(|it| it.event.is_some()))
+        if (void.is_some() || event.report.as_ref().is_some_and(|it| it.event.is_some()))
+            && let Some(order) = planned.first().and_then(|it| self.remove_emptied_part(it.reopening))
         {
-            self.change_order(order, |order| {
-                let detail = order.detail.get_or_insert_default();
-                if reopening.reserves() {
-                    detail.fulfillments.extract_if(part..=part, |it| it.lines.is_empty()).for_each(drop);
-                } else {
-                    detail.returns.extract_if(part..=part, |it| it.lines.is_empty()).for_each(drop);
-                }
-            });
             self.review_returns(order);
         }
         event.booked.iter_mut().for_each(|original| original.is_reversed = true);
@@ -178,10 +177,16 @@ impl Inventory {
 
     /// Books an event that is not booked, and whose report has passed [`Self::check_report`].
     pub(crate) fn book_again(&mut self, step: &mut Step, id: u128, event: Followed) -> Option<Conflict> {
-        let (booked, conflict) =
-            self.book_report(step, event.report?, true).expect("the report has been checked");
-        self.follow(step, id, Followed { first_booked: event.first_booked, ..booked });
-        conflict
+        if !self.rules().filed_reports {
+            return self.book_followed_again(step, id, event);
+        }
+        // Whatever a till sells beyond an order is an ordinary sale.
+        let is_sale = event
+            .report
+            .as_ref()
+            .is_some_and(|it| matches!(it.reporter, Sender::Till | Sender::Stated(Reporter::Till)));
+        let result = self.file_event(step, id, event.report?, Some(event.first_booked));
+        result.expect("the report has been checked").conflict.filter(|_| !is_sale)
     }
 
     /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
@@ -244,13 +249,41 @@ impl Inventory {
     }
 
     fn early_sales(&self, order: Option<OrderId>) -> impl Iterator<Item = (u64, u64)> {
+        self.uncovered_hand_overs(order).map(|(row, qty)| (self.rows.get(row).number.get(), qty))
+    }
+
+    /// The goods that have left for an order without being booked on it, whether they are filed or still wait.
+    pub(crate) fn uncovered_hand_overs(
+        &self,
+        order: Option<OrderId>,
+    ) -> impl Iterator<Item = (RowSlot, u64)> {
+        let known = order.and_then(|order| self.orders.find(order)).into_iter();
+        let filed = known.flat_map(|ix| &self.orders.get(ix).tagged.uncovered).filter_map(|line| {
+            Some((self.current_slot(self.row_slot(&line.store, &line.item)?), line.qty.get()))
+        });
         let order = order.filter(|_| self.recent.weight(Class::Pending) > 0).into_iter();
         let events =
             order.flat_map(|order| self.recent.events_of(Topic::Document(ArchiveId::Order(order)).id()));
         let sales =
             events.flat_map(|(_, event)| event.uncovered()).filter(|it| it.kind == MovementKind::Sold);
-        sales.filter_map(|it| {
-            Some((self.rows.get(self.row_of_original(it).ok()?.slot()).number.get(), it.delta.unsigned_abs()))
-        })
+        sales
+            .filter_map(|it| Some((self.row_of_original(it).ok()?.slot(), it.delta.unsigned_abs())))
+            .chain(filed)
     }
+}
+
+/// The documents that the records from position `first` on have changed.
+pub fn changed_documents(step: &Step, first: usize) -> BTreeSet<ArchiveId> {
+    set_of(step.records[first..].iter().filter_map(|record| match record {
+        Record::Order(event) => Some(ArchiveId::Order(event.order)),
+        Record::Movement(Movement { cause: Cause::Transfer { transfer }, .. }) => {
+            Some(ArchiveId::Transfer(*transfer))
+        }
+        Record::Movement(Movement {
+            kind: MovementKind::Blocked | MovementKind::Reversed,
+            cause: Cause::Hold { hold, .. },
+            ..
+        }) => Some(ArchiveId::Hold(*hold)),
+        Record::Movement(_) => None,
+    }))
 }

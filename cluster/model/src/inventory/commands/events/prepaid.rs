@@ -10,7 +10,7 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, PrepaidLine, Report};
+use crate::inventory::tables::followed::{Followed, Happening, PrepaidLine, Report};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
@@ -54,6 +54,33 @@ impl Inventory {
             handed_over.push(line);
         }
         handed_over
+    }
+
+    /// Keeps the hand-over of the report `id`, in case a late count misses its goods or the report is taken back.
+    pub(crate) fn follow_prepaid(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        report: Report,
+        handed_over: Vec<PrepaidLine>,
+    ) {
+        if !handed_over.is_empty() {
+            // The order has the report, so this record must not wait for it.
+            let report = Some(Report { what: Happening::Sale(None), ..report });
+            self.follow(
+                step,
+                Topic::Prepaid(id).id(),
+                Followed { report, handed_over, ..Followed::default() },
+            );
+        }
+    }
+
+    pub(crate) fn unfollow_prepaid(&mut self, step: &mut Step, id: u128) {
+        let id = Topic::Prepaid(id).id();
+        if let Some(mut event) = self.recent.event(id).cloned() {
+            self.undate_prepaid(step, &mut event);
+            self.set_memo(id, None);
+        }
     }
 
     /// Moves the sales whose goods the counts in `step.records[first..]` have missed.

@@ -18,7 +18,7 @@ use crate::{
 
 /// The content hash of a fulfillment or return that has been reversed. No request matches it, so reusing the id is a conflict. A
 /// replayed success would lose a real hand-over that reuses the id.
-const REVERSED_CONTENT: u64 = 0;
+pub const REVERSED_CONTENT: u64 = 0;
 
 /// The record that a reversal changes, by its slot. A `part` is a position in the order's fulfillments or returns.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -313,6 +313,22 @@ impl Inventory {
         };
         self.change_order(ix, |known| *known = order);
         Some((ix, detail))
+    }
+
+    /// Removes a fulfillment or return that has no lines left. Returns its order.
+    pub(crate) fn remove_emptied_part(&mut self, reopening: Reopening) -> Option<OrderSlot> {
+        let (Reopening::Fulfillment { order, part } | Reopening::Return { order, part }) = reopening else {
+            return None;
+        };
+        self.change_order(order, |order| {
+            let detail = order.detail.get_or_insert_default();
+            if reopening.reserves() {
+                detail.fulfillments.extract_if(part..=part, |it| it.lines.is_empty()).for_each(drop);
+            } else {
+                detail.returns.extract_if(part..=part, |it| it.lines.is_empty()).for_each(drop);
+            }
+        });
+        Some(order)
     }
 
     /// Releases units that never arrived from the block that was made for them, as far as it still has them.

@@ -2,7 +2,7 @@
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
+use crate::inventory::tables::followed::{Followed, Happening, Report, Sender};
 use crate::types::commands::key::event_id;
 use crate::types::ledger::reversal::Document;
 use crate::types::stores::fact::FactRef;
@@ -22,7 +22,7 @@ impl Report {
             actor: by.actor.cloned(),
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
-            reporter: Reporter::Document,
+            reporter: by.reporter.map_or(Sender::Document, Sender::Stated),
             is_store_assumed: false,
         }
     }
@@ -60,7 +60,7 @@ impl Report {
             actor: actor.cloned(),
             reason,
             reference,
-            reporter: Reporter::Document,
+            reporter: Sender::Document,
             is_store_assumed: false,
         })
     }
@@ -72,6 +72,7 @@ impl Report {
             reason: self.reason.as_ref(),
             reference: self.reference.as_ref(),
             code,
+            ..Attribution::default()
         }
     }
 
@@ -98,21 +99,22 @@ impl Inventory {
         fact: &FactRef<'_>,
         seq_is_last_seen: bool,
     ) -> Result<Report, Refusal> {
+        let rule = self.qty_rule(by.qty_counts, fact.kind.qty_rule());
         let (what, qty) = match fact.kind {
             FactKind::Sale(qty) => (Happening::Sale(None), Some(qty)),
             FactKind::Receipt(qty, ReceiptKind::Delivery) => (Happening::Delivery(None), Some(qty)),
             FactKind::Receipt(qty, ReceiptKind::Return) => (Happening::Return(None), Some(qty)),
             FactKind::Count { counted, as_of_seq } => {
-                let (item, counted) = self.units_of(self.counted_item(fact), counted)?;
+                let (item, counted) = self.units_of(self.counted_item(fact), counted, rule)?;
                 (Happening::Count { item, counted, as_of_seq, seq_is_last_seen }, None)
             }
         };
         let goods = qty.map_or(Ok(Vec::new()), |qty| {
-            self.goods_of(&fact.item.clone().into(), qty, fact.occurred_at, None)
+            self.goods_of(&fact.item.clone().into(), qty, rule, fact.occurred_at, None)
         })?;
         let goods = self.tracked_goods(fact.store, goods, false);
         let report = Report::new(fact.store, fact.event, by, what);
-        Ok(self.with_rung_up_order(Report { goods, occurred_at: fact.occurred_at, ..report }))
+        Ok(self.with_named_order(by, Report { goods, occurred_at: fact.occurred_at, ..report }))
     }
 
     pub(crate) fn report_of_event(
@@ -132,18 +134,21 @@ impl Inventory {
                 (Happening::Void(event_id(&event.store, voided), None), None)
             }
             StoreEventKind::Scan { ref code, kind } => {
-                let (item, kind) = self.resolve_scan(event, code, kind)?;
+                let (item, kind) = self.resolve_scan(by, event, code, kind)?;
                 return self.report_of_fact(by, &scanned_fact(event, &item, kind), seq_is_last_seen);
             }
         };
         let mut report = Report::new(&event.store, Some(&event.event), by, what);
+        let rule = self.qty_rule(by.qty_counts, event.kind.qty_rule());
         for (named, qty) in event.items() {
-            let goods = self.goods_of(named, qty, report.occurred_at, order)?;
+            let goods = self.goods_of(named, qty, rule, report.occurred_at, order)?;
             report.goods.extend(self.tracked_goods(&event.store, goods, event.document().is_some()));
         }
         if let StoreEventKind::TakeBack { order, .. } = &event.kind {
-            report.what = Happening::Return(self.order_of_return(&report, Some(order)));
-            report.reporter = Reporter::Staff;
+            let found = self.order_taken_back(&report, order);
+            report.what = Happening::Return(found);
+            // Without its order there is nothing to pair it with, and the form of the request decides its conflict.
+            report.reporter = found.and(by.reporter).map_or(Sender::Staff, Sender::Stated);
             report.reference.get_or_insert_with(|| order.clone());
         }
         Ok(report)
@@ -160,12 +165,14 @@ impl Inventory {
     /// The item that was scanned, and what happened in units of it.
     pub(crate) fn resolve_scan(
         &self,
+        by: Attribution<'_>,
         event: &StoreEvent,
         code: &Code,
         kind: FactKind,
     ) -> Result<(ItemId, FactKind), Refusal> {
         let found = self.resolve(&ItemRef::Code(code.clone()), Some(event.event.occurred_at))?;
-        let units = |stated| self.units_of(found.clone(), stated).map(|(_, units)| units);
+        let rule = self.qty_rule(by.qty_counts, kind.qty_rule());
+        let units = |stated| self.units_of(found.clone(), stated, rule).map(|(_, units)| units);
         let times = |qty: Quantity| {
             Quantity::new(units(qty.get())?).map_err(|_| Refusal::QuantityOutOfRange { row: None })
         };

@@ -49,6 +49,9 @@ impl Inventory {
             Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
             Some(ReversalLookup::Absent(_)) | None => return Err(Refusal::StaleLookup),
         };
+        if let Some(decision) = self.reverse_filed(step, by, request, originals) {
+            return decision;
+        }
         let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
         let content = hash_of(&request.reason);
         // The event has been booked again since the look-up.
@@ -74,7 +77,9 @@ impl Inventory {
         let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
         self.book_reversals(step, by, &planned, None, content);
         self.drop_reversed(step, originals);
-        if let Some(Document::Order(order)) = originals.iter().find_map(|it| it.document) {
+        if let Some(Document::Order(order)) = originals.iter().find_map(|it| it.document)
+            && !self.rules().filed_reports
+        {
             self.review_pairs(step, order);
         }
         Ok(Success::applied(OutcomeRef::Row(row.slot())))

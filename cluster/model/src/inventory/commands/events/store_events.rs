@@ -4,6 +4,7 @@ use super::reports::scanned_fact;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::lines::{MergedLine, merge};
+use crate::inventory::commands::pairing::events::EventResult;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Happening, Report};
 use crate::inventory::tables::recent::Topic;
@@ -25,14 +26,16 @@ impl Inventory {
         event: &StoreEvent,
     ) -> Decision {
         let before = self.clock.last_seq;
+        let mut last = None;
         let conflict = match &event.kind {
             StoreEventKind::Void { event: voided } => self.void(step, by, event, voided)?,
             StoreEventKind::Scan { code, kind } => {
-                let (item, kind) = self.resolve_scan(event, code, *kind)?;
+                let (item, kind) = self.resolve_scan(by, event, code, *kind)?;
                 // The code may have moved to another item since the leader looked the count up.
                 self.check_lookup_row(&event.store, &item, event.count_lookup)?;
-                self.report_fact(step, by, &scanned_fact(event, &item, kind), true)?;
-                if self.clock.last_seq == before
+                last = self.report_fact(step, by, &scanned_fact(event, &item, kind), true)?.last;
+                if last.is_none()
+                    && self.clock.last_seq == before
                     && self.recent.event(event_id(&event.store, &event.event.id)).is_none()
                 {
                     return Ok(acknowledged());
@@ -51,15 +54,20 @@ impl Inventory {
                     return Ok(acknowledged());
                 }
                 let is_kit = report.goods.len() > event.items().count();
-                let conflict = self.book_and_follow(step, report)?;
-                if is_kit && self.clock.last_seq > before {
+                let result = self.book_new_report(step, report)?;
+                last = result.last;
+                if is_kit
+                    && last.is_none_or(|last| last == self.clock.last_seq)
+                    && self.clock.last_seq > before
+                {
                     self.tag_last(step, |tagged| tagged.ends_kit = true);
                 }
-                conflict
+                result.conflict
             }
         };
-        let first_seq = if self.clock.last_seq > before { before.next() } else { Seq(0) };
-        Ok(Success::applied(Outcome::Booked(Booked { first_seq, conflict })))
+        let first_seq =
+            if self.clock.last_seq > before && last != Some(Seq(0)) { before.next() } else { Seq(0) };
+        Ok(Success { last, ..Success::applied(Outcome::Booked(Booked { first_seq, conflict })) })
     }
 
     pub(crate) fn check_lookup_row(
@@ -77,28 +85,21 @@ impl Inventory {
         }
     }
 
-    /// Books a new report, and follows it if its booking may have to change.
-    pub(crate) fn book_and_follow(
+    pub(crate) fn book_new_report(
         &mut self,
         step: &mut Step,
         report: Report,
-    ) -> Result<Option<Conflict>, Refusal> {
-        if !self.rules().pending_matches {
-            return self.book_for_good(step, report);
+    ) -> Result<EventResult, Refusal> {
+        if !self.rules().filed_reports {
+            return Ok(EventResult { conflict: self.book_and_follow(step, report)?, last: None });
         }
         self.check_new_report(&report)?;
-        let unnamed = Topic::Movement(self.clock.last_seq.next());
-        let id = report.event.as_ref().map_or_else(|| unnamed.id(), |event| event_id(&report.store, event));
-        let (event, conflict) = self.book_report(step, report, false)?;
-        if event.is_pending
-            || !event.handed_over.is_empty()
-            || event.pairing_order().is_some()
-            || self.recent.event(id).is_some()
-        {
-            self.follow(step, id, event.first_booked_until(self.clock.last_seq));
-            self.prefer_first_return(step, id);
-        }
-        Ok(conflict)
+        let id = match &report.event {
+            Some(event) => event_id(&report.store, event),
+            // A paired report writes no ledger record from which an id could derive.
+            None => Topic::Unnamed(self.next_number()).id(),
+        };
+        self.file_event(step, id, report, None)
     }
 
     pub(crate) fn check_new_report(&self, report: &Report) -> Result<(), Refusal> {
@@ -129,7 +130,7 @@ pub fn plain_movement(what: &Happening, qty: u64) -> (MovementKind, i64, Cause) 
         (MovementKind::Received, signed(qty), Cause::Fact(FactCause::new(None, None, Some(kind), None)))
     };
     match what {
-        Happening::Sale(_) => (MovementKind::Sold, signed(qty), Cause::Row),
+        Happening::Sale(_) | Happening::NamedSale(_) => (MovementKind::Sold, signed(qty), Cause::Row),
         Happening::Delivery(_) => receipt(ReceiptKind::Delivery),
         Happening::Return(_) => receipt(ReceiptKind::Return),
         Happening::Waste(_) | Happening::Count { .. } | Happening::Void(..) => {

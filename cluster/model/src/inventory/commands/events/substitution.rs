@@ -9,16 +9,21 @@ use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::commands::op::requests::{Conditions, Terms};
+use crate::inventory::commands::pairing::file::DocumentSlot;
+use crate::inventory::commands::pairing::moved::Move;
+use crate::inventory::commands::pairing::units::{Units, row_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::Report;
+use crate::inventory::tables::reports::Act;
+use crate::inventory::tables::slots::OrderSlot;
 use crate::{EditId, HoldId, Line, Metadata, OrderId, Reason, RowKey, codec};
 
 /// The reason of a substitute that states none. Reports and plans know by it that the ordered goods were missing.
 const SUBSTITUTE: &str = "substitute";
 
 impl Inventory {
-    /// Puts the goods of `report` in place of the `replaced` units. Returns `None`, and changes nothing, if those are not open or the
-    /// order cannot take the goods.
+    /// Puts the goods of `report` in place of the `replaced` units, even if those have moved to another store or were rung up first.
+    /// Returns `None` if the order does not have them.
     pub(crate) fn substitute(
         &mut self,
         step: &mut Step,
@@ -27,6 +32,74 @@ impl Inventory {
         replaced: &Line,
     ) -> Option<()> {
         let ix = self.find_and_expire_order(step, order)?;
+        if !self.rules().filed_reports {
+            return self.replace_open_units(step, report, ix, replaced);
+        }
+        let row = row_of(replaced);
+        let mut file = self.open_file(DocumentSlot::Order(ix));
+        let open = self.order_units(ix, |line| line.reserved).of(&row);
+        let weight = report.goods.iter().find(|(item, _)| *item == replaced.item).map(|(_, qty)| qty.get());
+        let missing = replaced.qty.get().saturating_sub(open);
+        // The till may have rung up the real weight against the ordered one.
+        let handed_over = file.covered(Act::HandOver).of(&row);
+        let was_rung_up = weight.is_some() && missing > 0 && self.orders.get(ix).is_deferred();
+        let reopened = if was_rung_up { handed_over } else { 0 };
+        let moves = self.moves_for_substitute(ix, &row, open, missing.checked_sub(reopened)?, weight)?;
+        let moved: u64 = moves.iter().map(|(units, _)| units.qty.get()).sum();
+        if weight.is_some() && open > replaced.qty.get() {
+            return None;
+        }
+        let replaced = part_of(replaced, replaced.qty.get().min(open + reopened) + moved)?;
+
+        self.move_units(step, ix, &moves, "packed by the earlier store");
+        let picks = self.suspend_picks(file.document, reopened > 0);
+        if reopened > 0 {
+            self.unbook_hand_overs(step, &mut file, &row);
+        }
+        let result = self.replace_open_units(step, report, ix, &replaced);
+        if result.is_some() {
+            self.record_substitution(ix, &report.goods, &replaced);
+        }
+        self.reconcile(step, &mut file);
+        self.resume_picks(step, picks);
+        self.close_file(step, file);
+        result
+    }
+
+    /// The units that must come back from other stores, because `row` lacks `missing` of the replaced ones. A `weight` stands for the
+    /// whole line, so all come back if it has enough for them.
+    fn moves_for_substitute(
+        &self,
+        ix: OrderSlot,
+        row: &RowKey,
+        open: u64,
+        missing: u64,
+        weight: Option<u64>,
+    ) -> Option<Vec<Move>> {
+        let moves_up_to = |qty: u64| {
+            let mut needed = Units::default();
+            needed.add(row, open.saturating_add(qty));
+            let moves = self.moves_back(ix, &needed);
+            (moves.iter().map(|(units, _)| units.qty.get()).sum::<u64>(), moves)
+        };
+        let (all, moves) = moves_up_to(u64::MAX);
+        // A scale is never exact, so a weight that is closer to the whole line than to the store's own part stands for the whole.
+        if missing == 0 && weight.is_some_and(|weight| weight > open + all / 2) {
+            return Some(moves);
+        }
+        (all >= missing).then(|| moves_up_to(missing).1)
+    }
+
+    /// Replaces open units. Returns `None`, and changes nothing, if those are not open or the
+    /// order cannot take the goods.
+    fn replace_open_units(
+        &mut self,
+        step: &mut Step,
+        report: &Report,
+        ix: OrderSlot,
+        replaced: &Line,
+    ) -> Option<()> {
+        let order = self.orders.get(ix).id;
         self.check_awaits_fulfillment(ix).ok()?;
         let (known, before) = (self.orders.get(ix), self.open_rows(ix));
         self.check_changeable(ix, Conditions::default(), known.progress().edited_lines()).ok()?;
@@ -52,7 +125,9 @@ impl Inventory {
             rerouting: None,
             order: Some((order, false)),
         };
-        let id = unused_id(report, EditId::new, |id| known.progress().edits.iter().any(|it| it.id == *id));
+        let id = unused_id(report.event.as_ref(), EditId::new, |id| {
+            known.progress().edits.iter().any(|it| it.id == *id)
+        });
         let hash = xxh3_128(&codec::encode(&(order, &id, self.clock.last_seq)));
         let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
         let (mut by, content) = (report.by(), hash_of(&(order, hold)));

@@ -4,7 +4,7 @@
 use super::matching::MATCHED;
 use super::reports::scanned_fact;
 use super::reversal::irreversible;
-use crate::inventory::commands::booking::notices::Notice;
+use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::{Op, Operation};
 use crate::inventory::dedup::StoredOutcome;
@@ -14,26 +14,21 @@ use crate::inventory::tables::recent::Memo;
 use crate::types::commands::key::{event_id, reversal_id};
 use crate::types::stores::fact::FactRef;
 use crate::{
-    ArchiveId, Conflict, Direction, Event, EventId, FactCause, FactKind, Irreversible, LetterAction,
-    LetterBody, MovementKind, Original, Reason, ReasonCode, Refusal, Request, ReversalLookup, Seq,
-    StoreEvent, StoreEventKind, StoreId,
+    ArchiveId, Conflict, DeadLetterId, Event, EventId, FactCause, FactKind, Irreversible, MovementKind,
+    Original, Reason, ReasonCode, Refusal, Request, ReversalLookup, Seq, StoreEvent, StoreEventKind, StoreId,
 };
 
 /// The reason of a void that states none.
 pub const VOIDED: &str = "voided";
 
 /// The notice for an event that conflicts when it is booked again. Its sender has had its response, and cannot store one.
-fn reinstated_conflict(store: StoreId, seq: Seq) -> LetterAction {
+fn reinstated_conflict(letter: DeadLetterId, store: StoreId, seq: Seq) -> Notice {
     let reason = format!(
         "reinstated_conflict: the event at ledger record {seq} is no longer voided, and its document does not cover it"
     );
     let body = format!(r#"{{"notice":"reinstated_conflict","seq":{seq}}}"#);
-    LetterAction::Keep {
-        store,
-        direction: Direction::FromStore,
-        reason: Reason::new(reason).expect("the text is a valid reason"),
-        body: LetterBody::new(body.into_bytes()),
-    }
+    let reason = Reason::new(reason).expect("the text is a valid reason");
+    Notice::raise(letter, store, notice_cause("reinstated_conflict"), reason, body)
 }
 
 impl Inventory {
@@ -86,9 +81,7 @@ impl Inventory {
             self.follow(step, id, event);
         }
         let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
-        if let Some(order) = order {
-            self.review_pairs(step, order);
-        }
+
         // A hand-over of an immediate order frees its units without a record. What settles is then part of the void.
         if let Some(document) = document {
             self.settle_document(step, document);
@@ -139,6 +132,9 @@ impl Inventory {
         id: u128,
         voided: Option<&EventId>,
     ) -> Result<Followed, Refusal> {
+        if let Some(filed) = self.filed_event(step, &void.store, id)? {
+            return Ok(filed);
+        }
         // If the chain has grown since the leader's look-ups, they have missed its end.
         let is_direct = matches!(&void.kind, StoreEventKind::Void { event } if Some(event) == voided);
         let last = self.known_event(step, id).map(|known| known.outcome.records().1);
@@ -196,7 +192,7 @@ impl Inventory {
             });
             count.is_reversed = true;
         }
-        self.unbook(step, by, id, &mut event, Some(&void.event.id))
+        self.unfile_event(step, (by, &void.event.id), id, &mut event)
     }
 
     /// Books an event whose last void has been voided.
@@ -226,7 +222,7 @@ impl Inventory {
             self.check_report(report)?;
             let (store, letter) = (report.store.clone(), event.reinstated_notice());
             if let Some(letter) = self.book_again(step, id, event).and(letter) {
-                step.notices.push(Notice::Raise(letter, reinstated_conflict(store, self.clock.last_seq)));
+                step.notices.push(reinstated_conflict(letter, store, self.clock.last_seq));
             }
             return Ok(());
         }

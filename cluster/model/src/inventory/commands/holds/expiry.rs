@@ -61,6 +61,9 @@ impl Inventory {
                 (MovementKind::Expired, cause.clone(), HoldKind::Reservation),
             );
         }
+        if order.is_some() {
+            self.end_sold_units(ix, true);
+        }
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_hold(ix, |hold| {
             hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.reserved = 0));

@@ -1,4 +1,4 @@
-//! Cancellations up to model version 7, in which a chargeback withdraws no refund.
+//! Cancellations up to model version 8, which holds no refund, and up to version 7, in which a chargeback withdraws none.
 
 use super::sharing_before_accounts::{plan_refunds, plan_single_refund};
 use crate::inventory::commands::booking::step::{Attribution, Step};
@@ -12,7 +12,33 @@ use crate::inventory::tables::slots::OrderSlot;
 use crate::{RefundId, Refusal};
 
 impl Inventory {
-    pub(crate) fn cancel_before_accounts(
+    pub(crate) fn cancel_before_holds(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        request: CancelRequest<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        if !self.rules().payment_accounts {
+            return self.cancel_before_accounts(step, by, ix, request, conditions);
+        }
+        let plan = self.plan_cancellation(ix, request, conditions, |order, units| {
+            let plan = self.plan_refunded(order, request, units)?;
+            if let Extent::NeedsAmount { remaining } = plan.extent {
+                return Err(Refusal::RefundsMixed { remaining, needs_amount: true });
+            }
+            Ok(plan)
+        })?;
+        self.record_chargebacks(ix, &plan.charged_back);
+        self.apply_cancellation(step, by, ix, request, plan.effect);
+        for payment in &plan.charged_back {
+            self.withdraw_refunds(step, by, ix, payment);
+        }
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    fn cancel_before_accounts(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

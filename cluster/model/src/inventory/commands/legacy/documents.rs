@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::Step;
-use crate::inventory::commands::events::documents::{Cover, cover_each, covering, unused_id};
+use crate::inventory::commands::events::documents::unused_id;
 use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{MergedLine, part_of};
 use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, PrepaidLine, Report, Reporter};
+use crate::inventory::tables::followed::{Happening, PrepaidLine, Report, Sender};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot, TransferSlot};
 use crate::{
-    ArchiveId, Conflict, FulfillmentId, Line, OrderId, OrderStatus, Quantity, Refusal, ReturnId,
+    ArchiveId, Conflict, FulfillmentId, HoldId, Line, OrderId, OrderStatus, Quantity, Refusal, ReturnId,
     ReturnRequest,
 };
 
@@ -33,7 +33,7 @@ impl Inventory {
             Happening::Return(Some(order)) => {
                 cover_each(lines, |line| self.take_return(step, report, order, &[*line]))
             }
-            Happening::Return(None) if report.reporter == Reporter::Staff => {
+            Happening::Return(None) if report.reporter == Sender::Staff => {
                 Ok(covering(Vec::new(), Conflict::UnknownOrder))
             }
             Happening::Delivery(_) => cover_each(lines, |line| self.take_delivery(step, report, line)),
@@ -44,6 +44,7 @@ impl Inventory {
             | Happening::Return(None)
             | Happening::Waste(None)
             | Happening::Count { .. }
+            | Happening::NamedSale(_)
             | Happening::Void(..) => Ok(Cover::default()),
         }
     }
@@ -74,6 +75,7 @@ impl Inventory {
             | Happening::Return(None)
             | Happening::Waste(None)
             | Happening::Count { .. }
+            | Happening::NamedSale(_)
             | Happening::Void(..) => false,
         }
     }
@@ -122,7 +124,7 @@ impl Inventory {
             return Ok(cover);
         }
         if known.is_deferred() {
-            let id = unused_id(report, FulfillmentId::new, |id| {
+            let id = unused_id(report.event.as_ref(), FulfillmentId::new, |id| {
                 known.fulfillments().iter().any(|part| part.id == *id)
             });
             let request = FulfilRequest {
@@ -209,7 +211,8 @@ impl Inventory {
         }
         if !lines.is_empty() {
             let known = self.orders.get(ix).returns();
-            let id = unused_id(report, ReturnId::new, |id| known.iter().any(|part| part.id == *id));
+            let id =
+                unused_id(report.event.as_ref(), ReturnId::new, |id| known.iter().any(|part| part.id == *id));
             let request = ReturnRequest { to: Some(report.store.clone()), ..ReturnRequest::new(id, lines) };
             let returned = OrderReturn { request: &request, sent_hash: None };
             self.take_back(step, report.by(), ix, returned, (&request.lines, &[]))?;
@@ -219,4 +222,48 @@ impl Inventory {
         }
         Ok(covering(units, Conflict::OverReturn))
     }
+}
+
+#[derive(Default)]
+pub struct Cover {
+    /// The covered units of each line. Lines beyond the list have none.
+    pub units: Vec<u64>,
+    /// The conflict if that is not all.
+    pub conflict: Option<Conflict>,
+    /// The immediate order whose payment has already taken these units off the books.
+    pub prepaid: Option<OrderSlot>,
+}
+
+pub const fn covering(units: Vec<u64>, conflict: Conflict) -> Cover {
+    Cover { units, conflict: Some(conflict), prepaid: None }
+}
+
+impl Inventory {
+    pub(crate) fn discard(
+        &mut self,
+        step: &mut Step,
+        report: &Report,
+        block: HoldId,
+        wasted: &MergedLine<'_>,
+        timing: Timing,
+    ) -> Result<Cover, Refusal> {
+        let (found, row) = (self.named_block(block), self.row_slot(&wasted.line.store, &wasted.line.item));
+        let qty = found.zip(row).map_or(0, |(ix, row)| self.holds.get(ix).reserved_on(row).min(wasted.qty));
+        if let Some(ix) = found.filter(|_| qty > 0) {
+            self.write_off(step, report.by(), ix, Some(&[MergedLine { qty, ..*wasted }]), timing)?;
+        }
+        Ok(covering(vec![qty], Conflict::ExceedsBlock))
+    }
+}
+
+/// Books each line on the event's document. There are several only for a kit. Once one is booked the event cannot be refused any more,
+/// so a later line that the document refuses is not covered.
+pub fn cover_each(
+    lines: &[MergedLine<'_>],
+    mut cover: impl FnMut(&MergedLine<'_>) -> Result<Cover, Refusal>,
+) -> Result<Cover, Refusal> {
+    let mut all = cover(&lines[0])?;
+    all.units.resize(1, 0);
+    all.units.extend(lines[1..].iter().map(|line| cover(line).map_or(0, |it| it.units.iter().sum())));
+    Ok(all)
 }

@@ -4,6 +4,7 @@
 mod arrival_order;
 mod cancellation;
 mod documents;
+mod matching;
 mod orders;
 mod paired_returns;
 mod refunds;

@@ -1,4 +1,4 @@
-//! Staff, a till and the shop may each report the same return. Units that another [`Reporter`] has booked are *paired*, and not booked
+//! Staff, a till and the shop may each report the same return. Units that another [`Sender`] has booked are *paired*, and not booked
 //! again. Two reports of one reporter, or of two stores, are always different goods.
 
 use std::collections::BTreeMap;
@@ -10,7 +10,7 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::commands::op::requests::OrderReturn;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
+use crate::inventory::tables::followed::{Followed, Happening, Report, Sender};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, OrderId, Reference, StoreId};
@@ -42,7 +42,7 @@ impl Inventory {
     pub(crate) fn pair_return(
         &self,
         order: OrderId,
-        reporter: Reporter,
+        reporter: Sender,
         store: Option<&StoreId>,
         lines: &[Line],
     ) -> (Vec<Line>, Vec<(RowSlot, u64)>) {
@@ -114,7 +114,7 @@ impl Inventory {
             return self.take_back(step, by, ix, returned, (&request.lines, &[]));
         }
         let (order, first, (now, _)) = (self.orders.get(ix).id, step.records.len(), self.clock.utc());
-        let (rest, paired) = self.pair_return(order, Reporter::Document, request.to.as_ref(), &request.lines);
+        let (rest, paired) = self.pair_return(order, Sender::Document, request.to.as_ref(), &request.lines);
         let success = self.take_back(step, by, ix, returned, (&rest, &paired))?;
         let mut by_store = BTreeMap::<StoreId, Followed>::new();
         for original in self.originals_in(step, first, self.clock.last_seq) {

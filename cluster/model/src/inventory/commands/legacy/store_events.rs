@@ -1,11 +1,13 @@
 //! How model versions 7 and 8 book a store's report of goods.
 
+use super::documents::Cover;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
-use crate::inventory::commands::events::documents::Cover;
 use crate::inventory::commands::events::store_events::{WASTE, plain_movement};
 use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening, Report};
+use crate::inventory::tables::recent::Topic;
+use crate::types::commands::key::event_id;
 use crate::types::ledger::reversal::Document;
 use crate::{Conflict, Line, Reason, Refusal};
 
@@ -19,6 +21,42 @@ impl Inventory {
         self.check_new_report(&report)?;
         let (_, conflict) = self.book_report(step, report, false)?;
         Ok(conflict)
+    }
+
+    /// Books a new report, and follows it if its booking may have to change.
+    pub(crate) fn book_and_follow(
+        &mut self,
+        step: &mut Step,
+        report: Report,
+    ) -> Result<Option<Conflict>, Refusal> {
+        if !self.rules().pending_matches {
+            return self.book_for_good(step, report);
+        }
+        self.check_new_report(&report)?;
+        let unnamed = Topic::Movement(self.clock.last_seq.next());
+        let id = report.event.as_ref().map_or_else(|| unnamed.id(), |event| event_id(&report.store, event));
+        let (event, conflict) = self.book_report(step, report, false)?;
+        if event.is_pending
+            || !event.handed_over.is_empty()
+            || event.pairing_order().is_some()
+            || self.recent.event(id).is_some()
+        {
+            self.follow(step, id, event.first_booked_until(self.clock.last_seq));
+            self.prefer_first_return(step, id);
+        }
+        Ok(conflict)
+    }
+
+    pub(crate) fn book_followed_again(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        event: Followed,
+    ) -> Option<Conflict> {
+        let (booked, conflict) =
+            self.book_report(step, event.report?, true).expect("the report has been checked");
+        self.follow(step, id, Followed { first_booked: event.first_booked, ..booked });
+        conflict
     }
 
     /// Books a report that has passed [`Self::check_report`]. `has_waited` tells that it arrived before the current command.

@@ -9,7 +9,7 @@ use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
+use crate::inventory::tables::followed::{Followed, Happening, Report, Sender};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, OrderId, Reference, StoreId};
@@ -36,7 +36,7 @@ impl Inventory {
     /// Makes a sale the hand-over of the oldest order with its reference that has units of its goods left to ring up, and a
     /// return that order's return.
     pub(crate) fn with_rung_up_order(&self, report: Report) -> Report {
-        let reporter = |order: Option<OrderId>| order.map_or(Reporter::Document, |_| Reporter::Till);
+        let reporter = |order: Option<OrderId>| order.map_or(Sender::Document, |_| Sender::Till);
         if report.what == Happening::Return(None) && report.event.is_some() {
             let order = self.order_of_return(&report, report.reference.as_ref());
             return Report { what: Happening::Return(order), reporter: reporter(order), ..report };

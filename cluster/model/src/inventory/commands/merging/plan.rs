@@ -47,7 +47,11 @@ impl Inventory {
         let slot = self.row_slot(&target.store, &target.item);
         let live = slot.and_then(|slot| self.live_row(slot));
         let balances = live
-            .map(|_| merge.balances.ok_or_else(|| MergeRefusal::BothRows(target.store.clone())))
+            .map(|new| {
+                let balances =
+                    merge.balances.and_then(|requested| self.balances_for(requested, old.slot(), new.slot()));
+                balances.ok_or_else(|| MergeRefusal::BothRows(target.store.clone()))
+            })
             .transpose()?;
 
         let rows = live.into_iter().chain([old]).map(|row| self.rows.get(row.slot()));

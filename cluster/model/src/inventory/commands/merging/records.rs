@@ -16,15 +16,16 @@ enum RecordCopy {
 }
 
 impl Inventory {
-    /// Runs `rule` while the records that `command` needs are up to date with the merges. Those that it does not change get their
+    /// Runs `rule` while the records that `command` needs, and those `marked` for it, are up to date with the merges. Those that it does not change get their
     /// old rows back, so that a refusal or a retry leaves the state as it was.
     pub(crate) fn with_merged_records<T>(
         &mut self,
         command: &Command,
+        marked: Vec<ArchiveId>,
         rule: impl FnOnce(&mut Self) -> T,
     ) -> T {
         let mut repointed = Vec::new();
-        for id in self.needed_records(command) {
+        for id in self.needed_records(command).chain(marked) {
             if let Some(before) = self.repoint_record(id) {
                 repointed.push((id, before, self.copy_record(id)));
             }
@@ -113,6 +114,9 @@ impl Inventory {
             let (old, new) = (self.row_key(old), self.row_key(new).item);
             self.change_order(order, |order| {
                 recorded_lines(order).for_each(|lines| rename(lines, &old, &new));
+                for total in order.tagged.reported.iter_mut().filter(|total| total.row == old) {
+                    total.row.item = new.clone();
+                }
             });
         }
     }

@@ -25,6 +25,7 @@ impl Inventory {
         let mut preordered = self.extras.get(old.slot()).preordered;
 
         self.book(step, by, old, (MovementKind::Adjusted, -on_hand, Cause::Row));
+        let departure = self.clock.last_seq;
         let new = self
             .find_live_row(&store, &target.item)
             .unwrap_or_else(|| self.continue_row(step, by, old, target));
@@ -35,6 +36,13 @@ impl Inventory {
         self.book_with(step, by, new, (MovementKind::Adjusted, arriving, Cause::Row), |row, extra| {
             extra.preordered = preordered.min(row.shortage());
         });
+        // Undoing an import must tell a kept balance from an added 0.
+        if self.rules().undo_follows_merges {
+            self.tag_last(step, |tagged| {
+                tagged.corrects = Some(departure);
+                tagged.book_entry = balances == Some(MergeBalances::Keep);
+            });
+        }
 
         // A late count that the leader looked up before this step must be looked up again.
         let (seq, names) = (self.clock.last_seq, self.row_names(new.slot()));
@@ -45,6 +53,7 @@ impl Inventory {
             balances,
         };
         self.set_memo(Topic::Merge(&store, &item).id(), Some(Memo::Merge(Box::new(merged))));
+        self.keep_merged_row(old.slot(), new.slot());
         self.retire_sku(step, by, old, true).expect("the row is empty");
         // The old item has not sold out.
         let number = self.rows.get(old.slot()).number;

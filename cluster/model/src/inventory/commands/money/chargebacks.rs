@@ -1,11 +1,14 @@
-//! Payments that the buyer's bank has taken back. Nothing is refunded from them afterwards.
+//! Payments that the buyer's bank has taken back. Nothing is refunded from them, unless the dispute is won.
 
+use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{OrderEventKind, Owed, PaymentId, PaymentState, Refund, Refusal};
+use crate::{OrderEventKind, OrderStatus, Owed, PaymentId, PaymentState, Refund, Refusal, notice_id};
+
+const DOUBLE_REFUND_NOTICE: &str = "refunded_and_charged_back";
 
 impl Inventory {
     pub(crate) fn charge_back(
@@ -30,6 +33,58 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
+    /// Records that a payment has come back after its chargeback.
+    pub(crate) fn reverse_chargeback(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        id: &PaymentId,
+    ) -> Decision {
+        let order = self.orders.get(ix);
+        let unknown = || Refusal::UnknownPayment { order: order.id, payment: id.clone() };
+        let state = order.payment(id).ok_or_else(unknown)?.payment.state;
+        if !order.progress().charged_back.contains(id) {
+            return Err(Refusal::PaymentExists { payment: id.clone(), state });
+        }
+        let is_of_payment = |owed: &Owed| match owed {
+            Owed::Payment(payment) => payment == id,
+            Owed::Refund(refund) => order.refund(refund).is_some_and(|it| it.payment == *id),
+        };
+        let (restored, withdrawn): (Vec<_>, Vec<_>) =
+            order.tagged.withdrawn.iter().cloned().partition(is_of_payment);
+        // Nothing was refunded from the payment while it was gone.
+        let has_cancelled = order.progress().cancellations.iter().any(|known| known.was_paid)
+            || order.refunds().iter().any(|known| !known.lines.is_empty() && known.payment != *id)
+            || matches!(order.status, OrderStatus::Cancelled | OrderStatus::Expired);
+        let has_money = order
+            .payment(id)
+            .is_some_and(|it| state == PaymentState::Accepted && !order.account(&it.payment).is_empty());
+        let now = self.clock.now;
+        self.change_order(ix, |order| {
+            order.progress_mut().charged_back.retain(|payment| payment != id);
+            order.tagged.disputes_won.retain(|payment| payment != id);
+            order.tagged.disputes_won.push(id.clone());
+            order.tagged.withdrawn = withdrawn;
+            order.ended_at = order.ended_at.map(|_| now);
+        });
+        self.raise_version(ix);
+        for owed in &restored {
+            if !self.orders.get(ix).is_suspended(owed) {
+                self.announce_due(step, by, ix, owed);
+            }
+        }
+        if self.orders.get(ix).progress().charged_back.is_empty() {
+            step.notices
+                .push(Notice::Close(notice_id(DOUBLE_REFUND_NOTICE, &self.orders.get(ix).id.to_string())));
+        }
+        if has_cancelled && has_money {
+            let text = "has its payment back, and cancelled units that this payment has not refunded. Request a refund if one is owed";
+            self.notify(step, ix, "dispute_won", text);
+        }
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
     /// Withdraws the refunds that are due from a payment which has been charged back.
     pub(crate) fn withdraw_refunds(
         &mut self,
@@ -47,10 +102,13 @@ impl Inventory {
         let (due, paid): (Vec<_>, Vec<_>) =
             order.refunds().iter().filter(|refund| refund.payment == *id).cloned().partition(Refund::is_due);
         let is_due = payment.state == PaymentState::RefundDue;
-        if is_due {
+        // The feed has been told of a held refund's withdrawal already.
+        let announced =
+            Vec::from_iter(due.iter().filter(|it| !order.is_suspended(&Owed::Refund(it.id.clone()))));
+        if is_due && !order.is_suspended(&Owed::Payment(id.clone())) {
             self.emit_order_event(step, by, ix, OrderEventKind::RefundWithdrawn, Some(&payment));
         }
-        for refund in &due {
+        for refund in announced {
             self.emit_refund_event(step, by, ix, OrderEventKind::RefundWithdrawn, refund.clone());
         }
         // This follows the events, each of which would otherwise hash the whole list.
@@ -66,8 +124,9 @@ impl Inventory {
         }
     }
 
-    /// Follows the payment of a refund, which may have been on its way when it was withdrawn.
+    /// Follows the payment of a refund, which may have been on its way when it was withdrawn or held.
     pub(crate) fn note_if_withdrawn(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
+        self.note_if_held(step, ix, paid);
         if self.orders.get(ix).tagged.withdrawn.contains(paid) {
             self.change_order(ix, |order| order.tagged.withdrawn.retain(|owed| owed != paid));
             self.notify_of_double_refund(step, ix);
@@ -76,7 +135,7 @@ impl Inventory {
 
     fn notify_of_double_refund(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has a payment that was both refunded and charged back. Dispute the chargeback with the payment provider";
-        self.notify(step, ix, "refunded_and_charged_back", text);
+        self.notify(step, ix, DOUBLE_REFUND_NOTICE, text);
     }
 }
 

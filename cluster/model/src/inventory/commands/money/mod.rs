@@ -1,6 +1,8 @@
 //! The rules for an order's payments, refunds and chargebacks.
 
 pub mod chargebacks;
+pub mod held;
 pub mod payments;
 pub mod refunds;
 pub mod sharing;
+mod substitutes;

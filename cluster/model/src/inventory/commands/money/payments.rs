@@ -46,13 +46,16 @@ impl Inventory {
         #[cfg(feature = "planted-bugs")]
         let is_deferred = is_deferred && !crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment);
         let (status, timing) = (order.status, paying.taking.timing);
+        let is_outdated = paying.hold.is_some_and(|seen| seen != order.hold);
+        let has_deposits = !order.progress().deposits.is_empty();
         let is_sold = match status {
             // The buyer gets committed goods whatever happens to this payment, even if they have been moved since.
             OrderStatus::Committed => true,
             OrderStatus::Fulfilled => !order.is_paid(),
-            _ if paying.hold.is_some_and(|seen| seen != order.hold) => false,
+            _ if is_outdated => false,
             // The deposits were given back, so the rest of the price cannot buy the order.
-            OrderStatus::Expired if !order.progress().deposits.is_empty() => false,
+            OrderStatus::Expired if has_deposits => false,
+            OrderStatus::Placed if self.reserve_sold_units(step, ix).is_err() => false,
             OrderStatus::Placed if is_deferred => true,
             OrderStatus::Expired if is_deferred && paying.reacquire => {
                 self.reopen(step, by, hold, timing).is_ok()
@@ -140,7 +143,9 @@ impl Inventory {
     ) {
         let seq = self.clock.last_seq.next();
         self.change_order(ix, |order| order.upsert_payment(payment.clone(), seq));
-        self.emit_order_event(step, by, ix, kind, Some(&payment));
+        if kind != OrderEventKind::RefundDue || !self.hold_payment(step, ix, &payment.id) {
+            self.emit_order_event(step, by, ix, kind, Some(&payment));
+        }
     }
 
     /// Records a partial payment. It is accepted after the final payment too, because reports arrive in any order. It sells
@@ -222,6 +227,7 @@ impl Inventory {
             return Err(order.conflict());
         }
         self.check_conditions(conditions, hold, None)?;
+        self.reserve_sold_units(step, ix)?;
         self.commit(step, by, hold);
         let (seq, (now, _)) = (self.clock.last_seq.next(), self.clock.utc());
         self.change_order(ix, |order| {

@@ -93,7 +93,9 @@ impl Inventory {
             let (lines, seq) = (std::mem::take(&mut lines), self.clock.last_seq.next());
             let refund = Refund { id, payment, lines, amount, seq, refunded_seq: None, content };
             self.change_order(ix, |order| order.detail.get_or_insert_default().refunds.push(refund.clone()));
-            self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);
+            if !self.hold_new_refund(step, by, ix, &refund) {
+                self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);
+            }
         }
     }
 
@@ -175,7 +177,7 @@ impl Inventory {
         first: usize,
     ) {
         match extent {
-            Extent::Shares => {}
+            Extent::Shares | Extent::NeedsAmount { .. } => {}
             Extent::Lines { may_fall_short } => {
                 self.change_order(ix, |order| order.tagged.was_unpriced = true);
                 if may_fall_short {
@@ -183,6 +185,7 @@ impl Inventory {
                 }
             }
             Extent::Everything { rests_owed } => {
+                self.replace_unpriced_holds(ix, first);
                 if self.orders.get(ix).has_unpriced_cancellation() {
                     self.key_as_rests(ix, first);
                 }
@@ -202,7 +205,7 @@ impl Inventory {
             // The lines of an order with one payment are taken to add up to it, until their amounts show otherwise.
             let is_open =
                 |it: &Refund| it.amount.is_none() && (it.is_due() || order.accepted().nth(1).is_none());
-            if order.refunds().iter().any(|it| it.payment == payment && is_open(it)) {
+            if order.standing_refunds().any(|it| it.payment == payment && is_open(it)) {
                 continue;
             }
             let account = order.accounts().into_iter().find(|it| *it.payment == payment && !it.is_empty());
@@ -248,7 +251,8 @@ impl Inventory {
         kind: OrderEventKind,
         refund: Refund,
     ) {
-        let Refund { id, payment, lines, amount, .. } = refund;
+        let lines = self.orders.get(ix).paid_for(&refund).to_vec();
+        let Refund { id, payment, amount, .. } = refund;
         let money = Payment { id: payment, state: PaymentState::Accepted, amount };
         self.emit_part_event(
             step,

@@ -6,6 +6,7 @@
 
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::orders::accounts::Account;
+use crate::inventory::tables::orders::held::RefundHold;
 use crate::{Amount, Currency, MAX_TOTAL, PaymentId, Refund, Refusal};
 
 /// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.
@@ -24,6 +25,8 @@ pub enum Extent {
     Shares,
     /// The price of the lines, up to the rest of one payment. That may fall short while other payments have money.
     Lines { may_fall_short: bool },
+    /// Nothing until a person has stated an amount, because the lines may cost more than any one payment brought.
+    NeedsAmount { remaining: Amount },
     /// All of it. The rests of the listed payments follow once they are known.
     Everything { rests_owed: Vec<PaymentId> },
 }
@@ -53,35 +56,36 @@ pub fn share_amount(order: &Order, amount: Amount, only: Option<&PaymentId>) -> 
 }
 
 /// Plans a cancellation that states no amount, for an order that has an account. `takes_all` tells whether no unit stays open, and
-/// `is_unfulfilled` whether none has left. Freeing the last units is never refused.
-pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Result<RefundPlan, Refusal> {
+/// `is_unfulfilled` whether none has left.
+pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> RefundPlan {
     let (empty, funded): (Vec<_>, Vec<_>) = order.accounts().into_iter().partition(Account::is_empty);
     let lines = Extent::Lines { may_fall_short: funded.len() > 1 };
     let unpriced = |account: &Account<'_>| vec![(account.payment.clone(), None)];
     let Some(first) = funded.first() else {
-        return Ok(RefundPlan { shares: rests(empty.first()), extent: lines });
+        return RefundPlan { shares: rests(empty.first()), extent: lines };
     };
     let Some(rest) = first.rest.filter(|_| funded.iter().all(|it| it.rest.is_some())) else {
-        return Ok(RefundPlan { shares: unpriced(first), extent: lines });
+        return RefundPlan { shares: unpriced(first), extent: lines };
     };
     let is_shared = order.accepted().nth(1).is_some();
-    if !takes_all && is_shared && !order.has_unpriced_cancellation() {
-        let remaining = total_in(&rests(&funded), rest.currency());
-        return Err(Refusal::RefundsMixed { remaining, needs_amount: true });
-    }
+
     let comparable = |it: &&Account<'_>| it.rest.filter(|it| it.currency() == rest.currency());
     let largest = funded.iter().rev().max_by_key(comparable).unwrap_or(first);
+    if !takes_all && is_shared && !order.has_unpriced_cancellation() {
+        let remaining = total_in(&rests(&funded), rest.currency());
+        return RefundPlan { shares: unpriced(largest), extent: Extent::NeedsAmount { remaining } };
+    }
     if !takes_all || !is_unfulfilled || keeps_money(order) {
-        return Ok(RefundPlan { shares: unpriced(largest), extent: lines });
+        return RefundPlan { shares: unpriced(largest), extent: lines };
     }
     // The recipient goes on pricing the lines of a single payment, whether or not it has reported the earlier amounts yet.
     let is_unpriced =
         |it: &&Account<'_>| it.has_unpriced || (!is_shared && order.has_unpriced_cancellation());
     let (later, now): (Vec<&Account<'_>>, Vec<_>) = funded.iter().partition(is_unpriced);
-    Ok(RefundPlan {
+    RefundPlan {
         shares: if now.is_empty() { unpriced(largest) } else { rests(now) },
         extent: Extent::Everything { rests_owed: later.iter().map(|it| it.payment.clone()).collect() },
-    })
+    }
 }
 
 /// Whether paid units were cancelled for nothing. The rest of the payments then includes their price, which is not owed.
@@ -90,6 +94,7 @@ fn keeps_money(order: &Order) -> bool {
     let refunds = || order.refunds().iter().filter(|it| !progress.charged_back.contains(&it.payment));
     let is_free = |refund: &Refund| refund.amount.is_some_and(|amount| amount.minor_units() == 0);
     progress.cancellations.iter().any(|known| known.was_paid)
+        || order.tagged.holds.iter().any(|(_, hold)| *hold == RefundHold::Dismissed)
         || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))
 }
 

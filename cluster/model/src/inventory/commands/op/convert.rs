@@ -19,7 +19,13 @@ impl<'a> Operation<'a> {
     pub fn of(request: &'a Request, model_version: u32) -> Self {
         let options = request.command.options();
         let timing = options.occurred_at.map_or(Timing::Decision, |occurred_at| Timing::Fact { occurred_at });
-        let by = Attribution { actor: request.actor.as_ref(), ..Attribution::default() };
+        let by = Attribution {
+            actor: request.actor.as_ref(),
+            qty_counts: options.tagged.qty_counts,
+            reporter: options.tagged.reporter,
+            order_reference: options.tagged.order_reference.as_ref(),
+            ..Attribution::default()
+        };
         let mut converter =
             Converter { options, timing, key: request.key.map(|key| key.id), by, order: None };
         Self {
@@ -199,7 +205,11 @@ impl<'a> Converter<'a> {
             }
             Command::ReceiveTransfer { transfer, qty } => {
                 let allow_excess = self.options.allow_excess;
-                Op::Transfer(transfer, TransferOp::Receive { qty, allow_excess }, conditions)
+                Op::Transfer(
+                    transfer,
+                    TransferOp::Receive { qty, allow_excess, reporter: self.by.reporter },
+                    conditions,
+                )
             }
             Command::Reschedule { transfer, expected_at } => {
                 Op::Transfer(transfer, TransferOp::Reschedule(expected_at), conditions)

@@ -20,8 +20,8 @@ use crate::types::stores::fact::FactRef;
 use crate::{
     Action, Actor, Amount, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId,
     EnrolmentAction, GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity,
-    RefundId, Refusal, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent, StoreId,
-    Strategy, SubscriptionId, TaggedOptions, TransferId, UtcMillis,
+    RefundId, Refusal, Reporter, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent,
+    StoreId, Strategy, SubscriptionId, TaggedOptions, TransferId, UtcMillis,
 };
 
 /// A request, as the rules see it.
@@ -87,6 +87,19 @@ pub enum Op<'a> {
     Action(&'a Action, Conditions),
 }
 
+impl Op<'_> {
+    /// Whether the operation reports goods, so that a document may file it.
+    pub const fn is_report(&self) -> bool {
+        matches!(
+            self,
+            Self::Report(_)
+                | Self::Event(_)
+                | Self::Order(_, OrderOp::Fulfil(_) | OrderOp::Return(_), _)
+                | Self::Transfer(_, TransferOp::Receive { .. }, _)
+        )
+    }
+}
+
 #[derive(Clone, Copy)]
 pub enum RowOp {
     Adjust { delta: i64, expected_version: Option<u64> },
@@ -127,7 +140,7 @@ pub enum OrderOp<'a> {
 
 #[derive(Clone, Copy)]
 pub enum TransferOp {
-    Receive { qty: Option<Quantity>, allow_excess: bool },
+    Receive { qty: Option<Quantity>, allow_excess: bool, reporter: Option<Reporter> },
     Reschedule(Option<UtcMillis>),
     Close,
     Cancel,

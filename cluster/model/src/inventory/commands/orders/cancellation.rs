@@ -71,13 +71,14 @@ impl Inventory {
         request: CancelRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
-        if !self.rules().payment_accounts {
-            return self.cancel_before_accounts(step, by, ix, request, conditions);
+        if !self.rules().held_refunds {
+            return self.cancel_before_holds(step, by, ix, request, conditions);
         }
         let plan = self.plan_cancellation(ix, request, conditions, |order, units| {
             self.plan_refunded(order, request, units)
         })?;
         self.record_chargebacks(ix, &plan.charged_back);
+        self.price_substitutes(ix, &plan.effect);
         self.apply_cancellation(step, by, ix, request, plan.effect);
         for payment in &plan.charged_back {
             self.withdraw_refunds(step, by, ix, payment);
@@ -133,7 +134,7 @@ impl Inventory {
         })
     }
 
-    fn plan_refunded<'a>(
+    pub(crate) fn plan_refunded<'a>(
         &self,
         order: &Order,
         request: CancelRequest<'_>,
@@ -141,7 +142,7 @@ impl Inventory {
     ) -> Result<RefundedCancellation<'a>, Refusal> {
         let plan = match request.amount {
             Some(amount) => RefundPlan { shares: share_amount(order, amount, None)?, extent: Extent::Shares },
-            None => share_lines(order, units.takes_all, units.is_unfulfilled)?,
+            None => share_lines(order, units.takes_all, units.is_unfulfilled),
         };
         Ok(self.refunded_cancellation(order, request, units, plan))
     }
@@ -200,6 +201,7 @@ impl Inventory {
             });
             OrderEventKind::CancelledAfterExpiry
         } else {
+            self.end_sold_units(self.hold_of(ix), false);
             self.release_cancelled(step, by, ix, None);
             OrderEventKind::Cancelled
         };
@@ -228,6 +230,9 @@ impl Inventory {
         }
         self.release_cancelled(step, by, ix, plan.requested.as_deref());
         self.end_cancelled(step, by, ix);
+        if let Extent::NeedsAmount { .. } = plan.extent {
+            self.hold_for_amount(ix, &plan.refund.id);
+        }
         self.record_refunds(step, by, ix, plan.refund);
         self.follow_up_refunds(step, by, ix, plan.extent, first);
         self.update_picks(step, by, ix, &[]);

@@ -134,23 +134,23 @@ impl Inventory {
         ix: OrderSlot,
         requested: impl Iterator<Item = (&'a ItemId, u64)>,
     ) -> Result<(), Refusal> {
-        let mut totals: BTreeMap<&ItemId, (u128, u128)> = BTreeMap::new();
+        let mut totals: BTreeMap<ItemId, (u128, u128)> = BTreeMap::new();
         for (item, qty) in requested {
-            match self.catalog.components(item) {
+            match self.stocked_components(item) {
                 Some(parts) => parts.iter().for_each(|(part, per)| {
-                    totals.entry(part).or_default().0 += u128::from(qty) * u128::from(per.get());
+                    totals.entry(part.clone()).or_default().0 += u128::from(qty) * u128::from(per.get());
                 }),
-                None => totals.entry(item).or_default().0 += u128::from(qty),
+                None => totals.entry(item.clone()).or_default().0 += u128::from(qty),
             }
         }
         for (row, qty) in self.holds.get(self.hold_of(ix)).reserved_lines() {
-            totals.entry(self.items.text(self.rows.get(row).item)).or_default().1 += u128::from(qty);
+            totals.entry(self.row_key(row).item).or_default().1 += u128::from(qty);
         }
         let capped = |total: u128| u64::try_from(total).unwrap_or(u64::MAX);
         let changed = totals.into_iter().filter(|(_, (requested, open))| requested != open);
         let items: Vec<ChangedTotal> = changed
             .map(|(item, (requested, open))| ChangedTotal {
-                item: item.clone(),
+                item,
                 requested: capped(requested),
                 open: capped(open),
             })
@@ -178,7 +178,7 @@ impl Inventory {
         // Before model version 7, an order without a detail got a new hold unless the request was the same as that of its old one.
         let may_keep = order.detail.is_some()
             || (self.rules().replacements_recorded && self.has_content(had.content, request));
-        if may_keep && self.reserves_exactly(old, &merged) {
+        if may_keep && self.reserves_exactly(old, &merged) && !self.has_sold_units(ix) {
             return Ok(Success::unchanged(
                 OutcomeRef::Order(ix),
                 Seq(had.made_seq.max(order.made_seq - 1)).next(),
@@ -205,6 +205,9 @@ impl Inventory {
             };
             self.change_hold(old, |hold| hold.lines = hold.reserved_lines().map(open_only).collect());
         }
+        self.end_sold_units(old, false);
+        let before =
+            (is_paid && self.rules().filed_reports).then(|| self.order_units(ix, |line| line.reserved));
         let reason = Reason::new(LINES_REPLACED).ok();
         self.release_parts(
             step,
@@ -222,6 +225,9 @@ impl Inventory {
             });
         }
         self.change_order(ix, |order| order.hold = hold);
+        if let Some(before) = before {
+            self.record_moves(ix, &before);
+        }
         // The order queues for a row that is new to it, or of which it needs more than there is. Forced goods are in hand already.
         let forced = self.forced_rows(terms);
         let must_queue = |claim: &&Claim| {

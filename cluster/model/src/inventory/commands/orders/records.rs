@@ -1,17 +1,17 @@
 //! What the rules for orders share: finding an order, changing it and emitting its events.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::orders::{Order, OrderTags};
 use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Memo, Topic};
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::inventory::tables::undo::Undo;
 use crate::{
-    HoldId, OrderEvent, OrderEventDetail, OrderEventKind, OrderId, OrderStatus, Payment, Record, Refusal,
-    StoreId,
+    HoldId, ItemId, OrderEvent, OrderEventDetail, OrderEventKind, OrderId, OrderStatus, Payment, Record,
+    Refusal, StoreId,
 };
 
 impl Inventory {
@@ -129,6 +129,27 @@ impl Inventory {
         self.orders.change(ix, change);
         let after = self.orders.get(ix).digest();
         self.sums.orders = self.sums.orders.wrapping_sub(before).wrapping_add(after);
+    }
+
+    /// Like [`Self::change_order`], without hashing the rest of the order.
+    pub(crate) fn change_order_tags(&mut self, ix: OrderSlot, change: impl FnOnce(&mut OrderTags)) {
+        let before = self.orders.get(ix).tagged_digest();
+        self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
+        self.orders.change(ix, |order| change(&mut order.tagged));
+        self.sums.orders =
+            self.sums.orders.wrapping_sub(before).wrapping_add(self.orders.get(ix).tagged_digest());
+    }
+
+    /// The final ids of the items that an order has, or that an edit has removed from it.
+    pub(crate) fn items_of_order(&self, ix: OrderSlot) -> BTreeSet<&ItemId> {
+        let lines = self
+            .holds
+            .get(self.hold_of(ix))
+            .lines
+            .iter()
+            .map(|line| self.items.text(self.rows.get(line.row).item));
+        let removed = self.orders.get(ix).progress().edits.iter().flat_map(|edit| &edit.removed);
+        set_of(lines.chain(removed.map(|line| &line.item)).map(|item| self.final_id(item)))
     }
 
     pub(crate) fn raise_version(&mut self, ix: OrderSlot) {

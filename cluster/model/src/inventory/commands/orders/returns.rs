@@ -7,12 +7,13 @@ use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::OrderReturn;
+use crate::inventory::commands::pairing::units::Units;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{
-    Cause, FactCause, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail, OrderEventKind, OrderId,
-    OrderPart, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest, StoreId,
+    Cause, FactCause, HoldId, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail, OrderEventKind,
+    OrderId, OrderPart, OrderStatus, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest, StoreId,
 };
 
 /// The reason of the block for a return that states none.
@@ -112,12 +113,44 @@ impl Inventory {
         if crate::planted::is(crate::planted::Bug::ReturnedTwice) {
             returned.clear();
         }
-        let lines = self.holds.get(self.hold_of(ix)).lines.iter();
-        lines
-            .map(|line| {
-                (line.row, line.confirmed.saturating_sub(*returned.get(&Some(line.row)).unwrap_or(&0)))
-            })
-            .collect()
+        let has_left = self.orders.get(ix).status != OrderStatus::Placed;
+        let mut returnable = Vec::new();
+        for line in self.holds.get(self.hold_of(ix)).lines.iter() {
+            let left = if has_left { line.confirmed } else { 0 };
+            let back = returned.entry(Some(line.row)).or_default();
+            returnable.push((line.row, left.saturating_sub(*back)));
+            *back = back.saturating_sub(left);
+        }
+        if self.rules().filed_reports {
+            // Units that came back before their hand-over was voided count against whichever store has handed them over since.
+            let item_of = |row: RowSlot| self.final_id(self.items.text(self.rows.get(row).item));
+            let mut early = Units::default();
+            for (row, qty) in returned.into_iter().filter_map(|(row, qty)| Some((row?, qty))) {
+                early.add(item_of(row), qty);
+            }
+            for (row, qty) in &mut returnable {
+                *qty -= early.take(item_of(*row), *qty);
+            }
+        }
+        returnable
+    }
+
+    /// Blocks returned goods that are back on their rows already.
+    pub(crate) fn block_returned(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        block: (HoldId, u64),
+        lines: Vec<Line>,
+    ) {
+        let lines = self.current_lines(&self.without_kits(lines).unwrap_or_default());
+        let rows =
+            lines.iter().filter_map(|line| Some((self.find_row(&line.store, &line.item)?, line.qty.get())));
+        let units = Vec::from_iter(rows.filter(|&(row, qty)| self.check_blockable(row, qty).is_ok()));
+        let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
+        if !units.is_empty() {
+            self.make_block(step, by, block, &units, by.reason.unwrap_or(&default));
+        }
     }
 
     /// Refuses lines that return more than has left their row with order `ix` and not come back yet.

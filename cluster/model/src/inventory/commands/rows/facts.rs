@@ -10,7 +10,9 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::lines::{merge, part_of};
+use crate::inventory::commands::pairing::notices::notify_of_unknown_order;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::Happening;
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::RowSlot;
@@ -18,8 +20,8 @@ use crate::inventory::tables::timeline::BeyondWindow;
 use crate::inventory::tables::undo::Undo;
 use crate::types::stores::fact::FactRef;
 use crate::{
-    Cause, CountLookup, CountTime, FactCause, FactKind, Line, MAX_TOTAL, MovementKind, Outcome, PastCount,
-    Quantity, ReceiptKind, Refusal, RowHistory, Seq, StatedCount, UtcMillis,
+    Cause, Conflict, CountLookup, CountTime, FactCause, FactKind, Line, MAX_TOTAL, MovementKind, Outcome,
+    PastCount, Quantity, ReceiptKind, Refusal, RowHistory, Seq, StatedCount, UtcMillis,
 };
 
 /// Where a stock count falls in time, relative to its row's other counts and stock changes.
@@ -54,7 +56,7 @@ impl Inventory {
             && receipt == Some(ReceiptKind::Delivery)
             && fact.reference.is_some();
         let may_ring_up = receipt != Some(ReceiptKind::Delivery)
-            && !self.orders_to_ring_up(store, fact.reference).is_empty();
+            && (by.order_reference.is_some() || !self.orders_to_ring_up(store, fact.reference).is_empty());
         let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
         let is_plain = !is_kit && !self.catalog.tags(item).untracked;
         if let Some(ix) = self.find_live_row(store, item).filter(|_| is_plain && !may_match && !may_ring_up) {
@@ -82,18 +84,32 @@ impl Inventory {
             return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
         }
         let before = self.clock.last_seq;
-        if may_match || report.is_rung_up() {
-            self.book_and_follow(step, report)?;
+        let mut last = None;
+        if may_match
+            || !matches!(
+                report.what,
+                Happening::Sale(None) | Happening::Return(None) | Happening::Delivery(_)
+            )
+        {
+            let result = self.book_new_report(step, report.clone())?;
+            last = result.last;
+            if let (Some(Conflict::UnknownOrder), Some(order)) = (result.conflict, by.order_reference) {
+                notify_of_unknown_order(step, &report, order);
+            }
         } else {
+            self.review_plain_sale(step, &report);
             for Line { item, qty, .. } in &lines {
                 let ix = self.row_or_create(step, by, RowName { store, item });
                 self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
             }
         }
-        if lines.len() > 1 && self.clock.last_seq > before {
+        if lines.len() > 1
+            && last.is_none_or(|last| last == self.clock.last_seq)
+            && self.clock.last_seq > before
+        {
             self.tag_last(step, |tagged| tagged.ends_kit = true);
         }
-        Ok(self.success_on(name))
+        Ok(Success { last, ..self.success_on(name) })
     }
 
     fn report_count(
@@ -104,7 +120,9 @@ impl Inventory {
         counted: u64,
         as_of_seq: Option<Seq>,
     ) -> Decision {
-        let (store, (item, counted)) = (fact.store, self.units_of(self.counted_item(fact), counted)?);
+        let store = fact.store;
+        let rule = self.qty_rule(by.qty_counts, fact.kind.qty_rule());
+        let (item, counted) = self.units_of(self.counted_item(fact), counted, rule)?;
         if let Some(CountLookup::Past(past)) = fact.lookup
             && self.added_after(store, &item, Some(past.time)).is_some()
         {

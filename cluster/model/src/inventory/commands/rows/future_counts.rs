@@ -3,15 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::inventory::commands::booking::notices::Notice;
+use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::clock::MAX_CLOCK_STEP_MS;
 use crate::inventory::tables::recent::{Class, Memo, RedatedCount, Topic};
 use crate::inventory::tables::slots::RowSlot;
-use crate::{
-    CountTime, Direction, ItemId, LetterAction, LetterBody, Reason, RowKey, StoreId, UtcMillis, notice_id,
-};
+use crate::{CountTime, ItemId, Reason, RowKey, StoreId, UtcMillis, notice_id};
 
 /// The age that a count gets if the clock's error is unknown. A recount must come after it, even by a clock that is slightly behind.
 const ASSUMED_AGE_MS: i64 = 60_000;
@@ -139,13 +137,5 @@ fn recount_notice(store: StoreId, items: &BTreeSet<ItemId>) -> Notice {
         "{NOTICE_CODE}: a clock was ahead when these items were counted or sold, so their stock may be wrong; count them again"
     );
     let reason = Reason::new(reason).expect("the text is short enough");
-    Notice::Raise(
-        notice_id(NOTICE_CODE, store.as_str()),
-        LetterAction::Keep {
-            store,
-            direction: Direction::FromStore,
-            reason,
-            body: LetterBody::new(body.into_bytes()),
-        },
-    )
+    Notice::raise(notice_id(NOTICE_CODE, store.as_str()), store, notice_cause(NOTICE_CODE), reason, body)
 }

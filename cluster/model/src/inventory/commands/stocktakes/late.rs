@@ -7,14 +7,14 @@ use std::collections::BTreeSet;
 
 use super::Changed;
 use super::tallies::check_limits;
-use crate::inventory::commands::booking::notices::Notice;
+use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::{Inventory, PlannedCount};
 use crate::inventory::tables::stocktakes::{LateItem, LateStage, Stocktake, StocktakeRecord};
 use crate::types::commands::key::reversal_id;
 use crate::{
-    CountResult, Direction, ItemId, LetterAction, LetterBody, MAX_LATE_ITEMS, Moment, Reason, StocktakeId,
-    StocktakeLimit, StocktakeRefusal, StocktakeStatus, StocktakeView, TallyRequest, notice_id,
+    CountResult, ItemId, MAX_LATE_ITEMS, Moment, Reason, StocktakeId, StocktakeLimit, StocktakeRefusal,
+    StocktakeStatus, StocktakeView, TallyRequest, notice_id,
 };
 
 const NOTICE: &str = "late_tally";
@@ -137,7 +137,6 @@ fn notice(stocktake: &Stocktake) -> Notice {
     };
     let reason = Reason::new(format!("{NOTICE}: tallies arrived after stocktake {id} was {text}"));
     let reason = reason.expect("the text is short and printable");
-    let body = LetterBody::new(format!(r#"{{"notice":"{NOTICE}","stocktakeId":"{id}"}}"#).into_bytes());
-    let keep = LetterAction::Keep { store: store.clone(), direction: Direction::FromStore, reason, body };
-    Notice::Raise(notice_id(NOTICE, &id.to_string()), keep)
+    let body = format!(r#"{{"notice":"{NOTICE}","stocktakeId":"{id}"}}"#);
+    Notice::raise(notice_id(NOTICE, &id.to_string()), store.clone(), notice_cause(NOTICE), reason, body)
 }

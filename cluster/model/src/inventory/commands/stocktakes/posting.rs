@@ -34,6 +34,7 @@ impl Inventory {
             code: Some(ReasonCode::Stocktake),
             reason: reason.as_ref(),
             reference: reference.as_ref(),
+            ..Attribution::default()
         };
         let first = step.records.len();
         for (item, lookup) in counts {
@@ -104,15 +105,8 @@ impl Inventory {
             return Ok(CountResult::Failed);
         }
         let ix = self.row_or_create(step, by, name);
-        let Placement::Latest { changed_after, .. } = self.place_count(ix.slot(), past)? else {
-            return Ok(CountResult::Superseded);
-        };
-        let changed_after =
-            i64::try_from(changed_after).ok().filter(|units| units.unsigned_abs() <= MAX_TOTAL);
-        let changed_after = changed_after.ok_or_else(|| out_of_range(name.key()))?;
-        let (counted, as_of_seq) = (planned.counted(changed_after), planned.occurred.seq);
-        let expected = self.rows.get(ix.slot()).on_hand() - changed_after;
-        let fact = FactRef {
+        let as_of_seq = planned.occurred.seq;
+        let count_of = |counted| FactRef {
             store: name.store,
             item: name.item,
             kind: FactKind::Count { counted, as_of_seq },
@@ -122,7 +116,20 @@ impl Inventory {
             reference: by.reference,
             lookup: Some(lookup),
         };
-        self.book_count(step, by, ix, &fact, counted, as_of_seq)?;
+        let Placement::Latest { changed_after, .. } = self.place_count(ix.slot(), past)? else {
+            // It changes nothing now, and takes effect if the later count is withdrawn.
+            if self.rules().superseded_tallies_recorded {
+                let counted = planned.tallied.unwrap_or(0);
+                self.book_count(step, by, ix, &count_of(counted), counted, as_of_seq)?;
+            }
+            return Ok(CountResult::Superseded);
+        };
+        let changed_after =
+            i64::try_from(changed_after).ok().filter(|units| units.unsigned_abs() <= MAX_TOTAL);
+        let changed_after = changed_after.ok_or_else(|| out_of_range(name.key()))?;
+        let counted = planned.counted(changed_after);
+        let expected = self.rows.get(ix.slot()).on_hand() - changed_after;
+        self.book_count(step, by, ix, &count_of(counted), counted, as_of_seq)?;
         Ok(CountResult::Booked { seq: self.clock.last_seq, expected, variance: signed(counted) - expected })
     }
 

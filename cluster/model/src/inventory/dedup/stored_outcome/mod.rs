@@ -12,11 +12,13 @@ mod refused;
 use serde::{Deserialize, Serialize};
 
 use self::done::Done;
-use self::named_rows::as_performed;
-use self::parts::{Int, PackedRowSlot};
+use self::parts::{Id, Int, PackedRowSlot};
 use self::refused::Refused;
 use super::state_reader::StateReader;
-use crate::{ArchiveId, Command, Outcome, Reply, Seq};
+use crate::{ArchiveId, Command, Outcome, Reply, Seq, codec};
+
+/// What the allocations of a verbatim refusal take besides its texts. It decides eviction, so changing it needs a new model version.
+const VERBATIM_BYTES: u64 = 128;
 
 const _: () = assert!(size_of::<StoredOutcome>() <= 32);
 
@@ -47,11 +49,7 @@ impl StoredOutcome {
             }
             (Ok(Outcome::Ticked), Command::Action(_)) => Ok(Done::Acted { seq: Int::unsigned(reply.seq.0) }),
             (Ok(outcome), _) => Ok(Done::of(outcome, reply.seq)),
-            (Err(refusal), _) => {
-                let (command, named) = as_performed(command, state);
-                let by_slot = Refused::by_slot(refusal, &command, state);
-                Err(by_slot.or_else(|| Refused::of(refusal, command.plain(), &named))?)
-            }
+            (Err(refusal), _) => Err(Refused::of(refusal, command, state)?),
         };
         Some(Self(outcome))
     }
@@ -64,6 +62,23 @@ impl StoredOutcome {
     /// The outcome of an event that named a kit or a code as its item, and wrote the ledger records from `first` to `last`.
     pub fn resolved(first: Seq, last: Seq) -> Self {
         Self(Ok(Done::Resolved { first: Int::unsigned(first.0), seq: Int::unsigned(last.0) }))
+    }
+
+    /// The memory that the outcome takes outside its record. Only a refusal without a compact form has any.
+    #[inline]
+    pub fn heap_bytes(&self) -> u64 {
+        let Err(Refused::Verbatim(refusal)) = &self.0 else { return 0 };
+        VERBATIM_BYTES + codec::encode(refusal).len() as u64
+    }
+
+    /// A marker that only names an order or a transfer.
+    pub fn pointing_to(document: ArchiveId) -> Self {
+        let seq = Int::unsigned(0);
+        Self(Ok(match document {
+            ArchiveId::Order(order) => Done::Order { order: Id::of(order.uuid()), seq },
+            ArchiveId::Transfer(transfer) => Done::Transfer { transfer: Id::of(transfer.uuid()), seq },
+            ArchiveId::Hold(_) | ArchiveId::Key(_) | ArchiveId::Event(_) => Done::Ticked,
+        }))
     }
 
     pub const fn is_voided(&self) -> bool {

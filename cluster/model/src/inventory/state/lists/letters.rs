@@ -7,7 +7,7 @@ use super::{Inventory, MAX_EXAMINED};
 use crate::collections::btree::set_of;
 use crate::inventory::tables::registry::RegistryRecord;
 use crate::inventory::tables::registry::letter_groups::{GroupKey, LetterGroups, Members};
-use crate::{Code, DeadLetterView, ItemId, LetterKind, StoreId};
+use crate::{Code, DeadLetterId, DeadLetterView, ItemId, LetterKind, LetterSummary, StoreId};
 
 /// Selects groups of dead letters. A group must meet every condition that is set.
 #[derive(Debug, Clone, Copy, Default)]
@@ -33,7 +33,7 @@ pub struct LetterGroupQuery<'a> {
 pub struct LetterGroupView {
     /// Whether the letters can be replayed.
     pub kind: LetterKind,
-    /// The code with which their reasons start.
+    /// What went wrong, such as `unknown_item`.
     pub cause: String,
     /// The item that they are about.
     pub item: Option<ItemId>,
@@ -50,6 +50,12 @@ pub struct LetterGroupView {
 }
 
 impl Inventory {
+    /// What a dead letter is about.
+    #[must_use]
+    pub fn dead_letter_summary(&self, id: DeadLetterId) -> Option<LetterSummary> {
+        self.letters.find(id.uuid()).map(|ix| self.letters.get(ix).summary())
+    }
+
     /// The `limit` largest matching groups, and whether those are all. One call examines a bounded number of groups, or of one store's
     /// letters.
     #[must_use]

@@ -14,6 +14,8 @@ const READY: Classes = 2;
 /// The orders that may be rerouted if one of their rows is oversold.
 pub(super) const MOVABLE: Classes = 4;
 
+const REFUND_HELD: Classes = 1 << 15;
+
 /// Each order is in one of these classes, besides any of those above.
 const fn class(status: OrderStatus, is_open: bool) -> Classes {
     8 << (2 * status as usize + is_open as usize)
@@ -40,14 +42,17 @@ pub enum OrderSelection {
     Ready,
     /// Orders that [`crate::OrderAction::Reroute`] would move now.
     Reroutable,
+    /// Orders with a refund that waits for a person.
+    RefundHeld,
 }
 
 impl OrderSelection {
     fn classes(self) -> Classes {
         match self {
-            Self::All => !(REFUND_DUE | READY | MOVABLE),
+            Self::All => !(REFUND_DUE | REFUND_HELD | READY | MOVABLE),
             Self::Status(status) => class(status, true) | class(status, false),
             Self::RefundDue => REFUND_DUE,
+            Self::RefundHeld => REFUND_HELD,
             Self::Open => OrderStatus::all().map(|status| class(status, true)).sum(),
             Self::AwaitingFulfillment | Self::ReadyToPick => {
                 class(OrderStatus::Paid, true) | class(OrderStatus::Committed, true)
@@ -59,7 +64,7 @@ impl OrderSelection {
 
     /// Whether it selects only open orders, by their lines that reserve stock.
     const fn is_open(self) -> bool {
-        !matches!(self, Self::All | Self::Status(_) | Self::RefundDue)
+        !matches!(self, Self::All | Self::Status(_) | Self::RefundDue | Self::RefundHeld)
     }
 }
 
@@ -161,6 +166,7 @@ impl Inventory {
         let only_if = |is_member: bool, class: Classes| if is_member { class } else { 0 };
         let classes = class(order.status, order.ended_at.is_none())
             | only_if(order.is_refund_due(), REFUND_DUE)
+            | only_if(order.has_held_refund(), REFUND_HELD)
             | only_if(!order.progress().ready.is_empty(), READY)
             | only_if(order.active_rerouting(hold).is_some(), MOVABLE);
         let created = Facet::period(order.created_at().unwrap_or(UtcMillis(i64::MIN)));
@@ -184,6 +190,7 @@ impl Inventory {
                 OrderSelection::All => true,
                 OrderSelection::Status(status) => order.status == status,
                 OrderSelection::RefundDue => order.is_refund_due(),
+                OrderSelection::RefundHeld => order.has_held_refund(),
                 OrderSelection::Open => order.ended_at.is_none(),
                 OrderSelection::AwaitingFulfillment => order.awaits_fulfillment(),
                 OrderSelection::ReadyToPick => {

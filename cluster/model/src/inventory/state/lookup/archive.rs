@@ -2,11 +2,13 @@
 //! it must write there.
 
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::Followed;
+
 use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Topic};
-use crate::types::commands::key::{event_id, event_key, payment_refund_id, reinstated_id, reversal_id};
+use crate::types::commands::key::{
+    event_id, event_key, payment_refund_id, refused_event_id, reinstated_id, reversal_id,
+};
 use crate::{
-    ArchiveBounds, ArchiveId, ArchivedRecord, Command, DeadLetterId, FactKind, LetterAction, LetterSummary,
+    Actor, ArchiveBounds, ArchiveId, ArchivedRecord, Command, DeadLetterId, FactKind, LetterAction,
     OrderAction, OrderId, ReceiptKind, Reference, Request, Seq, StoreEventKind, StoreId,
 };
 
@@ -30,7 +32,7 @@ impl Inventory {
     #[must_use]
     pub fn recent_history_bytes(&self) -> u64 {
         let ended = self.holds.ended_bytes() + self.orders.ended_bytes() + self.transfers.ended_bytes();
-        ended + (self.keys.len() + self.events.len()) * DEDUP_ACCOUNTED_BYTES
+        ended + (self.keys.len() + self.events.len()) * DEDUP_ACCOUNTED_BYTES + self.keys.heap_bytes()
     }
 
     /// Whether records wait to be archived because they exceed a limit on memory.
@@ -61,9 +63,20 @@ impl Inventory {
         });
         let event =
             request.command.event().map(|(store, event)| ArchiveId::Event(event_key(store, event, 0).id));
-        let markers = self.markers_of(&request.command).map(ArchiveId::Event);
+        let own_event = request.command.voided_event().filter(|_| request.command.options().tagged.own_only);
+        let sender = own_event.and_then(|event| self.sender_marker(event, request.actor.as_ref()));
+        let markers = self.markers_of(&request.command).chain(sender).map(ArchiveId::Event);
+        let marked = self.document_markers(&request.command).into_iter().flat_map(|marker| {
+            let id = ArchiveId::Event(marker);
+            let document = match self.events.find(marker) {
+                Some(record) => record.outcome.refers_to(),
+                None => self.archive.find(id).and_then(ArchivedRecord::refers_to),
+            };
+            document.into_iter().chain([id])
+        });
         for id in self
             .needed_records(&request.command)
+            .chain(marked)
             .chain([key, shown, event].into_iter().flatten())
             .chain(markers)
         {
@@ -100,13 +113,18 @@ impl Inventory {
             .chain(reinstated)
     }
 
+    /// The id in the table of store events under which the state remembers that `sender` has sent the refused `event`.
+    pub(crate) fn sender_marker(&self, event: u128, sender: Option<&Actor>) -> Option<u128> {
+        sender
+            .filter(|_| self.rules().refused_events_have_senders)
+            .map(|sender| refused_event_id(event, sender))
+    }
+
     /// The id in the table of store events that deleting a dead letter uses up.
     pub(crate) fn discarded_event(&self, id: DeadLetterId) -> Option<u128> {
         let ix = self.letters.find(id.uuid()).filter(|_| self.rules().discards_use_event_ids)?;
         let letter = self.letters.get(ix);
-        let (store, reason) = (letter.store.as_str(), letter.reason.as_str());
-        let summary = LetterSummary::of(id, store, letter.direction, reason, letter.body.as_bytes());
-        Some(event_id(&letter.store, &summary.discarded_event()?))
+        Some(event_id(&letter.store, &letter.summary().discarded_event()?))
     }
 
     /// Whether a record is open or recent, so that its archived versions do not matter.
@@ -131,7 +149,7 @@ impl Inventory {
             .map_or_else(Vec::new, |(store, reference)| self.orders_to_ring_up(store, reference));
         command
             .named_records()
-            .chain(voided.and_then(Followed::document))
+            .chain(voided.map_or_else(|| self.deliveries_of(command), |event| self.documents_of_event(event)))
             .chain(rung_up.into_iter().map(ArchiveId::Order))
     }
 
@@ -167,15 +185,17 @@ impl Inventory {
 /// The store and the reference of a store event that may name an order by it.
 fn order_reference(command: &Command) -> Option<(&StoreId, Option<&Reference>)> {
     let is_on_till = |kind| matches!(kind, FactKind::Sale(_) | FactKind::Receipt(_, ReceiptKind::Return));
+    let tagged = || &command.options().tagged;
     if let Command::StoreEvent(event) = command.plain() {
         return match &event.kind {
             StoreEventKind::TakeBack { order, .. } => Some((&event.store, Some(order))),
             StoreEventKind::Scan { kind, .. } if is_on_till(*kind) => {
-                Some((&event.store, event.reference.as_ref()))
+                Some((&event.store, tagged().order_reference.as_ref().or(event.reference.as_ref())))
             }
             _ => None,
         };
     }
-    let fact = command.fact().filter(|fact| is_on_till(fact.kind) && fact.event.is_some())?;
-    Some((fact.store, fact.reference))
+    let fact = command.fact().filter(|fact| is_on_till(fact.kind))?;
+    let receipt = fact.reference.filter(|_| fact.event.is_some() || tagged().reporter.is_some());
+    Some((fact.store, tagged().order_reference.as_ref().or(receipt)))
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use super::reversal::Stop;
 use crate::inventory::state::{MAX_LOOKUP_MOVEMENTS, RowHead};
 use crate::types::ledger::reversal::CountWithdrawal;
-use crate::{CountTime, Movement, MovementKind, Original, Record, Seq, StatedCount};
+use crate::{CountTime, Movement, MovementKind, Original, ReasonCode, Record, Seq, StatedCount};
 
 /// Returns `None` if a later count stands, so that `count` has no effect. It must be in the chain of movements that ends at `head`.
 pub(in crate::inventory::state) fn look_up<E>(
@@ -28,7 +28,9 @@ pub(in crate::inventory::state) fn look_up<E>(
         };
         let is_too_old =
             next < count.seq && latest.is_some_and(|(_, time)| movement.at_utc <= time.recorded_utc());
-        if is_too_old || movement.kind == MovementKind::Created {
+        let before_rename =
+            movement.tagged().and_then(|tagged| tagged.continues).filter(|_| head.follows_renames);
+        if is_too_old || (movement.kind == MovementKind::Created && before_rename.is_none()) {
             break;
         }
         withdrawn.extend(movement.reversal().map(|reversal| reversal.of));
@@ -44,15 +46,20 @@ pub(in crate::inventory::state) fn look_up<E>(
                 latest = Some((position, time));
             }
         }
-        next = movement.prev_seq;
+        next = before_rename.unwrap_or(movement.prev_seq);
         movements.push(movement);
     }
     let previous = latest.map(|(_, time)| time);
     let position = latest.map_or(oldest_withdrawn, |(position, _)| position);
     let base = movements.get(position).ok_or(Stop::OutOfReach)?;
     let on_hand = if let Some(stated) = latest.and(stated(base)).filter(|stated| stated.is_superseded) {
-        i128::from(stated.counted)
-            + i128::from(head.query.changed_since(stated.time, read)?.ok_or(Stop::OutOfReach)?)
+        let changed = i128::from(head.query.changed_since(stated.time, read)?.ok_or(Stop::OutOfReach)?);
+        // A row in which a stocktake found nothing must have had what has left it since.
+        if stated.counted == 0 && is_superseded_tally(base) {
+            changed.max(0)
+        } else {
+            i128::from(stated.counted) + changed
+        }
     } else {
         let mut on_hand =
             i128::from(base.on_hand()) - i128::from(if latest.is_some() { 0 } else { base.qty });
@@ -67,6 +74,11 @@ pub(in crate::inventory::state) fn look_up<E>(
     let correction =
         i64::try_from(on_hand - i128::from(movements[0].on_hand())).map_err(|_| Stop::OutOfReach)?;
     Ok(Some(CountWithdrawal { read_with: head.counts, correction, previous }))
+}
+
+/// Whether a stocktake booked `count` when its row had a later one already.
+pub(super) fn is_superseded_tally(count: &Movement) -> bool {
+    count.reason_code() == Some(ReasonCode::Stocktake) && stated(count).is_some_and(|it| it.is_superseded)
 }
 
 fn stated(count: &Movement) -> Option<StatedCount> {

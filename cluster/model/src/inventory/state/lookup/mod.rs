@@ -3,4 +3,5 @@
 pub mod archive;
 pub mod count;
 pub mod count_withdrawal;
+mod documents;
 pub mod reversal;

@@ -42,6 +42,7 @@ pub struct RowHead {
     pub(in crate::inventory::state) counts: CountState,
     pub(in crate::inventory::state) clock: (UtcMillis, i64),
     pub(in crate::inventory::state) query: CountQuery,
+    pub(in crate::inventory::state) follows_renames: bool,
 }
 
 impl Inventory {
@@ -57,6 +58,7 @@ impl Inventory {
             counts: (row.counted, self.timeline.of_row(ix).latest_count),
             clock: self.clock.utc(),
             query: self.row_query(&movement.store, &movement.item, None, None),
+            follows_renames: self.rules().undo_follows_merges,
         })
     }
 }
@@ -135,11 +137,12 @@ impl ReversalQuery {
                 if let Some(head) =
                     head.filter(|_| is_withdrawn && original.row_number.is_some() && !original.is_reversed)
                 {
-                    // A void also withdraws a count that has no effect, so that it never gets one again.
+                    // A void also withdraws a count that has no effect, so that it never gets one again. So does undoing a stocktake.
+                    let withdraws_idle = is_void || count_withdrawal::is_superseded_tally(movement);
                     let idle =
                         CountWithdrawal { read_with: head.counts, correction: 0, previous: head.counts.1 };
                     let found = count_withdrawal::look_up(movement, head, is_void, &mut read)?;
-                    original.withdrawal = found.or(is_void.then_some(idle)).map(Box::new);
+                    original.withdrawal = found.or(withdraws_idle.then_some(idle)).map(Box::new);
                 }
                 if self.is_tagged {
                     original = original.tagged_as(movement);

@@ -34,6 +34,11 @@ pub struct CatalogEntry {
 }
 
 impl CatalogEntry {
+    /// Whether the item is a kit, an alias or untracked, so that rows alone do not tell its availability.
+    pub fn is_rowless(&self) -> bool {
+        self.components.is_some() || self.tags().untracked || self.tags().merged_into.is_some()
+    }
+
     /// The entry of `id`, which is deleted if there is no `item`.
     pub fn new(id: &ItemId, item: Option<&CatalogItem>) -> Self {
         item.map_or_else(|| Self { text: id.as_str().into(), components: None, tagged: None }, Self::of)
@@ -109,6 +114,7 @@ pub struct Catalog {
     scale_labels: Vec<ScaleLabel>,
     /// The sums of the digests of all entries and scale-label rules, and of the kits.
     digests: (u128, u128),
+    rowless_digest: u128,
     pub revisions: CatalogRevisions,
 }
 
@@ -215,6 +221,9 @@ impl Catalog {
         self.aliases += u64::from(entry.tags().merged_into.is_some());
         self.live += u64::from(entry.name().is_some());
         self.digests.0 = self.digests.0.wrapping_add(entry.digest());
+        if entry.is_rowless() {
+            self.rowless_digest = self.rowless_digest.wrapping_add(entry.digest());
+        }
         let Some(components) = &entry.components else { return };
         self.digests.1 = self.digests.1.wrapping_add(entry.digest());
         components
@@ -229,6 +238,9 @@ impl Catalog {
         self.aliases -= u64::from(entry.tags().merged_into.is_some());
         self.live -= u64::from(entry.name().is_some());
         self.digests.0 = self.digests.0.wrapping_sub(entry.digest());
+        if entry.is_rowless() {
+            self.rowless_digest = self.rowless_digest.wrapping_sub(entry.digest());
+        }
         let Some(components) = &entry.components else { return };
         self.digests.1 = self.digests.1.wrapping_sub(entry.digest());
         for (item, _) in components.iter() {
@@ -256,6 +268,11 @@ impl Catalog {
     /// The part of [`Self::digest`] that comes from kits.
     pub fn kits_digest(&self) -> u128 {
         self.digests.1
+    }
+
+    /// The part of [`Self::digest`] that comes from kits, aliases and untracked items.
+    pub const fn rowless_digest(&self) -> u128 {
+        self.rowless_digest
     }
 
     /// A copy of the entries without the indexes, which shares their pages.

@@ -21,7 +21,7 @@ impl Account<'_> {
 impl Order {
     pub fn account<'a>(&self, payment: &'a Payment) -> Account<'a> {
         let amounts =
-            || self.refunds().iter().filter(|known| known.payment == payment.id).map(|known| known.amount);
+            || self.standing_refunds().filter(|known| known.payment == payment.id).map(|known| known.amount);
         let claimed =
             amounts().flatten().fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
         let rest =
@@ -47,7 +47,7 @@ impl Order {
 
     /// Whether the buyer was promised the price of some lines, which Holdfast does not know.
     pub fn has_unpriced_cancellation(&self) -> bool {
-        self.tagged.was_unpriced || self.refunds().iter().any(|refund| refund.amount.is_none())
+        self.tagged.was_unpriced || self.standing_refunds().any(|refund| refund.amount.is_none())
     }
 
     /// A chargeback withdraws every due refund of its payment, except before model version 8, when the list stays empty.
@@ -65,7 +65,7 @@ impl Order {
     ) {
         shown.tagged.withdrawn_refunds =
             shown.refunds.extract_if(.., |refund| self.is_withdrawn(refund)).collect();
-        for payment in payments {
+        for payment in payments.iter_mut() {
             if self.tagged.withdrawn.contains(&Owed::Payment(payment.id.clone())) {
                 payment.state = PaymentState::Accepted;
                 shown.tagged.withdrawn_payments.push(payment.id.clone());
@@ -74,5 +74,6 @@ impl Order {
                 shown.tagged.refund_caps.push((payment.id.clone(), cap));
             }
         }
+        self.show_holds(payments, shown);
     }
 }

@@ -4,6 +4,7 @@
 
 pub mod accounts;
 pub mod claims;
+pub mod held;
 
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -13,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
+use self::held::RefundHold;
 use super::digest::{self, DigestInput, DigestKind};
 use super::list_index::ListIndex;
 use crate::codec::tagged::tagged;
@@ -20,11 +22,12 @@ use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
+use crate::types::stores::reporter::PackedReports;
 use crate::version::Rules;
 use crate::{
     ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
     OrderProgress, OrderStatus, Owed, Payment, PaymentId, PaymentState, Reference, Refund, RefundId,
-    RefundKey, Refusal, Return, Seq, UtcMillis, codec,
+    RefundKey, Refusal, Reported, Return, RowKey, Seq, UtcMillis, codec,
 };
 
 /// A payment and the sequence number of its most recent event.
@@ -99,6 +102,34 @@ tagged! {
         7 => pub records_all_kits: bool,
         /// What stores have packed in place of ordered units, if the order may be rerouted. Those goods stay even without a pick.
         8 => pub substitutes: Vec<Line>,
+        /// The reports of its hand-overs and returns, and the totals that its view shows.
+        9 => pub reports: PackedReports,
+        10 => pub reported: Vec<Reported>,
+        /// The goods that have left for the order although it could not take them, for example because it was cancelled.
+        11 => pub uncovered: Vec<Line>,
+        /// The open units that have moved away from each row to another store, and those that have come from one.
+        12 => pub moved_out: Vec<Line>,
+        13 => pub moved_in: Vec<Line>,
+        /// The units that have moved back because their earlier store handed them over, each with the row of that store.
+        14 => pub reclaimed: Vec<(Line, RowKey)>,
+        /// The refunds that are held, or on which a person has decided.
+        15 => pub holds: Vec<(Owed, RefundHold)>,
+        /// The substitutes that have not been cancelled, oldest first.
+        16 => pub substitutions: Vec<Substitution>,
+        /// For each refund of cancelled substitutes, the goods that were paid for.
+        17 => pub paid_for: Vec<(RefundId, Vec<Line>)>,
+        /// The payments that have come back after a chargeback.
+        18 => pub disputes_won: Vec<PaymentId>,
+    }
+}
+
+tagged! {
+    /// Units that a store has packed in place of others.
+    pub struct Substitution {
+        /// The packed item, and the one that was paid for.
+        1 => pub items: Option<(ItemId, ItemId)>,
+        2 => pub packed: u64,
+        3 => pub paid: u64,
     }
 }
 
@@ -160,6 +191,7 @@ impl Order {
         if rules.order_versions {
             let shown = detail.get_or_insert_default();
             shown.tagged.version = Some(self.version());
+            shown.tagged.reported.clone_from(&self.tagged.reported);
             self.show_accounts(&mut payments, shown);
         }
         crate::OrderView {
@@ -183,7 +215,7 @@ impl Order {
 
     pub fn is_refund_due(&self) -> bool {
         let due = self.refunds().iter().filter(|refund| refund.is_due()).count();
-        self.count(PaymentState::RefundDue) + due > self.tagged.withdrawn.len()
+        self.count(PaymentState::RefundDue) + due > self.tagged.withdrawn.len() + self.suspended_count()
     }
 
     pub fn tagged_digest(&self) -> u128 {
@@ -290,9 +322,9 @@ impl Order {
         fulfilled.chain(refunded).chain(returned).sum::<usize>() + self.progress().recorded_lines()
     }
 
-    /// The start of the retention window, or `None` while the order is open or has a refund due.
+    /// The start of the retention window, or `None` while the order is open or has a refund that is due or held.
     fn retention_start(&self) -> Option<ClusterTime> {
-        self.ended_at.filter(|_| !self.is_refund_due())
+        self.ended_at.filter(|_| !self.is_refund_due() && !self.has_held_refund())
     }
 
     /// The order's approximate memory with its index entries. It decides eviction, so changing it needs a new model version.
@@ -306,8 +338,8 @@ impl Order {
             144 + 32 * it.replacements.len() + 96 * it.refund_keys.len() + 24 * it.row_places.len() + progress
         });
         let kits: usize = self.tagged.kits.iter().map(|(_, parts)| 48 + 32 * parts.len()).sum();
-        let lines = self.recorded_lines() + self.tagged.substitutes.len();
-        (384 + kits + 256 * parts + 48 * lines + extension) as u64
+        let lines = self.recorded_lines() + self.tagged.substitutes.len() + self.tagged.reported.len();
+        (384 + kits + 256 * parts + 48 * lines + extension + self.tagged.reports.bytes()) as u64
     }
 
     /// The order's contribution to the digest: one hash for the order and one for each payment.
@@ -346,6 +378,7 @@ pub struct Orders {
     /// The numbers of orders of each status, and of those that await payment or fulfillment.
     by_status: [u64; OrderStatus::Committed as usize + 1],
     open: u64,
+    refund_held: u64,
     /// The orders with a refund due, in creation order. A rule needs them, and `lists` is current only between entries.
     refund_due: BTreeSet<(u64, OrderSlot)>,
     /// The orders that have a reference, by its hash and then in creation order.
@@ -404,6 +437,7 @@ impl Orders {
         self.lists.changed.insert(ix);
         self.by_status[order.status as usize] += 1;
         self.open += u64::from(order.ended_at.is_none());
+        self.refund_held += u64::from(order.has_held_refund());
         self.refund_due.extend(order.is_refund_due().then_some((order.made_seq, ix)));
         if let Some(at) = order.retention_start() {
             self.ended.insert((at, order.made_seq, ix));
@@ -416,6 +450,7 @@ impl Orders {
         self.lists.changed.insert(ix);
         self.by_status[order.status as usize] -= 1;
         self.open -= u64::from(order.ended_at.is_none());
+        self.refund_held -= u64::from(order.has_held_refund());
         self.refund_due.remove(&(order.made_seq, ix));
         if let Some(at) = order.retention_start() {
             self.ended.remove(&(at, order.made_seq, ix));
@@ -460,6 +495,10 @@ impl Orders {
 
     pub fn len(&self) -> u64 {
         self.orders.len() as u64
+    }
+
+    pub fn refund_held_count(&self) -> u64 {
+        self.refund_held
     }
 
     pub fn refund_due_count(&self) -> u64 {

@@ -15,8 +15,8 @@ use super::digest::{self, DigestKind};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{
-    ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterStatus, LetterSummary, Reason,
-    Secret, Signals, StoreId, SubscriptionId, UtcMillis, WebhookUrl, codec,
+    ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterCause, LetterStatus, LetterSummary,
+    Reason, Secret, Signals, StoreId, SubscriptionId, UtcMillis, WebhookUrl, codec,
 };
 
 /// The number of secrets that are valid at once: the current one, and the previous one that receivers may still use.
@@ -56,9 +56,25 @@ pub struct DeadLetter {
     /// `at` in UTC, as for an API key.
     #[serde(skip)]
     pub at_utc: Option<UtcMillis>,
+    /// A snapshot stores this apart from the letter, whose encoding predates it.
+    #[serde(skip)]
+    pub cause: Option<Box<LetterCause>>,
 }
 
 impl DeadLetter {
+    pub fn summary(&self) -> LetterSummary {
+        match self.cause.as_deref() {
+            Some(cause) => cause.clone().into(),
+            None => LetterSummary::of(
+                self.id,
+                self.store.as_str(),
+                self.direction,
+                self.reason.as_str(),
+                self.body.as_bytes(),
+            ),
+        }
+    }
+
     /// The bytes that this dead letter counts against the limit on the total size of dead letters.
     pub fn bytes(&self) -> u64 {
         letter_bytes(&self.body)
@@ -91,9 +107,7 @@ pub trait RegistryRecord: Identified + Clone + Serialize {
     }
 
     /// The record's contribution to the digest.
-    fn digest(&self) -> u128 {
-        digest::hash(Self::KIND, &codec::encode(self))
-    }
+    fn digest(&self) -> u128;
 }
 
 impl Identified for Subscription {
@@ -139,9 +153,15 @@ impl RegistryRecord for DeadLetter {
     }
 
     fn group(&self) -> Option<GroupKey> {
-        let (store, reason) = (self.store.as_str(), self.reason.as_str());
-        let summary = LetterSummary::of(self.id, store, self.direction, reason, self.body.as_bytes());
-        Some(GroupKey::new(self.direction, summary))
+        Some(GroupKey::new(self.direction, self.summary()))
+    }
+
+    fn digest(&self) -> u128 {
+        let bytes = match &self.cause {
+            Some(cause) => codec::encode(&(self, cause)),
+            None => codec::encode(self),
+        };
+        digest::hash(Self::KIND, &bytes)
     }
 
     fn store(&self) -> &StoreId {
@@ -310,6 +330,7 @@ mod tests {
             body: LetterBody::default(),
             at: ClusterTime(0),
             at_utc: None,
+            cause: None,
             number,
         }
     }

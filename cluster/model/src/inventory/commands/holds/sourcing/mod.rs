@@ -282,7 +282,7 @@ impl<'a> Plan<'a> {
             (Vec::with_capacity(lines.len()), Vec::new());
         let (mut demand_positions, mut group_positions, mut pairs) = (BTreeMap::new(), BTreeMap::new(), 0);
         for SourcedLine { source, item, qty } in lines {
-            let kit = inventory.catalog.components(item);
+            let kit = inventory.stocked_components(item);
             if kit.is_none() && matches!(source, Source::Store(_)) {
                 continue;
             }
@@ -293,7 +293,7 @@ impl<'a> Plan<'a> {
                 if group == members.len() {
                     members.push(stores);
                 }
-                pairs += (stores.len() * kit.map_or(1, |components| components.len())) as u64;
+                pairs += (stores.len() * kit.as_ref().map_or(1, |components| components.len())) as u64;
                 demands.push(Demand {
                     source,
                     item,
@@ -301,7 +301,7 @@ impl<'a> Plan<'a> {
                     group,
                     strategy,
                     qty: 0,
-                    kit: kit.cloned(),
+                    kit,
                     bound: Vec::new(),
                 });
             }

@@ -1,0 +1,264 @@
+//! Brings transfers and expected deliveries in line with their receipts. A receipt that has only a reference is divided among the
+//! deliveries with that reference, and each keeps its part.
+
+use std::collections::BTreeMap;
+
+use super::booking::shares_of;
+use super::file::{DocumentSlot, OpenFile};
+use super::notices::TalliedLine;
+use super::tally::{DocumentLine, Tallies, Tally, claims_of, tally};
+use super::units::{Units, line_of};
+use crate::inventory::commands::booking::step::Step;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::Followed;
+use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::reports::{Act, FiledReport};
+use crate::inventory::tables::slots::{RowSlot, TransferSlot};
+use crate::inventory::tables::transfers::Transfer;
+use crate::{Reference, RowKey, Seq, TransferStatus, UtcMillis};
+
+/// Receipts within this time of each other may be of the same lorry. Older ones stay on their delivery.
+const SAME_ARRIVAL_MS: u64 = 24 * 60 * 60_000;
+
+/// The deliveries to one row that share a reference, oldest first.
+pub type DeliveryFiles = Vec<(TransferSlot, OpenFile)>;
+
+/// The units that a transfer was to bring, less those that it has given up.
+pub fn expected_units(transfer: &Transfer) -> u64 {
+    (transfer.in_transit() + transfer.received).saturating_sub(transfer.excess())
+}
+
+/// What one of several deliveries can take of a receipt.
+struct Vacancy {
+    expected: u64,
+    booked: u64,
+    /// By reporter, its total.
+    totals: [u64; 3],
+    /// The time of its latest report.
+    latest_ms: Option<i64>,
+}
+
+impl Inventory {
+    /// The received units for which a transfer has no report.
+    pub(super) fn unfiled_receipts(&self, ix: TransferSlot, file: &OpenFile) -> u64 {
+        let transfer = self.transfers.get(ix);
+        transfer.received.saturating_sub(file.covered(Act::Receipt).of(&self.row_key(transfer.to)))
+    }
+
+    pub(super) fn tally_receipts(&self, ix: TransferSlot, file: &OpenFile) -> Tallies {
+        let transfer = self.transfers.get(ix);
+        let destination = self.row_key(transfer.to);
+        let mut tallies = Tallies::new();
+        for (row, mut claims) in claims_of(&file.content.reports, |_| true) {
+            let mut line = DocumentLine { act: Act::Receipt, ..DocumentLine::default() };
+            if row == destination {
+                line.qty = expected_units(transfer);
+                line.unfiled = self.unfiled_receipts(ix, file);
+            }
+            // Booking blocked goods again would block them again, although they may have been written off since.
+            if transfer.blocked().is_some() {
+                let mut latest_ms = i64::MIN;
+                for claim in &mut claims {
+                    latest_ms = latest_ms.max(claim.at_ms);
+                    claim.at_ms = latest_ms;
+                }
+            }
+            tallies.insert(row, tally(line, claims));
+        }
+        tallies
+    }
+
+    pub(super) fn reconcile_transfer(&mut self, step: &mut Step, ix: TransferSlot, file: &mut OpenFile) {
+        let tallies = self.tally_receipts(ix, file);
+        let transfer = self.transfers.get(ix);
+        let destination = self.row_key(transfer.to);
+        let totals = tallies.get(&destination).map_or([0; 3], |tally| tally.totals);
+        let with_excess = file.content.reports.iter().filter(|it| it.allows_excess && !it.goods.is_empty());
+        let expected = expected_units(transfer).saturating_sub(self.unfiled_receipts(ix, file));
+        let mut capacity = Units::default();
+        if transfer.status != TransferStatus::Cancelled {
+            capacity.add(
+                &destination,
+                with_excess.map(|it| totals[it.reporter as usize]).fold(expected, u64::max),
+            );
+        }
+        let wanted = shares_of(file, &tallies, &mut |row, qty| capacity.take(row, qty));
+        self.rebook_reports(step, file, Act::Receipt, wanted);
+        let is_open = self.transfers.get(ix).in_transit() > 0;
+        let lines = tallies.iter().map(|(row, tally)| TalliedLine { act: Act::Receipt, row, tally, is_open });
+        self.review_agreement(step, file, &Vec::from_iter(lines));
+    }
+
+    /// Whether a receipt without the transfer's id may be of its goods.
+    pub(super) fn can_have_brought(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
+        let transfer = self.transfers.get(ix);
+        transfer.status != TransferStatus::Cancelled
+            && self.recent.time(&Topic::Departure(transfer.id)) <= Some(UtcMillis(receipt.occurred_at_ms))
+    }
+
+    /// Opens the files of the deliveries to `row` with `reference`. `opened` is one of them that the caller has already.
+    pub(super) fn open_deliveries(
+        &mut self,
+        step: &mut Step,
+        (row, reference): (RowSlot, &Reference),
+        opened: Option<(TransferSlot, OpenFile)>,
+    ) -> DeliveryFiles {
+        let mut files = Vec::from_iter(opened);
+        for (_, file) in &mut files {
+            self.finish_adoption(step, file);
+        }
+        for ix in Vec::from_iter(self.transfers.with_reference(row, reference)) {
+            if files.iter().all(|(known, _)| *known != ix) {
+                let mut file = self.open_file(DocumentSlot::Transfer(ix));
+                self.finish_adoption(step, &mut file);
+                files.push((ix, file));
+            }
+        }
+        files.sort_by_key(|(ix, _)| self.transfers.get(*ix).made_seq);
+        files
+    }
+
+    /// Reconciles a transfer that has been announced or has a new report at `at_ms`. If it `was_open`, that can change which delivery
+    /// another receipt belongs to.
+    pub(super) fn reconcile_delivery(
+        &mut self,
+        step: &mut Step,
+        (ix, file): (TransferSlot, OpenFile),
+        was_open: bool,
+        at_ms: i64,
+    ) -> DeliveryFiles {
+        let transfer = self.transfers.get(ix);
+        let mut files = match transfer.tagged.reference.clone().filter(|_| was_open) {
+            Some(reference) => self.open_deliveries(step, (transfer.to, &reference), Some((ix, file))),
+            None => vec![(ix, file)],
+        };
+        self.reconcile_deliveries(step, &mut files, at_ms);
+        files
+    }
+
+    /// Follows the announcement of a delivery, whose goods may have been reported already.
+    pub(crate) fn review_new_delivery(&mut self, step: &mut Step, ix: TransferSlot) {
+        let file = self.open_file(DocumentSlot::Transfer(ix));
+        let files = self.reconcile_delivery(step, (ix, file), true, self.clock.utc().0.0);
+        self.close_deliveries(step, files);
+    }
+
+    pub(super) fn reconcile_deliveries(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
+        if files.len() > 1 {
+            self.divide_receipts(step, files, at_ms);
+        }
+        for (_, file) in files.iter_mut().filter(|(_, file)| file.content.if_any().is_some()) {
+            self.reconcile(step, file);
+        }
+    }
+
+    pub(super) fn close_deliveries(&mut self, step: &mut Step, files: DeliveryFiles) -> Option<Seq> {
+        files.into_iter().filter_map(|(_, file)| self.close_file(step, file)).max()
+    }
+
+    /// Divides the receipts around `at_ms` that have only the reference.
+    fn divide_receipts(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
+        let row = self.row_key(self.transfers.get(files[0].0).to);
+        // Each receipt has its units, and the position of the last delivery that had any.
+        let mut receipts: BTreeMap<u128, (FiledReport, u64, usize)> = BTreeMap::new();
+        for (position, (_, file)) in files.iter_mut().enumerate() {
+            for part in &mut file.content.reports {
+                let is_near = part.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS;
+                if part.is_by_reference
+                    && is_near
+                    && !part.goods.is_empty()
+                    && self.check_unbookable(step, part).is_ok()
+                {
+                    let (_, qty, home) = receipts.entry(part.id).or_insert_with(|| (part.clone(), 0, 0));
+                    *qty += part.goods.drain(..).map(|line| line.qty.get()).sum::<u64>();
+                    *home = position;
+                }
+            }
+        }
+        let mut receipts = Vec::from_iter(receipts.into_values());
+        receipts.sort_by_key(|(it, ..)| {
+            (it.occurred_at_ms, it.first_booked.first().map_or(u64::MAX, |it| it.0.0))
+        });
+        let mut vacancies = Vec::from_iter(files.iter().map(|(ix, file)| self.vacancy(*ix, file, &row)));
+        for (receipt, qty, home) in receipts {
+            let is_eligible = |position: usize| {
+                let (ix, file) = &files[position];
+                position == home || (self.can_have_brought(*ix, &receipt) && self.has_room(file, 1))
+            };
+            let parts = divide(&receipt, qty, home, &mut vacancies, &is_eligible);
+            let is_split = receipt.is_split || parts[home] < qty;
+            if is_split && receipt.event.is_some() && self.recent.event(receipt.id).is_none() {
+                // A void finds the other deliveries through the reference in this record.
+                let report = receipt.as_event(&row.store, self.document_id(files[home].1.document));
+                self.follow(step, receipt.id, Followed { report: Some(report), ..Followed::default() });
+            }
+            for ((_, file), qty) in files.iter_mut().zip(parts) {
+                if qty > 0 && file.report_mut(receipt.id).is_none() {
+                    let unbooked = FiledReport {
+                        goods: Vec::new(),
+                        shares: BTreeMap::new(),
+                        booked: Vec::new(),
+                        ..receipt.clone()
+                    };
+                    file.content.reports.push(unbooked);
+                }
+                if let Some(part) =
+                    file.report_mut(receipt.id).filter(|part| part.goods.is_empty() || qty > 0)
+                {
+                    let kept = part.goods.first().map_or(0, |line| line.qty.get());
+                    part.goods = Vec::from_iter(line_of(&row, kept + qty));
+                    part.is_split = is_split;
+                }
+            }
+        }
+    }
+
+    fn vacancy(&self, ix: TransferSlot, file: &OpenFile, row: &RowKey) -> Vacancy {
+        let tallies = self.tally_receipts(ix, file);
+        let tally = tallies.get(row);
+        Vacancy {
+            expected: expected_units(self.transfers.get(ix)),
+            booked: self.unfiled_receipts(ix, file).saturating_add(tally.map_or(0, Tally::units)),
+            totals: tally.map_or([0; 3], |tally| tally.totals),
+            latest_ms: tally.map(|tally| tally.latest_ms),
+        }
+    }
+}
+
+/// By delivery, its part of a receipt. The units are first those that others have just reported, then those of open deliveries, and
+/// then those that others reported long ago, each oldest first. An excess goes to the last delivery that got any, or stays at `home`.
+fn divide(
+    receipt: &FiledReport,
+    mut qty: u64,
+    home: usize,
+    vacancies: &mut [Vacancy],
+    is_eligible: &dyn Fn(usize) -> bool,
+) -> Vec<u64> {
+    let is_near =
+        |it: &Vacancy| it.latest_ms.is_some_and(|at| at.abs_diff(receipt.occurred_at_ms) <= SAME_ARRIVAL_MS);
+    let limits: [&dyn Fn(&Vacancy) -> u64; 3] = [
+        &|it| if is_near(it) { it.booked } else { 0 },
+        &|it| if it.booked < it.expected { it.expected } else { 0 },
+        &|it| it.booked,
+    ];
+    let mut parts = vec![0; vacancies.len()];
+    let mut last = home;
+    for limit_of in limits {
+        for (position, vacancy) in
+            vacancies.iter_mut().enumerate().filter(|(position, _)| is_eligible(*position))
+        {
+            let reported = vacancy.totals[receipt.reporter as usize];
+            let units = limit_of(vacancy).saturating_sub(reported).min(qty);
+            if units > 0 {
+                vacancy.totals[receipt.reporter as usize] += units;
+                vacancy.booked = vacancy.booked.max(reported + units);
+                vacancy.latest_ms = vacancy.latest_ms.max(Some(receipt.occurred_at_ms));
+                parts[position] += units;
+                qty -= units;
+                last = position;
+            }
+        }
+    }
+    parts[last] += qty;
+    parts
+}

@@ -1,0 +1,237 @@
+//! Tells a person where the reports of a document may not describe the same goods.
+
+use serde_json::json;
+
+use super::file::{DocumentSlot, OpenFile};
+use super::tally::Tally;
+use super::units::Units;
+use crate::inventory::commands::booking::notices::{Notice, notice_cause};
+use crate::inventory::commands::booking::step::Step;
+use crate::inventory::commands::op::content::hash_of;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::Report;
+use crate::inventory::tables::recent::{Class, Memo, REVIEW_DELAY_MS, Topic};
+use crate::inventory::tables::reports::{Act, FiledReport, Review};
+use crate::inventory::tables::slots::OrderSlot;
+use crate::{
+    ArchiveId, ClusterTime, DeadLetterId, ItemId, LetterCause, OrderId, Reason, Reporter, RowKey, StoreId,
+    notice_id,
+};
+
+const REPORTS_DIFFER: &str = "reports_differ";
+const HANDED_OVER_ELSEWHERE: &str = "handed_over_elsewhere";
+
+/// Paired reports further apart than this may be of two acts, if their line has units left.
+const APART_MS: u64 = 2 * 60 * 60_000;
+
+/// The same for any line. A delivery of Friday may well be keyed into the till on Monday.
+const FAR_APART_MS: u64 = 5 * 24 * 60 * 60_000;
+
+/// The most notices that come due in one entry.
+const REVIEWS_PER_ENTRY: usize = 64;
+
+pub struct TalliedLine<'a> {
+    pub act: Act,
+    pub row: &'a RowKey,
+    pub tally: &'a Tally,
+    pub is_open: bool,
+}
+
+/// The name of a document's kind, and its id.
+fn name_of(document: ArchiveId) -> (&'static str, String) {
+    match document {
+        ArchiveId::Order(order) => ("order", order.to_string()),
+        ArchiveId::Transfer(transfer) => ("transfer", transfer.to_string()),
+        ArchiveId::Hold(_) | ArchiveId::Key(_) | ArchiveId::Event(_) => ("document", String::new()),
+    }
+}
+
+/// A document has one notice of each kind.
+fn letter_of(code: &str, document: ArchiveId) -> DeadLetterId {
+    notice_id(code, &name_of(document).1)
+}
+
+fn cause_about(code: &'static str, item: &ItemId) -> LetterCause {
+    LetterCause { item: Some(item.clone()), ..notice_cause(code) }
+}
+
+fn raise(
+    step: &mut Step,
+    id: DeadLetterId,
+    store: &StoreId,
+    cause: LetterCause,
+    mut body: serde_json::Value,
+    text: &str,
+) {
+    body["notice"] = cause.code.as_str().into();
+    body["itemId"] = cause.item.as_ref().map(ItemId::as_str).into();
+    // The bytes enter the digest, so they must not depend on the features of serde_json.
+    body.sort_all_objects();
+    let reason = Reason::new(format!("{}: {text}", cause.code)).expect("the text has only ids and numbers");
+    step.notices.push(Notice::raise(id, store.clone(), cause, reason, body.to_string()));
+}
+
+impl Inventory {
+    fn notify_about(
+        &self,
+        step: &mut Step,
+        code: &'static str,
+        document: ArchiveId,
+        (store, item): (&StoreId, &ItemId),
+        text: &str,
+    ) {
+        let (kind, id) = name_of(document);
+        let body = json!({ format!("{kind}Id"): id, "seq": self.clock.last_seq.0 });
+        raise(
+            step,
+            letter_of(code, document),
+            store,
+            cause_about(code, item),
+            body,
+            &format!("{kind} {id} {text}"),
+        );
+    }
+
+    /// Raises, schedules or closes the notice that two reporters may each have seen a different part.
+    pub(super) fn review_agreement(
+        &mut self,
+        step: &mut Step,
+        file: &mut OpenFile,
+        lines: &[TalliedLine<'_>],
+    ) {
+        let document = self.document_id(file.document);
+        let apart =
+            lines.iter().find(|it| it.tally.apart_ms > if it.is_open { APART_MS } else { FAR_APART_MS });
+        let found =
+            apart.or_else(|| lines.iter().filter(|it| it.tally.differs).min_by_key(|it| it.tally.latest_ms));
+        let review = found.map(|line| Review {
+            subject: Some((document, line.row.store.clone(), line.row.item.clone())),
+            totals: line.tally.totals,
+            booked: line.tally.units(),
+            act: line.act,
+        });
+        let disagreement = review.as_ref().map(|review| hash_of(&(review, apart.is_some())));
+        let earlier = std::mem::replace(&mut file.content.disagreement, disagreement);
+        if earlier == disagreement {
+            return;
+        }
+        let memo = Topic::Review(document).id();
+        if earlier.is_some() {
+            self.set_memo(memo, None);
+            step.notices.push(Notice::Close(letter_of(REPORTS_DIFFER, document)));
+        }
+        let Some((line, review)) = found.zip(review) else { return };
+        let age_ms = self.clock.utc().0.0.saturating_sub(line.tally.latest_ms).max(0).unsigned_abs();
+        if apart.is_some() || age_ms >= REVIEW_DELAY_MS {
+            self.notify_of_disagreement(step, &review);
+        } else {
+            let since = ClusterTime(self.clock.now.0.saturating_sub(age_ms));
+            self.set_memo_since(memo, Some(Memo::Review(Box::new(review))), since);
+        }
+    }
+
+    /// Raises the notices of reports that have differed for a day.
+    pub(crate) fn raise_due_reviews(&mut self, step: &mut Step) {
+        for _ in 0..REVIEWS_PER_ENTRY {
+            let Some((since, id)) = self.recent.oldest(Class::Reviews) else { return };
+            let is_crowded = self.recent.weight(Class::Reviews) > Class::Reviews.limit() / 2;
+            if self.clock.now.since(since) < REVIEW_DELAY_MS && !is_crowded {
+                return;
+            }
+            if let Some(Memo::Review(review)) = self.recent.get(id) {
+                self.notify_of_disagreement(step, review);
+            }
+            self.set_memo(id, None);
+            self.end_command(step);
+        }
+    }
+
+    fn notify_of_disagreement(&self, step: &mut Step, review: &Review) {
+        let Review { subject: Some((document, store, item)), totals: [till, staff, system], booked, act } =
+            review
+        else {
+            return;
+        };
+        let act = match act {
+            Act::HandOver => "handed over",
+            Act::Return => "returned",
+            Act::Receipt => "received",
+        };
+        let text = format!(
+            "has {booked} {act}, of the till's {till}, staff's {staff} and the system's {system}. Check the goods"
+        );
+        self.notify_about(step, REPORTS_DIFFER, *document, (store, item), &text);
+    }
+
+    /// Tells of goods that have left one store while the order has them in another, which may ship them too.
+    pub(super) fn review_stray_goods(
+        &self,
+        step: &mut Step,
+        ix: OrderSlot,
+        file: &mut OpenFile,
+        uncovered: &Units,
+    ) {
+        if uncovered.is_empty() && file.content.stray_goods.is_none() {
+            return;
+        }
+        let ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
+        let everywhere = self.by_item(&ordered);
+        // A hand-over event has a notice of its own.
+        let reports = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
+        let unnoticed = reports.filter(|it| it.event.is_none() || it.reporter == Reporter::Till);
+        let stray = unnoticed
+            .flat_map(|it| it.shares.keys())
+            .find(|row| uncovered.of(row) > 0 && everywhere.of(self.final_id(&row.item)) > ordered.of(row));
+        let document = self.document_id(file.document);
+        let found = stray.map(hash_of);
+        match stray {
+            _ if found == file.content.stray_goods => {}
+            Some(row) => {
+                let text = "was handed over by a store that did not have those units. Check that no other store ships them too";
+                self.notify_about(step, HANDED_OVER_ELSEWHERE, document, (&row.store, &row.item), text);
+            }
+            None => step.notices.push(Notice::Close(letter_of(HANDED_OVER_ELSEWHERE, document))),
+        }
+        file.content.stray_goods = found;
+    }
+
+    pub(super) fn notify_of_full_file(&self, step: &mut Step, document: DocumentSlot, report: &FiledReport) {
+        if let Some(line) = report.goods.first() {
+            let text =
+                "has too many reports to pair, so further ones are booked as further goods. Count its items";
+            self.notify_about(
+                step,
+                "too_many_reports",
+                self.document_id(document),
+                (&line.store, &line.item),
+                text,
+            );
+        }
+    }
+
+    pub(super) fn notify_of_early_sale(&self, step: &mut Step, order: OrderId, report: &Report) {
+        if let Some((item, _)) = report.goods.first() {
+            let text = "has the number of a receipt from hours before it, which was booked as a plain sale. Check the till's clock";
+            self.notify_about(
+                step,
+                "sale_before_order",
+                ArchiveId::Order(order),
+                (&report.store, item),
+                text,
+            );
+        }
+    }
+}
+
+/// The response to a sale cannot name a conflict, so its sender cannot store this notice.
+pub fn notify_of_unknown_order(step: &mut Step, report: &Report, order: &crate::Reference) {
+    let Some((item, _)) = report.goods.first() else { return };
+    let id = match &report.event {
+        Some(event) => notice_id(report.store.as_str(), event.as_str()),
+        None => notice_id("unknown_order", order.as_str()),
+    };
+    let body = json!({ "eventId": report.event, "orderReference": order });
+    let text = "a sale names an order that does not exist. The goods were booked without it";
+    let cause = LetterCause { event: report.event.clone(), ..cause_about("unknown_order", item) };
+    raise(step, id, &report.store, cause, body, text);
+}

@@ -1,0 +1,163 @@
+//! Brings an order in line with its reports. Goods that have left win over the order's state: a hand-over takes its own store's
+//! units, then units that were moved away from that store, and any excess is a plain sale.
+
+use super::booking::{Unbooking, shares_of};
+use super::file::OpenFile;
+use super::notices::TalliedLine;
+use super::tally::{DocumentLine, Tallies, claims_of, tally};
+use super::units::Units;
+use crate::inventory::commands::booking::step::Step;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::reports::Act;
+use crate::inventory::tables::slots::OrderSlot;
+use crate::{HoldKind, OrderStatus, Reporter, RowKey};
+
+impl Inventory {
+    pub(super) fn reconcile_order(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile) {
+        let returns = self.tally_returns(&file.content.reports);
+        let mut hand_overs = self.tally_hand_overs(ix, file, &returns);
+        let unbooked = ordered_goods(&hand_overs).less(&file.covered(Act::HandOver));
+        self.reclaim_for_hand_over(step, ix, &unbooked);
+        self.book_hand_overs(step, ix, file, &hand_overs);
+        if self.give_back_reclaimed(step, ix) {
+            hand_overs = self.tally_hand_overs(ix, file, &returns);
+            self.book_hand_overs(step, ix, file, &hand_overs);
+        }
+        self.review_returns(ix);
+        self.book_returns(step, ix, file, &returns);
+
+        let uncovered = ordered_goods(&hand_overs).less(&file.covered(Act::HandOver));
+        self.free_sold_units(step, ix, &uncovered);
+        self.record_uncovered(step, ix, file, &uncovered);
+        self.review_stray_goods(step, ix, file, &uncovered);
+
+        let open = self.open_to_hand_over(ix, file);
+        let returnable = self.by_item(&self.returnable_units(ix));
+        let returned = self.booked_returns(&returns);
+        let mut lines = Vec::new();
+        for (row, tally) in &hand_overs {
+            // Beside a return, a much later report may be an exchange.
+            let is_open = open.of(row) > 0 || returned.contains_key(self.final_id(&row.item));
+            lines.push(TalliedLine { act: Act::HandOver, row, tally, is_open });
+        }
+        for (row, tally) in &returns {
+            let is_open = returnable.of(self.final_id(&row.item)) > 0;
+            lines.push(TalliedLine { act: Act::Return, row, tally, is_open });
+        }
+        self.review_agreement(step, file, &lines);
+        self.settle_early_returns(step, self.orders.get(ix).id);
+    }
+
+    pub(super) fn is_committed(&self, ix: OrderSlot) -> bool {
+        self.holds.get(self.hold_of(ix)).kind == HoldKind::Committed
+    }
+
+    /// The fulfilled units for which the order has no report.
+    pub(super) fn unfiled_hand_overs(&self, ix: OrderSlot, file: &OpenFile) -> Units {
+        if !self.is_committed(ix) {
+            return Units::default();
+        }
+        self.order_units(ix, |line| line.confirmed).less(&file.covered(Act::HandOver))
+    }
+
+    pub(super) fn tally_hand_overs(&self, ix: OrderSlot, file: &OpenFile, returns: &Tallies) -> Tallies {
+        let ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
+        let unfiled = self.unfiled_hand_overs(ix, file);
+        let returns = self.booked_returns(returns);
+        let is_prepaid =
+            self.orders.get(ix).status == OrderStatus::Paid && !self.orders.get(ix).is_deferred();
+        let mut tallies = Tallies::new();
+        for (row, claims) in claims_of(&file.content.reports, |report| report.act == Act::HandOver) {
+            let returns = returns.get(self.final_id(&row.item)).map_or(&[][..], Vec::as_slice);
+            let line = DocumentLine {
+                act: Act::HandOver,
+                qty: ordered.of(&row),
+                unfiled: unfiled.of(&row),
+                is_prepaid,
+                returns,
+            };
+            tallies.insert(row, tally(line, claims));
+        }
+        tallies
+    }
+
+    /// What the buyer has yet to get, if the order is at that stage.
+    fn open_to_hand_over(&self, ix: OrderSlot, file: &OpenFile) -> Units {
+        let order = self.orders.get(ix);
+        if order.awaits_fulfillment() {
+            self.order_units(ix, |line| line.reserved)
+        } else if order.status == OrderStatus::Paid {
+            self.order_units(ix, |line| line.confirmed).less(&file.covered(Act::HandOver))
+        } else {
+            Units::default()
+        }
+    }
+
+    fn book_hand_overs(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile, tallies: &Tallies) {
+        let mut capacity = self.open_to_hand_over(ix, file);
+        for (row, qty) in file.covered(Act::HandOver).iter() {
+            capacity.add(row, qty);
+        }
+        let wanted = shares_of(file, tallies, &mut |row, qty| capacity.take(row, qty));
+        self.rebook_reports(step, file, Act::HandOver, wanted);
+    }
+
+    fn book_returns(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile, tallies: &Tallies) {
+        if tallies.is_empty() {
+            return;
+        }
+        let mut capacity = self.by_item(&self.returnable_units(ix));
+        for (item, qty) in self.by_item(&file.covered(Act::Return)).iter() {
+            capacity.add(item, qty);
+        }
+        let wanted = shares_of(file, tallies, &mut |row, qty| capacity.take(self.final_id(&row.item), qty));
+        self.rebook_reports(step, file, Act::Return, wanted);
+        self.review_returns(ix);
+    }
+
+    /// Records the goods that have left without the order taking them, which decide whether its refunds are held.
+    fn record_uncovered(&mut self, step: &mut Step, ix: OrderSlot, file: &OpenFile, uncovered: &Units) {
+        if uncovered.is_empty() && self.orders.get(ix).tagged.uncovered.is_empty() {
+            return;
+        }
+        // A receipt with the order's number also lists whatever else the customer has bought.
+        let ordered = self.items_of_order(ix);
+        let told = [Reporter::Staff, Reporter::System].map(|it| file.reported_by(it, Act::HandOver));
+        let mut goods = Units::default();
+        for (row, qty) in uncovered.iter() {
+            if ordered.contains(self.final_id(&row.item)) || told.iter().any(|units| units.of(row) > 0) {
+                goods.add(row, qty);
+            }
+        }
+        let lines = goods.lines();
+        if lines != self.orders.get(ix).tagged.uncovered {
+            self.change_order_tags(ix, |tags| tags.uncovered = lines);
+            self.review_paid_refunds(step, ix);
+        }
+        self.review_held_refunds(step, ix);
+    }
+
+    /// Takes back the hand-overs on `row`, so that its line can change before they are booked again.
+    pub(crate) fn unbook_hand_overs(&mut self, step: &mut Step, file: &mut OpenFile, row: &RowKey) {
+        self.finish_adoption(step, file);
+        for report in file.content.reports.iter_mut().rev() {
+            if report.act == Act::HandOver
+                && report.shares.contains_key(row)
+                && self.check_unbookable(step, report).is_ok()
+            {
+                self.unbook_report(step, file.document, report, Unbooking::Match);
+            }
+        }
+    }
+}
+
+/// The goods that have left for the order, without those that replace returned ones.
+fn ordered_goods(hand_overs: &Tallies) -> Units {
+    let mut units = Units::default();
+    for (row, tally) in hand_overs {
+        for allotment in &tally.allotments {
+            units.add(row, allotment.units - allotment.exchanged);
+        }
+    }
+    units
+}

@@ -1,0 +1,109 @@
+//! Quantities by row. Reports name rows by their keys, because a row may not exist yet, or may be merged later.
+
+use std::collections::BTreeMap;
+
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::HoldLine;
+use crate::inventory::tables::slots::OrderSlot;
+use crate::{ItemId, Line, MAX_TOTAL, Quantity, RowKey};
+
+/// Quantities above 0.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Units<K = RowKey>(BTreeMap<K, u64>);
+
+impl<K> Default for Units<K> {
+    fn default() -> Self {
+        Self(BTreeMap::new())
+    }
+}
+
+impl<K: Ord + Clone> Units<K> {
+    pub fn of(&self, key: &K) -> u64 {
+        self.0.get(key).copied().unwrap_or(0)
+    }
+
+    pub fn add(&mut self, key: &K, qty: u64) {
+        if qty > 0 {
+            let sum = self.0.entry(key.clone()).or_default();
+            *sum = sum.saturating_add(qty);
+        }
+    }
+
+    /// Removes up to `qty` units, and returns their number.
+    pub fn take(&mut self, key: &K, qty: u64) -> u64 {
+        let available = self.0.remove(key).unwrap_or(0);
+        self.add(key, available.saturating_sub(qty));
+        available.min(qty)
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (&K, u64)> {
+        self.0.iter().map(|(key, qty)| (key, *qty))
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// What these units have beyond `other`.
+    pub fn less(&self, other: &Self) -> Self {
+        let mut rest = Self::default();
+        for (key, qty) in self.iter() {
+            rest.add(key, qty.saturating_sub(other.of(key)));
+        }
+        rest
+    }
+}
+
+impl Units {
+    pub fn lines(&self) -> Vec<Line> {
+        self.iter().filter_map(|(row, qty)| line_of(row, qty)).collect()
+    }
+}
+
+pub fn row_of(line: &Line) -> RowKey {
+    RowKey { store: line.store.clone(), item: line.item.clone() }
+}
+
+pub fn line_of(row: &RowKey, qty: u64) -> Option<Line> {
+    let qty = Quantity::new(qty.min(MAX_TOTAL)).ok()?;
+    Some(Line { store: row.store.clone(), item: row.item.clone(), qty })
+}
+
+impl Inventory {
+    /// The row that has the goods of `row` after any merges.
+    pub(crate) fn current_row(&self, row: &RowKey) -> RowKey {
+        RowKey { store: row.store.clone(), item: self.stocked_as(&row.store, &row.item) }
+    }
+
+    pub(crate) fn units_in(&self, lines: &[Line]) -> Units {
+        let mut units = Units::default();
+        for line in lines {
+            units.add(&self.current_row(&row_of(line)), line.qty.get());
+        }
+        units
+    }
+
+    /// One line for each current row of `lines`, in their order.
+    pub(crate) fn current_lines(&self, lines: &[Line]) -> Vec<Line> {
+        let mut units = self.units_in(lines);
+        let rows = lines.iter().map(|line| self.current_row(&row_of(line)));
+        rows.filter_map(|row| line_of(&row, units.take(&row, u64::MAX))).collect()
+    }
+
+    pub(crate) fn by_item(&self, units: &Units) -> Units<ItemId> {
+        let mut items = Units::default();
+        for (row, qty) in units.iter() {
+            items.add(self.final_id(&row.item), qty);
+        }
+        items
+    }
+
+    /// One quantity of each line of an order.
+    pub(crate) fn order_units(&self, order: OrderSlot, qty_of: fn(&HoldLine) -> u64) -> Units {
+        let mut units = Units::default();
+        for line in self.holds.get(self.hold_of(order)).lines.iter() {
+            units.add(&self.row_key(line.row), qty_of(&line));
+        }
+        units
+    }
+}

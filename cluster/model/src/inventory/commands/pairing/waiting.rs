@@ -1,0 +1,129 @@
+//! A document takes in the events that arrived before it, together with what they have booked. The reports that model version 8
+//! kept in the table of recent records join it in the same way.
+
+use super::file::{DocumentSlot, OpenFile};
+use super::units::{Units, row_of};
+use crate::collections::btree::{map_of, set_of};
+use crate::inventory::commands::booking::step::Step;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::Followed;
+use crate::inventory::tables::recent::{Topic, named_order_topic};
+use crate::inventory::tables::reports::FiledReport;
+use crate::types::commands::key::{filed_event_id, filed_record_id};
+use crate::{ArchiveId, RowKey};
+
+impl Inventory {
+    /// The stored reports of a document, and those that wait for it.
+    pub(crate) fn open_file(&self, document: DocumentSlot) -> OpenFile {
+        let mut file = self.stored_file(document);
+        if !self.recent.has_topics() {
+            return file;
+        }
+        let events = self.topics_of_document(document).into_iter().flat_map(|it| self.recent.events_of(it));
+        // Of two reports with one time, the one that has booked the goods keeps them.
+        let turn = |event: &Followed| event.standing().next().map_or(u64::MAX, |original| original.seq.0);
+        for ((_, id), event) in map_of(events.map(|(id, event)| ((turn(event), id), event))) {
+            if let Some(report) = self.as_filed(id, event, document)
+                && self.has_room(&file, report.goods.len())
+            {
+                file.content.reports.push(report);
+                file.adopted.push(id);
+            }
+        }
+        file
+    }
+
+    fn topics_of_document(&self, document: DocumentSlot) -> Vec<u128> {
+        let mut topics = vec![Topic::Document(self.document_id(document)).id()];
+        match document {
+            DocumentSlot::Order(ix) => {
+                let order = self.orders.get(ix);
+                topics.push(Topic::Pairing(order.id).id());
+                topics.extend(order.reference.as_ref().map(named_order_topic));
+            }
+            DocumentSlot::Transfer(ix) => {
+                let transfer = self.transfers.get(ix);
+                let RowKey { store, item } = self.row_key(transfer.to);
+                topics.extend(
+                    transfer.tagged.reference.iter().map(|it| Topic::Reference(&store, &item, it).id()),
+                );
+            }
+        }
+        topics
+    }
+
+    fn as_filed(&self, id: u128, event: &Followed, document: DocumentSlot) -> Option<FiledReport> {
+        let report = event.report.as_ref().filter(|_| event.voids == 0)?;
+        let mut filed = FiledReport::of_event(id, report, self.clock.utc().0)?;
+        filed.booked = event.standing().cloned().collect();
+        match document {
+            // The other components of a kit go on waiting for their own deliveries.
+            DocumentSlot::Transfer(ix) if filed.is_by_reference && self.can_have_brought(ix, &filed) => {
+                let destination = self.row_key(self.transfers.get(ix).to);
+                filed.booked.retain(|it| it.document.is_none() && self.current_row(&it.row) == destination);
+                filed.is_split = report.goods.len() > 1;
+            }
+            DocumentSlot::Transfer(_) if !matches!(report.what.document(), Some(ArchiveId::Transfer(_))) => {
+                return None;
+            }
+            DocumentSlot::Order(_) | DocumentSlot::Transfer(_) => {}
+        }
+        let booked =
+            filed.booked.iter().map(|it| (it.row.clone(), it.delta.unsigned_abs(), it.document.is_some()));
+        let prepaid = event.handed_over.iter().map(|line| (self.row_key(line.row), line.qty, true));
+        let mut goods = Units::default();
+        for (row, qty, is_covered) in booked.chain(prepaid) {
+            let row = self.current_row(&row);
+            goods.add(&row, qty);
+            let share = filed.shares.entry(row).or_default();
+            share.units += qty;
+            share.covered += if is_covered { qty } else { 0 };
+        }
+        for line in event.paired.iter().filter_map(|&(row, qty)| self.line_on(row, qty)) {
+            goods.add(&self.current_row(&row_of(&line)), line.qty.get());
+        }
+        filed.goods = goods.lines();
+        filed.first_booked.clone_from(&event.first_booked);
+        filed.has_conflict = event.is_pending && !filed.is_by_reference;
+        (!filed.goods.is_empty()).then_some(filed)
+    }
+
+    /// Takes what a file has adopted out of the table of recent records.
+    pub(crate) fn finish_adoption(&mut self, step: &mut Step, file: &mut OpenFile) {
+        let document = file.document;
+        for id in std::mem::take(&mut file.adopted) {
+            let (Some(mut event), Some(report)) = (self.recent.event(id).cloned(), file.report_mut(id))
+            else {
+                continue;
+            };
+            let adopted = set_of(report.booked.iter().map(|it| it.seq));
+            for &seq in adopted.iter().chain(report.first_booked.iter().map(|(seq, _)| seq)) {
+                self.mark_document(filed_record_id(seq), document);
+            }
+            self.mark_document(filed_event_id(id), document);
+            if let Some(reported) = &event.report {
+                self.follow_prepaid(step, id, reported.clone(), std::mem::take(&mut event.handed_over));
+            }
+            event.booked.retain(|it| !it.is_reversed && !adopted.contains(&it.seq));
+            event.paired.clear();
+            event.first_booked.clear();
+            event.is_pending &= !event.booked.is_empty();
+            self.follow(step, id, event);
+        }
+    }
+
+    /// Closes the notice of each event that its document now covers.
+    pub(super) fn close_conflicts(&mut self, step: &mut Step, file: &mut OpenFile) {
+        let document = self.document_id(file.document);
+        for report in file.content.reports.iter_mut().filter(|it| it.has_conflict && it.is_covered()) {
+            report.has_conflict = false;
+            let mut event = self.recent.event(report.id).cloned().unwrap_or_default();
+            if event.report.is_none() {
+                event.report = report.goods.first().map(|line| report.as_event(&line.store, document));
+            }
+            if event.report.is_some() {
+                self.follow(step, report.id, Followed { is_settled: true, ..event });
+            }
+        }
+    }
+}

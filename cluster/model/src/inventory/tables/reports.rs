@@ -1,0 +1,136 @@
+//! The reports that an order or a transfer keeps, and is archived with. `commands::pairing` derives its bookings from them.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::codec::tagged::tagged;
+use crate::types::stores::reporter::PackedReports;
+use crate::{
+    Actor, ArchiveId, EventId, HoldId, ItemId, LetterBody, Line, OrderPart, Original, Reason, Reference,
+    Reporter, RowKey, Seq, StoreId, codec,
+};
+
+/// What physically happened.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Act {
+    #[default]
+    HandOver,
+    Return,
+    Receipt,
+}
+
+/// The part of a reported line that no earlier report accounts for.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Share {
+    pub units: u64,
+    /// How many of them the document takes. The others are booked without it.
+    pub covered: u64,
+}
+
+/// A report's shares by row. None is empty.
+pub type Shares = BTreeMap<RowKey, Share>;
+
+tagged! {
+    /// One report, and what is booked for it.
+    pub struct FiledReport {
+        /// The id of its event, or one that derives from the ledger. A receipt has the same id on each delivery that it fills.
+        1 => pub id: u128,
+        2 => pub act: Act,
+        3 => pub reporter: Reporter,
+        /// Whether the request named its reporter.
+        4 => pub is_stated: bool,
+        5 => pub occurred_at_ms: i64,
+        /// Whether the request said when it occurred. Otherwise the time is that of its arrival.
+        6 => pub is_dated: bool,
+        7 => pub event: Option<EventId>,
+        /// One line for each row.
+        8 => pub goods: Vec<Line>,
+        9 => pub shares: Shares,
+        /// The movements of those shares.
+        10 => pub booked: Vec<Original>,
+        /// The records by which its sender knows it. One without an item stands for all of it.
+        11 => pub first_booked: Vec<(Seq, Option<ItemId>)>,
+        12 => pub actor: Option<Actor>,
+        13 => pub reason: Option<Reason>,
+        14 => pub reference: Option<Reference>,
+        /// The id and the content hash of a request on the order, which every booking keeps so that a retry is recognised.
+        15 => pub part: Option<(OrderPart, u64)>,
+        /// Where a return says that its units had left.
+        16 => pub origins: Vec<Line>,
+        /// Whether a return does not say where its units came back, so that `goods` has their origins.
+        17 => pub is_store_assumed: bool,
+        18 => pub block: Option<HoldId>,
+        19 => pub allows_excess: bool,
+        /// Whether a receipt has only the reference of its delivery, so that it may move to another with that reference.
+        20 => pub is_by_reference: bool,
+        /// Whether other documents may have parts of it.
+        21 => pub is_split: bool,
+        /// Whether it has a notice, which closes once the document covers its shares.
+        22 => pub has_conflict: bool,
+    }
+}
+
+impl FiledReport {
+    pub fn is_covered(&self) -> bool {
+        self.shares.values().all(|share| share.covered == share.units)
+    }
+}
+
+tagged! {
+    /// The reversal of a report. It may have reversed other movements than it named, or none, so those cannot identify its retry.
+    pub struct Retraction {
+        1 => pub named: Seq,
+        /// The hash of its reason.
+        2 => pub content: u64,
+        /// The record and the row of its reply.
+        3 => pub last: Seq,
+        4 => pub row: Option<RowKey>,
+    }
+}
+
+tagged! {
+    /// All reports of one document, in the order of their arrival.
+    pub struct ReportFile {
+        1 => pub reports: Vec<FiledReport>,
+        2 => pub retractions: Vec<Retraction>,
+        /// The hash of the disagreement of which a person has been or will be told. A deleted notice returns only if that changes.
+        3 => pub disagreement: Option<u64>,
+        /// The same for goods that left a store which did not have the order.
+        4 => pub stray_goods: Option<u64>,
+    }
+}
+
+impl ReportFile {
+    /// Whether `reporter` has told of any goods, or nobody has.
+    pub fn is_complete_for(&self, reporter: Reporter) -> bool {
+        let mut standing = self.reports.iter().filter(|report| !report.goods.is_empty()).peekable();
+        standing.peek().is_none() || standing.any(|report| report.reporter == reporter)
+    }
+}
+
+impl PackedReports {
+    pub fn of(file: &ReportFile) -> Self {
+        Self(file.if_any().map(|file| LetterBody::new(codec::encode(file))))
+    }
+
+    /// The digest covers the bytes, so only a forged snapshot can have some that do not decode.
+    pub fn unpack(&self) -> ReportFile {
+        self.0.as_ref().and_then(|body| codec::decode(body.as_bytes()).ok()).unwrap_or_default()
+    }
+
+    pub fn bytes(&self) -> usize {
+        self.0.as_ref().map_or(0, |body| body.as_bytes().len())
+    }
+}
+
+tagged! {
+    /// A notice that is raised after a day, unless the reports agree by then. Their document may be archived meanwhile.
+    pub struct Review {
+        1 => pub subject: Option<(ArchiveId, StoreId, ItemId)>,
+        /// By [`Reporter`], its total.
+        2 => pub totals: [u64; 3],
+        3 => pub booked: u64,
+        4 => pub act: Act,
+    }
+}
