@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use holdfast_api::{Problem, time};
 use holdfast_http::response::malformed;
 use holdfast_metrics::add;
-use holdfast_sdk::model::{StoreId, UtcMillis, fingerprint};
+use holdfast_sdk::model::{Reporter, StoreId, UtcMillis, fingerprint};
 use holdfast_service::events::{self, EventResult, EventStatus};
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
@@ -42,12 +42,43 @@ pub struct Accepted {
 /// # Errors
 /// If the outbox cannot be written. None of the inputs is then stored.
 pub fn accept(app: &App, inputs: Vec<Input>) -> Result<Vec<Accepted>, Problem> {
+    accept_with(app, inputs, |entry| entry)
+}
+
+/// Like [`accept`], for the rows of one of the agent's own sources.
+///
+/// # Errors
+/// As [`accept`].
+pub fn accept_from_source(app: &App, inputs: Vec<Input>) -> Result<Vec<Accepted>, Problem> {
+    accept_with(app, inputs, from_source)
+}
+
+/// Marks an event whose reporter matters, so that [`event_to_send`] states it.
+pub fn from_source(mut entry: Entry) -> Entry {
+    if entry.fault.is_none() && Report::of(&entry.body).is_some_and(|report| report.can_pair()) {
+        entry.mark_as_from_till();
+    }
+    entry
+}
+
+/// The event of an entry, unless its body is not JSON. `reporter` is no part of a fingerprint, so either form is a retry of the other.
+pub fn event_to_send(entry: &Entry, has_version_9: bool) -> Option<Box<RawValue>> {
+    let event = RawValue::from_string(entry.body.clone()).ok()?;
+    if !has_version_9 || !entry.is_from_till() {
+        return Some(event);
+    }
+    let mut members = Members::of(&event);
+    members.set("reporter", &Reporter::Till);
+    Some(members.to_event())
+}
+
+fn accept_with(app: &App, inputs: Vec<Input>, mark: fn(Entry) -> Entry) -> Result<Vec<Accepted>, Problem> {
     let store = &app.config.store;
     let mut outbox = app.outbox.lock();
     let now = Now { ms: app.clock.stamp_ms(), is_synchronised: app.clock.is_synchronised() };
     let mut entries: Vec<Entry> = {
         let view = app.view.lock();
-        inputs.into_iter().map(|input| entry(store, input, now, &view)).collect()
+        inputs.into_iter().map(|input| mark(entry(store, input, now, &view))).collect()
     };
     let is_new = outbox.append(&mut entries)?;
     add(&app.counters.accepted, is_new.iter().filter(|is_new| **is_new).count() as u64);
@@ -176,7 +207,7 @@ impl Members {
     }
 
     fn set(&mut self, name: &str, value: &impl Serialize) {
-        self.0.insert(name.to_owned(), to_raw_value(value).expect("a time and a number are JSON"));
+        self.0.insert(name.to_owned(), to_raw_value(value).expect("text and numbers are JSON"));
     }
 
     /// A count with the agent's own feed position. The outbox stores that as `asOfSeq`, which every release can read, and a cluster

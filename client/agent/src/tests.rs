@@ -5,12 +5,12 @@ mod shop;
 
 use holdfast_api::{Cursor, StoreChanges, StoreRow};
 use holdfast_sdk::CopyStart;
-use serde_json::value::{RawValue, to_raw_value};
+use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 
-use self::shop::{ORDER, Shop, count, event, utc, void};
-use crate::intake::{Members, Now, valid_entry};
-use crate::storage::{self, Copy, Outbox, View};
+use self::shop::{ORDER, Shop, at, count, event, utc, void};
+use crate::intake::{Members, Now, event_to_send, from_source, valid_entry};
+use crate::storage::{self, Copy, Outbox, Report, View};
 
 struct Store {
     shop: Shop,
@@ -31,16 +31,21 @@ impl Store {
         store
     }
 
+    fn raise_to_version_9(&mut self) {
+        self.shop.apply(holdfast_sdk::model::Command::RaiseModelVersion { to: 9 });
+        self.view.note(|state| state.has_version_9 = true);
+    }
+
     fn accept(&mut self, event: &Value) {
         let now = Now { ms: utc(self.shop.hour).0, is_synchronised: true };
         let entry = valid_entry(&"S1".parse().unwrap(), &to_raw_value(event).unwrap(), now, &self.view);
-        self.outbox.append(&mut [entry.unwrap()]).unwrap();
+        self.outbox.append(&mut [from_source(entry.unwrap())]).unwrap();
         self.view.catch_up(&mut self.outbox).unwrap();
     }
 
     fn send(&mut self, after: u64, has_last_seen: bool) {
         for entry in self.outbox.read(after, 100).unwrap() {
-            let mut body = RawValue::from_string(entry.body.clone()).unwrap();
+            let mut body = event_to_send(&entry, self.view.state().has_version_9).unwrap();
             if let Some(basis) = entry.count_basis() {
                 body = Members::of(&body).with_position(Some(basis.seq), has_last_seen);
             }
@@ -284,4 +289,63 @@ fn pending_events_follow_aliases_weights_and_untracked_items() {
     }
     let on_hand = |item| store.view.row(item).unwrap().map(|local| local.row.on_hand());
     assert_eq!(["mug", "cup", "bag", "brie"].map(on_hand), [Some(19), None, None, Some(-500)]);
+}
+
+#[test]
+fn a_sale_that_is_sent_again_with_its_reporter_is_booked_once() {
+    let mut store = Store::new();
+    store.accept(&event("s", "SALE", 1, json!({"itemId": "mug", "qty": 2, "reference": "R-1"})));
+    let entry = store.outbox.read(0, 1).unwrap().remove(0);
+    assert_eq!(event_to_send(&entry, false).unwrap().get(), entry.body);
+    assert!(event_to_send(&entry, true).unwrap().get().contains(r#""reporter":"TILL""#));
+    assert_eq!(store.sync(), 18);
+    store.raise_to_version_9();
+    store.send(0, true);
+    assert_eq!(store.sync(), 18);
+}
+
+#[test]
+fn paired_and_rebooked_events_are_estimates_until_they_settle_once() {
+    let transfer = ORDER.replace('O', "T");
+    for (till_hour, is_till_first) in [(10, false), (10, true), (12, false), (12, true)] {
+        let mut store = Store::new();
+        store.raise_to_version_9();
+        store.shop.order(ORDER, "DEFERRED", 3);
+        store.shop.send(&json!({
+            "op": "transfer", "transferId": transfer, "itemId": "mug", "toStoreId": "S1", "qty": 24,
+            "supplier": "Acme", "reference": "PO-1",
+        }));
+        store.shop.hour = 13;
+        for (kind, members) in [
+            ("SALE", json!({"itemId": "mug", "qty": 2, "orderReference": ORDER})),
+            ("RECEIPT", json!({"itemId": "mug", "qty": 10, "reference": "PO-1"})),
+        ] {
+            let event = event(kind, kind, till_hour, members);
+            assert!(Report::of(&event.to_string()).unwrap().is_estimated());
+            store.accept(&event);
+        }
+        if is_till_first {
+            store.sync();
+        }
+        store.shop.send(&event("f", "FULFILLMENT", 11, json!({"orderId": ORDER, "lines": shop::mugs(2)})));
+        store.shop.send(&json!({
+            "op": "receiveTransfer", "transferId": transfer, "qty": 10, "reporter": "STAFF", "occurredAt": at(11),
+        }));
+        assert_eq!(store.sync(), 28, "{till_hour} {is_till_first}");
+    }
+}
+
+#[test]
+fn pending_waste_counts_labels_or_units_as_it_states() {
+    let items = json!([
+        {"itemId": "brie", "codes": [{"code": "4006381333931", "qty": 1}], "components": [], "unit": {"name": "kg", "decimals": 3}},
+    ]);
+    for (qty_counts, expected) in [(None, None), (Some("UNITS"), Some(-200)), (Some("LABELS"), Some(-70_000))]
+    {
+        let mut store = store_with_catalog(&items, &json!([]));
+        store.raise_to_version_9();
+        let goods = json!({"code": "(01)04006381333931(3103)000350", "qty": 200, "qtyCounts": qty_counts});
+        store.accept(&event("w", "WASTE", 1, goods));
+        assert_eq!(store.view.row("brie").unwrap().map(|local| local.row.on_hand()), expected);
+    }
 }

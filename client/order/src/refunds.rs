@@ -5,8 +5,8 @@
 //! persists nothing, and work interrupted by a crash is found by the next process. Every running instance may announce a
 //! refund: delivery is at least once, with an idempotency key that the cluster assigns, spelled in ASCII.
 //!
-//! A chargeback withdraws a refund, so its order is read again right before each post. A refund that the receiver has accepted is
-//! recorded even if it has left the list since.
+//! A chargeback withdraws a refund and a late hand-over holds it, so its order is read again right before each post. A refund that the
+//! receiver has accepted is recorded even if it has left the list since.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -187,7 +187,7 @@ impl Refunds {
             }
         }
         for due @ Due { order, payment, .. } in self.failing.keys() {
-            tracing::warn!(%order, %payment, key = due.id(), "a failing refund is no longer due; if it was withdrawn, check that no attempt paid it");
+            tracing::warn!(%order, %payment, key = due.id(), "a failing refund is no longer due; if it was withdrawn or held, check that no attempt paid it");
         }
         self.failing = failing;
         self.failing_count.store(self.failing.len() as u64, Ordering::Relaxed);

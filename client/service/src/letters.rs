@@ -1,16 +1,47 @@
 //! Builds dead letters and stores them in the cluster.
 
-use holdfast_api::{BatchCommand, DeadLetter, MAX_BATCH_COMMANDS, Problem};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use holdfast_api::routes::ClusterRoute;
+use holdfast_api::{BatchCommand, DeadLetterDetails, MAX_BATCH_COMMANDS, Problem, Status};
 use holdfast_sdk::model::{
-    Command, DeadLetterId, Direction, EventId, IdError, LetterAction, LetterBody, Reason, Refusal, StoreId,
-    letter_id, notice_id,
+    CauseCode, Command, DeadLetterId, Direction, EventId, IdError, LetterAction, LetterBody, LetterCause,
+    LetterKind, Reason, Refusal, StoreId, VERSION_9, letter_id, notice_id,
 };
-use holdfast_sdk::{Client, Error};
+use holdfast_sdk::{Client, Error, Relay};
+use serde::de::DeserializeOwned;
+use serde_json::value::RawValue;
+
+use crate::successful_body;
 
 /// The maximum length of the failure reason stored with a dead letter, in bytes.
 const MAX_REASON_BYTES: usize = 256;
 /// The approximate size limit for one batch of dead letters sent to the cluster, in bytes.
 const MAX_BATCH_BYTES: usize = 2 << 20;
+/// How long storing letters waits for the cluster's model version. It is short, because a letter is valid without its cause.
+const VERSION_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Why an event was not applied, or a message was not delivered.
+#[derive(Debug)]
+pub struct Failure {
+    /// The error for the sender.
+    pub problem: Problem,
+    /// The state machine's refusal, if there was one. It names the line that is at fault.
+    pub refusal: Option<Box<Refusal>>,
+}
+
+impl From<Problem> for Failure {
+    fn from(problem: Problem) -> Self {
+        Self { problem, refusal: None }
+    }
+}
+
+impl From<&Refusal> for Failure {
+    fn from(refusal: &Refusal) -> Self {
+        Self { problem: refusal.into(), refusal: Some(Box::new(refusal.clone())) }
+    }
+}
 
 /// A dead letter: a message or event that failed, stored verbatim for an operator to replay or delete.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,6 +54,8 @@ pub struct Letter {
     pub direction: Direction,
     /// Why the message could not be delivered or the event could not be applied.
     pub reason: Reason,
+    /// The same for programs. The cluster stores it from model version 9 on.
+    pub cause: LetterCause,
     /// The event as the store sent it, or an `Undelivered` webhook message as JSON.
     pub body: Vec<u8>,
     /// Whether a request to store the letter again is a retry for as long as idempotency keys are kept, even if an operator has
@@ -32,50 +65,74 @@ pub struct Letter {
 
 impl Letter {
     /// Creates the dead letter for an event that cannot be applied, or for a body that cannot be parsed.
-    pub fn refused(store: &StoreId, body: Vec<u8>, why: &str) -> Self {
+    pub fn refused(store: &StoreId, body: Vec<u8>, code: CauseCode, why: &str) -> Self {
         let id = letter_id(&[store.as_str().as_bytes(), &body]);
         Self {
             id,
             store: store.clone(),
             direction: Direction::FromStore,
             reason: reason(why),
+            cause: cause_of(code, &body),
             body,
             is_stored_once: false,
         }
     }
 
+    /// Creates the dead letter for an event that has failed for good.
+    pub fn failed(store: &StoreId, body: Vec<u8>, failure: &Failure) -> Self {
+        let code = CauseCode::from_static(failure.problem.code.as_str());
+        let why = format!("{code}: {}", failure.problem.detail);
+        let mut letter = Self::refused(store, body, code, &why);
+        // An event about one item is grouped by the name that the store used, which is what an operator maps.
+        if let Some(refusal) = &failure.refusal
+            && letter.cause.item.is_none()
+            && letter.cause.barcode.is_none()
+        {
+            letter.cause = letter.cause.about(refusal);
+        }
+        letter
+    }
+
     /// Creates the dead letter for an event that was applied, but contradicts its document.
-    pub fn conflict(store: &StoreId, event_id: &str, body: Vec<u8>, why: &str) -> Self {
+    pub fn conflict(store: &StoreId, event_id: &str, body: Vec<u8>, conflict: Problem) -> Self {
         // The cluster closes the letter once the event settles, and knows the event only by its normalized ID.
         let normalized = event_id.parse::<EventId>();
         let id = notice_id(store.as_str(), normalized.as_ref().map_or(event_id, EventId::as_str));
-        Self { id, is_stored_once: true, ..Self::refused(store, body, why) }
+        Self::failed(store, body, &conflict.into()).into_notice(id)
     }
 
-    /// Creates a notice. `body` is an object whose member `notice` is the cause, and `why` starts with that cause and a colon.
-    pub fn notice(store: &StoreId, body: Vec<u8>, why: &str) -> Self {
+    /// Creates a notice. For clusters before model version 9, `code` must also be the member `notice` of `body`, and start `why`.
+    pub fn notice(store: &StoreId, body: Vec<u8>, code: CauseCode, why: &str) -> Self {
         let id = letter_id(&[store.as_str().as_bytes(), b"notice", &body]);
-        Self { id, is_stored_once: true, ..Self::refused(store, body, why) }
+        Self::refused(store, body, code, why).into_notice(id)
     }
 
-    /// Copies a letter whose replay failed, so that it can be stored again with the new reason.
+    fn into_notice(mut self, id: DeadLetterId) -> Self {
+        self.cause.kind = LetterKind::Notice;
+        Self { id, is_stored_once: true, ..self }
+    }
+
+    /// Copies a letter whose replay failed, so that it can be stored again with the new reason. A notice keeps its own.
     ///
     /// # Errors
     /// Fails if the letter's ID, store ID or body is invalid.
-    pub fn failed_again(letter: &DeadLetter, why: &str) -> Result<Self, Error> {
+    pub fn failed_again(letter: &DeadLetterDetails, failure: &Failure) -> Result<Self, Error> {
         let invalid_id = |error: IdError| Error::Protocol(error.to_string());
         let direction = if letter.is_from_store() { Direction::FromStore } else { Direction::ToStore };
-        Ok(Self {
-            id: letter.dead_letter_id.parse().map_err(invalid_id)?,
-            store: StoreId::new(&letter.store_id).map_err(invalid_id)?,
-            direction,
-            reason: reason(why),
-            body: letter.body().map_err(Error::Protocol)?,
-            is_stored_once: false,
-        })
+        let store = StoreId::new(&letter.store_id).map_err(invalid_id)?;
+        let mut copy = Self::failed(&store, letter.body().map_err(Error::Protocol)?, failure);
+        let summary = letter.summary();
+        if summary.kind == LetterKind::Notice {
+            copy.reason = reason(&letter.reason);
+            copy.cause = LetterCause::new(summary.kind, summary.cause.parse().unwrap_or_default());
+            copy.cause.event = summary.event_id;
+            copy.cause.item = summary.item_id;
+            copy.cause.barcode = summary.code;
+        }
+        Ok(Self { id: letter.dead_letter_id.parse().map_err(invalid_id)?, direction, ..copy })
     }
 
-    fn request(&self) -> BatchCommand {
+    fn request(&self, with_cause: bool) -> BatchCommand {
         let action = LetterAction::Keep {
             store: self.store.clone(),
             direction: self.direction,
@@ -83,8 +140,40 @@ impl Letter {
             body: LetterBody::new(self.body.as_slice()),
         };
         let idempotency_key = self.is_stored_once.then(|| self.id.to_string());
-        BatchCommand { command: Command::DeadLetter { letter: self.id, action }, idempotency_key }
+        let command = Command::DeadLetter { letter: self.id, action }
+            .with_tagged(|tagged| tagged.letter_cause = with_cause.then(|| Box::new(self.cause.clone())));
+        BatchCommand { command, idempotency_key }
     }
+}
+
+/// A failure of the event and the goods that `body` names. Each member is read separately, because any of them may be invalid.
+fn cause_of(code: CauseCode, body: &[u8]) -> LetterCause {
+    fn read<T: DeserializeOwned>(member: Option<&&RawValue>) -> Option<T> {
+        serde_json::from_str(member?.get()).ok()
+    }
+    let members: BTreeMap<Member, &RawValue> = serde_json::from_slice(body).unwrap_or_default();
+    let mut cause = LetterCause::new(LetterKind::Failure, code);
+    cause.event = read(members.get(&Member::EventId));
+    cause.item = read(members.get(&Member::ItemId));
+    cause.barcode = read(members.get(&Member::Code));
+    cause
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord, serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+enum Member {
+    EventId,
+    ItemId,
+    Code,
+    #[serde(other)]
+    Other,
+}
+
+/// The cluster's model version, unless no node tells it in time.
+async fn model_version(client: &Client) -> Option<u32> {
+    let response = client.relay(&Relay::get(ClusterRoute::Status.access().path, VERSION_TIMEOUT)).await;
+    let status: Status = serde_json::from_slice(&response.and_then(successful_body).ok()?).ok()?;
+    Some(status.model_version)
 }
 
 /// Returns how many of `letters` fit in one batch, which is at least one.
@@ -112,12 +201,13 @@ pub fn reason(text: &str) -> Reason {
 /// Fails if a request was not accepted or its outcome is unknown.
 pub async fn keep(client: &Client, letters: &[Letter]) -> Result<Vec<Result<(), Problem>>, Error> {
     let mut kept = Vec::with_capacity(letters.len());
+    let with_causes = !letters.is_empty() && model_version(client).await >= Some(VERSION_9);
     let mut rest = letters;
     while !rest.is_empty() {
         let (some, after) = rest.split_at(batch_len(rest));
         // In a batch, a refusal for lack of space comes back as a reply. On the single route the SDK would retry it until the
         // call timed out.
-        for reply in client.batch(some.iter().map(Letter::request).collect()).await? {
+        for reply in client.batch(some.iter().map(|letter| letter.request(with_causes)).collect()).await? {
             kept.push(match reply.result {
                 Ok(_) | Err(Refusal::DeadLetterExists { .. } | Refusal::KeyReused) => Ok(()),
                 Err(refusal) => Err(Problem::from(&refusal)),
@@ -130,14 +220,16 @@ pub async fn keep(client: &Client, letters: &[Letter]) -> Result<Vec<Result<(), 
 
 #[cfg(test)]
 mod tests {
-    use holdfast_sdk::model::{LetterKind, LetterSummary};
+    use holdfast_sdk::model::{CatalogRefusal, LetterSummary};
 
     use super::*;
 
     #[test]
     fn a_dead_letter_id_is_derived_from_its_store_and_body() {
         let (one, other) = (StoreId::new("S1").unwrap(), StoreId::new("S2").unwrap());
-        let letter = |store: &StoreId, body: &[u8]| Letter::refused(store, body.to_vec(), "why").id;
+        let letter = |store: &StoreId, body: &[u8]| {
+            Letter::refused(store, body.to_vec(), CauseCode::MALFORMED, "why").id
+        };
         assert_eq!(letter(&one, b"{}"), letter(&one, b"{}"));
         assert_ne!(letter(&one, b"{}"), letter(&other, b"{}"));
         assert_ne!(letter(&one, b"{}"), letter(&one, b"{ }"));
@@ -155,7 +247,12 @@ mod tests {
     #[test]
     fn a_conflict_keeps_its_released_id_in_either_unicode_form() {
         for event in ["K\u{f6}ln", "Ko\u{308}ln"] {
-            let letter = Letter::conflict(&"S1".parse().unwrap(), event, Vec::new(), "why");
+            let letter = Letter::conflict(
+                &"S1".parse().unwrap(),
+                event,
+                Vec::new(),
+                Problem::from(&Refusal::EventExists),
+            );
             assert_eq!(letter.id, letter_id(&[b"S1", b"conflict", "K\u{f6}ln".as_bytes()]));
         }
     }
@@ -163,8 +260,24 @@ mod tests {
     #[test]
     fn a_notice_is_recognized_once_stored() {
         let body = br#"{"notice":"row_changed","eventId":"e"}"#.to_vec();
-        let Letter { id, direction, reason, body, .. } =
-            Letter::notice(&"S1".parse().unwrap(), body, "row_changed: check the receipt");
+        let Letter { id, direction, reason, body, .. } = Letter::notice(
+            &"S1".parse().unwrap(),
+            body,
+            CauseCode::from_static("row_changed"),
+            "row_changed: check the receipt",
+        );
         assert_eq!(LetterSummary::of(id, "S1", direction, reason.as_str(), &body).kind, LetterKind::Notice);
+    }
+
+    #[test]
+    fn a_cause_names_the_refused_line_and_is_sent_only_from_version_9() {
+        let body = br#"{"eventId":"e","lines":[{"code":"40"},{"code":"4011"}]}"#.to_vec();
+        let refusal = Refusal::from(CatalogRefusal::UnknownCode("4011".parse().unwrap()));
+        let letter = Letter::failed(&"S1".parse().unwrap(), body, &Failure::from(&refusal));
+        assert_eq!(letter.cause.code.as_str(), "unknown_code");
+        assert_eq!(letter.cause.event, "e".parse().ok());
+        assert_eq!(letter.cause.barcode, "4011".parse().ok());
+        assert_eq!(letter.request(true).command.needed_model_version(), VERSION_9);
+        assert!(matches!(letter.request(false).command, Command::DeadLetter { .. }));
     }
 }

@@ -1,7 +1,7 @@
-//! Keeps a copy of the catalog's kits for availability reads. Catalog changes are not in the feed, so a task that `run` spawns polls
-//! the digest of the kits, and reads them again when it changes. A file keeps the copy across a restart during an outage.
+//! Keeps a copy of the catalog's kits and aliases for stock reads. Catalog changes are not in the feed, so a task that `run` spawns polls
+//! their digest, and reads them again when it changes. Files keep the copy across a restart during an outage.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,12 +11,14 @@ use holdfast_api::{CatalogItem, ErrorCode};
 use holdfast_sdk::model::{ItemId, Quantity};
 use holdfast_sdk::{Client, Error, Relay};
 use holdfast_service::successful_body;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-/// The name of the copy in the service's directory.
-const FILE_NAME: &str = "kits.json";
+/// The names of the copy's files in the service's directory.
+const KITS_FILE: &str = "kits.json";
+const ALIASES_FILE: &str = "aliases.json";
 /// How often the digest is polled while no request asks for it.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// How long a poll satisfies requests. It limits the cluster's load to ten polls a second.
@@ -30,14 +32,43 @@ const PAGE_KITS: usize = 1000;
 /// A position after every catalog entry. The page that follows it has the digest, and costs the node no scan.
 const END_OF_CATALOG: u64 = u32::MAX as u64;
 
-/// The components of every kit.
-#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Kits(BTreeMap<ItemId, Vec<(ItemId, Quantity)>>);
+/// The catalog items whose stock is that of other items.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Kits {
+    /// The components of which each kit takes stock.
+    components: BTreeMap<ItemId, Vec<(ItemId, Quantity)>>,
+    /// The item into which each alias was merged.
+    aliases: BTreeMap<ItemId, ItemId>,
+}
 
 impl Kits {
+    fn of(entries: Vec<CatalogItem>) -> Self {
+        let untracked: BTreeSet<_> =
+            entries.iter().filter(|entry| !entry.tracked).map(|entry| entry.item_id.clone()).collect();
+        let mut kits = Self::default();
+        for CatalogItem { item_id, mut components, merged_into, .. } in entries {
+            if components.iter().any(|part| !untracked.contains(&part.item_id)) {
+                components.retain(|part| !untracked.contains(&part.item_id));
+            }
+            if let Some(into) = merged_into {
+                kits.aliases.insert(item_id, into);
+            } else if !components.is_empty() {
+                kits.components
+                    .insert(item_id, components.into_iter().map(|part| (part.item_id, part.qty)).collect());
+            }
+        }
+        kits
+    }
+
+    /// The items into which `item` has been merged, one after another. A store's stock is under the first id that has a row there.
+    pub fn merge_targets(&self, item: &ItemId) -> impl Iterator<Item = &ItemId> + use<'_> {
+        // Pages from both sides of a restore can form a cycle.
+        std::iter::successors(self.aliases.get(item), |item| self.aliases.get(*item)).take(self.aliases.len())
+    }
+
     /// The components of `item` with their quantities, or `None` if it is no kit.
     pub fn components(&self, item: &ItemId) -> Option<&[(ItemId, Quantity)]> {
-        self.0.get(item).map(Vec::as_slice)
+        self.components.get(item).map(Vec::as_slice)
     }
 
     /// The number of rows that a read of `items` looks up in each store.
@@ -49,7 +80,7 @@ impl Kits {
 /// The last known kits.
 pub struct KitCache {
     client: Client,
-    path: PathBuf,
+    dir: PathBuf,
     state: watch::Sender<CacheState>,
     /// Requests a poll ahead of its interval.
     wanted: Notify,
@@ -67,21 +98,16 @@ struct CacheState {
 struct KitPage {
     items: Vec<CatalogItem>,
     next: Option<u64>,
-    kits_digest: String,
+    #[serde(rename = "rowlessDigest", alias = "kitsDigest")]
+    digest: String,
 }
 
 impl KitCache {
     /// Starts with the kits that are stored in `dir`, if any.
     pub fn open(client: Client, dir: &Path) -> Self {
-        let path = dir.join(FILE_NAME);
-        let kits = load(&path).unwrap_or_else(|error| {
-            if error.kind() != ErrorKind::NotFound {
-                tracing::warn!(path = %path.display(), %error, "cannot read the stored kits; waiting for the cluster's");
-            }
-            Kits::default()
-        });
+        let kits = Kits { components: load(&dir.join(KITS_FILE)), aliases: load(&dir.join(ALIASES_FILE)) };
         let state = CacheState { kits: Arc::new(kits), polled_at: None, has_poll_failed: false };
-        Self { client, path, state: watch::Sender::new(state), wanted: Notify::new() }
+        Self { client, dir: dir.to_owned(), state: watch::Sender::new(state), wanted: Notify::new() }
     }
 
     /// The kits as of the last successful poll.
@@ -127,16 +153,20 @@ impl KitCache {
 
     /// Reads the kits again unless they still have `digest`. If they change between two pages, the next poll reads them again.
     async fn poll(&self, digest: &mut Option<String>) -> Result<(), Error> {
-        let current = Some(self.page(Some(END_OF_CATALOG)).await?.kits_digest);
+        let current = Some(self.page(Some(END_OF_CATALOG)).await?.digest);
         if *digest == current {
             return Ok(());
         }
-        let (mut kits, mut after, mut is_consistent) = (Kits::default(), None, true);
+        let mut entries = Vec::new();
+        let mut after = None;
+        let mut is_consistent = true;
         loop {
             let page = self.page(after).await?;
-            is_consistent &= current.as_ref() == Some(&page.kits_digest);
-            kits.0.extend(page.items.into_iter().map(|kit| {
-                (kit.item_id, kit.components.into_iter().map(|part| (part.item_id, part.qty)).collect())
+            is_consistent &= current.as_ref() == Some(&page.digest);
+            entries.extend(page.items.into_iter().map(|mut entry| {
+                // Codes can be most of an entry, and no read needs them.
+                entry.codes = Vec::new();
+                entry
             }));
             after = page.next;
             if after.is_none() {
@@ -144,6 +174,7 @@ impl KitCache {
             }
         }
         *digest = current.filter(|_| is_consistent);
+        let kits = Kits::of(entries);
         if kits != *self.last_known() {
             self.replace(Arc::new(kits)).await;
         }
@@ -151,17 +182,32 @@ impl KitCache {
     }
 
     async fn replace(&self, kits: Arc<Kits>) {
-        let (path, stored) = (self.path.clone(), kits.clone());
-        let saved = holdfast_task::spawn_blocking(move || save(&path, &stored)).await;
+        let dir = self.dir.clone();
+        let stored = kits.clone();
+        let saved = holdfast_task::spawn_blocking(move || {
+            save(&dir.join(KITS_FILE), &stored.components)?;
+            save(&dir.join(ALIASES_FILE), &stored.aliases)
+        })
+        .await;
         if let Err(error) = saved.unwrap_or_else(|error| Err(error.into())) {
-            tracing::warn!(path = %self.path.display(), %error, "cannot store the kits");
+            tracing::warn!(path = %self.dir.display(), %error, "cannot store the kits");
         }
         self.state.send_modify(|state| state.kits = kits);
     }
 
     async fn page(&self, after: Option<u64>) -> Result<KitPage, Error> {
+        match self.filtered_page("rowless", after).await {
+            // A node of release 0.4 or earlier lists only kits.
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::Malformed => {
+                self.filtered_page("kits", after).await
+            }
+            page => page,
+        }
+    }
+
+    async fn filtered_page(&self, filter: &str, after: Option<u64>) -> Result<KitPage, Error> {
         let after = after.map(|after| format!("&after={after}")).unwrap_or_default();
-        let request = Relay::get(format!("/catalog?kits=true&limit={PAGE_KITS}{after}"), READ_TIMEOUT);
+        let request = Relay::get(format!("/catalog?{filter}=true&limit={PAGE_KITS}{after}"), READ_TIMEOUT);
         match successful_body(self.client.relay(&request).await?) {
             Ok(body) => serde_json::from_slice(&body).map_err(|error| Error::Protocol(error.to_string())),
             // A node without the route belongs to a cluster that cannot have kits.
@@ -171,13 +217,19 @@ impl KitCache {
     }
 }
 
-fn load(path: &Path) -> io::Result<Kits> {
-    Ok(serde_json::from_slice(&std::fs::read(path)?)?)
+fn load<T: DeserializeOwned + Default>(path: &Path) -> T {
+    let stored = std::fs::read(path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    stored.unwrap_or_else(|error| {
+        if error.kind() != ErrorKind::NotFound {
+            tracing::warn!(path = %path.display(), %error, "cannot read the stored kits; waiting for the cluster's");
+        }
+        T::default()
+    })
 }
 
 /// Replaces the file atomically. It needs no fsync, because a lost or torn copy is read from the cluster again.
-fn save(path: &Path, kits: &Kits) -> io::Result<()> {
+fn save(path: &Path, table: &impl Serialize) -> io::Result<()> {
     let temporary = path.with_extension("tmp");
-    std::fs::write(&temporary, serde_json::to_vec(kits)?)?;
+    std::fs::write(&temporary, serde_json::to_vec(table)?)?;
     std::fs::rename(temporary, path)
 }

@@ -4,9 +4,12 @@
 use futures_util::TryStreamExt;
 use futures_util::stream::{Stream, StreamExt};
 use holdfast_api::{
-    DeadLetter, DeadLetterPage, ErrorCode, NewFilteredSubscription, Problem, letter_status_name,
+    DeadLetterDetails, DeadLetterDetailsPage, ErrorCode, NewFilteredSubscription, Problem, letter_status_name,
 };
-use holdfast_sdk::model::{self, DeadLetterId, Direction, LetterStatus, StoreId, SubscriptionId, letter_id};
+use holdfast_sdk::model::{
+    self, CauseCode, DeadLetterId, Direction, LetterCause, LetterKind, LetterStatus, StoreId, SubscriptionId,
+    letter_id,
+};
 use holdfast_sdk::{Client, Error};
 use holdfast_service::letters::{self, Letter, reason};
 use serde::{Deserialize, Serialize};
@@ -61,6 +64,7 @@ pub fn marker_letter(subscription: &Subscription) -> Letter {
         id: marker_id(subscription),
         store: subscription.store.clone(),
         direction: Direction::ToStore,
+        cause: LetterCause::new(LetterKind::Failure, CauseCode::DELIVERY_FAILED),
         reason: reason(&format!(
             "subscription {} is disabled because its receiver answered 410 Gone; replay or delete this letter \
                  to enable it",
@@ -88,6 +92,7 @@ pub fn undelivered_letter(
         id: letter_id(&[id.as_bytes()]),
         store: subscription.store.clone(),
         direction: Direction::ToStore,
+        cause: LetterCause::new(LetterKind::Failure, CauseCode::DELIVERY_FAILED),
         reason: reason(&format!("not delivered in {attempts} attempts: {error}")),
         body: serde_json::to_vec(&kept).expect("a message is text"),
         is_stored_once: false,
@@ -142,18 +147,18 @@ impl Registry {
         store: Option<&StoreId>,
         after: Option<u64>,
         limit: usize,
-    ) -> Result<DeadLetterPage, Error> {
-        self.0.dead_letter_page(store, after, limit).await
+    ) -> Result<DeadLetterDetailsPage, Error> {
+        self.0.dead_letter_details_page(store, after, limit).await
     }
 
     /// Streams the dead letters that are marked to be retried.
-    pub fn requeued(&self) -> impl Stream<Item = Result<DeadLetter, Error>> + Unpin + use<> {
-        self.0.dead_letters(Some(letter_status_name(LetterStatus::Requeued)))
+    pub fn requeued(&self) -> impl Stream<Item = Result<DeadLetterDetails, Error>> + Unpin + use<> {
+        self.0.dead_letters_with_details(Some(letter_status_name(LetterStatus::Requeued)))
     }
 
     /// Fetches the dead letter with this ID from the cluster.
-    pub async fn letter(&self, id: DeadLetterId) -> Result<DeadLetter, Error> {
-        self.0.get_dead_letter(id).await
+    pub async fn letter(&self, id: DeadLetterId) -> Result<DeadLetterDetails, Error> {
+        self.0.dead_letter_details(id).await
     }
 
     /// Whether the cluster has the dead letter that marks the subscription as disabled.

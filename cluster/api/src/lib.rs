@@ -52,6 +52,7 @@ pub use wire::idempotency::{quote_idempotency_key, unquote_idempotency_key};
 pub use wire::lines::{LineBody, SourcedLineBody, lines_of};
 pub use wire::parameters::{Retire, ttl_ms};
 pub use wire::path_segment::path_segment;
+pub use wire::reported::ReportedTotals;
 pub use wire::time;
 
 /// HTTP header names.

@@ -5,7 +5,7 @@
 //! variants, so code outside this repository should not match on them exhaustively.
 
 pub use crate::batch::routes::BatchRoute;
-pub use crate::catalog::routes::CatalogRoute;
+pub use crate::catalog::routes::{CatalogRoute, MergePreviewRoute};
 pub use crate::cluster::model_version::ModelVersionRoute;
 pub use crate::cluster::rotation::SecretRoute;
 pub use crate::cluster::routes::{
@@ -16,7 +16,7 @@ pub use crate::holds::routes::{BlockRoute, HoldRoute, RowHoldRoute};
 pub use crate::ledger::routes::{
     FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute,
 };
-pub use crate::orders::routes::OrderRoute;
+pub use crate::orders::routes::{OrderRoute, RefundRoute};
 pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
 pub use crate::stocktakes::routes::StocktakeRoute;
@@ -40,9 +40,11 @@ pub const NODE: &[Access] = routes_of![
     TransferRoute,
     StocktakeRoute,
     OrderRoute,
+    RefundRoute,
     BlockRoute,
     GroupRoute,
     CatalogRoute,
+    MergePreviewRoute,
     StoreRoute,
     StoreListRoute,
     RegistryRoute,

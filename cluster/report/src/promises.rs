@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, HashMap};
 
 use holdfast_model::{
-    Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, ReasonCode, StoreId,
-    UtcMillis,
+    Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, OrderStatus, ReasonCode,
+    StoreId, UtcMillis,
 };
 
 use crate::Lookup;
@@ -41,8 +41,8 @@ struct Change {
     promised: i64,
     /// Negative for a reversal.
     fulfilled: i64,
-    /// Whether any units were committed, as the remaining ones are again by an edit.
-    commits: bool,
+    /// The units that were committed, as the remaining ones are again by an edit.
+    committed: i64,
     was_oversold: bool,
     is_merge: bool,
     at: Option<UtcMillis>,
@@ -74,7 +74,7 @@ impl Promises {
         let change = self.changes.entry((movement.store.clone(), movement.item.clone())).or_default();
         change.promised += promised;
         change.fulfilled += fulfilled;
-        change.commits |= promised > 0;
+        change.committed += promised.max(0);
         change.was_oversold |= promised < 0 && self.shortages.was_oversold(movement, lookup);
         change.is_merge |= movement.reason_code() == Some(ReasonCode::Merged);
         change.at = Some(occurred(movement));
@@ -82,7 +82,7 @@ impl Promises {
 
     /// A merge of items continues the promise under the new id.
     fn follow_merge(&mut self, order: OrderId, changes: &BTreeMap<Row, Change>) {
-        let target = changes.iter().find(|(_, change)| change.commits);
+        let target = changes.iter().find(|(_, change)| change.committed > 0);
         let Some(((target, _), lines)) = target.zip(self.orders.get_mut(&order)) else { return };
         let merged = lines.extract_if(.., |(row, _)| changes.contains_key(row)).map(|(_, line)| line);
         let merged = merged.reduce(|one, other| Line {
@@ -104,12 +104,20 @@ impl Promises {
         if self.changed_order != Some(event.order) || is_preliminary {
             return;
         }
-        let changes = std::mem::take(&mut self.changes);
+        let mut changes = std::mem::take(&mut self.changes);
+        // A hand-over before payment releases units without an order event. They had not been promised.
+        if matches!(event.kind, OrderEventKind::Paid | OrderEventKind::Committed) {
+            for change in changes.values_mut() {
+                change.promised = change.committed;
+            }
+        }
         let is_committed = match event.kind {
             OrderEventKind::Fulfilled | OrderEventKind::LinesCancelled | OrderEventKind::Reversed => true,
-            _ => self.orders.contains_key(&event.order) || changes.values().any(|change| change.commits),
+            _ => {
+                self.orders.contains_key(&event.order) || changes.values().any(|change| change.committed > 0)
+            }
         };
-        if !is_committed {
+        if !is_committed || event.status == OrderStatus::Placed {
             return;
         }
         if changes.values().any(|change| change.is_merge) {

@@ -28,6 +28,7 @@ pub fn check(health: Health<'_>, status: &Status) -> Vec<HealthFinding> {
     findings.extend(clocks(health, status, &peers));
     findings.extend(clock_jump(health));
     findings.extend(elections(health));
+    findings.extend(held_refunds(health));
     findings.extend(backup(health, cluster_id));
     findings.extend(model_version(health, &peers));
     findings.extend(health.replica.archive_status().lost.map(|(first, last)| {
@@ -111,6 +112,15 @@ fn elections(health: Health<'_>) -> Option<HealthFinding> {
         raft_history::WINDOW.as_secs() / 60
     );
     (elections > MAX_ELECTIONS).then(|| HealthCheck::RepeatedElections.finding(SUBJECT, message))
+}
+
+fn held_refunds(health: Health<'_>) -> Option<HealthFinding> {
+    let message = match health.replica.read(Inventory::held_refund_count) {
+        0 => return None,
+        1 => "1 order has a held refund.".to_owned(),
+        orders => format!("{orders} orders have held refunds."),
+    };
+    Some(HealthCheck::RefundsHeld.finding(SUBJECT, message))
 }
 
 fn backup(health: Health<'_>, cluster_id: &str) -> Option<HealthFinding> {

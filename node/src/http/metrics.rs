@@ -24,7 +24,7 @@ pub fn text(app: &App) -> String {
     commands(&mut out, app, &status);
     times(&mut out, app);
     sizes(&mut out, &status);
-    state(&mut out, &stats, awaiting_fulfillment);
+    state(&mut out, &stats, awaiting_fulfillment, app.replica().read(Inventory::held_refund_count));
     store_metrics::write(&mut out, app);
     archive(&mut out, app);
     limit_metrics::write(&mut out, app);
@@ -153,7 +153,7 @@ fn sizes(out: &mut Text, status: &Status) {
     }
 }
 
-fn state(out: &mut Text, stats: &Stats, awaiting_fulfillment: u64) {
+fn state(out: &mut Text, stats: &Stats, awaiting_fulfillment: u64, refunds_held: u64) {
     out.gauge("holdfast_rows", "Stock rows.", stats.rows);
     out.gauges("holdfast_holds", "Open and recent holds, by status. Archived ones are not counted.")
         .value(&[("status", "held")], stats.holds_open)
@@ -175,6 +175,7 @@ fn state(out: &mut Text, stats: &Stats, awaiting_fulfillment: u64) {
             awaiting_fulfillment,
         ),
         ("holdfast_refunds_due", "Orders for which money is owed.", stats.refunds_due),
+        ("holdfast_refunds_held", "Orders with a refund that waits for a person's decision.", refunds_held),
         ("holdfast_transfers_open", "Transfers with goods in transit.", stats.transfers_open),
         ("holdfast_subscriptions", "Webhook subscriptions.", stats.subscriptions),
         ("holdfast_dead_letters", "Dead letters.", stats.dead_letters),

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use axum::http::{HeaderName, HeaderValue};
 use axum::response::Response;
-use holdfast_api::{AnswerBody, Hold, Problem, header, settings_at_version};
+use holdfast_api::{Hold, Problem, ResponseBody, header, settings_at_version};
 use holdfast_http::response::{json, problem};
 use holdfast_model::{History, HoldId, HoldKind, HoldStatus, Inventory, Outcome, Refusal, Reply};
 
@@ -30,7 +30,7 @@ pub fn of_reply_with(
         Ok(Outcome::Configured(config)) => {
             json(status, &settings_at_version(config, app.replica().read(Inventory::model_version)))
         }
-        Ok(outcome) => json(status, &AnswerBody::from(outcome)),
+        Ok(outcome) => json(status, &ResponseBody::from(outcome)),
         Err(refusal) => problem(&explain(refusal)),
     };
     if reply.replayed {

@@ -2,14 +2,15 @@
 
 use holdfast_api::{Epoch, ErrorCode, Problem};
 use holdfast_metrics::one;
+use holdfast_sdk::model::CauseCode;
 use holdfast_service::events::{self, Destination, EventStatus};
 use holdfast_service::letters::{self, Letter};
 use holdfast_service::of_cluster;
 use serde_json::value::RawValue;
 
-use super::{model_version, restored_counts, reused_ids};
+use super::{model_version, paired, restored_counts, reused_ids};
 use crate::app::App;
-use crate::intake::Members;
+use crate::intake::{Members, event_to_send};
 use crate::storage::{Entry, Report};
 
 /// A store has at most this many events at a time while it is in step with the cluster: a few baskets.
@@ -25,7 +26,7 @@ pub const fn is_backlog(events: usize) -> bool {
 
 #[derive(Default)]
 pub struct Sent {
-    /// The last ledger record that any of the events wrote.
+    /// The last ledger record that has booked the goods of any of the events.
     pub seq: u64,
     /// The numbers of the entries that the cluster wants later, with the times at which they were accepted.
     pub deferred: Vec<(u64, i64)>,
@@ -50,11 +51,12 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
     let (mut valid, mut bodies, mut faults) = (Vec::new(), Vec::new(), Vec::new());
     let has_last_seen = entries.iter().any(|entry| entry.count_basis().is_some())
         && model_version::has_version_8(app, epoch).await?;
-    let mut redirected = reused_ids::redirect_voids(app, to, entries).await?;
+    let has_version_9 = model_version::knows_version_9(app, epoch).await;
+    let mut redirected = reused_ids::redirect_voids(app, to, entries, has_version_9).await?;
     for entry in entries {
-        match (entry.letter(store), RawValue::from_string(entry.body.clone())) {
+        match (entry.letter(store), event_to_send(entry, has_version_9)) {
             (Some(letter), _) => faults.push((entry, letter)),
-            (None, Ok(body)) => {
+            (None, Some(body)) => {
                 // A void in the same batch uses up the count's id, so the count must not go ahead of it.
                 let voids =
                     |other: &Entry| Report::of(&other.body).is_some_and(|other| other.voids(&entry.event_id));
@@ -68,13 +70,19 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
                 valid.push(entry);
             }
             // The placeholder that a repair leaves for a delivered event.
-            (None, Err(_)) => {}
+            (None, None) => {}
         }
     }
     let (mut sent, bodies): (_, Vec<&RawValue>) = (Sent::default(), bodies.iter().map(Box::as_ref).collect());
     let mut has_letters = false;
+    let mut has_new_record = false;
+    let mut paired = Vec::new();
     for (entry, result) in valid.into_iter().zip(events::apply(to, &bodies).await?) {
         sent.seq = sent.seq.max(result.seq.unwrap_or(0));
+        has_new_record |= result.status == EventStatus::Applied && result.seq > Some(0);
+        if result.seq == Some(0) && Report::of(&entry.body).is_some_and(|report| report.can_pair()) {
+            paired.push(entry.number);
+        }
         has_letters |= result.dead_letter_id.is_some();
         match (result.status, result.problem) {
             (EventStatus::Applied | EventStatus::Repeated, _) => {
@@ -84,10 +92,17 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
             (EventStatus::DeadLettered, _) => one(&app.counters.dead_lettered),
             (EventStatus::Retry, Some(problem)) if problem.code == ErrorCode::DeadLetterTooLarge => {
                 let reason = "the event was refused or is in conflict, and is too large to keep";
-                faults.push((entry, Letter::refused(store, entry.body.clone().into_bytes(), reason)));
+                faults.push((
+                    entry,
+                    Letter::refused(store, entry.body.clone().into_bytes(), CauseCode::default(), reason),
+                ));
             }
             (EventStatus::Retry, problem) => sent.defer(app, entry, problem),
         }
+    }
+    // A record of this batch follows those of the other reports anyway.
+    if !paired.is_empty() && !has_new_record {
+        sent.seq = sent.seq.max(paired::last_movement(app, to, paired).await?);
     }
     let (faults, letters): (Vec<_>, Vec<_>) = faults.into_iter().unzip();
     for (entry, kept) in faults.into_iter().zip(keep_or_truncate(to, &letters).await?) {
@@ -120,7 +135,9 @@ async fn keep_or_truncate(
     for (letter, kept) in letters.iter().zip(&mut results) {
         if kept.as_ref().is_err_and(|problem| problem.code == ErrorCode::DeadLetterTooLarge) {
             let start = letter.body.iter().copied().take(TRUNCATED_LETTER_BYTES).collect();
-            *kept = keep(to, &[Letter::refused(to.store, start, letter.reason.as_str())]).await?.remove(0);
+            let truncated =
+                Letter::refused(to.store, start, letter.cause.code.clone(), letter.reason.as_str());
+            *kept = keep(to, &[truncated]).await?.remove(0);
         }
     }
     Ok(results)

@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use holdfast_api::{BatchCommand, Epoch};
 use holdfast_service::events;
-use serde_json::value::RawValue;
 
 use super::batch::is_backlog;
 use super::{pause_after_failure, text};
 use crate::app::App;
+use crate::intake::event_to_send;
 use crate::storage::{Report, View};
 
 /// How often the outbox is checked for new sales during a resend.
@@ -63,7 +63,8 @@ fn next_batch(app: &App) -> Option<Batch> {
         if entry.fault.is_some() || !Report::of(&entry.body)?.is_sale() || outbox.has_reused_id(&entry) {
             return None;
         }
-        let command = events::command(&app.config.store, &RawValue::from_string(entry.body).ok()?).ok()?;
+        let command =
+            events::command(&app.config.store, &event_to_send(&entry, view.state().has_version_9)?).ok()?;
         Some((entry.number, BatchCommand { command, idempotency_key: None }))
     });
     let (numbers, commands) = sales.unzip();

@@ -8,6 +8,7 @@ use holdfast_service::events::{self, Destination, reused};
 use serde_json::value::RawValue;
 
 use crate::app::App;
+use crate::intake::event_to_send;
 use crate::storage::{Entry, Report};
 
 /// The voids among `entries` that must name a substitute id, by number.
@@ -18,6 +19,7 @@ pub async fn redirect_voids(
     app: &App,
     to: Destination<'_>,
     entries: &[Entry],
+    has_version_9: bool,
 ) -> Result<BTreeMap<u64, Box<RawValue>>, Problem> {
     let is_void = |entry: &&Entry| Report::of(&entry.body).is_some_and(|report| report.is_void());
     let voids: Vec<Entry> = entries.iter().filter(is_void).cloned().collect();
@@ -32,7 +34,9 @@ pub async fn redirect_voids(
     let mut probed = BTreeMap::new();
     for ([first, meant], _) in &voids {
         // The first use goes too, so that the later one cannot take the id from it.
-        if let Some(commands) = plain_command(app, first).zip(plain_command(app, meant)) {
+        if let Some(commands) =
+            plain_command(app, first, has_version_9).zip(plain_command(app, meant, has_version_9))
+        {
             probed.extend([(first.number, commands.0), (meant.number, commands.1)]);
         }
     }
@@ -45,7 +49,7 @@ pub async fn redirect_voids(
         .collect())
 }
 
-fn plain_command(app: &App, entry: &Entry) -> Option<Command> {
+fn plain_command(app: &App, entry: &Entry, has_version_9: bool) -> Option<Command> {
     Report::of(&entry.body).filter(Report::is_plain)?;
-    events::command(&app.config.store, serde_json::from_str(&entry.body).ok()?).ok()
+    events::command(&app.config.store, &event_to_send(entry, has_version_9)?).ok()
 }

@@ -168,7 +168,7 @@ pub async fn availability(State(app): State<App>, request: Request) -> HandlerRe
         };
         let of_item = |named: &ItemId| {
             let (item, _) = view.identify(named.as_str(), false, None)?;
-            let parts = view.parts_of(item.clone(), None)?;
+            let parts = view.limiting_parts(item.clone())?;
             if parts[0].0 == item {
                 return of_row(&item);
             }

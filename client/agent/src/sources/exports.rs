@@ -12,7 +12,7 @@ use crate::input::Input;
 use crate::storage::{Entry, FileRow, FileRows};
 use crate::tills::config::Folder;
 use crate::tills::file::{Line, mentions_cancellation};
-use crate::tills::row::{Row, Skip, TillEvent, content_hash};
+use crate::tills::row::{ANNOTATIONS, Row, Skip, TillEvent, content_hash};
 
 /// What is doubtful about a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -194,6 +194,7 @@ pub fn adopt(booked: &FileRows, source: &str, entry: Entry) -> rusqlite::Result<
     match serde_json::from_str(&entry.body) {
         Ok(Value::Object(mut members)) if is_derived && entry.fault.is_none() => {
             members.remove("eventId");
+            members.retain(|name, _| !ANNOTATIONS.contains(&name.as_str()));
             booked.add(
                 content_hash(&members.into()),
                 &FileRow { event_id: entry.event_id, state: None },

@@ -17,7 +17,7 @@ use tokio::task::JoinSet;
 pub use self::preview::preview;
 use crate::app::{App, SourceStatus};
 use crate::input::Input;
-use crate::intake::accept;
+use crate::intake::accept_from_source;
 use crate::tills::config::{Origin, Source};
 
 /// How often [`drained`] looks at the sources.
@@ -135,7 +135,7 @@ fn append(app: &App, source: &str, inputs: Vec<Input>) -> Result<(), String> {
     if inputs.is_empty() {
         return Ok(());
     }
-    let results = accept(app, inputs).map_err(|problem| problem.detail)?;
+    let results = accept_from_source(app, inputs).map_err(|problem| problem.detail)?;
     if let Some(status) = app.sources.lock().get_mut(source) {
         status.events += results.iter().filter(|result| result.is_new).count() as u64;
     }

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use holdfast_sdk::model::{PerScan, Unit};
+use holdfast_sdk::model::{PerScan, QtyCounts, Unit};
 
 use super::{HAS_WORKED, view_error};
 use crate::app::App;
@@ -44,6 +44,12 @@ pub fn input(app: &App, source: &Source, row: &Row) -> Result<Option<Input>, Str
     {
         return Err(
             "its quantities depend on the items' units, so it waits for the cluster's catalog".to_owned()
+        );
+    }
+    if matches!(row, Row::Event(event) if event.needs_version_9()) && !view.state().has_version_9 {
+        return Err(
+            "orderReference and qty_counts need model version 9, so it waits until the cluster has that"
+                .to_owned(),
         );
     }
     let mut converter = Converter { view: &mut view, source, warning: None };
@@ -100,6 +106,7 @@ impl Converter<'_> {
 
     fn is_fraction_of_unit(&self, event: &TillEvent) -> bool {
         self.source.quantities != Some(Quantities::Whole)
+            && event.qty_counts != Some(QtyCounts::Labels)
             && event.goods().is_some_and(|(quantity, _)| quantity.to_whole(0).is_none())
     }
 
@@ -118,6 +125,13 @@ impl Converter<'_> {
         Ok(Some(match (found.per_scan, count) {
             // The event moves nothing, so any valid quantity will do.
             _ if entry.is_some_and(|entry| !entry.tracked) => Ok(count.unwrap_or(1)),
+            _ if event.qty_counts == Some(QtyCounts::Units) => self.in_unit(quantity, item, of_unit)?,
+            _ if event.qty_counts == Some(QtyCounts::Labels) => count.ok_or_else(|| {
+                format!(
+                    "the quantity {} is not a whole number, and the source's qty_counts is labels",
+                    quantity.to_json()
+                )
+            }),
             (PerScan::Weight(weight), _) if weighs(weight) => Ok(1),
             (PerScan::Weight(_) | PerScan::Units(2..), Some(scans))
             | (PerScan::Unweighed, Some(scans @ 1)) => Ok(scans),

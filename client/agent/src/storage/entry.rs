@@ -1,7 +1,7 @@
 //! An event as the outbox stores it. The view keeps its copies in the same form.
 
 use holdfast_api::Epoch;
-use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::model::{CauseCode, ItemId, StoreId};
 use holdfast_service::letters::Letter;
 use rusqlite::{Connection, Row, params};
 use serde::{Deserialize, Serialize};
@@ -20,6 +20,9 @@ pub const SCHEMA: &str = "
 const MAX_READ_BYTES: usize = 1 << 20;
 /// The `basis` of a notice. Release 0.3 ignores it, and delivers the entry as a plain dead letter.
 const NOTICE: &str = "notice";
+/// The `basis` of an event that a source has read, and that others may report too. Its body is as earlier releases stored it, and they
+/// ignore the mark.
+const FROM_TILL: &str = "till";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Entry {
@@ -34,7 +37,7 @@ pub struct Entry {
     pub body: String,
     /// Why the body is no valid event. It is then delivered as a dead letter.
     pub fault: Option<String>,
-    /// For a count to which the agent added `asOfSeq`, the text of its [`CountBasis`]. For a notice, [`NOTICE`].
+    /// For a count to which the agent added `asOfSeq`, the text of its [`CountBasis`]. Otherwise [`NOTICE`], [`FROM_TILL`] or nothing.
     pub basis: Option<String>,
 }
 
@@ -72,9 +75,25 @@ impl Entry {
     pub fn letter(&self, store: &StoreId) -> Option<Letter> {
         let (fault, body) = (self.fault.as_ref()?, self.body.clone().into_bytes());
         Some(match self.basis.as_deref() {
-            Some(NOTICE) => Letter::notice(store, body, fault),
-            _ => Letter::refused(store, body, &format!("malformed: {fault}")),
+            Some(NOTICE) => {
+                let members: Value = serde_json::from_slice(&body).unwrap_or_default();
+                Letter::notice(
+                    store,
+                    body,
+                    CauseCode::deserialize(&members["notice"]).unwrap_or_default(),
+                    fault,
+                )
+            }
+            _ => Letter::refused(store, body, CauseCode::MALFORMED, &format!("malformed: {fault}")),
         })
+    }
+
+    pub fn mark_as_from_till(&mut self) {
+        self.basis = Some(FROM_TILL.to_owned());
+    }
+
+    pub fn is_from_till(&self) -> bool {
+        self.basis.as_deref() == Some(FROM_TILL)
     }
 
     pub fn count_basis(&self) -> Option<CountBasis> {

@@ -107,6 +107,7 @@ struct Table {
     time_of_day: Option<String>,
     quantities: Option<Quantities>,
     decimal_mark: Option<char>,
+    qty_counts: Option<String>,
     event_id_prefix: Option<String>,
     #[serde(default)]
     columns: BTreeMap<String, Columns>,
@@ -173,6 +174,7 @@ impl Table {
             time_format: self.time_format,
             time_of_day: self.time_of_day,
             decimal_mark: self.decimal_mark,
+            qty_counts: self.qty_counts,
             event_id_prefix: self.event_id_prefix.unwrap_or_default(),
             columns: columns.collect(),
             types: self.types,
@@ -307,6 +309,7 @@ mod tests {
             ("folder = 'in'\ncolumns = { quantity = 'Menge' }", "qty"),
             ("folder = 'in'\ntypes = { S = 'SOLD' }", "SALE"),
             ("mysql = 'mysql://pos:1?hunter2@db/pos'", "mysql must be a URL"),
+            ("folder = 'in'\nqty_counts = 'grams'", "labels or units"),
             ("command = []", "must list a program"),
             ("postgres = 'postgres://pos:hunter2@db/pos", "line 3"),
         ] {

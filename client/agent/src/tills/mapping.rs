@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_files::TimeReader;
 use holdfast_files::columns::{DecimalMark, TillField, is_total_label};
+use holdfast_sdk::model::QtyCounts;
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
@@ -13,7 +14,7 @@ use super::values::{DECIMALS, Decimal};
 use crate::hours::time_zone;
 
 /// The members of an event that a column can supply.
-const MEMBERS: [&str; 14] = [
+const MEMBERS: [&str; 15] = [
     "eventId",
     "occurredAt",
     "type",
@@ -24,6 +25,7 @@ const MEMBERS: [&str; 14] = [
     "reason",
     "reference",
     "orderId",
+    "orderReference",
     "transferId",
     "blockId",
     "voidsEventId",
@@ -42,6 +44,7 @@ pub struct MappingSettings {
     pub time_format: Option<String>,
     pub time_of_day: Option<String>,
     pub decimal_mark: Option<char>,
+    pub qty_counts: Option<String>,
     pub event_id_prefix: String,
     pub columns: BTreeMap<String, Vec<String>>,
     pub types: BTreeMap<String, String>,
@@ -58,6 +61,7 @@ pub struct Mapping {
     only: BTreeMap<String, String>,
     times: TimeReader,
     decimal_mark: Option<DecimalMark>,
+    qty_counts: Option<QtyCounts>,
     since: Option<Timestamp>,
     event_id_prefix: String,
 }
@@ -85,6 +89,8 @@ pub fn text_of(fields: &Fields, column: &str) -> Option<String> {
 impl Mapping {
     pub fn new(settings: MappingSettings) -> Result<Self, String> {
         let mut columns: BTreeMap<_, _> = MEMBERS.map(|member| (member, vec![member.to_owned()])).into();
+        // It needs model version 9, so a till that happens to have such a column must not start to use it.
+        columns.insert("orderReference", Vec::new());
         let named = settings.columns.values().flatten().chain(settings.only.keys()).cloned().collect();
         for (name, chosen) in settings.columns {
             let member = MEMBERS.into_iter().find(|member| is_same_name(member, &name));
@@ -102,6 +108,12 @@ impl Mapping {
             Some(',') => Some(DecimalMark::Comma),
             Some(mark) => return Err(format!("decimal_mark must be a dot or a comma, got {mark:?}")),
         };
+        let qty_counts = match settings.qty_counts.as_deref() {
+            None => None,
+            Some("labels") => Some(QtyCounts::Labels),
+            Some("units") => Some(QtyCounts::Units),
+            Some(other) => return Err(format!("qty_counts must be labels or units, got {other:?}")),
+        };
         let zone = settings.time_zone.as_deref().map(time_zone).transpose()?;
         let iso = TimeReader::new(zone.clone(), None, Some("00:00"))?;
         let since = settings.since.map(|text| iso.read(&text).map(|(time, _)| time));
@@ -112,6 +124,7 @@ impl Mapping {
             only: settings.only,
             times: TimeReader::new(zone, settings.time_format, settings.time_of_day.as_deref())?,
             decimal_mark,
+            qty_counts,
             since: since.transpose().map_err(|error| format!("since: {error}"))?,
             event_id_prefix: settings.event_id_prefix,
         })
@@ -323,6 +336,14 @@ impl Mapping {
             (occurred_at.as_millisecond(), repeated_at.map(Timestamp::as_millisecond));
         members["occurredAt"] =
             holdfast_api::time::unclamped(holdfast_sdk::model::UtcMillis(occurred_ms)).into();
+        let takes_order = matches!(kind.as_str(), "SALE" | "RETURN") && members.get("orderId").is_none();
+        let order_reference = text("orderReference").filter(|_| takes_order);
+        let has_code = members["lines"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .chain([&members])
+            .any(|goods| goods.get("code").is_some());
         members["type"] = kind.into();
         Ok(Row::Event(TillEvent {
             id: id.to_owned(),
@@ -330,6 +351,8 @@ impl Mapping {
             repeated_ms,
             quantity,
             members,
+            order_reference,
+            qty_counts: self.qty_counts.filter(|_| has_code),
             fields: fields.clone(),
         }))
     }
@@ -350,6 +373,7 @@ mod tests {
             time_format: None,
             time_of_day: None,
             decimal_mark: None,
+            qty_counts: None,
             event_id_prefix: String::new(),
             columns: columns
                 .map(|(member, columns)| (member.into(), columns.into_iter().map(Into::into).collect()))
@@ -381,6 +405,21 @@ mod tests {
         assert_eq!(map(json!({"kind": "count", "QTY": 0})), event("COUNT", "counted", 0));
         assert_eq!(map(json!({"event_id": "r-9"}))["eventId"], "r-9");
         assert_eq!(map(json!({"QTY": 0.1 + 0.2, "name": "Total"}))["qty"], "0.3");
+    }
+
+    #[test]
+    fn an_order_column_and_qty_counts_are_opt_in_and_keep_the_identity_of_a_row() {
+        let row =
+            json!({"day": "2027-01-05", "time": "10:00:00", "ean": "40", "qty": 2, "order_reference": "W-1"});
+        let mut mapping = mapping();
+        let before = mapping.as_sale(row.as_object().unwrap()).unwrap();
+        mapping.columns.insert("orderReference", vec!["order_reference".to_owned()]);
+        mapping.qty_counts = Some(QtyCounts::Units);
+        let after = mapping.as_sale(row.as_object().unwrap()).unwrap();
+        assert_eq!([before.needs_version_9(), after.needs_version_9()], [false, true]);
+        assert_eq!((before.content_hash(), before.to_json()), (after.content_hash(), after.to_json()));
+        let sent = after.to_full_json();
+        assert_eq!([&sent["orderReference"], &sent["qtyCounts"]], ["W-1", "UNITS"]);
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! What a row of a till means. It does not depend on the catalog, so a row reads the same whenever it is read.
 
 use holdfast_api::time;
-use holdfast_sdk::model::UtcMillis;
+use holdfast_sdk::model::{QtyCounts, UtcMillis};
 use serde::Deserialize;
 use serde_json::value::to_raw_value;
 use serde_json::{Map, Value, json};
@@ -9,6 +9,9 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 
 use super::values::Decimal;
 use crate::input::Input;
+
+/// The members of an event that are no part of its row's identity, so that adding their settings books nothing again.
+pub const ANNOTATIONS: [&str; 2] = ["orderReference", "qtyCounts"];
 
 /// The values of a row by column name.
 pub type Fields = Map<String, Value>;
@@ -49,8 +52,10 @@ pub struct TillEvent {
     pub(super) repeated_ms: Option<i64>,
     /// The quantity, and the JSON pointer to it in `members`.
     pub(super) quantity: Option<(Decimal, &'static str)>,
-    /// The event without its id.
+    /// The event without its id and its [`ANNOTATIONS`].
     pub(super) members: Value,
+    pub(super) order_reference: Option<String>,
+    pub qty_counts: Option<QtyCounts>,
     pub(super) fields: Fields,
 }
 
@@ -89,9 +94,25 @@ impl TillEvent {
         event
     }
 
+    pub const fn needs_version_9(&self) -> bool {
+        self.order_reference.is_some() || self.qty_counts.is_some()
+    }
+
+    /// The event with its [`ANNOTATIONS`].
+    pub(super) fn to_full_json(&self) -> Value {
+        let mut event = self.to_json();
+        if let Some(order) = &self.order_reference {
+            event["orderReference"] = order.as_str().into();
+        }
+        if let Some(qty_counts) = self.qty_counts {
+            event["qtyCounts"] = json!(qty_counts);
+        }
+        event
+    }
+
     /// The event to store, with `qty` in place of the till's quantity.
     pub fn to_input(&self, qty: Option<i64>) -> Input {
-        let mut event = self.to_json();
+        let mut event = self.to_full_json();
         if let Some(member) = self.quantity.and_then(|(_, pointer)| event.pointer_mut(pointer)) {
             *member = qty.into();
         }
@@ -105,7 +126,7 @@ impl TillEvent {
 
     /// The same with the event's members, so that the letter can be replayed once its item has a unit.
     pub fn replayable_letter_text(&self) -> String {
-        let mut event = self.to_json();
+        let mut event = self.to_full_json();
         event["row"] = self.fields.clone().into();
         event.to_string()
     }

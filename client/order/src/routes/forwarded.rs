@@ -1,10 +1,11 @@
 //! The routes that the service forwards to the cluster. Each write names its body's command, and the service's defaults if it has any.
 
-use holdfast_api::routes::{AvailabilityRoute, HoldRoute, OrderRoute, RowHoldRoute};
+use holdfast_api::routes::{AvailabilityRoute, HoldRoute, OrderRoute, RefundRoute, RowHoldRoute};
 use holdfast_api::{
-    CancelOrder, CommitOrder, Extend, ExtendOrder, HoldConfirmation, LineConfirmation, LineReservation,
-    NewChargeback, NewFulfillment, NewHoldLines, NewOrder, NewOrderLines, NewRefund, NewReturn,
-    NewSourcedHold, OrderPicks, Release, ReleaseHold, ReportPayment, ReportRefund, RerouteOrder,
+    CancelOrder, ChargebackReversal, CommitOrder, Extend, ExtendOrder, HoldConfirmation, LineConfirmation,
+    LineReservation, NewChargeback, NewFulfillment, NewHoldLines, NewOrder, NewOrderLines, NewRefund,
+    NewReturn, NewSourcedHold, OrderPicks, RefundDismissal, RefundRelease, Release, ReleaseHold,
+    ReportPayment, ReportRefund, RerouteOrder,
 };
 use holdfast_http::Routes;
 use holdfast_sdk::model::{HoldId, OrderId};
@@ -17,7 +18,7 @@ use crate::app::App;
 /// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     let availability = Routes::of(|route: AvailabilityRoute| query(route));
-    orders().merge(row_holds()).merge(holds()).merge(availability).merge(catalog::routes())
+    orders().merge(refunds()).merge(row_holds()).merge(holds()).merge(availability).merge(catalog::routes())
 }
 
 fn orders() -> Routes<App> {
@@ -49,6 +50,20 @@ fn orders() -> Routes<App> {
             write(route, defaults::reroute, |body: RerouteOrder, order| Some(body.into_command(order)))
         }
         OrderRoute::Commit => write(route, none, |body: CommitOrder, order| Some(body.into_command(order))),
+    })
+}
+
+fn refunds() -> Routes<App> {
+    Routes::of(|route| match route {
+        RefundRoute::Release => {
+            write(route, none, |body: RefundRelease, order| body.into_command(order).ok())
+        }
+        RefundRoute::Dismiss => {
+            write(route, none, |body: RefundDismissal, order| body.into_command(order).ok())
+        }
+        RefundRoute::ReverseChargeback => {
+            write(route, none, |body: ChargebackReversal, order| Some(body.into_command(order)))
+        }
     })
 }
 

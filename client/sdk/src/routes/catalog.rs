@@ -1,9 +1,9 @@
 //! The catalog: the names, barcodes and components of items.
 
-use holdfast_api::routes::CatalogRoute;
+use holdfast_api::routes::{CatalogRoute, MergePreviewRoute};
 use holdfast_api::{
-    CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, NewScaleLabels,
-    ScaleLabels,
+    CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, MergePreview,
+    NewScaleLabels, ScaleLabels,
 };
 use holdfast_model::{Code, ItemId, ItemName, Quantity, ScaleLabel, StoreId};
 
@@ -70,6 +70,11 @@ impl Client {
     pub async fn merge_item(&self, item: ItemId, body: ItemMerge) -> Result<CatalogItem, Error> {
         let address = at(CatalogRoute::Merge, &[&item]);
         self.execute(address, &body, body.clone().into_command(item)).await
+    }
+
+    /// Returns the balances that merging `item` into `into` would leave in each store.
+    pub async fn merge_preview(&self, item: &ItemId, into: &ItemId) -> Result<MergePreview, Error> {
+        self.get(&Url(path(MergePreviewRoute::Get, &[item])).with("into", Some(into)).0).await
     }
 
     /// Returns a page of catalog entries, in the order in which they were first put. [`Client::catalog_items`] streams all pages.

@@ -1,9 +1,10 @@
 //! Orders, from checkout to fulfillment, cancellation, refund and return.
 
-use holdfast_api::routes::OrderRoute;
+use holdfast_api::routes::{OrderRoute, RefundRoute};
 use holdfast_api::{
-    CancelOrder, CommitOrder, ExtendOrder, NewChargeback, NewFulfillment, NewOrder, NewOrderLines, NewRefund,
-    NewReturn, Order, OrderPicks, ReportPayment, ReportRefund, RerouteOrder,
+    CancelOrder, ChargebackReversal, CommitOrder, ExtendOrder, NewChargeback, NewFulfillment, NewOrder,
+    NewOrderLines, NewRefund, NewReturn, Order, OrderDetails, OrderPicks, RefundDismissal, RefundRelease,
+    ReportPayment, ReportRefund, RerouteOrder,
 };
 use holdfast_model::OrderId;
 
@@ -29,6 +30,11 @@ impl Client {
 
     /// Returns an order.
     pub async fn get_order(&self, order: OrderId) -> Result<Order, Error> {
+        self.get(&path(OrderRoute::Get, &[&order])).await
+    }
+
+    /// Returns an order with its held refunds and each reporter's totals.
+    pub async fn order_details(&self, order: OrderId) -> Result<OrderDetails, Error> {
         self.get(&path(OrderRoute::Get, &[&order])).await
     }
 
@@ -109,6 +115,32 @@ impl Client {
     pub async fn record_chargeback(&self, order: OrderId, body: &NewChargeback) -> Result<Order, Error> {
         let command = body.clone().into_command(order);
         self.execute(at(OrderRoute::Chargeback, &[&order]), body, command).await
+    }
+
+    /// Records that a dispute was won, which makes the withdrawn refunds due again.
+    pub async fn reverse_chargeback(
+        &self,
+        order: OrderId,
+        body: &ChargebackReversal,
+    ) -> Result<OrderDetails, Error> {
+        let command = body.clone().into_command(order);
+        self.execute(at(RefundRoute::ReverseChargeback, &[&order]), body, command).await
+    }
+
+    /// Makes a held refund due, or the amount in `body` in its place.
+    pub async fn release_refund(&self, order: OrderId, body: &RefundRelease) -> Result<OrderDetails, Error> {
+        let command = body.clone().into_command(order).ok();
+        self.execute(at(RefundRoute::Release, &[&order]), body, command).await
+    }
+
+    /// Decides that a held refund is not owed.
+    pub async fn dismiss_refund(
+        &self,
+        order: OrderId,
+        body: &RefundDismissal,
+    ) -> Result<OrderDetails, Error> {
+        let command = body.clone().into_command(order).ok();
+        self.execute(at(RefundRoute::Dismiss, &[&order]), body, command).await
     }
 
     /// Records that a refund has been paid, either of a whole payment or for cancelled units.

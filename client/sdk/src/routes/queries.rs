@@ -3,7 +3,10 @@
 
 use holdfast_api::routes::{HoldRoute, MovementRoute, OrderRoute, ReportRoute, StockRoute, TransferRoute};
 use holdfast_api::time::Timestamp;
-use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, Report, RowPage, TransferPage};
+use holdfast_api::{
+    HoldList, MovementPage, OrderDetailsPage, OrderPage, OrdersAtRisk, Report, RowPage, TransferDetailsPage,
+    TransferPage,
+};
 use holdfast_model::{Actor, Description, ItemId, Owner, Reference, StoreId};
 
 use crate::transport::url::{Url, path};
@@ -34,7 +37,7 @@ pub struct HoldQuery {
 #[non_exhaustive]
 pub struct OrderQuery {
     /// `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED`, `EXPIRED`, `REFUND_DUE`, `AWAITING_FULFILLMENT`, `READY_TO_PICK`,
-    /// `READY`, `REROUTABLE` or `OPEN`.
+    /// `READY`, `REROUTABLE`, `REFUND_HELD` or `OPEN`.
     pub status: Option<String>,
     /// A store in which the order has a line.
     pub store_id: Option<StoreId>,
@@ -116,6 +119,37 @@ pub struct MovementQuery {
     pub limit: Option<usize>,
 }
 
+impl OrderQuery {
+    fn url(&self) -> Url {
+        Url(path(OrderRoute::List, &[]))
+            .with("status", self.status.as_ref())
+            .with("storeId", self.store_id.as_ref())
+            .with("itemId", self.item_id.as_ref())
+            .with("reference", self.reference.as_ref())
+            .with("owner", self.owner.as_ref())
+            .with("createdBefore", self.created_before)
+            .with("readyBefore", self.ready_before)
+            .with("after", self.after)
+            .with("limit", self.limit)
+    }
+}
+
+impl TransferQuery {
+    fn url(&self) -> Url {
+        Url(path(TransferRoute::List, &[]))
+            .with("storeId", self.store_id.as_ref())
+            .with("fromStoreId", self.from_store_id.as_ref())
+            .with("toStoreId", self.to_store_id.as_ref())
+            .with("expectedBefore", self.expected_before.as_ref())
+            .with("withReference", self.with_reference.then_some(true))
+            .with("itemId", self.item_id.as_ref())
+            .with("status", self.status.as_ref())
+            .with("reference", self.reference.as_ref())
+            .with("after", self.after)
+            .with("limit", self.limit)
+    }
+}
+
 /// Filtered lists.
 ///
 /// # Errors
@@ -136,33 +170,22 @@ impl Client {
 
     /// Returns a page of orders, in the order they were placed.
     pub async fn find_orders(&self, query: &OrderQuery) -> Result<OrderPage, Error> {
-        let url = Url(path(OrderRoute::List, &[]))
-            .with("status", query.status.as_ref())
-            .with("storeId", query.store_id.as_ref())
-            .with("itemId", query.item_id.as_ref())
-            .with("reference", query.reference.as_ref())
-            .with("owner", query.owner.as_ref())
-            .with("createdBefore", query.created_before)
-            .with("readyBefore", query.ready_before)
-            .with("after", query.after)
-            .with("limit", query.limit);
-        self.get(&url.0).await
+        self.get(&query.url().0).await
+    }
+
+    /// Like [`Self::find_orders`], with held refunds and each reporter's totals.
+    pub async fn find_order_details(&self, query: &OrderQuery) -> Result<OrderDetailsPage, Error> {
+        self.get(&query.url().0).await
     }
 
     /// Returns a page of transfers and expected deliveries, in creation order.
     pub async fn find_transfers(&self, query: &TransferQuery) -> Result<TransferPage, Error> {
-        let url = Url(path(TransferRoute::List, &[]))
-            .with("storeId", query.store_id.as_ref())
-            .with("fromStoreId", query.from_store_id.as_ref())
-            .with("toStoreId", query.to_store_id.as_ref())
-            .with("expectedBefore", query.expected_before.as_ref())
-            .with("withReference", query.with_reference.then_some(true))
-            .with("itemId", query.item_id.as_ref())
-            .with("status", query.status.as_ref())
-            .with("reference", query.reference.as_ref())
-            .with("after", query.after)
-            .with("limit", query.limit);
-        self.get(&url.0).await
+        self.get(&query.url().0).await
+    }
+
+    /// Like [`Self::find_transfers`], with versions and each reporter's totals.
+    pub async fn find_transfer_details(&self, query: &TransferQuery) -> Result<TransferDetailsPage, Error> {
+        self.get(&query.url().0).await
     }
 
     /// Returns a page of ledger records, oldest first. A page can be short or empty and still have a `next`.

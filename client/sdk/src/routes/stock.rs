@@ -2,8 +2,8 @@
 
 use holdfast_api::routes::{MovementRoute, ReversalRoute, StockRoute};
 use holdfast_api::{
-    Adjustment, Count, MovementPage, NewCount, NewReceipt, NewReversal, NewRow, NewSku, Receive, Retire, Row,
-    RowPolicy, Run, Sale,
+    Adjustment, Count, MovementPage, NewCount, NewReceipt, NewReversal, NewRow, NewSale, NewSku, Receive,
+    Retire, Row, RowPolicy, Run, Sale,
 };
 use holdfast_model::{Command, ItemId, RunId, StoreId};
 use serde_json::Value;
@@ -67,6 +67,12 @@ impl Client {
     pub async fn count_row(&self, store: &StoreId, item: &ItemId, body: &NewCount) -> Result<Row, Error> {
         let command = body.clone().into_command(store.clone(), item.clone()).ok();
         self.execute(at(StockRoute::Count, &[store, item]), body, command).await
+    }
+
+    /// Like [`Self::sale`], with a reporter or the order that was rung up.
+    pub async fn sell_row(&self, store: &StoreId, item: &ItemId, body: &NewSale) -> Result<Row, Error> {
+        let command = body.clone().into_command(store.clone(), item.clone()).ok();
+        self.execute(at(StockRoute::Sale, &[store, item]), body, command).await
     }
 
     /// Like [`Self::receive`], with the fields of model version 8, such as a run.

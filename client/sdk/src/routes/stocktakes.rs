@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use holdfast_api::routes::StocktakeRoute;
 use holdfast_api::{
-    CounterReport, LineFilter, NewStocktake, NewTally, Retire, Stocktake, StocktakeLine, StocktakePage,
-    StocktakePosting, StocktakeReport, StocktakeStatus, Uncounted,
+    CounterReport, LatePosting, LineFilter, NewPosting, NewStocktake, NewTally, Retire, Stocktake,
+    StocktakeLine, StocktakePage, StocktakeReport, StocktakeStatus, Uncounted,
 };
 use holdfast_model::{Command, ItemId, StocktakeAction, StocktakeId, StoreId};
 use uuid::Uuid;
@@ -107,8 +107,16 @@ impl Client {
         stocktake: StocktakeId,
         uncounted: Uncounted,
     ) -> Result<Stocktake, Error> {
-        let body = StocktakePosting::new(uncounted);
-        self.execute(at(StocktakeRoute::Post, &[&stocktake]), &body, body.clone().into_command(stocktake))
+        self.post_stocktake_with(stocktake, &NewPosting::new(uncounted)).await
+    }
+
+    /// Like [`Self::post_stocktake`], with the conditions in `body`.
+    pub async fn post_stocktake_with(
+        &self,
+        stocktake: StocktakeId,
+        body: &NewPosting,
+    ) -> Result<Stocktake, Error> {
+        self.execute(at(StocktakeRoute::Post, &[&stocktake]), body, body.clone().into_command(stocktake))
             .await
     }
 
@@ -124,8 +132,17 @@ impl Client {
 
     /// Starts to book the held items of a posted stocktake: see [`Client::await_stocktake`].
     pub async fn post_late_tallies(&self, stocktake: StocktakeId) -> Result<Stocktake, Error> {
-        let command = Command::Stocktake { stocktake, action: StocktakeAction::PostLate };
-        self.execute(at(StocktakeRoute::PostLate, &[&stocktake]), &Retire {}, command).await
+        self.post_late_tallies_with(stocktake, &LatePosting::new()).await
+    }
+
+    /// Like [`Self::post_late_tallies`], with the conditions in `body`.
+    pub async fn post_late_tallies_with(
+        &self,
+        stocktake: StocktakeId,
+        body: &LatePosting,
+    ) -> Result<Stocktake, Error> {
+        let command = body.clone().into_command(stocktake);
+        self.execute(at(StocktakeRoute::PostLate, &[&stocktake]), body, command).await
     }
 
     /// Waits until a stocktake is no longer `POSTING`, and returns it.

@@ -2,7 +2,8 @@
 
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{
-    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferReceipt,
+    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferDetails,
+    TransferReceipt,
 };
 use holdfast_model::TransferId;
 
@@ -25,6 +26,11 @@ impl Client {
 
     /// Fetches the stock transfer between stores that has this ID.
     pub async fn get_transfer(&self, transfer: TransferId) -> Result<Transfer, Error> {
+        self.get(&path(TransferRoute::Get, &[&transfer])).await
+    }
+
+    /// Returns a transfer or delivery with its version and each reporter's totals.
+    pub async fn transfer_details(&self, transfer: TransferId) -> Result<TransferDetails, Error> {
         self.get(&path(TransferRoute::Get, &[&transfer])).await
     }
 

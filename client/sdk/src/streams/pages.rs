@@ -2,11 +2,12 @@
 
 use std::collections::VecDeque;
 
+use futures_util::TryStreamExt;
 use futures_util::stream::{self, Stream};
 use holdfast_api::routes::{MovementRoute, OrderRoute, RegistryRoute, StockRoute};
 use holdfast_api::{
-    CatalogItem, CatalogPage, DeadLetter, DeadLetterPage, MovementPage, Order, OrderPage, Record, Row,
-    RowPage, Subscription, SubscriptionPage,
+    CatalogItem, CatalogPage, DeadLetter, DeadLetterDetails, DeadLetterDetailsPage, DeadLetterPage,
+    MovementPage, Order, OrderPage, Record, Row, RowPage, Subscription, SubscriptionPage,
 };
 use holdfast_model::{ItemId, StoreId};
 use serde::de::DeserializeOwned;
@@ -67,9 +68,9 @@ impl Paged for SubscriptionPage {
     }
 }
 
-impl Paged for DeadLetterPage {
-    type Record = DeadLetter;
-    fn split(self) -> (Vec<DeadLetter>, Option<u64>) {
+impl Paged for DeadLetterDetailsPage {
+    type Record = DeadLetterDetails;
+    fn split(self) -> (Vec<DeadLetterDetails>, Option<u64>) {
         (self.dead_letters, self.next)
     }
 }
@@ -134,6 +135,23 @@ impl Client {
         after: Option<u64>,
         limit: usize,
     ) -> Result<DeadLetterPage, Error> {
+        let page = self.dead_letter_details_page(store, after, limit).await?;
+        Ok(DeadLetterPage {
+            dead_letters: page.dead_letters.into_iter().map(DeadLetter::from).collect(),
+            next: page.next,
+        })
+    }
+
+    /// Like [`Self::dead_letter_page`], with the letters' stored causes.
+    ///
+    /// # Errors
+    /// See [`Error`].
+    pub async fn dead_letter_details_page(
+        &self,
+        store: Option<&StoreId>,
+        after: Option<u64>,
+        limit: usize,
+    ) -> Result<DeadLetterDetailsPage, Error> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let after = after.map(|after| format!("&after={after}")).unwrap_or_default();
         self.get(&format!("{}?limit={limit}{store}{after}", path(RegistryRoute::ListLetters, &[]))).await
@@ -144,8 +162,16 @@ impl Client {
         &self,
         status: Option<&str>,
     ) -> impl Stream<Item = Result<DeadLetter, Error>> + Unpin + use<> {
+        self.dead_letters_with_details(status).map_ok(DeadLetter::from)
+    }
+
+    /// Like [`Self::dead_letters`], with the letters' stored causes.
+    pub fn dead_letters_with_details(
+        &self,
+        status: Option<&str>,
+    ) -> impl Stream<Item = Result<DeadLetterDetails, Error>> + Unpin + use<> {
         let status = status.map(|status| parameter("status", status)).unwrap_or_default();
-        self.pages::<DeadLetterPage>(
+        self.pages::<DeadLetterDetailsPage>(
             format!("{}?limit={SMALL_PAGE_SIZE}{status}", path(RegistryRoute::ListLetters, &[])),
             "after",
             None,

@@ -8,15 +8,15 @@ use std::collections::HashMap;
 use holdfast_api::{BatchCommand, ErrorCode, Problem};
 use holdfast_sdk::Error;
 use holdfast_sdk::model::{
-    Command, EventId, FactKind, Reply, SHOP_FLOOR_VERSION, StoreEventKind, StoreId, UtcMillis,
+    Command, EventId, FactKind, Reply, SHOP_FLOOR_VERSION, StoreEventKind, StoreId, UtcMillis, VERSION_9,
 };
 
 use super::Destination;
 use crate::{is_basic_id, of_cluster};
 
 /// Tests for the commands that an older cluster refuses, newest feature first.
-const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 3] =
-    [has_tagged_options, names_document_or_code, has_unicode_id];
+const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 4] =
+    [needs_version_9, has_tagged_options, names_document_or_code, has_unicode_id];
 
 /// Executes the commands and returns one result for each, in their order. If the cluster refuses the batch because of a newer
 /// feature, the commands that use it get that refusal, and the others are executed without them.
@@ -81,6 +81,10 @@ fn is_count(command: &Command) -> bool {
 fn voided_by(command: &Command) -> Option<&EventId> {
     let Command::StoreEvent(reported) = command.plain() else { return None };
     if let StoreEventKind::Void { event } = &reported.kind { Some(event) } else { None }
+}
+
+fn needs_version_9(request: &BatchCommand) -> bool {
+    request.command.needed_model_version() >= VERSION_9
 }
 
 fn has_tagged_options(request: &BatchCommand) -> bool {

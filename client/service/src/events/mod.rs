@@ -17,11 +17,11 @@ pub mod reused;
 use std::collections::BTreeMap;
 
 use holdfast_api::time::Timestamp;
-use holdfast_api::{BatchCommand, DeadLetter, ErrorCode, MAX_BATCH_COMMANDS, Problem};
+use holdfast_api::{BatchCommand, DeadLetterDetails, ErrorCode, MAX_BATCH_COMMANDS, Problem};
 use holdfast_http::json::without_bom;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
-use holdfast_sdk::model::{self, DeadLetterId, Reply, StoreId};
+use holdfast_sdk::model::{self, CauseCode, DeadLetterId, Reply, StoreId};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
@@ -31,7 +31,7 @@ use self::parse::object;
 pub use self::parse::{StoreEvent, command};
 pub use self::quantities::Quantities;
 pub use self::results::{EventResult, EventResults, EventStatus};
-use crate::letters::{self, Letter};
+use crate::letters::{self, Failure, Letter};
 use crate::of_cluster;
 
 /// The maximum number of events in one request. They are sent to the cluster as a single batch.
@@ -163,20 +163,17 @@ struct Applied {
 }
 
 /// An applied event, or the problem that prevented it.
-type Outcome = Result<Applied, Problem>;
+type Outcome = Result<Applied, Failure>;
 
 /// Builds the dead letter for a store event that failed permanently or contradicts its document. Returns `None` for any other outcome.
 fn letter(store: &StoreId, event: &RawValue, outcome: &Outcome) -> Option<Letter> {
-    let (body, reason) = (
-        || event.get().as_bytes().to_vec(),
-        |problem: &Problem| format!("{}: {}", problem.code.as_str(), problem.detail),
-    );
+    let body = || event.get().as_bytes().to_vec();
     match outcome {
         Ok(Applied { conflict, .. }) => {
-            let reason = reason(conflict.as_ref()?);
-            Some(Letter::conflict(store, &id_of(event)?, body(), &reason))
+            let conflict = conflict.clone()?;
+            Some(Letter::conflict(store, &id_of(event)?, body(), conflict))
         }
-        Err(problem) => (!problem.retryable).then(|| Letter::refused(store, body(), &reason(problem))),
+        Err(failure) => (!failure.problem.retryable).then(|| Letter::failed(store, body(), failure)),
     }
 }
 
@@ -186,7 +183,7 @@ fn letter(store: &StoreId, event: &RawValue, outcome: &Outcome) -> Option<Letter
 /// Fails if the letter holds no event, if its quantity is ambiguous, or as [`Openings::count`] does.
 pub async fn prepare_replay(
     to: Destination<'_>,
-    letter: &DeadLetter,
+    letter: &DeadLetterDetails,
     openings: &mut Openings,
     quantities: Option<Quantities>,
 ) -> Result<Box<RawValue>, Problem> {
@@ -201,7 +198,7 @@ pub async fn prepare_replay(
 ///
 /// # Errors
 /// Fails if the event still cannot be applied.
-pub async fn apply_again(to: Destination<'_>, event: &RawValue) -> Result<EventResult, Problem> {
+pub async fn apply_again(to: Destination<'_>, event: &RawValue) -> Result<EventResult, Failure> {
     let Destination { store, client, .. } = to;
     let command = command(store, event).map_err(malformed)?;
     let replies = client.batch(vec![BatchCommand { command, idempotency_key: None }]).await;
@@ -225,7 +222,8 @@ pub async fn dead_letter_body(
     body: Vec<u8>,
     reason: &str,
 ) -> Result<DeadLetterId, Problem> {
-    let kept = store_dead_letters(to, &[Letter::refused(to.store, body, reason)]).await?.pop();
+    let kept =
+        store_dead_letters(to, &[Letter::refused(to.store, body, CauseCode::MALFORMED, reason)]).await?.pop();
     kept.unwrap_or_else(|| Err(Problem::new(ErrorCode::OutcomeUnknown, "the cluster returned no result")))
 }
 
@@ -248,7 +246,7 @@ fn applied(reply: &Reply) -> Outcome {
     let conflict = match &reply.result {
         Ok(model::Outcome::Booked(booked)) => booked.conflict.map(Problem::from),
         Ok(_) => None,
-        Err(refusal) => return Err(Problem::from(refusal)),
+        Err(refusal) => return Err(refusal.into()),
     };
     let status = if reply.replayed { EventStatus::Repeated } else { EventStatus::Applied };
     Ok(Applied { status, seq: reply.seq.0, conflict })
@@ -261,7 +259,7 @@ fn result(
     outcome: Outcome,
     kept: &mut impl Iterator<Item = Result<DeadLetterId, Problem>>,
 ) -> EventResult {
-    let (status, seq, problem) = match outcome {
+    let (status, seq, problem) = match outcome.map_err(|failure| failure.problem) {
         Ok(Applied { status, seq, conflict }) => (status, Some(seq), conflict),
         Err(problem) if problem.retryable => (EventStatus::Retry, None, Some(problem)),
         Err(problem) => (EventStatus::DeadLettered, None, Some(problem)),
@@ -367,6 +365,9 @@ mod tests {
                 json!({"itemId": null, "orderId": ORDER, "lines": [{"itemId": "A", "code": "1", "qty": 1}]}),
                 "both itemId and code",
             ),
+            ("SALE", json!({"qty": 1, "reporter": "till"}), "TILL"),
+            ("WASTE", json!({"qty": 1, "qtyCounts": "GRAMS"}), "UNITS"),
+            ("WASTE", json!({"qty": 1, "orderReference": "W-1"}), "SALE or RETURN"),
             ("THEFT", json!({"qty": 1}), "THEFT"),
         ] {
             let reason = event(kind, more.clone()).expect_err("the event is invalid");

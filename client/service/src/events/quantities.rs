@@ -3,10 +3,11 @@
 //! The letter of a till's row such as 0.350 holds the event, with that quantity as text and the row as the member `row`. A whole
 //! quantity of an unknown item was sent as it is, so only an operator can tell whether 5 means 5 kg or 5 g.
 
-use holdfast_api::{DeadLetter, ErrorCode, Problem};
+use holdfast_api::{DeadLetterDetails, ErrorCode, Problem};
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
-use holdfast_sdk::model::{Unit, to_whole};
+use holdfast_sdk::model::{QtyCounts, Unit, to_whole};
+use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 
@@ -30,12 +31,16 @@ pub enum Quantities {
 pub async fn convert(
     client: &Client,
     goods: &mut Goods,
-    letter: &DeadLetter,
+    letter: &DeadLetterDetails,
     body: Box<RawValue>,
     quantities: Option<Quantities>,
 ) -> Result<Box<RawValue>, Problem> {
     let mut event: Value = serde_json::from_str(body.get()).unwrap_or_default();
     let is_row = event.as_object_mut().is_some_and(|members| members.remove("row").is_some());
+    let qty_counts = QtyCounts::deserialize(&event["qtyCounts"]).ok();
+    if qty_counts == Some(QtyCounts::Labels) {
+        return Ok(body);
+    }
     let cause = letter.summary().cause;
     let unknown =
         [ErrorCode::UnknownItem, ErrorCode::UnknownCode].into_iter().find(|it| it.as_str() == cause);
@@ -53,6 +58,7 @@ pub async fn convert(
     let (is_tracked, decimals, per_scan) = found.map_or((true, 0, Some(1)), |(entry, per_scan)| {
         (entry.tracked, entry.unit.as_ref().map_or(0, Unit::decimals), per_scan)
     });
+    let per_scan = if qty_counts == Some(QtyCounts::Units) { Some(1) } else { per_scan };
     if let Some(code) = unknown.filter(|_| !is_row) {
         let counts_scans = per_scan.map_or(text == "1", |each| each > 1);
         if !is_tracked || decimals == 0 || counts_scans || quantities == Some(Quantities::Whole) {

@@ -16,7 +16,7 @@ use super::{Destination, batch};
 /// How much of the reused id a substitute keeps. With four bytes for each, and the hash, it fits the limit of an event id.
 const KEPT_CHARACTERS: usize = 27;
 /// The members that an agent may change between its outbox and the dead letter.
-const REWRITTEN: [&str; 3] = ["asOfSeq", "lastSeenSeq", "voidsEventId"];
+const REWRITTEN: [&str; 4] = ["asOfSeq", "lastSeenSeq", "reporter", "voidsEventId"];
 
 /// The substitute id of an event, if that has an id.
 #[must_use]

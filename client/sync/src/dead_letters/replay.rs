@@ -1,11 +1,12 @@
 //! Retries a dead letter, for the route that replays one and for the task that replays requeued ones.
 
-use holdfast_api::{DeadLetter, ErrorCode, Problem};
+use holdfast_api::{DeadLetterDetails, ErrorCode, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{LetterKind, StoreId};
 use holdfast_service::events::{self, Openings};
+use holdfast_service::letters::Failure;
 use holdfast_service::of_cluster;
 
 use crate::app::App;
@@ -22,14 +23,15 @@ use crate::registry::{Marker, Registry, Subscription, Undelivered};
 pub async fn try_again(
     app: &App,
     client: Client,
-    found: &DeadLetter,
+    found: &DeadLetterDetails,
     openings: &mut Openings,
-) -> Result<Replayed, Problem> {
+) -> Result<Replayed, Failure> {
     if found.summary().kind == LetterKind::Notice {
         return Err(malformed(format!(
             "this is a notice, with nothing to replay; act on it, then delete it: {}",
             found.reason
-        )));
+        ))
+        .into());
     }
     let (store, body): (StoreId, Vec<u8>) = (id(&found.store_id)?, body(found)?);
     let result = if found.is_from_store() {
@@ -73,6 +75,6 @@ async fn deliver(app: &App, store: &StoreId, body: &[u8]) -> Result<(), Problem>
 }
 
 /// Decodes the body of a dead letter.
-pub fn body(letter: &DeadLetter) -> Result<Vec<u8>, Problem> {
+pub fn body(letter: &DeadLetterDetails) -> Result<Vec<u8>, Problem> {
     letter.body().map_err(|error| Problem::new(ErrorCode::LedgerDamaged, error))
 }

@@ -1,8 +1,7 @@
 //! The task that replays dead letters that have been requeued in the cluster, for example from the dashboard. `run` spawns it.
 
 use futures_util::StreamExt;
-use holdfast_api::{DeadLetter, ErrorCode};
-use holdfast_sdk::model::LetterKind;
+use holdfast_api::{DeadLetterDetails, ErrorCode};
 use holdfast_service::events::Openings;
 use holdfast_service::letters::Letter;
 use tokio::sync::watch;
@@ -28,28 +27,26 @@ pub async fn run(app: App, mut stop: watch::Receiver<bool>) {
     }
 }
 
-async fn try_marked(app: &App, letter: &DeadLetter, openings: &mut Openings) {
+async fn try_marked(app: &App, letter: &DeadLetterDetails, openings: &mut Openings) {
     let id = &letter.dead_letter_id;
-    let Err(problem) = try_again(app, app.client.clone(), letter, openings).await else {
+    let Err(failure) = try_again(app, app.client.clone(), letter, openings).await else {
         tracing::info!(letter = id, "a requeued dead letter was replayed");
         return;
     };
     // The letter's row may be missing, and be created before the next letter is tried.
     *openings = Openings::default();
-    match problem.code {
+    match failure.problem.code {
         // The letter was replayed or removed concurrently.
         ErrorCode::UnknownDeadLetter => {}
         // The failure is transient, so the letter stays requeued.
         code if code.retryable() && code != ErrorCode::DeliveryFailed => {}
-        code => {
-            tracing::warn!(letter = id, error = problem.detail, "a requeued dead letter failed again");
-            // A notice's reason is its message.
-            let reason = if letter.summary().kind == LetterKind::Notice {
-                letter.reason.clone()
-            } else {
-                format!("{}: {}", code.as_str(), problem.detail)
-            };
-            if let Ok(letter) = Letter::failed_again(letter, &reason) {
+        _ => {
+            tracing::warn!(
+                letter = id,
+                error = failure.problem.detail,
+                "a requeued dead letter failed again"
+            );
+            if let Ok(letter) = Letter::failed_again(letter, &failure) {
                 // If this write fails, the letter stays requeued too.
                 let _ = app.registry.keep(&[letter]).await;
             }

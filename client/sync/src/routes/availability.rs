@@ -52,7 +52,7 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
         kits = app.kits.refreshed().await;
     }
     let mut availability = read_view(&app, &read, &kits)?;
-    // A kit has no rows, so only an item that was found in no store can be a new one. Other reads never wait for the cluster.
+    // Only an item that was found in no store can be a new kit or a finished merge. Other reads never wait for the cluster.
     if availability.items.iter().any(|item| item.stores.is_empty()) {
         let refreshed = app.kits.refreshed().await;
         if !Arc::ptr_eq(&refreshed, &kits) {

@@ -32,11 +32,22 @@ async fn row(State(app): State<App>, Path(path): Path<(String, String)>, uri: Ur
     Params::of(&uri, &[])?;
     let view = app.view()?;
     let lag_ms = app.progress.lag_ms();
-    let (row, mark) = view.row(&store, &item).map_err(|error| app.unreadable(&view, &error))?;
+    let read = |item: &ItemId| view.row(&store, item).map_err(|error| app.unreadable(&view, &error));
+    let (mut row, mut mark) = read(&item)?;
+    let mut stocked_as = item.clone();
+    if row.is_none() {
+        for target in app.kits.refreshed().await.merge_targets(&item) {
+            (row, mark) = read(target)?;
+            if row.is_some() {
+                stocked_as = target.clone();
+                break;
+            }
+        }
+    }
     let cursor = cursor(&mark.epoch, mark.seq);
     match row {
         Some(row) => {
-            let row = RowBody::new(&store, item.as_str(), &row);
+            let row = RowBody::new(&store, stocked_as.as_str(), &row);
             Ok(json(200, &StateBody { row, seq: mark.seq, cursor, lag_ms }))
         }
         None => Err(Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}"))

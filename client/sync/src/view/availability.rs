@@ -31,14 +31,26 @@ impl Generation {
         let (rows, seq) = (&state.rows, state.mark.seq);
         let tables: Vec<_> = stores.iter().map(|store| rows.store(store)).collect();
         let mut pairs = Vec::with_capacity(items.len() * stores.len());
+        let append = |item: &ItemId, pairs: &mut Vec<Option<PairAvailability>>| {
+            let start = pairs.len();
+            read_item(&tables, rows.items.find(item), due, pairs)?;
+            for target in kits.merge_targets(item) {
+                let mut of_target = Vec::with_capacity(tables.len());
+                read_item(&tables, rows.items.find(target), due, &mut of_target)?;
+                for (pair, merged) in pairs[start..].iter_mut().zip(of_target) {
+                    *pair = pair.take().or(merged);
+                }
+            }
+            Ok::<_, ViewError>(())
+        };
         for item in &items {
             let Some(components) = kits.components(item) else {
-                read_item(&tables, rows.items.find(item), due, &mut pairs)?;
+                append(item, &mut pairs)?;
                 continue;
             };
             let mut parts = Vec::with_capacity(components.len() * stores.len());
             for (part, _) in components {
-                read_item(&tables, rows.items.find(part), due, &mut parts)?;
+                append(part, &mut parts)?;
             }
             for store in 0..stores.len() {
                 let in_store = parts.iter_mut().skip(store).step_by(stores.len()).map(Option::take);

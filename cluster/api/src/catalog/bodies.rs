@@ -146,6 +146,9 @@ open_responses! {
         /// With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         kits_digest: Option<String>,
+        /// With `rowless=true`, a hash of all such entries.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        rowless_digest: Option<String>,
     }
 
     /// The item whose catalog entry was deleted.
@@ -238,6 +241,6 @@ impl CatalogPage {
     /// Creates a page.
     #[must_use]
     pub const fn new(items: Vec<CatalogItem>, next: Option<u64>) -> Self {
-        Self { items, next, code_qty: None, weight_required: false, kits_digest: None }
+        Self { items, next, code_qty: None, weight_required: false, kits_digest: None, rowless_digest: None }
     }
 }

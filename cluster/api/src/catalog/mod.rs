@@ -5,4 +5,4 @@ mod merge;
 pub(crate) mod routes;
 
 pub use bodies::*;
-pub use merge::ItemMerge;
+pub use merge::{ItemMerge, MergePreview, MergePreviewStore};

@@ -4,7 +4,7 @@ use holdfast_model::ItemId;
 
 use super::bodies::{CatalogDeletion, CatalogEntry};
 use crate::wire::operation::operations;
-use crate::wire::route::{ANY_ROLE, STOCK, families};
+use crate::wire::route::{ANY_ROLE, READ, STOCK, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
@@ -17,6 +17,10 @@ families! {
         Merge: ("POST", "/catalog/{itemId}/merge", STOCK, AllStores),
         ScaleLabels: ("GET", "/scale-labels", ANY_ROLE, NoStore),
         SetScaleLabels: ("PUT", "/scale-labels", STOCK, AllStores),
+    }
+    /// The route that previews a merge. Unlike the rest of the catalog, it shows stock.
+    MergePreviewRoute {
+        Get: ("GET", "/catalog/{itemId}/merge-preview", READ, AllStores),
     }
 }
 
@@ -33,9 +37,10 @@ operations! {
 pub(crate) mod openapi {
     use holdfast_model::ItemName;
 
-    use super::CatalogRoute;
+    use super::{CatalogRoute, MergePreviewRoute};
     use crate::catalog::{
-        CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, NewScaleLabels, ScaleLabels,
+        CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, MergePreview, NewScaleLabels,
+        ScaleLabels,
     };
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
@@ -66,6 +71,10 @@ pub(crate) mod openapi {
                         "schema": {"type": "array", "items": {"type": "string"}, "maxItems": crate::MAX_NAMED_ITEMS},
                     }))
                     .query::<bool>("kits", "Only kits.")
+                    .query::<bool>(
+                        "rowless",
+                        "Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items.",
+                    )
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()
                     .looks()
@@ -88,7 +97,7 @@ pub(crate) mod openapi {
                         Code::CatalogFull,
                         Code::UnitConflict,
                         Code::ItemMerged,
-Code::VersionConflict,
+                        Code::VersionConflict,
                     ]),
                 CatalogRoute::Delete => document
                     .operation(
@@ -108,7 +117,7 @@ Code::VersionConflict,
                         Code::UnitConflict,
                         Code::ItemMerged,
                         Code::UnsupportedMediaType,
-Code::VersionConflict,
+                        Code::VersionConflict,
                     ]),
                 CatalogRoute::Merge => document
                     .operation(route, "mergeItem", "Rename an item, or merge it into another")
@@ -117,7 +126,7 @@ Code::VersionConflict,
                     .answers::<CatalogItem>(200, "The target's entry, once every store has moved.")
                     .refuses(&[Code::UnknownItem, Code::MergeConflict, Code::ItemMerged, Code::KitConflict])
                     .refuses(&[Code::InvalidCatalogItem, Code::CatalogFull, Code::QuantityOutOfRange])
-.refuses(&[Code::VersionConflict]),
+                    .refuses(&[Code::VersionConflict]),
                 CatalogRoute::ScaleLabels => document
                     .operation(route, "scaleLabels", "Get the rules by which scale labels are read")
                     .looks()
@@ -130,5 +139,15 @@ Code::VersionConflict,
                     .refuses(&[Code::InvalidScaleLabel]),
             };
         }
+        document
+            .operation(MergePreviewRoute::Get, "mergePreview", "Show each store's balance after a merge")
+            .parameter(serde_json::json!({
+                "name": "into", "in": "query", "required": true,
+                "description": "The item that would take over the stock.",
+                "schema": {"$ref": "#/components/schemas/ItemId"},
+            }))
+            .looks()
+            .answers::<MergePreview>(200, "The balances. Nothing has changed.")
+            .refuses(&[Code::UnknownItem, Code::MergeConflict, Code::ItemMerged, Code::KitConflict]);
     }
 }

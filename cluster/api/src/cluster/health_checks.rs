@@ -147,6 +147,9 @@ checks! {
     DuplicateAgents: "duplicate_agents", Warning,
         "Several agents send heartbeats for one store.",
         "Stop all but one. `holdfast store status` with the store's id names their hosts.";
+    RefundsHeld: "refunds_held", Warning,
+        "An order has a refund that waits for a person's decision.",
+        "Release or dismiss each in the back office or with the CLI. `GET /orders?status=REFUND_HELD` lists the orders.";
     BackupOverdue: "backup_overdue", Warning,
         "No member knows of a completed backup in the last 26 hours.",
         "Take a backup with `holdfast backup`, and schedule them. If they are scheduled, read the scheduler's standard error.";
@@ -168,6 +171,6 @@ impl HealthCheck {
     /// Whether a finding is a reminder of routine work instead of a fault. One node that knows the work to be done settles it.
     #[must_use]
     pub const fn is_reminder(self) -> bool {
-        matches!(self, Self::BackupOverdue | Self::ModelVersionRaisable)
+        matches!(self, Self::RefundsHeld | Self::BackupOverdue | Self::ModelVersionRaisable)
     }
 }

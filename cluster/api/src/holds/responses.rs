@@ -4,12 +4,13 @@ use holdfast_model::{HoldKind, HoldStatus, HoldView};
 use serde::{Deserialize, Serialize};
 
 use crate::problem::{hold_kind_name, status_name};
-use crate::wire::macros::bodies;
+use crate::wire::macros::{bodies, extended_response};
+use crate::wire::reported::ReportedTotals;
 use crate::wire::time::rfc3339;
 
-bodies! {
+extended_response! {
     /// The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted.
-    HoldLine {
+    HoldLine as "HoldLine" => OrderLine {
         /// The store in which this line reserves stock.
         store_id: String,
         /// The item that this line reserves.
@@ -42,8 +43,14 @@ bodies! {
         /// For an order, the part of `reserved` that is set aside. Absent if none is.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         picked: Option<u64>,
+        ;
+        /// For an order, the units whose hand-over `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none.
+        #[serde(default, skip_serializing_if = "ReportedTotals::is_empty")]
+        reported: ReportedTotals,
     }
+}
 
+bodies! {
     /// A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires.
     Hold {
         /// The id that identifies this hold when it is confirmed, released or extended.

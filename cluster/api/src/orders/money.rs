@@ -1,7 +1,8 @@
 //! Request bodies that change what an order owes, and move no goods.
 
-use holdfast_model::{Action, Amount, Command, Currency, OrderId, PaymentId, Reason, RefundId};
+use holdfast_model::{Action, Amount, Command, Currency, OrderId, Owed, PaymentId, Reason, RefundId};
 
+use super::requests::amount_of;
 use crate::wire::macros::open_requests;
 
 open_requests! {
@@ -35,6 +36,51 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
     }
+
+    /// Records that a dispute was won. The refunds that its chargeback withdrew become due again.
+    ChargebackReversal {
+        /// The payment that was charged back.
+        payment_id: PaymentId,
+        ;
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
+    }
+
+    /// Makes a held refund due. Exactly one of `refundId` and `paymentId` is required.
+    RefundRelease {
+        ;
+        /// One of the order's `heldRefunds`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund_id: Option<RefundId>,
+        /// A deposit that is held as a whole, and so has no `refundId`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        payment_id: Option<PaymentId>,
+        /// The amount to refund in its place, in minor units. It requires `currency`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TOTAL)))]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<Currency>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
+    }
+
+    /// Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required.
+    RefundDismissal {
+        ;
+        /// One of the order's `heldRefunds`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund_id: Option<RefundId>,
+        /// A deposit that is held as a whole, and so has no `refundId`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        payment_id: Option<PaymentId>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
+    }
 }
 
 impl NewRefund {
@@ -59,5 +105,53 @@ impl NewChargeback {
     pub fn into_command(self, order: OrderId) -> Command {
         Command::from(Action::Chargeback { order, payment: self.payment_id })
             .with_tagged(|tagged| tagged.if_version = self.if_version)
+    }
+}
+
+impl ChargebackReversal {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, order: OrderId) -> Command {
+        Command::from(Action::ReverseChargeback { order, payment: self.payment_id })
+            .with_tagged(|tagged| tagged.if_version = self.if_version)
+    }
+}
+
+impl RefundRelease {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If it has both ids or neither, or its amount is invalid.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        if self.amount_minor == Some(0) {
+            return Err("amountMinor must be at least 1; to refund nothing, dismiss the refund".to_owned());
+        }
+        let refund = held_refund(self.refund_id, self.payment_id)?;
+        let amount = amount_of(self.amount_minor, self.currency)?;
+        Ok(Command::from(Action::ReleaseRefund { order, refund, amount })
+            .with_tagged(|tagged| tagged.if_version = self.if_version))
+    }
+}
+
+impl RefundDismissal {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If it has both ids or neither.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let refund = held_refund(self.refund_id, self.payment_id)?;
+        Ok(Command::from(Action::DismissRefund { order, refund })
+            .with_tagged(|tagged| tagged.if_version = self.if_version))
+    }
+}
+
+fn held_refund(refund: Option<RefundId>, payment: Option<PaymentId>) -> Result<Owed, String> {
+    match (refund, payment) {
+        (Some(refund), None) => Ok(Owed::Refund(refund)),
+        (None, Some(payment)) => Ok(Owed::Payment(payment)),
+        _ => {
+            Err("name a held refund by its refundId alone, or by its paymentId if it has no refundId"
+                .to_owned())
+        }
     }
 }

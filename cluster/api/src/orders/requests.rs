@@ -3,7 +3,8 @@
 use holdfast_model::{
     Amount, Checkout, Command, CommandOptions, Currency, EditId, EditRequest, FulfillmentId, FulfillmentMode,
     Goods, GroupId, HoldId, Metadata, OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId,
-    PaymentOutcome, PaymentState, Reason, Reference, RefundId, Rerouting, ReturnId, ReturnRequest, StoreId,
+    PaymentOutcome, PaymentState, Reason, Reference, RefundId, Reporter, Rerouting, ReturnId, ReturnRequest,
+    StoreId,
 };
 use uuid::Uuid;
 
@@ -229,12 +230,16 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_hold_id: Option<HoldId>,
-        /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
+        /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. With a
+        /// `reporter`, it may also be the units that this reporter has yet to report.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_open_qty: Option<u64>,
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
+        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reporter: Option<Reporter>,
     }
 
     /// Takes back units that have left with an order.
@@ -260,6 +265,9 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
+        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reporter: Option<Reporter>,
     }
 }
 
@@ -462,6 +470,7 @@ impl NewFulfillment {
     pub fn into_command(self, order: OrderId) -> Command {
         let mut options = only_if(dated(self.occurred_at), self.if_hold_id, self.if_open_qty);
         options.force = self.force;
+        options.tagged.reporter = self.reporter;
         let action =
             OrderAction::Fulfil { fulfillment: self.fulfillment_id, lines: self.lines.map(lines_of) };
         Command::Order { order, action }.with_options(at_version(options, self.if_version))
@@ -477,6 +486,7 @@ impl NewReturn {
             (self.to_store_id, self.blocked.then(|| or_generated(None)), self.reason);
         Command::Order { order, action: OrderAction::Return(Box::new(request)) }
             .with_options(at_version(dated(self.occurred_at), self.if_version))
+            .with_tagged(|tagged| tagged.reporter = self.reporter)
     }
 }
 
@@ -530,6 +540,7 @@ pub fn order_selections() -> impl Iterator<Item = (&'static str, OrderSelection)
         ("READY_TO_PICK", OrderSelection::ReadyToPick),
         ("READY", OrderSelection::Ready),
         ("REROUTABLE", OrderSelection::Reroutable),
+        ("REFUND_HELD", OrderSelection::RefundHeld),
     ])
 }
 

@@ -10,9 +10,10 @@ use holdfast_model::{
 use serde::{Deserialize, Serialize};
 
 use super::progress::{OrderCancellation, OrderEdit, ReadyStore};
-use crate::holds::{Hold, HoldLine};
+use crate::holds::{Hold, HoldLine, OrderLine};
 use crate::problem::{order_status_name, payment_state_name};
-use crate::wire::macros::open_responses;
+use crate::wire::macros::{extended_response, open_responses};
+use crate::wire::reported::{ReportedTotals, add_report};
 use crate::wire::time::rfc3339;
 
 open_responses! {
@@ -30,7 +31,7 @@ open_responses! {
     Fulfillment {
         /// The caller's id for the fulfillment.
         fulfillment_id: String,
-        /// The units that left. A reversal removes its lines, so the list can be empty.
+        /// The units that left. The list is empty after a reversal, or if another report has booked them.
         lines: Vec<OrderUnits>,
         /// The sequence number of the order event that recorded it.
         seq: u64,
@@ -63,6 +64,25 @@ open_responses! {
         max_amount_minor: Option<u64>,
     }
 
+    /// A refund that is not due until a person releases it.
+    HeldRefund {
+        /// The refund's id. Absent if a deposit is held as a whole.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund_id: Option<String>,
+        /// The payment from which the money would be refunded.
+        payment_id: String,
+        /// The cancelled units.
+        lines: Vec<OrderUnits>,
+        /// The amount in minor units, if it is known.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<String>,
+        /// `GOODS_LEFT` if the buyer has the goods, or `AMOUNT_NEEDED` if the cancellation stated no amount and needs one.
+        cause: String,
+    }
+
     /// Units of an order that came back together.
     Return {
         /// The caller's id for the return.
@@ -90,78 +110,81 @@ open_responses! {
     }
 }
 
-/// An order as the API returns it, with its lines and payments.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct Order {
-    /// The id that identifies this order in request paths.
-    pub order_id: String,
-    /// `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes
-    /// `COMMITTED` or `FULFILLED`.
-    pub status: String,
-    /// The id of the hold that reserves the order's goods.
-    pub hold_id: String,
-    /// The payment deadline in RFC 3339, or null if there is none.
-    pub expires_at: Option<String>,
-    /// Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate.
-    pub expires_in_ms: Option<u64>,
-    /// The owner that the stock is reserved for.
-    pub owner: Option<String>,
-    /// An external reference, such as a document number.
-    pub reference: Option<String>,
-    /// Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`.
-    pub refund_due: bool,
-    /// The ordered items and their quantities, one line per stock row.
-    pub lines: Vec<HoldLine>,
-    /// The order's payments, in the order in which they were first reported.
-    pub payments: Vec<Payment>,
-    /// `IMMEDIATE` or `DEFERRED`. Of a paid deferred order's lines, `reserved` is open, `confirmed` is fulfilled and `released` is
-    /// cancelled.
-    #[serde(default = "immediate")]
-    pub fulfillment: String,
-    /// The shipments and pick-ups, oldest first. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub fulfillments: Vec<Fulfillment>,
-    /// The refunds that are due or paid, oldest first. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub refunds: Vec<Refund>,
-    /// The returns, oldest first. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub returns: Vec<Return>,
-    /// When the order was placed, in RFC 3339. Absent on orders from before model version 7.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub created_at: Option<String>,
-    /// When the order was committed without a payment, in RFC 3339.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub committed_at: Option<String>,
-    /// When the payment that is not `partial` was accepted, in RFC 3339.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub paid_at: Option<String>,
-    /// The caller's labels. Absent if there are none.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub metadata: BTreeMap<String, String>,
-    /// The edits, oldest first. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub edits: Vec<OrderEdit>,
-    /// The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub cancellations: Vec<OrderCancellation>,
-    /// The stores that have picked all of their open units. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub ready: Vec<ReadyStore>,
-    /// The group within which its lines move if their rows become oversold. Absent if they never do.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub reroute_group_id: Option<String>,
-    /// A number that rises with every change of the order, for `ifVersion`. Absent before model version 8.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub version: Option<u64>,
-    /// The refunds that a chargeback has withdrawn, which must not be paid. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub withdrawn_refunds: Vec<Refund>,
-    /// The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub withdrawn_payments: Vec<String>,
+extended_response! {
+    /// An order as the API returns it, with its lines and payments.
+    Order as "Order" => OrderDetails {
+        /// The id that identifies this order in request paths.
+        order_id: String,
+        /// `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes
+        /// `COMMITTED` or `FULFILLED`.
+        status: String,
+        /// The id of the hold that reserves the order's goods.
+        hold_id: String,
+        /// The payment deadline in RFC 3339, or null if there is none.
+        expires_at: Option<String>,
+        /// Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate.
+        expires_in_ms: Option<u64>,
+        /// The owner that the stock is reserved for.
+        owner: Option<String>,
+        /// An external reference, such as a document number.
+        reference: Option<String>,
+        /// Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`.
+        refund_due: bool,
+        /// The ordered items and their quantities, one line per stock row.
+        lines: Vec<HoldLine> => Vec<OrderLine>,
+        /// The order's payments, in the order in which they were first reported.
+        payments: Vec<Payment>,
+        /// `IMMEDIATE` or `DEFERRED`. Of a paid deferred order's lines, `reserved` is open, `confirmed` is fulfilled and `released` is
+        /// cancelled.
+        #[serde(default = "immediate")]
+        fulfillment: String,
+        /// The shipments and pick-ups, oldest first. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        fulfillments: Vec<Fulfillment>,
+        /// The refunds that are due or paid, oldest first. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        refunds: Vec<Refund>,
+        /// The returns, oldest first. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        returns: Vec<Return>,
+        /// When the order was placed, in RFC 3339. Absent on orders from before model version 7.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        created_at: Option<String>,
+        /// When the order was committed without a payment, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        committed_at: Option<String>,
+        /// When the payment that is not `partial` was accepted, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        paid_at: Option<String>,
+        /// The caller's labels. Absent if there are none.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        metadata: BTreeMap<String, String>,
+        /// The edits, oldest first. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        edits: Vec<OrderEdit>,
+        /// The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        cancellations: Vec<OrderCancellation>,
+        /// The stores that have picked all of their open units. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        ready: Vec<ReadyStore>,
+        /// The group within which its lines move if their rows become oversold. Absent if they never do.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reroute_group_id: Option<String>,
+        /// A number that rises with every change of the order, for `ifVersion`. Absent before model version 8.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        version: Option<u64>,
+        /// The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        withdrawn_refunds: Vec<Refund>,
+        /// The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        withdrawn_payments: Vec<String>,
+        ;
+        /// The refunds that must not be paid until a person releases them. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        held_refunds: Vec<HeldRefund>,
+    }
 }
 
 impl From<&OrderView> for Order {
@@ -251,6 +274,35 @@ impl From<&OrderView> for Order {
             ready: progress.ready.iter().map(ready).collect(),
             reroute_group_id: progress.rerouting.as_ref().map(|rerouting| rerouting.group.to_string()),
             returns: detail.flat_map(|detail| &detail.returns).map(Return::from).collect(),
+        }
+    }
+}
+
+impl From<&OrderView> for OrderDetails {
+    fn from(order: &OrderView) -> Self {
+        let mut body = Self::from(Order::from(order));
+        let Some(detail) = &order.detail else { return body };
+        body.held_refunds = detail.tagged.held_refunds.iter().map(HeldRefund::from).collect();
+        let mut totals = BTreeMap::<_, ReportedTotals>::new();
+        for report in &detail.tagged.reported {
+            add_report(totals.entry(&report.row).or_default(), report);
+        }
+        for (line, view) in body.lines.iter_mut().zip(&order.hold.lines) {
+            line.reported = totals.remove(&view.row).unwrap_or_default();
+        }
+        body
+    }
+}
+
+impl From<&model::HeldRefund> for HeldRefund {
+    fn from(held: &model::HeldRefund) -> Self {
+        Self {
+            refund_id: if let Owed::Refund(id) = &held.of { Some(id.to_string()) } else { None },
+            payment_id: held.payment.to_string(),
+            lines: units_of(&held.lines),
+            amount_minor: held.amount.map(Amount::minor_units),
+            currency: held.amount.map(|amount| amount.currency().to_string()),
+            cause: held.cause.name().to_owned(),
         }
     }
 }
@@ -391,5 +443,23 @@ pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
         OrderEventKind::Ready => "ORDER_READY",
         OrderEventKind::ChargedBack => "ORDER_CHARGED_BACK",
         OrderEventKind::RefundWithdrawn => "ORDER_REFUND_WITHDRAWN",
+    }
+}
+
+open_responses! {
+    /// A page of orders with all of their fields.
+    OrderDetailsPage {
+        /// The orders, in creation order.
+        orders: Vec<OrderDetails>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<u64>,
+    }
+}
+
+impl OrderDetailsPage {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(orders: Vec<OrderDetails>, next: Option<u64>) -> Self {
+        Self { orders, next }
     }
 }

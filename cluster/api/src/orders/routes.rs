@@ -2,7 +2,7 @@
 
 use holdfast_model::OrderId;
 
-use super::money::{NewChargeback, NewRefund};
+use super::money::{ChargebackReversal, NewChargeback, NewRefund, RefundDismissal, RefundRelease};
 use super::progress::{CommitOrder, OrderPicks, RerouteOrder};
 use super::requests::{
     CancelOrder, ExtendOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, ReportPayment, ReportRefund,
@@ -31,6 +31,12 @@ families! {
         Reroute: ("POST", "/orders/{orderId}/reroute", SELL, Named),
         RequestRefund: ("POST", "/orders/{orderId}/refunds", SELL, Named),
         Chargeback: ("POST", "/orders/{orderId}/chargebacks", SELL, Named),
+    }
+    /// Routes that decide on held and withdrawn refunds. The order service serves these too.
+    RefundRoute {
+        Release: ("POST", "/orders/{orderId}/held-refunds/release", SELL, Named),
+        Dismiss: ("POST", "/orders/{orderId}/held-refunds/dismiss", SELL, Named),
+        ReverseChargeback: ("POST", "/orders/{orderId}/chargebacks/reverse", SELL, Named),
     }
 }
 
@@ -63,19 +69,25 @@ operations! {
         "requestRefund" ["orderId" order: OrderId] (body: NewRefund) => body.into_command(order)?;
     Command::Action(_) =>
         "recordChargeback" ["orderId" order: OrderId] (body: NewChargeback) => body.into_command(order);
+    Command::Action(_) =>
+        "reverseChargeback" ["orderId" order: OrderId] (body: ChargebackReversal) => body.into_command(order);
+    Command::Action(_) =>
+        "releaseRefund" ["orderId" order: OrderId] (body: RefundRelease) => body.into_command(order)?;
+    Command::Action(_) =>
+        "dismissRefund" ["orderId" order: OrderId] (body: RefundDismissal) => body.into_command(order)?;
 }
 
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
     use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
-    use super::OrderRoute;
+    use super::{OrderRoute, RefundRoute};
     use crate::openapi::Document;
     use crate::openapi::codes::{CART, RESERVE, SOURCE};
     use crate::orders::{
-        CancelOrder, CommitOrder, ExtendOrder, NewChargeback, NewFulfillment, NewOrder, NewOrderLines,
-        NewRefund, NewReturn, Order, OrderPage, OrderPicks, ReportPayment, ReportRefund, RerouteOrder,
-        order_selections,
+        CancelOrder, ChargebackReversal, CommitOrder, ExtendOrder, NewChargeback, NewFulfillment, NewOrder,
+        NewOrderLines, NewRefund, NewReturn, Order, OrderPage, OrderPicks, RefundDismissal, RefundRelease,
+        ReportPayment, ReportRefund, RerouteOrder, order_selections,
     };
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
@@ -105,7 +117,7 @@ pub(crate) mod openapi {
                     .query_of(
                         "status",
                         &selections,
-                        "Filter by status. `REFUND_DUE` selects orders with an outstanding refund, \
+                        "Filter by status. `REFUND_DUE` selects orders with an outstanding refund, `REFUND_HELD` those with a held one, \
                          `AWAITING_FULFILLMENT` paid or committed orders with open units, and `OPEN` all that reserve stock. \
                          `READY_TO_PICK` selects those that a store has yet to pick and has the goods for, and `READY` those that \
                          a store has picked. `REROUTABLE` selects those that rerouting would move now.",
@@ -247,6 +259,33 @@ pub(crate) mod openapi {
             if !matches!(route, OrderRoute::Place | OrderRoute::List | OrderRoute::Get) {
                 operation.refuses(&[Code::VersionConflict]);
             }
+        }
+        describe_refund_decisions(document);
+    }
+
+    fn describe_refund_decisions(document: &mut Document) {
+        for &route in RefundRoute::ALL {
+            let operation = match route {
+                RefundRoute::Release => document
+                    .operation(route, "releaseRefund", "Make a held refund due")
+                    .takes::<RefundRelease>()
+                    .refuses(&[Code::UnknownRefund, Code::RefundExists])
+                    .refuses(&[Code::RefundExceedsPayment, Code::OrderHistoryFull, Code::QuantityOutOfRange]),
+                RefundRoute::Dismiss => document
+                    .operation(route, "dismissRefund", "Decide that a held refund is not owed")
+                    .takes::<RefundDismissal>()
+                    .refuses(&[Code::UnknownRefund, Code::RefundExists]),
+                RefundRoute::ReverseChargeback => document
+                    .operation(route, "reverseChargeback", "Record that a dispute was won")
+                    .takes::<ChargebackReversal>()
+                    .refuses(&[Code::PaymentExists]),
+            };
+            operation.changes().answers::<Order>(200, "The order.").refuses(&[
+                Code::UnknownOrder,
+                Code::UnknownPayment,
+                Code::OrderConflict,
+                Code::VersionConflict,
+            ]);
         }
     }
 }

@@ -68,7 +68,8 @@ pub(super) fn problem(cause: &CatalogRefusal) -> Problem {
         CatalogRefusal::WeightRequired(item) => (
             Code::WeightRequired,
             format!(
-                "{item} is weighed, and its label states no weight in the item's unit; send the weight as the quantity"
+                "{item} is weighed, and its label and the quantity do not tell how much; send the weight as the quantity, or say with \
+                 qtyCounts whether that counts LABELS or UNITS"
             ),
             Some(item),
         ),

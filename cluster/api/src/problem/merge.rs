@@ -12,7 +12,8 @@ pub(super) fn problem(cause: &MergeRefusal) -> Problem {
         }
         MergeRefusal::BothRows(store) => format!(
             "{store} has rows of both items; set `balances` to ADD if they count different goods, or to KEEP if the target's \
-             count includes the same goods, as after an import"
+             count includes the same goods, as after an import. KEEP is refused if goods have moved under the old id since \
+             then: count or import the target again in the stores that the merge preview names"
         ),
         MergeRefusal::Stocktake(store, id) => {
             format!("stocktake {id} in {store} counts one of the items; post or cancel it first")

@@ -3,15 +3,15 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use holdfast_model::{
-    Command, DeadLetterId, DeadLetterView, Description, Direction, LetterAction, LetterBody, LetterStatus,
-    LetterSummary, Reason, Secret, Signal, Signals, StoreId, SubscriptionAction, SubscriptionId,
-    SubscriptionView, WebhookUrl,
+    CauseCode, Code, Command, DeadLetterId, DeadLetterView, Description, Direction, EventId, ItemId,
+    LetterAction, LetterBody, LetterCause, LetterKind, LetterStatus, LetterSummary, Reason, Secret, Signal,
+    Signals, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView, WebhookUrl,
 };
 use serde::{Deserialize, Serialize};
 
 use super::post_url::read_post_url;
 use crate::ledger::signal_names;
-use crate::wire::macros::open_requests;
+use crate::wire::macros::{extended_response, open_requests, open_responses};
 use crate::wire::time::rfc3339;
 
 open_requests! {
@@ -91,25 +91,41 @@ pub struct SubscriptionPage {
     pub next: Option<u64>,
 }
 
-/// A message that could not be delivered.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct DeadLetter {
-    /// The id that identifies this dead letter when it is read, requeued or deleted.
-    pub dead_letter_id: String,
-    /// The store that the message was addressed to or came from.
-    pub store_id: String,
-    /// `TO_STORE` or `FROM_STORE`.
-    pub direction: String,
-    /// `DEAD` or `REQUEUED`.
-    pub status: String,
-    /// The most recent reason why delivery failed.
-    pub reason: String,
-    /// When the dead letter was first stored, in RFC 3339.
-    pub at: String,
-    /// The message as base64.
-    pub body_base64: String,
+extended_response! {
+    /// A message that could not be delivered.
+    DeadLetter as "DeadLetter" => DeadLetterDetails {
+        /// The id that identifies this dead letter when it is read, requeued or deleted.
+        dead_letter_id: String,
+        /// The store that the message was addressed to or came from.
+        store_id: String,
+        /// `TO_STORE` or `FROM_STORE`.
+        direction: String,
+        /// `DEAD` or `REQUEUED`.
+        status: String,
+        /// The most recent reason why delivery failed.
+        reason: String,
+        /// When the dead letter was first stored, in RFC 3339.
+        at: String,
+        /// The message as base64.
+        body_base64: String,
+        ;
+        /// `FAILURE` if nothing was booked or delivered, or `NOTICE` if a person must make a decision.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(with = "Option<String>"))]
+        kind: Option<LetterKind>,
+        /// A code such as `unknown_item`. Nodes of release 0.4 and earlier report neither it nor `kind`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cause: Option<String>,
+        /// The event that the letter is about.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        event_id: Option<EventId>,
+        /// The item that it is about.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        item_id: Option<ItemId>,
+        /// The barcode that it is about.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        code: Option<Code>,
+    }
 }
 
 /// A page of dead letters.
@@ -180,8 +196,7 @@ impl NewDeadLetter {
             "FROM_STORE" => Direction::FromStore,
             other => return Err(format!("direction must be TO_STORE or FROM_STORE, got {other:?}")),
         };
-        let body = STANDARD.decode(&self.body_base64);
-        let body = LetterBody::new(body.map_err(|error| format!("bodyBase64 is not valid base64: {error}"))?);
+        let body = LetterBody::new(decode_body(&self.body_base64)?);
         let (store, reason) = (self.store_id, self.reason);
         Ok(Command::DeadLetter {
             letter: self.dead_letter_id.unwrap_or(DeadLetterId::from_uuid(uuid::Uuid::nil())),
@@ -212,7 +227,7 @@ impl DeadLetter {
         self.direction == direction_name(Direction::FromStore)
     }
 
-    /// The letter's kind and cause, and what it is about.
+    /// The letter's kind and cause, as far as its text shows them. [`DeadLetterDetails::summary`] has the stored ones.
     #[must_use]
     pub fn summary(&self) -> LetterSummary {
         let id = self.dead_letter_id.parse().unwrap_or(DeadLetterId::from_uuid(uuid::Uuid::nil()));
@@ -225,8 +240,56 @@ impl DeadLetter {
     /// # Errors
     /// Returns a message if `body_base64` is not valid base64.
     pub fn body(&self) -> Result<Vec<u8>, String> {
-        STANDARD.decode(&self.body_base64).map_err(|error| format!("bodyBase64 is not valid base64: {error}"))
+        decode_body(&self.body_base64)
     }
+}
+
+impl DeadLetterDetails {
+    /// Converts the model's view and summary of a letter.
+    #[must_use]
+    pub fn new(view: &DeadLetterView, summary: LetterSummary) -> Self {
+        let LetterSummary { kind, cause, event_id, item_id, code, .. } = summary;
+        Self {
+            kind: Some(kind),
+            cause: Some(cause),
+            event_id,
+            item_id,
+            code,
+            ..DeadLetter::from(view).into()
+        }
+    }
+
+    /// Whether the letter came from its store, rather than being a webhook message to it.
+    #[must_use]
+    pub fn is_from_store(&self) -> bool {
+        self.direction == direction_name(Direction::FromStore)
+    }
+
+    /// The letter's kind and cause, and what it is about. If an older node has not stated them, they are read from the text.
+    #[must_use]
+    pub fn summary(&self) -> LetterSummary {
+        let (Some(kind), Some(cause)) = (self.kind, &self.cause) else {
+            return DeadLetter::from(self.clone()).summary();
+        };
+        let mut summary = LetterSummary::from(LetterCause::new(kind, CauseCode::default()));
+        summary.cause.clone_from(cause);
+        summary.event_id.clone_from(&self.event_id);
+        summary.item_id.clone_from(&self.item_id);
+        summary.code.clone_from(&self.code);
+        summary
+    }
+
+    /// Decodes the message.
+    ///
+    /// # Errors
+    /// Returns a message if `body_base64` is not valid base64.
+    pub fn body(&self) -> Result<Vec<u8>, String> {
+        decode_body(&self.body_base64)
+    }
+}
+
+fn decode_body(base64: &str) -> Result<Vec<u8>, String> {
+    STANDARD.decode(base64).map_err(|error| format!("bodyBase64 is not valid base64: {error}"))
 }
 
 impl From<&DeadLetterView> for DeadLetter {
@@ -269,6 +332,24 @@ pub fn letter_status(name: &str) -> Result<LetterStatus, String> {
     let all = [LetterStatus::Dead, LetterStatus::Requeued];
     let known = all.into_iter().find(|&status| letter_status_name(status) == name);
     known.ok_or_else(|| format!("status must be DEAD or REQUEUED, got {name:?}"))
+}
+
+open_responses! {
+    /// A page of dead letters with all of their fields.
+    DeadLetterDetailsPage {
+        /// The dead letters, in creation order.
+        dead_letters: Vec<DeadLetterDetails>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<u64>,
+    }
+}
+
+impl DeadLetterDetailsPage {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(dead_letters: Vec<DeadLetterDetails>, next: Option<u64>) -> Self {
+        Self { dead_letters, next }
+    }
 }
 
 #[cfg(test)]

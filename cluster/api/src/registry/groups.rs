@@ -16,7 +16,7 @@ open_responses! {
         kind: String,
         /// `TO_STORE` or `FROM_STORE`.
         direction: String,
-        /// The code with which the letters' reasons start, such as `unknown_item`.
+        /// The letters' cause, such as `unknown_item`.
         cause: String,
         /// The item that they are about.
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -1,8 +1,10 @@
-//! New rows, counts and receipts that can belong to a run. Each extends a released body, which cannot gain a field.
+//! New rows, counts, sales and receipts with a run or a reporter. Each extends a released body, which cannot gain a field.
 
-use holdfast_model::{Command, EventId, ItemId, Quantity, Reason, Reference, RunId, StoreId};
+use holdfast_model::{
+    Command, EventId, ItemId, QtyCounts, Quantity, Reason, Reference, Reporter, RunId, StoreId,
+};
 
-use super::requests::{Count, NewSku, Receive, delivery};
+use super::requests::{Count, NewSku, Receive, Sale, delivery};
 use crate::wire::macros::open_requests;
 
 open_requests! {
@@ -58,6 +60,36 @@ open_requests! {
         last_seen_seq: Option<u64>,
     }
 
+    /// Records a sale that has already happened.
+    #[cfg_attr(feature = "openapi", schemars(rename = "Sale"))]
+    NewSale {
+        /// The quantity sold.
+        qty: Quantity,
+        ;
+        /// A free-text note, such as why or where the sale happened.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+        /// An external reference, such as a document number.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<Reference>,
+        /// The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        event_id: Option<EventId>,
+        /// When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        occurred_at: Option<String>,
+        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reporter: Option<Reporter>,
+        /// The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        order_reference: Option<Reference>,
+        /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        qty_counts: Option<QtyCounts>,
+    }
+
     /// Records a receipt of goods.
     #[cfg_attr(feature = "openapi", schemars(rename = "Receive"))]
     NewReceipt {
@@ -84,6 +116,12 @@ open_requests! {
         /// The import that this request belongs to. A retry may name another.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         run_id: Option<RunId>,
+        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reporter: Option<Reporter>,
+        /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        qty_counts: Option<QtyCounts>,
     }
 }
 
@@ -116,14 +154,35 @@ impl NewCount {
     }
 }
 
+impl NewSale {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// As [`Sale::into_command`].
+    pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
+        let Self { qty, reason, reference, event_id, occurred_at, reporter, order_reference, qty_counts } =
+            self;
+        let sale = Sale { qty, reason, reference, event_id, occurred_at };
+        Ok(sale.into_command(store, item)?.with_tagged(|tagged| {
+            tagged.reporter = reporter;
+            tagged.qty_counts = qty_counts;
+            tagged.order_reference = order_reference;
+        }))
+    }
+}
+
 impl NewReceipt {
     /// Converts the body into its command.
     ///
     /// # Errors
     /// As [`Receive::into_command`].
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
-        let Self { qty, kind, reason, reference, event_id, occurred_at, run_id } = self;
+        let Self { qty, kind, reason, reference, event_id, occurred_at, run_id, reporter, qty_counts } = self;
         let receipt = Receive { qty, kind, reason, reference, event_id, occurred_at };
-        Ok(receipt.into_command(store, item)?.with_tagged(|tagged| tagged.run = run_id))
+        Ok(receipt.into_command(store, item)?.with_tagged(|tagged| {
+            tagged.run = run_id;
+            tagged.reporter = reporter;
+            tagged.qty_counts = qty_counts;
+        }))
     }
 }

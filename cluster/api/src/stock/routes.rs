@@ -3,7 +3,7 @@
 use holdfast_model::{Command, GroupId, ItemId, StoreId};
 
 use super::availability::GroupStores;
-use super::{Adjustment, NewCount, NewReceipt, NewRow, RowPolicy, Sale};
+use super::{Adjustment, NewCount, NewReceipt, NewRow, NewSale, RowPolicy};
 use crate::wire::operation::operations;
 use crate::wire::parameters::Retire;
 use crate::wire::route::{READ, STOCK, families};
@@ -53,7 +53,7 @@ operations! {
         "count" ["storeId" store: StoreId, "itemId" item: ItemId] (body: NewCount) =>
         body.into_command(store, item)?;
     Command::RecordSale { .. } =>
-        "sale" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Sale) =>
+        "sale" ["storeId" store: StoreId, "itemId" item: ItemId] (body: NewSale) =>
         body.into_command(store, item)?;
     Command::Receive { .. } =>
         "receive" ["storeId" store: StoreId, "itemId" item: ItemId] (body: NewReceipt) =>
@@ -87,7 +87,7 @@ pub(crate) mod openapi {
     use crate::problem::ErrorCode as Code;
     use crate::stock::{
         Adjustment, Availability, AvailabilityQuery, Group, GroupPage, GroupStores, NewCount, NewReceipt,
-        NewRow, Row, RowPage, RowPolicy, Sale, StockedStorePage,
+        NewRow, NewSale, Row, RowPage, RowPolicy, StockedStorePage,
     };
     use crate::wire::parameters::Retire;
     use crate::wire::route::Route;
@@ -168,7 +168,7 @@ pub(crate) mod openapi {
                     .refuses(LEDGER),
                 StockRoute::Sale => document
                     .operation(route, "recordSale", "Record a completed sale")
-                    .takes::<Sale>()
+                    .takes::<NewSale>()
                     .changes()
                     .answers::<Row>(200, "The row.")
                     .refuses(EVENT),

@@ -84,6 +84,25 @@ open_requests! {
         uncounted: Uncounted,
         ;
     }
+
+    /// Posts a stocktake, optionally only as it was reviewed.
+    #[cfg_attr(feature = "openapi", schemars(rename = "StocktakePosting"))]
+    NewPosting {
+        /// What happens to the rows that nobody has tallied.
+        uncounted: Uncounted,
+        ;
+        /// If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
+    }
+
+    /// Books the held items of a posted stocktake.
+    LatePosting {
+        ;
+        /// If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
+    }
 }
 
 /// What posting does with the rows that nobody has tallied.
@@ -249,5 +268,24 @@ impl StocktakePosting {
             Uncounted::Zero => model::Uncounted::Zero,
         };
         Command::Stocktake { stocktake, action: StocktakeAction::Post(uncounted) }
+    }
+}
+
+impl NewPosting {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, stocktake: StocktakeId) -> Command {
+        StocktakePosting::new(self.uncounted)
+            .into_command(stocktake)
+            .with_tagged(|tagged| tagged.if_version = self.if_version)
+    }
+}
+
+impl LatePosting {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, stocktake: StocktakeId) -> Command {
+        Command::Stocktake { stocktake, action: StocktakeAction::PostLate }
+            .with_tagged(|tagged| tagged.if_version = self.if_version)
     }
 }

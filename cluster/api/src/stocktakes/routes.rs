@@ -25,7 +25,7 @@ pub(crate) mod openapi {
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
     use crate::stocktakes::{
-        CounterReport, LineFilter, NewStocktake, NewTally, Stocktake, StocktakePage, StocktakePosting,
+        CounterReport, LatePosting, LineFilter, NewPosting, NewStocktake, NewTally, Stocktake, StocktakePage,
         StocktakeReport, StocktakeStatus,
     };
     use crate::wire::route::Route;
@@ -81,14 +81,15 @@ pub(crate) mod openapi {
                     .refuses(&[Code::InvalidTally, Code::StocktakeLimit]),
                 StocktakeRoute::Post => document
                     .operation(route, "postStocktake", "Book one dated count for each item of a stocktake")
-                    .takes::<StocktakePosting>()
+                    .takes::<NewPosting>()
                     .changes()
                     .answers::<Stocktake>(200, "The stocktake is posted.")
                     .answers::<Stocktake>(
                         202,
                         "The leader goes on posting. Poll the stocktake, or repeat the request.",
                     )
-                    .refuses(CHANGE),
+                    .refuses(CHANGE)
+                    .refuses(&[Code::VersionConflict]),
                 StocktakeRoute::Counter => document
                     .operation(route, "reportCounter", "Join, finish or submit an open stocktake")
                     .takes::<CounterReport>()
@@ -97,10 +98,11 @@ pub(crate) mod openapi {
                     .refuses(&[Code::UnknownStocktake, Code::StocktakeLimit]),
                 StocktakeRoute::PostLate => document
                     .operation(route, "postLateTallies", "Book the held items of a posted stocktake")
+                    .may_take::<LatePosting>()
                     .changes()
                     .answers::<Stocktake>(200, "The stocktake. Poll it while it is `POSTING`.")
                     .refuses(CHANGE)
-                    .refuses(&[Code::UnsupportedMediaType]),
+                    .refuses(&[Code::VersionConflict]),
                 StocktakeRoute::Cancel => document
                     .operation(route, "cancelStocktake", "End an open stocktake without changing any stock")
                     .changes()

@@ -1,8 +1,8 @@
 //! A store event in JSON, as the sync service, an agent and a batch take it, and its conversion into a command.
 
 use holdfast_model::{
-    self as model, Code, Command, Event, EventId, FactKind, HoldId, ItemId, ItemRef, OrderId, Quantity,
-    Reason, ReceiptKind, Reference, RunId, Seq, StoreEventKind, StoreId, TransferId,
+    self as model, Code, Command, Event, EventId, FactKind, HoldId, ItemId, ItemRef, OrderId, QtyCounts,
+    Quantity, Reason, ReceiptKind, Reference, Reporter, RunId, Seq, StoreEventKind, StoreId, TransferId,
 };
 use serde::Deserialize;
 
@@ -14,7 +14,7 @@ const MAX_LINES: usize = 10_000;
 
 /// Each type of event, with the members that it may have besides those of every event.
 const TYPES: [(&str, &[&str]); 8] = [
-    ("SALE", &["itemId", "code", "qty"]),
+    ("SALE", &["itemId", "code", "qty", "orderReference"]),
     ("RECEIPT", &["itemId", "code", "qty", "transferId", "runId"]),
     ("RETURN", &["itemId", "code", "qty", "orderId", "orderReference"]),
     ("COUNT", &["itemId", "code", "counted", "asOfSeq", "lastSeenSeq", "runId", "bookEntry"]),
@@ -59,8 +59,8 @@ pub struct ReportedEvent {
     reference: Option<Reference>,
     /// The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with.
     order_id: Option<OrderId>,
-    /// In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
-    /// till and the shop report them too.
+    /// The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    /// taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     order_reference: Option<Reference>,
     /// The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line.
     replaces_item_id: Option<ItemId>,
@@ -75,6 +75,10 @@ pub struct ReportedEvent {
     block_id: Option<HoldId>,
     /// The event that a `VOID` takes back. It need not have arrived yet.
     voids_event_id: Option<EventId>,
+    /// Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9.
+    reporter: Option<Reporter>,
+    /// Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9.
+    qty_counts: Option<QtyCounts>,
 }
 
 /// Units of one item that the store handed over.
@@ -120,7 +124,11 @@ impl ReportedEvent {
             );
         }
         self.check_members()?;
-        let Self { last_seen_seq, run_id, book_entry, .. } = self;
+        if self.kind == "VOID" && self.qty_counts.is_some() {
+            return Err("a VOID has no quantity, so leave qtyCounts out".to_owned());
+        }
+        let Self { last_seen_seq, run_id, book_entry, reporter, qty_counts, .. } = self;
+        let order_of_sale = self.order_reference.take_if(|_| self.kind == "SALE");
         if self.as_of_seq.is_some() && last_seen_seq.is_some() {
             return Err("a COUNT takes either asOfSeq or lastSeenSeq, not both".to_owned());
         }
@@ -138,6 +146,9 @@ impl ReportedEvent {
         Ok(command.with_tagged(|tagged| {
             (tagged.run, tagged.book_entry) = (run_id, book_entry == Some(true));
             tagged.seq_is_last_seen = last_seen_seq.is_some();
+            tagged.reporter = reporter;
+            tagged.order_reference = order_of_sale;
+            tagged.qty_counts = qty_counts;
         }))
     }
 

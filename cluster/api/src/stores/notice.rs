@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_model::{Command, Direction, EventId, LetterAction, LetterBody, Reason, StoreId, notice_id};
+use holdfast_model::{
+    CauseCode, Command, Direction, EventId, LetterAction, LetterBody, LetterCause, LetterKind, Reason,
+    StoreId, notice_id,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -18,6 +21,10 @@ pub struct NewNotice {
     /// Further members of the letter's body, such as `itemId` and `orderId`.
     #[serde(default)]
     details: NoticeDetails,
+    /// The cause by which the notice is grouped and translated, such as `over_receipt`. Needs model version 9. Without it, the
+    /// cause is the code in `reason`.
+    #[cfg_attr(feature = "openapi", schemars(with = "Option<String>", pattern("^[a-z0-9_]{1,64}$")))]
+    cause: Option<CauseCode>,
 }
 
 // Client generators need a named schema for an object inside a batch command.
@@ -28,12 +35,20 @@ struct NoticeDetails(BTreeMap<String, String>);
 
 impl NewNotice {
     pub fn into_command(self, store: StoreId) -> Command {
-        let Self { event_id, reason, details: NoticeDetails(mut details) } = self;
+        let Self { event_id, reason, details: NoticeDetails(mut details), cause } = self;
+        let cause = cause.map(|code| {
+            let mut cause = LetterCause::new(LetterKind::Notice, code);
+            cause.event = Some(event_id.clone());
+            cause.item = details.get("itemId").and_then(|item| item.parse().ok());
+            cause.barcode = details.get("code").and_then(|code| code.parse().ok());
+            Box::new(cause)
+        });
         details.insert("eventId".to_owned(), event_id.to_string());
         let body = LetterBody::new(json!(details).to_string().into_bytes());
         Command::DeadLetter {
             letter: notice_id(store.as_str(), event_id.as_str()),
             action: LetterAction::Keep { store, direction: Direction::FromStore, reason, body },
         }
+        .with_tagged(|tagged| tagged.letter_cause = cause)
     }
 }

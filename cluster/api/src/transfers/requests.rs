@@ -1,12 +1,13 @@
 //! Request bodies for transfers and expected deliveries, and their conversion into commands.
 
 use holdfast_model::{
-    Action, Command, CommandOptions, HoldId, ItemId, Origin, Quantity, Reason, Reference, StoreId, TransferId,
+    Action, Command, CommandOptions, HoldId, ItemId, Origin, Quantity, Reason, Reference, Reporter, StoreId,
+    TransferId,
 };
 use uuid::Uuid;
 
 use crate::wire::macros::open_requests;
-use crate::wire::parameters::{dated, only_if, present};
+use crate::wire::parameters::{at_version, dated, only_if, present};
 use crate::wire::time;
 use crate::wire::time::Timestamp;
 
@@ -62,12 +63,19 @@ open_requests! {
         /// When the goods arrived, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<Timestamp>,
-        /// If given, the request is refused unless this many units are in transit.
+        /// If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
+        /// this reporter has yet to report.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_open_qty: Option<u64>,
         /// Whether `qty` may exceed what is in transit. All of it is booked.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_excess: bool,
+        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reporter: Option<Reporter>,
+        /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required.
@@ -80,6 +88,9 @@ open_requests! {
         /// The new total of a supplier's delivery, which includes the units that have arrived.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         qty: Option<Quantity>,
+        /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Closes a transfer whose remaining units will not arrive.
@@ -91,6 +102,9 @@ open_requests! {
         /// If given, the request is refused unless this many units are in transit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_open_qty: Option<u64>,
+        /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Cancels a transfer.
@@ -103,6 +117,9 @@ open_requests! {
         /// When the goods were back in the source store, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<Timestamp>,
+        /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 }
 
@@ -149,7 +166,9 @@ impl TransferReceipt {
     pub fn into_command(self, transfer: TransferId) -> Command {
         let mut options = only_if(dated(self.occurred_at), None, self.if_open_qty);
         options.allow_excess = self.allow_excess;
-        Command::ReceiveTransfer { transfer, qty: self.qty }.with_options(options)
+        options.tagged.reporter = self.reporter;
+        Command::ReceiveTransfer { transfer, qty: self.qty }
+            .with_options(at_version(options, self.if_version))
     }
 }
 
@@ -157,7 +176,7 @@ impl TransferChange {
     /// A change of the time at which the goods are expected.
     #[must_use]
     pub const fn expected_at(time: Option<String>) -> Self {
-        Self { expected_at: Some(time), qty: None }
+        Self { expected_at: Some(time), qty: None, if_version: None }
     }
 
     /// Converts the body into its command.
@@ -167,13 +186,16 @@ impl TransferChange {
     pub fn into_command(self, transfer: TransferId) -> Result<Command, String> {
         let expected_at =
             self.expected_at.map(|text| time::parse_member("expectedAt", text.as_deref())).transpose()?;
-        match (self.qty, expected_at) {
-            (Some(qty), expected_at) => Ok(Action::AmendDelivery { transfer, qty, expected_at }.into()),
-            (None, Some(expected_at)) => Ok(Command::Reschedule { transfer, expected_at }),
+        let command = match (self.qty, expected_at) {
+            (Some(qty), expected_at) => Action::AmendDelivery { transfer, qty, expected_at }.into(),
+            (None, Some(expected_at)) => Command::Reschedule { transfer, expected_at },
             (None, None) => {
-                Err("there is nothing to change: give expectedAt, as a time or as null, or qty".to_owned())
+                return Err(
+                    "there is nothing to change: give expectedAt, as a time or as null, or qty".to_owned()
+                );
             }
-        }
+        };
+        Ok(command.with_tagged(|tagged| tagged.if_version = self.if_version))
     }
 }
 
@@ -182,7 +204,8 @@ impl TransferClosure {
     #[must_use]
     pub fn into_command(self, transfer: TransferId) -> Command {
         let options = only_if(CommandOptions::default(), None, self.if_open_qty);
-        Command::CloseTransfer { transfer, reason: self.reason }.with_options(options)
+        Command::CloseTransfer { transfer, reason: self.reason }
+            .with_options(at_version(options, self.if_version))
     }
 }
 
@@ -190,6 +213,7 @@ impl TransferCancellation {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, transfer: TransferId) -> Command {
-        Command::CancelTransfer { transfer, reason: self.reason }.with_options(dated(self.occurred_at))
+        Command::CancelTransfer { transfer, reason: self.reason }
+            .with_options(at_version(dated(self.occurred_at), self.if_version))
     }
 }

@@ -3,12 +3,13 @@
 use holdfast_model::{Incoming, TransferView};
 
 use crate::problem::transfer_status_name;
-use crate::wire::macros::{bodies, open_responses};
+use crate::wire::macros::{extended_response, open_responses};
+use crate::wire::reported::{ReportedTotals, add_report};
 use crate::wire::time::rfc3339;
 
-bodies! {
+extended_response! {
     /// A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess.
-    Transfer {
+    Transfer as "Transfer" => TransferDetails {
         /// The id that identifies this transfer when it is received, closed or cancelled.
         transfer_id: String,
         /// `SHIPPED`, `RECEIVED` or `CANCELLED`.
@@ -52,6 +53,13 @@ bodies! {
         /// with `withReference`, while the ledger has it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<String>,
+        ;
+        /// A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent before model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        version: Option<u64>,
+        /// The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none.
+        #[serde(default, skip_serializing_if = "ReportedTotals::is_empty")]
+        reported: ReportedTotals,
     }
 }
 
@@ -112,6 +120,17 @@ impl From<&TransferView> for Transfer {
     }
 }
 
+impl From<&TransferView> for TransferDetails {
+    fn from(transfer: &TransferView) -> Self {
+        let mut body = Self::from(Transfer::from(transfer));
+        body.version = transfer.detail.tagged.version;
+        for report in &transfer.detail.tagged.reported {
+            add_report(&mut body.reported, report);
+        }
+        body
+    }
+}
+
 impl From<&Incoming> for IncomingTransfer {
     fn from(incoming: &Incoming) -> Self {
         Self {
@@ -127,6 +146,24 @@ impl TransferPage {
     /// Creates a page.
     #[must_use]
     pub const fn new(transfers: Vec<Transfer>, next: Option<u64>) -> Self {
+        Self { transfers, next }
+    }
+}
+
+open_responses! {
+    /// A page of transfers and expected deliveries with all of their fields.
+    TransferDetailsPage {
+        /// The transfers and expected deliveries, in creation order.
+        transfers: Vec<TransferDetails>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<u64>,
+    }
+}
+
+impl TransferDetailsPage {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(transfers: Vec<TransferDetails>, next: Option<u64>) -> Self {
         Self { transfers, next }
     }
 }

@@ -56,7 +56,7 @@ pub(crate) mod openapi {
     pub fn describe_transfers(document: &mut Document) {
         document.tag("Transfers");
         for &route in TransferRoute::ALL {
-            match route {
+            let operation = match route {
                 TransferRoute::Create => document
                     .operation(route, "createTransfer", "Transfer stock between stores, or announce a delivery")
                     .takes::<NewShipment>()
@@ -132,6 +132,9 @@ pub(crate) mod openapi {
                     .answers::<Transfer>(200, "The transfer.")
                     .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),
             };
+            if !matches!(route, TransferRoute::Create | TransferRoute::List | TransferRoute::Get) {
+                operation.refuses(&[Code::VersionConflict]);
+            }
         }
     }
 }

@@ -6,5 +6,6 @@ pub mod macros;
 pub mod operation;
 pub mod parameters;
 pub mod path_segment;
+pub mod reported;
 pub mod route;
 pub mod time;

@@ -196,3 +196,38 @@ fn broken_promises_depend_neither_on_a_later_policy_nor_on_where_the_summary_beg
         assert_eq!([0, 24].map(|hour| figures(&shop, hour).broken), [broken; 2]);
     }
 }
+
+#[test]
+fn a_hand_over_that_two_reporters_tell_of_is_one_kept_promise() {
+    let sale =
+        |hour, qty| event("s", "SALE", hour, json!({"itemId": "mug", "qty": qty, "orderReference": ORDER}));
+    let hand_over = |hour| event("f", "FULFILLMENT", hour, json!({"orderId": ORDER, "lines": mugs(3)}));
+    for reports in [
+        vec![sale(1, 3), hand_over(2)],
+        vec![sale(2, 3), hand_over(1)],
+        vec![hand_over(2), sale(1, 3)],
+        vec![hand_over(2), sale(1, 2)],
+        vec![sale(1, 3), hand_over(2), void("v", "s")],
+    ] {
+        let mut shop = Shop::new(9);
+        shop.order(ORDER, "DEFERRED", 3);
+        shop.hour = 3;
+        for report in &reports {
+            shop.send(report);
+        }
+        let total = figures(&shop, 0);
+        assert_eq!([total.kept, total.broken, total.moved], [1, 0, 0], "{reports:?}");
+        assert!(report(&shop, 0).losses.is_empty());
+    }
+}
+
+#[test]
+fn a_line_that_is_partly_handed_over_before_its_payment_is_kept_once() {
+    let mut shop = Shop::new(9);
+    shop.send(&json!({"op": "placeOrder", "orderId": ORDER, "fulfillment": "DEFERRED", "lines": mugs(3)}));
+    shop.send(&event("s", "SALE", 0, json!({"itemId": "mug", "qty": 1, "orderReference": ORDER})));
+    shop.send(&json!({"op": "payOrder", "orderId": ORDER, "paymentId": "p", "outcome": "SUCCEEDED"}));
+    assert_eq!(figures(&shop, 0).kept, 0);
+    fulfil_rest(&mut shop);
+    assert_eq!(kept_broken_moved(&shop), [[1, 0, 0]]);
+}

@@ -5,8 +5,8 @@ use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_api::routes::BatchRoute;
 use holdfast_api::{
-    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchRequest, ErrorCode, MAX_BATCH_COMMANDS,
-    OCTET_STREAM, Problem, WireBatch, aborted_batch, check_post_url_in,
+    BatchBody, BatchCommand, BatchOutcome, BatchRequest, ErrorCode, MAX_BATCH_COMMANDS, OCTET_STREAM,
+    Problem, ResponseBody, WireBatch, aborted_batch, check_post_url_in,
 };
 use holdfast_http::response::{HandlerResult, json, malformed, problem, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
@@ -279,11 +279,7 @@ fn aborted(ended: &EndedHolds, replies: &[Reply]) -> Response {
 
 fn outcomes(ended: &EndedHolds, created: &[bool], replies: &[Reply]) -> Response {
     let outcomes = replies.iter().zip(created).map(|(reply, &created)| {
-        let mut outcome = BatchOutcome::of(reply, created);
-        if let Err(refusal) = &reply.result {
-            outcome.body = AnswerBody::Problem(ended.problem(refusal));
-        }
-        outcome
+        BatchOutcome::<ResponseBody>::explained(reply, created, |refusal| ended.problem(refusal))
     });
     json(200, &LazyResult { outcomes })
 }

@@ -3,7 +3,7 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use axum::http::header::CONTENT_LENGTH;
-use holdfast_api::routes::CatalogRoute;
+use holdfast_api::routes::{CatalogRoute, MergePreviewRoute};
 use holdfast_api::{
     CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, ErrorCode, MAX_NAMED_ITEMS, NewScaleLabels,
     Problem, ScaleLabels,
@@ -11,7 +11,7 @@ use holdfast_api::{
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{CatalogFilter, CatalogRefusal, Code, Inventory, ItemId, ItemName, Refusal, StoreId};
+use holdfast_model::{CatalogFilter, CatalogRefusal, Code, ItemId, ItemName, Refusal, StoreId, VERSION_9};
 use tokio::time::timeout;
 
 use crate::auth::Principal;
@@ -32,12 +32,13 @@ pub fn routes() -> Routes<App> {
         CatalogRoute::ScaleLabels => endpoint(scale_labels),
         CatalogRoute::SetScaleLabels => endpoint(set_scale_labels),
     })
+    .merge(Routes::of(|MergePreviewRoute::Get| endpoint(super::merge::preview)))
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
     let params = parse_query_with_lists(
         &uri,
-        &["code", "q", "kits", "storeId", "itemId", "after", "limit"],
+        &["code", "q", "kits", "rowless", "storeId", "itemId", "after", "limit"],
         &["itemId"],
     )?;
     let (after, limit) = (params.number("after")?, params.limit()?);
@@ -58,6 +59,10 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
         && (store.is_some() || code.is_some() || words.is_some() || only_kits || after.is_some())
     {
         return Err(malformed("itemId cannot be combined with storeId, code, q, kits or after").into());
+    }
+    let only_rowless = params.boolean("rowless")?;
+    if only_rowless && (code.is_some() || store.is_some() || !named.is_empty()) {
+        return Err(malformed("rowless cannot be combined with code, storeId or itemId").into());
     }
     if named.len() > MAX_NAMED_ITEMS {
         return Err(malformed(format!("itemId may be given at most {MAX_NAMED_ITEMS} times")).into());
@@ -85,6 +90,7 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     }
     let mut filter = CatalogFilter::default();
     (filter.words, filter.only_kits) = (words.map(|words| words.to_string()).unwrap_or_default(), only_kits);
+    filter.only_rowless = only_rowless;
     let page = search(&app, filter, after, limit).await?;
     let lines = page.items.iter().map(|it| 1 + it.codes.len() + it.components.len()).sum();
     page_response(&app, lines, || page).await
@@ -109,11 +115,19 @@ async fn search(
     let turn = timeout(app.request_timeout(), app.catalog_search_turn().lock_owned()).await;
     let turn = turn
         .map_err(|_| Problem::new(ErrorCode::Overloaded, "too many catalog searches are waiting; retry"))?;
-    let catalog = app.replica().read(Inventory::freeze_catalog);
+    let (catalog, version) =
+        app.replica().read(|inventory| (inventory.freeze_catalog(), inventory.model_version()));
     blocking(move || {
         let (_turn, page) = (turn, catalog.find(&filter, after, limit));
         let mut page = CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next);
         page.kits_digest = filter.only_kits.then(|| format!("{:032x}", catalog.kits_digest));
+        if filter.only_rowless {
+            // Before version 9, an untracked component limits its kit like any other. The raise must therefore change the digest.
+            page.items.retain(|entry| {
+                version >= VERSION_9 || !entry.components.is_empty() || entry.merged_into.is_some()
+            });
+            page.rowless_digest = Some(format!("{:032x}", catalog.rowless_digest ^ u128::from(version)));
+        }
         page
     })
     .await

@@ -4,8 +4,8 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
-    Adjustment, ErrorCode, LineConfirmation, LineReservation, NewCount, NewReceipt, NewRow, OrdersAtRisk,
-    Problem, Release, Retire, Row, RowPage, RowPolicy, Sale, StockedStorePage,
+    Adjustment, ErrorCode, LineConfirmation, LineReservation, NewCount, NewReceipt, NewRow, NewSale,
+    OrderDetailsPage, OrdersAtRisk, Problem, Release, Retire, Row, RowPage, RowPolicy, StockedStorePage,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -15,6 +15,7 @@ use holdfast_model::{
     Refusal, RowFilter, RowKey, Seq, StoreId,
 };
 
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::orders::order_page;
@@ -146,6 +147,15 @@ async fn item_rows(State(app): State<App>, Path(item): Path<String>, uri: Uri) -
     .await
 }
 
+/// An [`OrdersAtRisk`] whose orders have all of their fields.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct PageAtRisk {
+    short_by: u64,
+    #[serde(flatten)]
+    page: OrderDetailsPage,
+}
+
 async fn orders_at_risk(
     State(app): State<App>,
     principal: Principal,
@@ -164,8 +174,9 @@ async fn orders_at_risk(
     let mut query = OrderQuery::default();
     query.selection = OrderSelection::Open;
     (query.stores, query.item) = (Some(std::slice::from_ref(&store)), Some(&item));
-    order_page(&app, principal, &query, after, limit, move |page| {
-        OrdersAtRisk::new(row.short_by(), page.orders, page.next)
+    order_page(&app, principal, &query, after, limit, move |page| PageAtRisk {
+        short_by: row.short_by(),
+        page,
     })
     .await
 }
@@ -276,7 +287,7 @@ async fn count(State(app): State<App>, path: RowPath, request: Request) -> Handl
 }
 
 async fn sale(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: Sale, store, item| body.into_command(store, item).map_err(malformed);
+    let command = |body: NewSale, store, item| body.into_command(store, item).map_err(malformed);
     on_row(&app, names(&path), request, "sale", false, command).await
 }
 

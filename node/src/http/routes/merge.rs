@@ -1,13 +1,16 @@
-//! The handler that merges one item into another.
+//! The handlers that merge one item into another, and preview the result.
 
 use axum::extract::{Path, Request, State};
-use holdfast_api::{CatalogItem, ItemMerge};
+use axum::http::Uri;
+use holdfast_api::{CatalogItem, ItemMerge, MergePreview, Problem};
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json, problem};
+use holdfast_http::response::{HandlerResult, json, malformed, problem};
 use holdfast_model::{self as model, ItemId};
 
 use crate::auth::Principal;
 use crate::http::App;
+use crate::http::paging::page_response;
+use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write::idempotency::Submission;
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute_all, keyed};
 
@@ -36,4 +39,15 @@ pub async fn merge(State(app): State<App>, Path(item): Path<String>, request: Re
         step = Submission::with_capacity(1);
         step.push(command.clone(), ROUTE, None, Principal::of(&buffered.parts));
     }
+}
+
+pub async fn preview(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
+    let item: ItemId = id(&item)?;
+    let params = parse_query(&uri, &["into"])?;
+    let into = params.id::<ItemId>("into")?;
+    let into = into.ok_or_else(|| malformed("into must name the item that would take over the stock"))?;
+    await_consistency(&app, &params).await?;
+    let stores = app.replica().read(|inventory| inventory.merge_preview(&item, &into));
+    let stores = stores.map_err(|refusal| Problem::from(&refusal))?;
+    page_response(&app, stores.len(), move || MergePreview::from(stores)).await
 }

@@ -2,11 +2,11 @@
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use holdfast_api::routes::OrderRoute;
+use holdfast_api::routes::{OrderRoute, RefundRoute};
 use holdfast_api::{
-    CancelOrder, CommitOrder, ErrorCode, ExtendOrder, NewChargeback, NewFulfillment, NewOrder, NewOrderLines,
-    NewRefund, NewReturn, Order, OrderPage, OrderPicks, Problem, ReportPayment, ReportRefund, RerouteOrder,
-    order_selections, time,
+    CancelOrder, ChargebackReversal, CommitOrder, ErrorCode, ExtendOrder, NewChargeback, NewFulfillment,
+    NewOrder, NewOrderLines, NewRefund, NewReturn, OrderDetails, OrderDetailsPage, OrderPicks, Problem,
+    RefundDismissal, RefundRelease, ReportPayment, ReportRefund, RerouteOrder, order_selections, time,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -46,6 +46,11 @@ pub fn routes() -> Routes<App> {
         OrderRoute::RequestRefund => endpoint(request_refund),
         OrderRoute::Chargeback => endpoint(record_chargeback),
     })
+    .merge(Routes::of(|route| match route {
+        RefundRoute::Release => endpoint(release_refund),
+        RefundRoute::Dismiss => endpoint(dismiss_refund),
+        RefundRoute::ReverseChargeback => endpoint(reverse_chargeback),
+    }))
 }
 
 async fn place(State(app): State<App>, request: Request) -> HandlerResult {
@@ -106,7 +111,7 @@ pub async fn order_page<B: Serialize>(
     query: &OrderQuery<'_>,
     after: Option<u64>,
     limit: usize,
-    body: impl FnOnce(OrderPage) -> B + Send + 'static,
+    body: impl FnOnce(OrderDetailsPage) -> B + Send + 'static,
 ) -> HandlerResult {
     let page = read_orders(app, query, after, limit).await?;
     encode_orders(app, principal, page, body).await
@@ -139,12 +144,12 @@ async fn encode_orders<B: Serialize>(
     app: &App,
     principal: Principal,
     page: Page<OrderView, u64>,
-    body: impl FnOnce(OrderPage) -> B + Send + 'static,
+    body: impl FnOnce(OrderDetailsPage) -> B + Send + 'static,
 ) -> HandlerResult {
     let now = app.replica().cluster_time();
     page_response(app, page.items.iter().map(lines_of).sum(), move || {
         let orders = page.items.into_iter().map(|order| body_for(&principal, order, now)).collect();
-        body(OrderPage { orders, next: page.next })
+        body(OrderDetailsPage::new(orders, page.next))
     })
     .await
 }
@@ -167,12 +172,12 @@ async fn order(
 }
 
 /// The response body for an order, with only the caller's lines and its remaining time as of `now`.
-pub(super) fn body_for(principal: &Principal, mut order: OrderView, now: ClusterTime) -> Order {
+pub(super) fn body_for(principal: &Principal, mut order: OrderView, now: ClusterTime) -> OrderDetails {
     if let Some(stores) = principal.stores() {
         order.restrict_to(stores);
     }
     refresh_expiry(&mut order.hold, now);
-    Order::from(&order)
+    OrderDetails::from(&order)
 }
 
 async fn on_order<B: DeserializeOwned>(
@@ -222,6 +227,31 @@ async fn record_chargeback(
     on_order(&app, &order, request, "orders/chargebacks", command).await
 }
 
+async fn reverse_chargeback(
+    State(app): State<App>,
+    Path(order): Path<String>,
+    request: Request,
+) -> HandlerResult {
+    let command = |body: ChargebackReversal, order| Ok(body.into_command(order));
+    on_order(&app, &order, request, "orders/chargebacks/reverse", command).await
+}
+
+async fn release_refund(
+    State(app): State<App>,
+    Path(order): Path<String>,
+    request: Request,
+) -> HandlerResult {
+    on_order(&app, &order, request, "orders/held-refunds/release", RefundRelease::into_command).await
+}
+
+async fn dismiss_refund(
+    State(app): State<App>,
+    Path(order): Path<String>,
+    request: Request,
+) -> HandlerResult {
+    on_order(&app, &order, request, "orders/held-refunds/dismiss", RefundDismissal::into_command).await
+}
+
 async fn extend(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let command = |body: ExtendOrder, order| Ok(body.into_command(order));
     on_order(&app, &order, request, "orders/extend", command).await
@@ -257,7 +287,8 @@ fn lines_of(order: &OrderView) -> usize {
         let fulfilled = detail.fulfillments.iter().map(|it| it.lines.len());
         let refunded =
             detail.refunds.iter().chain(&detail.tagged.withdrawn_refunds).map(|it| it.lines.len().max(1));
-        fulfilled.chain(refunded).chain(detail.returns.iter().map(|it| it.lines.len()))
+        let held = detail.tagged.held_refunds.iter().map(|it| it.lines.len().max(1));
+        fulfilled.chain(refunded).chain(held).chain(detail.returns.iter().map(|it| it.lines.len()))
     });
     order.hold.lines.len() + order.payments.len() + history.sum::<usize>()
 }

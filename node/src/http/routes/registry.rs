@@ -5,15 +5,15 @@ use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
-    DeadLetter, DeadLetterGroups, DeadLetterPage, ErrorCode, MAX_GROUPED_LETTERS, NewDeadLetter,
-    NewFilteredSubscription, Problem, Retire, Subscription, SubscriptionPage, letter_status,
+    DeadLetter, DeadLetterDetails, DeadLetterDetailsPage, DeadLetterGroups, ErrorCode, MAX_GROUPED_LETTERS,
+    NewDeadLetter, NewFilteredSubscription, Problem, Retire, Subscription, SubscriptionPage, letter_status,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    Code, Command, DeadLetterId, Direction, ItemId, LetterAction, LetterGroupQuery, Role, StoreId,
-    SubscriptionAction, SubscriptionId,
+    Code, Command, DeadLetterId, DeadLetterView, Direction, Inventory, ItemId, LetterAction,
+    LetterGroupQuery, LetterSummary, Role, StoreId, SubscriptionAction, SubscriptionId,
 };
 
 use crate::auth::Principal;
@@ -152,17 +152,24 @@ async fn letters(State(app): State<App>, parts: Parts) -> HandlerResult {
     let status = params.text("status").map(letter_status).transpose().map_err(malformed)?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
-    let mut page =
-        app.replica().read(|inventory| inventory.dead_letters(store.as_ref(), status, after, limit));
-    if !sees_webhook_letters(&parts) {
-        page.items.retain(|letter| letter.direction == Direction::FromStore);
-    }
-    let lines = page.items.iter().map(|letter| 1 + letter.body.as_bytes().len() / LINE_BYTES).sum();
+    let sees_all = sees_webhook_letters(&parts);
+    let (letters, next) = app.replica().read(|inventory| {
+        let page = inventory.dead_letters(store.as_ref(), status, after, limit);
+        let visible =
+            page.items.into_iter().filter(|letter| sees_all || letter.direction == Direction::FromStore);
+        (Vec::from_iter(visible.filter_map(|letter| with_summary(inventory, letter))), page.next)
+    });
+    let lines = letters.iter().map(|(letter, _)| 1 + letter.body.as_bytes().len() / LINE_BYTES).sum();
     page_response(&app, lines, move || {
-        let dead_letters = page.items.iter().map(DeadLetter::from).collect();
-        DeadLetterPage { dead_letters, next: page.next }
+        let letters = letters.into_iter().map(|(letter, summary)| DeadLetterDetails::new(&letter, summary));
+        DeadLetterDetailsPage::new(letters.collect(), next)
     })
     .await
+}
+
+fn with_summary(inventory: &Inventory, letter: DeadLetterView) -> Option<(DeadLetterView, LetterSummary)> {
+    let summary = inventory.dead_letter_summary(letter.letter)?;
+    Some((letter, summary))
 }
 
 /// The letters of webhooks tell of subscriptions, which only an administrator may read.
@@ -192,7 +199,8 @@ async fn letter(State(app): State<App>, Path(text): Path<String>, uri: Uri) -> H
     let letter: DeadLetterId = id(&text)?;
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
-    let found = app.replica().read(|inventory| inventory.dead_letter(letter));
+    let found = app.replica().read(|inventory| with_summary(inventory, inventory.dead_letter(letter)?));
     let unknown = || Problem::new(ErrorCode::UnknownDeadLetter, format!("there is no dead letter {letter}"));
-    Ok(json(200, &DeadLetter::from(&found.ok_or_else(unknown)?)))
+    let (view, summary) = found.ok_or_else(unknown)?;
+    Ok(json(200, &DeadLetterDetails::new(&view, summary)))
 }

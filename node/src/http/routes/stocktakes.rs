@@ -9,8 +9,8 @@ use axum::http::{StatusCode, Uri};
 use axum::response::Response;
 use holdfast_api::routes::StocktakeRoute;
 use holdfast_api::{
-    CounterReport, LineFilter, NewStocktake, NewTally, Problem, Retire, Stocktake, StocktakeLine,
-    StocktakePage, StocktakePosting, StocktakeReport, StocktakeStatus,
+    CounterReport, LatePosting, LineFilter, NewPosting, NewStocktake, NewTally, Problem, Retire, Stocktake,
+    StocktakeLine, StocktakePage, StocktakeReport, StocktakeStatus,
 };
 use holdfast_http::body::json_array;
 use holdfast_http::query::id;
@@ -87,6 +87,7 @@ pub(super) fn of_store(inventory: &Inventory, store: &StoreId) -> Vec<Stocktake>
 /// A stocktake has a run only if it booked counts under model version 8 or later. Before it is posted, a run with its UUID is somebody else's.
 fn body_of(inventory: &Inventory, view: &StocktakeView) -> Stocktake {
     let mut body = Stocktake::from(view);
+    body.version = inventory.stocktake_version(view.id);
     if matches!(view.status, model::StocktakeStatus::Posting | model::StocktakeStatus::Posted) {
         let run = RunId::from_uuid(view.id.uuid());
         body.run_id = inventory.run_records(run).map(|_| run);
@@ -112,16 +113,16 @@ async fn report(
     let (item, after, limit) =
         (params.id::<ItemId>("itemId")?, params.id::<LineCursor>("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
-    let view = app.replica().read(|inventory| inventory.stocktake(stocktake));
-    let view = view.ok_or_else(|| Problem::from(&Refusal::from(StocktakeRefusal::Unknown(stocktake))))?;
-    principal.may_see_stores(std::slice::from_ref(&view.store))?;
+    // The version is read before the lines, so that it never vouches for a tally that they lack.
+    let body = app.replica().read(|inventory| Some(body_of(inventory, &inventory.stocktake(stocktake)?)));
+    let body = body.ok_or_else(|| Problem::from(&Refusal::from(StocktakeRefusal::Unknown(stocktake))))?;
+    principal.may_see_stores(std::slice::from_ref(&body.store_id))?;
     let (lines, next) = if let Some(item) = item {
         let query = app.replica().read(|inventory| inventory.stocktake_line(stocktake, &item));
         (matching_lines(&app, query.into_iter().collect(), filter).await?, None)
     } else {
         page_of_lines(&app, stocktake, filter, after, limit).await?
     };
-    let body = app.replica().read(|inventory| body_of(inventory, &view));
     page_response(&app, lines.iter().map(|line| 1 + line.tallies.len()).sum(), move || {
         StocktakeReport::new(body, lines, next.map(|next| next.to_string()))
     })
@@ -196,7 +197,7 @@ async fn tally(State(app): State<App>, Path(stocktake): Path<String>, request: R
 async fn post(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     let stocktake = id(&stocktake)?;
-    let body: StocktakePosting = buffered.json()?;
+    let body: NewPosting = buffered.json()?;
     let request = keyed(body.into_command(stocktake), "stocktakes/post", &buffered.parts)?;
     let (started, deadline) = (Instant::now(), buffered.deadline(&app)?);
     let mut is_applied_here = false;
@@ -251,8 +252,7 @@ async fn report_counter(
 async fn post_late(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     let stocktake = id(&stocktake)?;
-    let Retire {} = buffered.json()?;
-    let command = Command::Stocktake { stocktake, action: StocktakeAction::PostLate };
+    let command = buffered.json::<LatePosting>()?.into_command(stocktake);
     let request = keyed(command, "stocktakes/post-late", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, false).await)
 }

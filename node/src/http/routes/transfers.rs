@@ -4,8 +4,8 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{
-    ErrorCode, NewShipment, Problem, Transfer, TransferCancellation, TransferChange, TransferClosure,
-    TransferPage, TransferReceipt, time, transfer_status_name,
+    ErrorCode, NewShipment, Problem, TransferCancellation, TransferChange, TransferClosure, TransferDetails,
+    TransferDetailsPage, TransferReceipt, time, transfer_status_name,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -101,7 +101,7 @@ async fn transfer_page(
             .await
     };
     page_response(app, page.items.len(), move || {
-        TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)
+        TransferDetailsPage::new(page.items.iter().map(TransferDetails::from).collect(), page.next)
     })
     .await
 }
@@ -145,12 +145,12 @@ async fn page_with_references(
 pub(super) async fn with_references(
     app: &App,
     transfers: Vec<(u64, TransferView)>,
-) -> Result<Vec<Transfer>, Problem> {
+) -> Result<Vec<TransferDetails>, Problem> {
     let mut from_ledger = app.references().get(app.replica(), &transfers).await?;
     let body = |(seq, mut transfer): (u64, TransferView)| {
         let kept = &mut transfer.detail.tagged.reference;
         *kept = kept.take().or(from_ledger.remove(&seq));
-        Transfer::from(&transfer)
+        TransferDetails::from(&transfer)
     };
     Ok(transfers.into_iter().map(body).collect())
 }
@@ -168,7 +168,7 @@ async fn transfer(
         Problem::new(ErrorCode::UnknownTransfer, format!("there is no transfer {transfer}"))
     })?;
     principal.may_see_transfer(&found)?;
-    Ok(json(200, &Transfer::from(&found)))
+    Ok(json(200, &TransferDetails::from(&found)))
 }
 
 async fn on_transfer<B: DeserializeOwned>(

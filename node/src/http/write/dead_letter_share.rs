@@ -27,7 +27,7 @@ const RESERVE_DIVISOR: u64 = 4;
 
 /// Whether a request stores a dead letter.
 pub fn stores_letter(request: &Request) -> bool {
-    matches!(request.command, Command::DeadLetter { action: LetterAction::Keep { .. }, .. })
+    matches!(request.command.plain(), Command::DeadLetter { action: LetterAction::Keep { .. }, .. })
 }
 
 /// Proposes `requests` except for the dead letters that exceed their store's share, and returns one reply for each request. The
@@ -112,7 +112,7 @@ impl<'a> Projection<'a> {
 
     /// Decides whether the next request of the batch may be proposed, and records its effect.
     fn admit(&mut self, request: &Request) -> bool {
-        let Command::DeadLetter { letter, action } = &request.command else { return true };
+        let Command::DeadLetter { letter, action } = request.command.plain() else { return true };
         // A known idempotency key gets its stored reply, which changes nothing.
         if request.key.is_some_and(|key| self.inventory.has_idempotency_key(key)) {
             return true;

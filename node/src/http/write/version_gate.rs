@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use holdfast_api::Problem;
-use holdfast_model::{Command, Inventory, Refusal, UNICODE_IDS_VERSION, VERSION_8};
+use holdfast_model::{Action, Command, Inventory, Refusal, UNICODE_IDS_VERSION, VERSION_8, VERSION_9};
 use tokio::time::{Instant, sleep};
 
 use super::idempotency::Submission;
@@ -18,9 +18,24 @@ const BOOTSTRAP_POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// The model version that an operator must have enabled for `command`, if any.
 fn gate(command: &Command) -> Option<u32> {
     match command.needed_model_version() {
+        needed if has_ignored_condition(command) => Some(needed.max(VERSION_9)),
         needed @ VERSION_8.. => Some(needed),
         _ => command.has_unicode_id().then_some(UNICODE_IDS_VERSION),
     }
+}
+
+/// Whether version 8 would apply the command without checking its `ifVersion`.
+fn has_ignored_condition(command: &Command) -> bool {
+    command.options().tagged.if_version.is_some()
+        && match command.plain() {
+            Command::Stocktake { .. }
+            | Command::ReceiveTransfer { .. }
+            | Command::CloseTransfer { .. }
+            | Command::CancelTransfer { .. }
+            | Command::Reschedule { .. } => true,
+            Command::Action(action) => matches!(**action, Action::AmendDelivery { .. }),
+            _ => false,
+        }
 }
 
 /// Whether `submission` has a command that this node's state does not accept yet. The model version never decreases, so `false`
@@ -68,5 +83,13 @@ mod tests {
         assert_eq!(gate(&create("A")), None);
         assert_eq!(gate(&create("Käse")), Some(UNICODE_IDS_VERSION));
         assert_eq!(gate(&create("Käse").with_tagged(|tagged| tagged.book_entry = true)), Some(VERSION_8));
+    }
+
+    #[test]
+    fn a_condition_on_a_transfer_needs_version_9() {
+        let transfer = holdfast_model::TransferId::from_uuid(uuid::Uuid::nil());
+        let receipt = Command::ReceiveTransfer { transfer, qty: None };
+        assert_eq!(gate(&receipt), None);
+        assert_eq!(gate(&receipt.with_tagged(|tagged| tagged.if_version = Some(1))), Some(VERSION_9));
     }
 }

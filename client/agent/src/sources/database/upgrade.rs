@@ -15,6 +15,7 @@ use super::query::{PAGE_ROWS, TillRow};
 use crate::app::App;
 use crate::sources::{has_worked, view_error};
 use crate::storage::{Entry, RecordedRow, Report, SourceRecord, Standing};
+use crate::tills::row::ANNOTATIONS;
 
 /// How far a till's clock may have been ahead of the agent's.
 const CLOCK_MARGIN_MS: i64 = 3_600_000;
@@ -75,6 +76,7 @@ pub fn adopt_outbox(app: &App, source: &str, record: &SourceRecord) -> Result<Op
 fn recorded_row(entry: &Entry) -> Option<RecordedRow> {
     let mut event: serde_json::Map<String, Value> = serde_json::from_str(&entry.body).ok()?;
     let occurred_ms = Report::of(&entry.body).map_or(entry.accepted_ms, |report| report.occurred_at.get().0);
+    event.retain(|name, _| !ANNOTATIONS.contains(&name.as_str()));
     // Intake adds the basis of a count, and replaces a time in the future.
     event.remove("asOfSeq");
     if occurred_ms == entry.accepted_ms {

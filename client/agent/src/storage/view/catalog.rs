@@ -3,7 +3,7 @@
 //! It serves local reads only: an event is sent as the till named it. `at_ms` is the time of an event, or `None` for the present.
 
 use holdfast_api::CatalogItem;
-use holdfast_sdk::model::{self, Code, CodeIndex, Identified, ItemId, ItemRef, Quantity, Unit};
+use holdfast_sdk::model::{self, Code, CodeIndex, Identified, ItemId, ItemRef, QtyRule, Quantity, Unit};
 use rusqlite::{OptionalExtension, params};
 
 use super::{Copy, EVENT_WINDOW_MS, View, from_json, to_json};
@@ -183,10 +183,11 @@ impl View {
         text: &str,
         is_code: bool,
         qty: u64,
+        rule: QtyRule,
         at_ms: Option<i64>,
     ) -> rusqlite::Result<(String, Option<u64>)> {
         Ok(match self.resolve(text, is_code, at_ms)? {
-            Some(found) => (found.item.to_string(), found.units(qty).ok()),
+            Some(found) => (found.item.to_string(), found.units_by(qty, rule).ok()),
             None => (text.to_owned(), Some(qty)),
         })
     }
@@ -198,7 +199,7 @@ impl View {
         is_code: bool,
         at_ms: Option<i64>,
     ) -> rusqlite::Result<(String, Quantity)> {
-        let (item, units) = self.units_of(text, is_code, 1, at_ms)?;
+        let (item, units) = self.units_of(text, is_code, 1, QtyRule::Till, at_ms)?;
         Ok((item, units.and_then(|units| Quantity::new(units).ok()).unwrap_or(Quantity::ONE)))
     }
 
@@ -223,5 +224,20 @@ impl View {
             .into_iter()
             .map(|part| Ok((self.stocked_as(part.item_id)?.to_string(), part.qty)))
             .collect()
+    }
+
+    /// The parts that limit the availability of `item`. From model version 9, untracked ones do not, unless there are no others.
+    pub fn limiting_parts(&self, item: String) -> rusqlite::Result<Vec<(String, Quantity)>> {
+        let parts = self.parts_of(item, None)?;
+        if !self.state.has_version_9 || parts.len() == 1 {
+            return Ok(parts);
+        }
+        let mut tracked = Vec::new();
+        for (part, per_kit) in &parts {
+            if self.catalog_item(part)?.is_none_or(|entry| entry.tracked) {
+                tracked.push((part.clone(), *per_kit));
+            }
+        }
+        Ok(if tracked.is_empty() { parts } else { tracked })
     }
 }

@@ -165,6 +165,7 @@ impl View {
                 ..Delivery::default()
             };
             state.has_version_8 = false;
+            state.has_version_9 = false;
         });
         // The events that are sent again are kept for the full time again.
         if let Err(error) =

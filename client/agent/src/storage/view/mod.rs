@@ -107,6 +107,9 @@ pub struct State {
     /// Whether the cluster is known to have model version 8.
     #[serde(default)]
     pub has_version_8: bool,
+    /// The same for model version 9.
+    #[serde(default)]
+    pub has_version_9: bool,
     /// The position in the stream of the store's changes, which a cluster has from model version 8 on.
     #[serde(default)]
     pub stream: Option<StreamPosition>,
@@ -144,6 +147,11 @@ impl State {
     /// Whether the history `epoch` is known to have model version 8.
     pub fn has_version_8_in(&self, epoch: &Epoch) -> bool {
         self.has_version_8 && self.delivery.epoch.as_ref() == Some(epoch)
+    }
+
+    /// The same for model version 9.
+    pub fn has_version_9_in(&self, epoch: &Epoch) -> bool {
+        self.has_version_9 && self.has_version_8_in(epoch)
     }
 
     fn settle(&mut self) {

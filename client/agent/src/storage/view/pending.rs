@@ -225,15 +225,16 @@ impl View {
         let (item_id, code) = (report.item_id.clone(), report.code.clone());
         let own = report.qty.or(report.counted).map(|qty| Units { item_id, code, qty });
         let (mut changes, occurred_ms) = (Vec::new(), report.occurred_at.get().0);
+        let rule = report.qty_rule(self.state.has_version_9);
         for units in own.iter().chain(report.lines.iter().flatten()) {
             let stated = units.qty.unsigned_abs();
             let (item, whole) = match (&units.item_id, &units.code) {
                 (Some(item), _) if effect == Effect::Count => {
                     (self.stocked_as(item.clone())?.to_string(), Some(stated))
                 }
-                (Some(item), _) => self.units_of(item.as_str(), false, stated, Some(occurred_ms))?,
+                (Some(item), _) => self.units_of(item.as_str(), false, stated, rule, Some(occurred_ms))?,
                 (None, code) => {
-                    self.units_of(code.as_deref().unwrap_or_default(), true, stated, Some(occurred_ms))?
+                    self.units_of(code.as_deref().unwrap_or_default(), true, stated, rule, Some(occurred_ms))?
                 }
             };
             // The cluster refuses the whole event.
@@ -257,11 +258,12 @@ impl View {
         Ok(changes)
     }
 
-    /// Whether the event names a weighed item by a price label, and states no weight.
+    /// Whether the event names a weighed item by a label, and leaves its weight open.
     pub fn lacks_weight(&self, report: &Report) -> rusqlite::Result<bool> {
         let Some(qty) = report.qty.or(report.counted) else { return Ok(false) };
         let at_ms = Some(report.occurred_at.get().0);
-        Ok(self.units_of(&report.item(), report.code.is_some(), qty.unsigned_abs(), at_ms)?.1.is_none())
+        let rule = report.qty_rule(self.state.has_version_9);
+        Ok(self.units_of(&report.item(), report.code.is_some(), qty.unsigned_abs(), rule, at_ms)?.1.is_none())
     }
 
     /// The names of pending goods that have no row. If one has since been merged or mapped, its item's row lacks those events.
@@ -278,6 +280,12 @@ impl View {
             .filter(|(_, last)| self.state.delivery.is_pending(*last))
             .map(|(item, _)| item)
             .collect())
+    }
+
+    /// The items whose local balances include one of these events.
+    pub fn items_pending_for(&self, numbers: &[u64]) -> rusqlite::Result<Vec<String>> {
+        let sql = "SELECT DISTINCT item FROM pending WHERE number IN (SELECT value FROM json_each(?))";
+        self.connection.prepare_cached(sql)?.query_map([to_json(&numbers)], |row| row.get(0))?.collect()
     }
 
     /// Removes the oldest pending booking of an event. It has several if it has been voided and reinstated.

@@ -1,7 +1,7 @@
 //! Reads back the events of the outbox.
 
 use holdfast_api::time::Timestamp;
-use holdfast_sdk::model::{EventId, ItemId};
+use holdfast_sdk::model::{EventId, ItemId, QtyCounts, QtyRule};
 use serde::Deserialize;
 
 /// The members of a valid event that decide its effect on the shelf.
@@ -22,6 +22,8 @@ pub struct Report {
     order_id: Option<String>,
     transfer_id: Option<String>,
     reference: Option<String>,
+    order_reference: Option<String>,
+    qty_counts: Option<QtyCounts>,
     pub(super) voids_event_id: Option<EventId>,
 }
 
@@ -60,9 +62,26 @@ impl Report {
         self.qty.is_some() && self.order_id.is_none() && self.transfer_id.is_none() && self.block_id.is_none()
     }
 
-    /// Whether only the cluster can tell the event's effect. A sale with the reference of an order is its hand-over.
+    /// Whether the event may name an order or a delivery, whose goods others report too.
+    pub fn can_pair(&self) -> bool {
+        let names = [&self.reference, &self.order_reference, &self.order_id, &self.transfer_id];
+        matches!(self.kind.as_str(), "SALE" | "RETURN" | "RECEIPT" | "FULFILLMENT")
+            && names.iter().any(|name| name.is_some())
+    }
+
+    /// Whether only the cluster can tell the event's effect.
     pub fn is_estimated(&self) -> bool {
-        !self.is_plain() || (self.is_sale() && self.reference.is_some())
+        !self.is_plain() || self.can_pair()
+    }
+
+    /// How the cluster reads the quantity beside a code.
+    pub(super) fn qty_rule(&self, has_version_9: bool) -> QtyRule {
+        match (self.qty_counts, self.kind.as_str()) {
+            (Some(stated), _) => QtyRule::Stated(stated),
+            (None, "RECEIPT") if has_version_9 => QtyRule::Delivery,
+            (None, "WASTE") if has_version_9 => QtyRule::Waste,
+            (None, _) => QtyRule::Till,
+        }
     }
 
     pub fn is_count_without_basis(&self) -> bool {

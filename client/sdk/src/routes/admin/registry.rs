@@ -2,7 +2,8 @@
 
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
-    DeadLetter, DeadLetterGroups, NewDeadLetter, NewFilteredSubscription, Retire, Subscription,
+    DeadLetter, DeadLetterDetails, DeadLetterGroups, NewDeadLetter, NewFilteredSubscription, Retire,
+    Subscription,
 };
 use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 use serde_json::Value;
@@ -56,6 +57,11 @@ impl Client {
 
     /// Returns a dead letter.
     pub async fn get_dead_letter(&self, letter: DeadLetterId) -> Result<DeadLetter, Error> {
+        self.get(&path(RegistryRoute::GetLetter, &[&letter])).await
+    }
+
+    /// Returns a dead letter with its stored cause.
+    pub async fn dead_letter_details(&self, letter: DeadLetterId) -> Result<DeadLetterDetails, Error> {
         self.get(&path(RegistryRoute::GetLetter, &[&letter])).await
     }
 

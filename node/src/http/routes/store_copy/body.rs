@@ -9,8 +9,9 @@ use std::time::Duration;
 use axum::body::{Body, Bytes};
 use futures_util::{Stream, StreamExt, stream};
 use holdfast_api::time::rfc3339;
-use holdfast_api::{Problem, StoreChanges};
+use holdfast_api::{OrderDetails, Problem, StoreChanges, TransferDetails};
 use holdfast_model::UtcMillis;
+use serde::Serialize;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -27,7 +28,18 @@ pub struct Line {
     pub head: Box<StoreChanges>,
 }
 
-pub fn encoded(line: &StoreChanges) -> Bytes {
+/// A line whose orders and transfers have all of their fields. Those lists are empty in `rest`, and so absent from its JSON.
+#[derive(Serialize)]
+pub struct DetailedChanges {
+    #[serde(flatten)]
+    pub rest: StoreChanges,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub orders: Vec<OrderDetails>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub transfers: Vec<TransferDetails>,
+}
+
+pub fn encoded(line: &impl Serialize) -> Bytes {
     let mut bytes = serde_json::to_vec(line).expect("a line has plain keys");
     bytes.push(b'\n');
     bytes.into()

@@ -246,16 +246,18 @@ impl CopyStream {
         let is_light = batch.weight() + movements.len() <= MAX_INLINE_WEIGHT;
         let mut line = self.head();
         let head = Box::new(line.clone());
-        if !batch.transfers.put.is_empty() {
-            line.transfers = transfers::with_references(&self.app, batch.transfers.put).await?;
-        }
+        let transfers = if batch.transfers.put.is_empty() {
+            Vec::new()
+        } else {
+            transfers::with_references(&self.app, batch.transfers.put).await?
+        };
         let (principal, now) = (self.principal.clone(), self.app.replica().cluster_time());
         let encode = move || {
             line.rows = batch.rows.put.iter().map(|row| Row::from(row).into()).collect();
             line.items = batch.items.put.iter().map(Into::into).collect();
             // A hash does not compress, and no device writes to the catalog.
             line.items.iter_mut().for_each(|item| item.version = None);
-            line.orders =
+            let orders =
                 batch.orders.put.into_iter().map(|order| orders::body_for(&principal, order, now)).collect();
             line.blocks =
                 batch.blocks.put.into_iter().map(|block| holds::body_for(&principal, block, now)).collect();
@@ -269,7 +271,7 @@ impl CopyStream {
             line.catalog_digest = batch.catalog_digest.map(|digest| format!("{digest:032x}"));
             line.movements =
                 movements.iter().filter_map(|record| record.movement()).map(Into::into).collect();
-            Line { bytes: body::encoded(&line), head }
+            Line { bytes: body::encoded(&body::DetailedChanges { rest: line, orders, transfers }), head }
         };
         if is_light {
             return Ok(encode());
