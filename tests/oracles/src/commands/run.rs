@@ -4,11 +4,11 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_model::{
     ARCHIVE_VERSION, Admission, ArchiveLookup, Command, ConfigChange, Entry, Fetched, Inventory,
-    MODEL_VERSION, Record, Reply, Request, Seq, Setting, Verdict,
+    MODEL_VERSION, Record, Reply, Request, Seq, Setting, VERSION_9, Verdict,
 };
 
 use super::archive::Archive;
-use super::checks::{Checker, Failure, check_retry, ensure};
+use super::checks::{Checker, Failure, RefusedRequests, check_retry, ensure};
 use super::generator::{Generator, attach_lookups, keyless};
 use crate::leader::MIDNIGHT_MS;
 
@@ -61,6 +61,7 @@ pub struct Run {
     delayed: Option<Vec<Request>>,
     /// A follower that has just loaded a snapshot.
     follower: Option<Inventory>,
+    refused: RefusedRequests,
 }
 
 impl Run {
@@ -77,6 +78,7 @@ impl Run {
             archived: Fetched::new(),
             delayed: None,
             follower: None,
+            refused: RefusedRequests::default(),
         }
     }
 
@@ -139,7 +141,16 @@ impl Run {
             self.delayed = Some(self.generator.submission(&state, &self.ledger));
         }
         let requests = self.generator.submission(&state, &self.ledger);
-        self.submit(requests)
+        self.submit(requests)?;
+        self.retry_refused()
+    }
+
+    /// Sometimes sends a request that was refused earlier again, under its key.
+    fn retry_refused(&mut self) -> Result<(), Failure> {
+        let chosen = self.refused.choose(&mut self.generator.rng).filter(|_| self.generator.chance(8));
+        let Some(mut request) = chosen else { return Ok(()) };
+        attach_lookups(&mut request.command, &self.state.history(&self.archived), &self.ledger);
+        self.submit(vec![request])
     }
 
     fn submit(&mut self, mut requests: Vec<Request>) -> Result<(), Failure> {
@@ -193,6 +204,7 @@ impl Run {
         self.trace("entry", &[(self.log.len(), entry.stamp, utc_offset_ms)]);
         self.trace("  request", &entry.requests);
         let covered = self.state.archive_bounds().covered;
+        let version = self.state.model_version();
         let applied = self.state.apply(&entry);
         self.trace("  reply", &applied.replies);
         self.trace("  record", &applied.records);
@@ -213,7 +225,12 @@ impl Run {
             ensure(agrees, "snapshot: a follower that loaded it diverges", &entry)?;
         }
         let mut loaded = self.checker.check(&self.state, &self.ledger, &entry, &applied)?;
-        check_retry(&mut loaded, &entry, &applied, |copy, requests| self.with_lookups(copy, requests))?;
+        if version >= VERSION_9 {
+            self.refused.check(&self.state, &entry, &applied)?;
+        }
+        check_retry(&mut loaded, version, &entry, &applied, |copy, requests| {
+            self.with_lookups(copy, requests)
+        })?;
         self.follower = Some(loaded).filter(|loaded| loaded.digest() == self.state.digest());
         Ok(())
     }

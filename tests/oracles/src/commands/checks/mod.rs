@@ -2,6 +2,7 @@
 
 mod encodings;
 mod json;
+mod late_retry;
 mod picks;
 mod retry;
 
@@ -12,6 +13,7 @@ use holdfast_model::{
     Applied, CompactReplay, Digest, Entry, Inventory, MAX_TOTAL, Movement, Record, Replay,
     SHOP_FLOOR_VERSION, STRANDED_UNITS, Seq, Violation,
 };
+pub use late_retry::RefusedRequests;
 use picks::PickCheck;
 pub use retry::{check_replayed, check_retry, is_stored};
 

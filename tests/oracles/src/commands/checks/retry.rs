@@ -2,22 +2,25 @@
 
 use std::mem::discriminant;
 
+use holdfast_api::Problem;
 use holdfast_model::{
     Applied, Command, Digest, Entry, Inventory, Outcome, Refusal, Reply, Request, SHOP_FLOOR_VERSION, Seq,
-    ShortLine,
+    ShortLine, VERSION_9,
 };
 
 use super::super::kind::Kind;
 use super::{Failure, ensure, variant_of};
 
-/// Retries the requests of `entry` on `copy`, a copy of the state after it. `prepare` adds the leader's look-ups.
+/// Retries the requests of `entry` on `copy`, a copy of the state after it. `prepare` adds the leader's look-ups. `version` is the
+/// model version before the entry.
 pub fn check_retry(
     copy: &mut Inventory,
+    version: u32,
     entry: &Entry,
     applied: &Applied,
     prepare: impl FnOnce(&Inventory, Vec<Request>) -> Vec<Request>,
 ) -> Result<(), Failure> {
-    let mut retried = retriable(entry, applied);
+    let mut retried = retriable(version, entry, applied);
     // Any entry expires overdue holds, which would look like an effect of the retry.
     while copy.next_deadline().is_some_and(|deadline| deadline <= copy.now()) {
         copy.apply(&Entry::default());
@@ -67,12 +70,12 @@ fn is_old_inexact_replay(request: &Request, first: &Reply, again: &Reply) -> boo
     }
 }
 
-fn changes_retention(request: &Request) -> bool {
+pub(super) fn changes_retention(request: &Request) -> bool {
     matches!(request.command, Command::Configure { .. } | Command::TrimArchive { .. })
 }
 
 /// The requests that a client may send again. Without a key that is only the last, because a later command may undo an earlier one.
-fn retriable<'a>(entry: &'a Entry, applied: &'a Applied) -> Vec<(&'a Request, &'a Reply)> {
+fn retriable<'a>(version: u32, entry: &'a Entry, applied: &'a Applied) -> Vec<(&'a Request, &'a Reply)> {
     if applied.replies.iter().any(|reply| reply.result == Err(Refusal::BatchAborted)) {
         return Vec::new();
     }
@@ -86,14 +89,23 @@ fn retriable<'a>(entry: &'a Entry, applied: &'a Applied) -> Vec<(&'a Request, &'
         _ if forgets && (count > 1 || reply.replayed) => false,
         // After a merge, the refusal names the new id.
         Some(_) if reply.result.is_err() && Some(position) < last_merge => false,
-        Some(_) => is_stored(reply),
+        Some(_) => is_stored(version, reply),
         None => position + 1 == count && reply.result.is_ok() && request.command.properties().idempotent,
     };
     sent.into_iter().enumerate().filter(is_safe).map(|(_, exchange)| exchange).collect()
 }
 
 /// Whether `reply` is stored under its request's idempotency key. After the other refusals, a retry is a new attempt.
-pub fn is_stored(reply: &Reply) -> bool {
+pub fn is_stored(version: u32, reply: &Reply) -> bool {
+    match &reply.result {
+        _ if version < VERSION_9 => is_stored_before_version_9(reply),
+        Ok(_) => true,
+        Err(Refusal::KeyReused | Refusal::StaleLookup) => false,
+        Err(refusal) => !Problem::from(refusal).retryable,
+    }
+}
+
+fn is_stored_before_version_9(reply: &Reply) -> bool {
     !matches!(
         reply.result,
         Err(Refusal::OutOfScope { .. }

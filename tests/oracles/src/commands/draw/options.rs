@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Action, Command, CommandOptions, HoldView, Line, MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState,
-    Rerouting, RowKey, RunId, SignalBasis, SourcedLine, Strategy, Target, Unit, VERSION_8,
+    Action, Command, CommandOptions, HoldView, LetterCause, LetterKind, Line, MAX_METADATA_ENTRIES, Metadata,
+    OrderView, PaymentState, QtyCounts, Reporter, Rerouting, RowKey, RunId, SignalBasis, SourcedLine,
+    Strategy, Target, Unit, VERSION_8, VERSION_9,
 };
 use uuid::Uuid;
 
-use super::{Draw, Kind as K};
+use super::{Draw, Kind as K, parsed};
 
 const RESERVING: &[K] = &[
     K::Reserve,
@@ -43,6 +44,22 @@ const CONDITIONAL: &[K] = &[
     K::Edit,
     K::Pick,
 ];
+const REPORTING: &[K] = &[
+    K::RecordSale,
+    K::Receive,
+    K::Fact,
+    K::Scan,
+    K::Fulfil,
+    K::Return,
+    K::ReceiveTransfer,
+    K::FulfillmentEvent,
+    K::ReceiptEvent,
+    K::ReturnEvent,
+    K::TakeBack,
+    K::Substitution,
+];
+const SCANNING: &[K] =
+    &[K::Scan, K::Fact, K::WasteEvent, K::FulfillmentEvent, K::ReceiptEvent, K::ReturnEvent];
 const PAYING: &[K] = &[K::Pay, K::PayForHold];
 const CANCELLING: &[K] = &[K::Cancel, K::CancelLines];
 const COUNTING: &[K] = &[K::Count, K::Fact, K::Scan];
@@ -93,7 +110,8 @@ impl Draw<'_> {
             (on(&[K::Checkout]) || on(&[K::Checkout])).then(|| Rerouting::new(self.group(), self.rng.bool()));
         if self.state.model_version() >= VERSION_8 {
             let (tagged, version) = (&mut options.tagged, order.as_ref().and_then(OrderView::version));
-            let version = version.or_else(|| self.entry_version(&command));
+            let version =
+                version.or_else(|| self.entry_version(&command)).or_else(|| self.document_version(target));
             tagged.if_version = on(version.map(|_| kind).as_slice())
                 .then(|| version.filter(|_| !self.chance(6)).unwrap_or_else(|| self.number(3)));
             tagged.run = on(IMPORTING).then(|| RunId::from_uuid(Uuid::from_u128(self.rng.u128(1..3))));
@@ -113,7 +131,33 @@ impl Draw<'_> {
             tagged.staff = (on(MOVING) || on(COUNTING)).then(|| self.text());
             tagged.own_only = on(&[K::Reverse, K::Void]) && self.chance(4);
         }
+        if self.state.model_version() >= VERSION_9 {
+            let tagged = &mut options.tagged;
+            tagged.reporter = (on(REPORTING) || on(REPORTING))
+                .then(|| self.one_of(&[Reporter::Till, Reporter::Staff, Reporter::System]));
+            tagged.order_reference = on(&[K::RecordSale, K::Fact, K::Scan]).then(|| self.order_reference());
+            tagged.qty_counts = on(SCANNING).then(|| self.one_of(&[QtyCounts::Labels, QtyCounts::Units]));
+            tagged.letter_cause =
+                (on(&[K::KeepLetter]) || on(&[K::KeepLetter])).then(|| Box::new(self.letter_cause()));
+        }
         command.with_options(options)
+    }
+
+    fn letter_cause(&mut self) -> LetterCause {
+        let kind = self.one_of(&[LetterKind::Failure, LetterKind::Notice]);
+        let mut cause = LetterCause::new(kind, parsed(self.one_of(&["unknown_code", "malformed"])));
+        cause.event = self.maybe(2, |draw| draw.event().id);
+        cause.item = self.maybe(2, Self::item);
+        cause.barcode = self.maybe(2, |draw| draw.name("code", 2));
+        cause
+    }
+
+    fn document_version(&self, target: Target<'_>) -> Option<u64> {
+        match target {
+            Target::Transfer(transfer) => self.state.transfer(transfer)?.detail.tagged.version,
+            Target::Stocktake(stocktake) => self.state.stocktake_version(stocktake),
+            _ => None,
+        }
     }
 
     /// The version of the catalog entry that `command` changes, if it changes one.

@@ -2,12 +2,12 @@
 
 use holdfast_model::{
     Action, Checkout, Command, EditRequest, FULFILLMENT_VERSION, FulfillmentMode, Goods, HoldKind,
-    HoldStatus, Line, OrderAction, OrderId, OrderStatus, OrderView, PaymentId, PaymentOutcome, PaymentState,
-    Record, Refund, ReturnRequest, RowKey, StoreEventKind, VERSION_8,
+    HoldStatus, Line, OrderAction, OrderId, OrderStatus, OrderView, Owed, PaymentId, PaymentOutcome,
+    PaymentState, Record, Reference, Refund, ReturnRequest, RowKey, StoreEventKind, VERSION_8,
 };
 
 use super::rows::count_as_empty;
-use super::values::quantity;
+use super::values::{parsed, quantity};
 use super::{Draw, Drawn, Kind};
 
 fn on(order: &OrderView, action: OrderAction) -> Command {
@@ -21,6 +21,10 @@ fn is_committed(order: &OrderView) -> bool {
 /// A withdrawn refund may have been on its way, and so be paid all the same.
 fn refunds(order: &OrderView) -> impl Iterator<Item = &Refund> {
     order.detail.iter().flat_map(|detail| detail.refunds.iter().chain(&detail.tagged.withdrawn_refunds))
+}
+
+fn held_refunds(order: &OrderView) -> impl Iterator<Item = &Owed> {
+    order.detail.iter().flat_map(|detail| &detail.tagged.held_refunds).map(|held| &held.of)
 }
 
 impl Draw<'_> {
@@ -173,6 +177,38 @@ impl Draw<'_> {
         let known = self.prefer(order.payments.iter(), |payment| payment.state != PaymentState::Failed);
         let payment = known.map_or_else(|| self.label("p", 6), |payment| payment.id.clone());
         Ok(Action::Chargeback { order: order.order, payment }.into())
+    }
+
+    pub fn reverse_chargeback(&mut self) -> Drawn {
+        let disputed = |it: &OrderView| it.detail.as_ref()?.progress.as_ref()?.charged_back.last().cloned();
+        let order = self.known_order(|it| disputed(it).is_some()).ok_or(Kind::Chargeback)?;
+        let payment = disputed(&order).unwrap_or_else(|| self.label("p", 6));
+        Ok(Action::ReverseChargeback { order: order.order, payment }.into())
+    }
+
+    /// A hand-over for an order that has ended holds its refund.
+    fn held_refund(&mut self) -> Drawn<(OrderId, Owed)> {
+        let order = self.known_order(|it| held_refunds(it).next().is_some()).ok_or(Kind::FulfillmentEvent)?;
+        let known = self.prefer(held_refunds(&order), |_| true).cloned();
+        Ok((order.order, known.unwrap_or_else(|| Owed::Refund(self.label("r", 3)))))
+    }
+
+    pub fn release_refund(&mut self) -> Drawn {
+        let (order, refund) = self.held_refund()?;
+        Ok(Action::ReleaseRefund { order, refund, amount: self.maybe(2, Self::amount) }.into())
+    }
+
+    pub fn dismiss_refund(&mut self) -> Drawn {
+        let (order, refund) = self.held_refund()?;
+        Ok(Action::DismissRefund { order, refund }.into())
+    }
+
+    /// The reference or the id of an order, which may be yet to come.
+    pub fn order_reference(&mut self) -> Reference {
+        match self.known_order(|_| true).filter(|_| !self.chance(4)) {
+            Some(order) => order.reference.unwrap_or_else(|| parsed(&order.order.to_string())),
+            None => self.text(),
+        }
     }
 
     pub fn take_back(&mut self) -> Drawn {

@@ -3,16 +3,31 @@
 
 use holdfast_model::{
     Action, Checkout, Command, CommandOptions, Direction, Event, Fact, FactKind, FulfillmentMode, Goods,
-    LetterAction, LetterBody, Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, Reference,
-    Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, notice_id,
+    LetterAction, LetterBody, Line, Occurred, OrderAction, OrderId, Owed, PaymentOutcome, ReceiptKind,
+    Reference, Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, VERSION_9, notice_id,
 };
 
 use super::values::quantity;
 use super::{Draw, ITEMS, parsed};
 
+const STORY_REFUND: &str = "r0";
+
+fn cancellation(order: OrderId) -> Command {
+    let action = OrderAction::CancelLines {
+        refund: Some(parsed(STORY_REFUND)),
+        lines: None,
+        amount: None,
+        reason: None,
+    };
+    Command::Order { order, action }
+}
+
 impl Draw<'_> {
     /// The commands of a story, in their order of arrival.
     pub fn story(&mut self) -> Vec<Command> {
+        if self.state.model_version() >= VERSION_9 && self.chance(8) {
+            return self.held_refund_story();
+        }
         let mut commands = match self.rng.u8(..10) {
             0..3 => self.order_story(),
             3 | 4 => self.delivery_story(),
@@ -81,12 +96,23 @@ impl Draw<'_> {
             [OrderAction::Checkout(Box::new(checkout)), pay].map(|action| Command::Order { order, action }),
         );
         commands.extend(self.maybe(6, Self::put_catalog_item));
+        let has_version_9 = self.state.model_version() >= VERSION_9;
+        if has_version_9 && self.chance(4) {
+            commands.push(cancellation(order));
+        }
         for _ in 0..self.one_of(&[1, 1, 2]) {
             let items = lines
                 .iter()
                 .map(|it| (self.item_ref(it.item.clone()), self.maybe(3, Self::qty).unwrap_or(it.qty)));
             let kind = StoreEventKind::Fulfillment { order, items: items.collect() };
             commands.push(self.new_store_event(&line.store, kind));
+        }
+        if has_version_9 && self.chance(3) {
+            let action = OrderAction::Fulfil {
+                fulfillment: self.label("f", 4),
+                lines: self.maybe(2, |_| vec![line.clone()]),
+            };
+            commands.push(Command::Order { order, action });
         }
         if reference.is_some() {
             let sold = FactKind::Sale(self.maybe(3, Self::qty).unwrap_or(line.qty));
@@ -112,6 +138,44 @@ impl Draw<'_> {
                 .insert(position, self.new_store_event(&store, StoreEventKind::Return { order, item, qty }));
         }
         commands
+    }
+
+    /// A paid order is cancelled before its hand-over arrives.
+    fn held_refund_story(&mut self) -> Vec<Command> {
+        let order = OrderId::from_uuid(self.uuid());
+        let RowKey { store, item } = self.row_with(3);
+        let line = Line { store, item, qty: self.qty() };
+        let goods = Goods::Lines { hold: self.new_hold(), lines: vec![line.clone().into()] };
+        let checkout = OrderAction::Checkout(Box::new(Checkout::new(goods, FulfillmentMode::Deferred)));
+        let pay = OrderAction::Pay {
+            payment: self.label("p", 6),
+            outcome: PaymentOutcome::Succeeded,
+            amount: self.maybe(2, Self::amount),
+            reacquire: false,
+        };
+        let hand_over = StoreEventKind::Fulfillment { order, items: vec![(line.item.into(), self.qty())] };
+        vec![
+            Command::Order { order, action: checkout },
+            Command::Order { order, action: pay },
+            cancellation(order),
+            self.new_store_event(&line.store, hand_over),
+            self.decide_held_refund(order),
+        ]
+    }
+
+    /// What becomes of the refund of an order whose goods had left when it was cancelled.
+    fn decide_held_refund(&mut self, order: OrderId) -> Command {
+        let refund = parsed(STORY_REFUND);
+        match self.rng.u8(..3) {
+            0 => Action::ReleaseRefund {
+                order,
+                refund: Owed::Refund(refund),
+                amount: self.maybe(2, Self::amount),
+            }
+            .into(),
+            1 => Action::DismissRefund { order, refund: Owed::Refund(refund) }.into(),
+            _ => Command::Order { order, action: OrderAction::RefundLines { refund } },
+        }
     }
 
     /// A picker finds fewer units of a line than an order needs and counts them, and the order is rerouted.
@@ -151,7 +215,10 @@ impl Draw<'_> {
         let Command::DeadLetter { letter, .. } = kept else { unreachable!("`keep_letter` draws a letter") };
         let actions =
             self.chance(3).then_some(LetterAction::Requeue).into_iter().chain([LetterAction::Remove]);
-        [kept].into_iter().chain(actions.map(|action| Command::DeadLetter { letter, action })).collect()
+        [self.with_options(kept)]
+            .into_iter()
+            .chain(actions.map(|action| Command::DeadLetter { letter, action }))
+            .collect()
     }
 
     fn delivery_story(&mut self) -> Vec<Command> {

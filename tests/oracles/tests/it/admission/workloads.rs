@@ -5,9 +5,9 @@ use std::ops::Range;
 use holdfast_model::{
     Action, Admission, Amount, Applied, CatalogItem, Checkout, ClusterTime, Command, CommandOptions,
     ConfigChange, EditRequest, Entry, Event, Fetched, FulfillmentMode, Goods, HoldId, Inventory, ItemId,
-    Line, Merge, OrderAction, OrderId, Origin, PaymentOutcome, Quantity, ReceiptKind, Record, Reply, Request,
-    Rerouting, ReturnRequest, Reverse, RowKey, Seq, Setting, Source, SourcedLine, StoreEvent, StoreEventKind,
-    StoreId, UtcMillis, Verdict, share_scopes, split_requests,
+    Line, Merge, OrderAction, OrderId, Origin, PaymentOutcome, Quantity, ReceiptKind, Record, Reply,
+    Reporter, Request, Rerouting, ReturnRequest, Reverse, RowKey, Seq, Setting, Source, SourcedLine,
+    StoreEvent, StoreEventKind, StoreId, UtcMillis, Verdict, share_scopes, split_requests,
 };
 use uuid::Uuid;
 
@@ -225,6 +225,14 @@ fn hand_over(n: u64, order: u64, items: Range<u64>) -> Command {
     StoreEvent::new(store(0), event(n), StoreEventKind::Fulfillment { order, items }).into_command()
 }
 
+/// Event `n` hands over `qty` units of order 0.
+fn reported_hand_over(n: u64, reporter: Reporter, qty: u64, occurred_ms: i64) -> Command {
+    let items = vec![(item(0).into(), Quantity::new(qty).unwrap())];
+    let kind = StoreEventKind::Fulfillment { order: OrderId::from_uuid(uuid(0)), items };
+    let event = Event { occurred_at: UtcMillis(occurred_ms), ..event(n) };
+    StoreEvent::new(store(0), event, kind).into_command().with_tagged(|it| it.reporter = Some(reporter))
+}
+
 /// Places an order, and reports all of its hand-overs before its payment.
 fn early_hand_overs(order: u64, events: u64, lines: u64) -> impl Iterator<Item = Command> {
     let placed = checkout(order, (0..lines).map(|of| line(0, of, events).into()));
@@ -409,6 +417,23 @@ pub const WORKLOADS: &[(&str, Workload)] = &[
         leader.prepare([checkout(0, (0..1000).map(|of| line(0, of, 1).into()))]);
         leader.prepare((0..256).map(|n| hand_over(n, 0, n..n + 1)));
         vec![pay(0, 0)]
+    }),
+    ("earlier reports of an order with 240 hand-overs", |leader| {
+        leader.stock(1, 1, PLENTY);
+        leader.prepare([checkout(0, [line(0, 0, 240).into()]), pay(0, 0)]);
+        leader.prepare((0..240).map(|n| reported_hand_over(n, Reporter::Staff, 1, 500)));
+        // Each of these changes which report books the units.
+        let earlier = reported_hand_over(240, Reporter::Till, 240, 100);
+        [earlier].into_iter().chain((241..247).map(|n| void(n, n - 1))).collect()
+    }),
+    ("reports of one order, each earlier than the last", |leader| {
+        leader.stock(1, 1, PLENTY);
+        leader.prepare([checkout(0, [line(0, 0, 40).into()]), pay(0, 0)]);
+        let reporters = [Reporter::Staff, Reporter::Till].into_iter().cycle();
+        (0..80_u64)
+            .zip(reporters)
+            .map(|(n, by)| reported_hand_over(n, by, 1, 900 - n.cast_signed()))
+            .collect()
     }),
     ("early hand-overs, and their payments", |leader| {
         leader.stock(1, 1, PLENTY);
