@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use holdfast_model::{
     Applied, ClusterTime, Command, DeadLetterId, Entry, Inventory, LetterStatus, MODEL_VERSION, OrderStatus,
-    OrderView, Page, Record, Reply, RowKey, StoreId, SubscriptionId, codec, decode_replies,
+    OrderView, Page, Record, Reply, RowKey, StoreId, SubscriptionId, VERSION_8, codec, decode_replies,
     encode_released_replies, encode_replies,
 };
 use proptest::prelude::*;
@@ -76,23 +76,22 @@ fn compare(steps: &[Step]) {
     }
 }
 
-/// Like [`compare`] at the newest model version, within the minute for which the naive model forgets nothing.
-fn compare_newest(steps: Vec<Step>) {
+/// Like [`compare`] at a recent model version, within the minute for which the naive model forgets nothing.
+fn compare_at(steps: Vec<Step>, version: u32) {
     let (mut real, mut naive, mut writer, mut witness) =
         (Inventory::new(), Replies::default(), Writer::default(), Witness::default());
-    let raise = Entry {
-        requests: vec![keyless(Command::RaiseModelVersion { to: MODEL_VERSION })],
-        ..Entry::default()
-    };
+    let raise =
+        Entry { requests: vec![keyless(Command::RaiseModelVersion { to: version })], ..Entry::default() };
     naive.check(&raise, &real.apply(&raise)).unwrap();
     for mut step in steps {
         step.passes_ms /= 30;
-        // With one reference on all of them, receipts often name a transfer.
+        // With one reference on all of them, receipts often name a transfer. The naive model does not pair them as version 9 does.
         for draft in &mut step.drafts {
             if let Draft::New {
                 command: Command::Transfer { reference, .. } | Command::Receive { reference, .. },
                 ..
             } = draft
+                && version == VERSION_8
             {
                 *reference = Some(parsed("note 7"));
             }
@@ -221,7 +220,8 @@ proptest! {
 
     #[test]
     fn the_model_matches_the_naive_model_at_the_newest_version(steps in steps(Scale::Small, MAX_STEPS)) {
-        compare_newest(steps);
+        compare_at(steps.clone(), VERSION_8);
+compare_at(steps, MODEL_VERSION);
     }
 
     #[test]
