@@ -6,9 +6,9 @@ use holdfast_http::body::json_object;
 use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
-    Access, AvailabilityRoute, BatchRoute, CatalogRoute, ClusterRoute, HoldRoute, KeyRoute, MovementRoute,
-    OrderRoute, RegistryRoute, ReportRoute, StockRoute, StocktakeRoute, StoreListRoute, StoreRoute,
-    TransferRoute,
+    Access, AvailabilityRoute, BatchRoute, CatalogRoute, ClusterRoute, HoldRoute, KeyRoute,
+    MergePreviewRoute, MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, StockRoute,
+    StocktakeRoute, StoreListRoute, StoreRoute, TransferRoute,
 };
 use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
 use holdfast_service::of_cluster;
@@ -33,6 +33,7 @@ const RELAYED: &[Access] = &[
     HoldRoute::List.access(),
     KeyRoute::List.access(),
     KeyRoute::WhoAmI.access(),
+    MergePreviewRoute::Get.access(),
     MovementRoute::History.access(),
     MovementRoute::List.access(),
     MovementRoute::Run.access(),
@@ -42,6 +43,9 @@ const RELAYED: &[Access] = &[
     OrderRoute::Refund.access(),
     OrderRoute::ReplaceLines.access(),
     OrderRoute::RequestRefund.access(),
+    RefundRoute::Dismiss.access(),
+    RefundRoute::Release.access(),
+    RefundRoute::ReverseChargeback.access(),
     RegistryRoute::GetLetter.access(),
     RegistryRoute::GroupLetters.access(),
     RegistryRoute::ListLetters.access(),

@@ -47,6 +47,12 @@ export const write = async (key, method, path, body) =>
   (await openAsViewer(`/api${path}`, { method, body, headers: { "idempotency-key": key } })).json().catch(unreachable);
 
 /**
+ * The condition that a transfer or a stocktake is as it was read. Below model version 9 they have no version, and nothing is sent.
+ * @type {(record: { version?: number | null }) => { ifVersion?: number }}
+ */
+export const ifVersionOf = ({ version }) => ({ ifVersion: version ?? undefined });
+
+/**
  * Reads up to `limit` records from `cursor` on. `next` is null at the end.
  * @template T
  * @typedef {(cursor: string | number | undefined, limit: number) => Promise<{ records: T[], next: string | number | null }>} Source

@@ -18,6 +18,9 @@ export const seesChain = () => viewer.stores === null;
 /** Conditions, merges, units, requested refunds and undo need it. */
 export const hasVersion8 = () => viewer.modelVersion >= 8;
 
+/** Held refunds and won disputes need it. */
+export const hasVersion9 = () => viewer.modelVersion >= 9;
+
 export const may = {
   /** @type {(store?: string) => boolean} */
   stock: (store) => has("stock") && sees(store),

@@ -237,6 +237,17 @@ export const text = messages({
     es: { one: "Quite este aviso, porque ya está resuelto.", other: "Quite estos {count} avisos, porque ya están resueltos." },
     pt: { one: "Remova este aviso, porque já foi resolvido.", other: "Remova estes {count} avisos, porque já foram resolvidos." },
   },
+  heldRefunds: { en: "Held refunds", es: "Reembolsos retenidos", pt: "Reembolsos retidos" },
+  heldRefundsSummary: {
+    en: "Not paid until somebody decides",
+    es: "No se pagan hasta que alguien decida",
+    pt: "Não são pagos até alguém decidir",
+  },
+  heldRefundsAbout: {
+    en: "The goods have left, or the amount is unknown. Open an order to release or dismiss its refund.",
+    es: "La mercadería ya salió, o falta el importe. Abra un pedido para liberar o descartar su reembolso.",
+    pt: "A mercadoria já saiu, ou falta o valor. Abra um pedido para liberar ou dispensar o reembolso.",
+  },
 });
 
 export const eventTypes = messages({
@@ -247,39 +258,4 @@ export const eventTypes = messages({
   ADJUSTMENT: { en: "Correction", es: "Corrección", pt: "Correção" },
   VOID: { en: "Void", es: "Anulación", pt: "Cancelamento" },
   FULFILLMENT: { en: "Hand-over", es: "Entrega", pt: "Entrega" },
-});
-
-export const causes = messages({
-  unknown_item: { en: "Unknown item", es: "Artículo desconocido", pt: "Item desconhecido" },
-  unknown_code: { en: "Unknown barcode", es: "Código de barras desconocido", pt: "Código de barras desconhecido" },
-  malformed: { en: "Unreadable event", es: "Evento ilegible", pt: "Evento ilegível" },
-  event_exists: { en: "Event id used twice", es: "ID de evento repetido", pt: "ID de evento repetido" },
-  event_too_old: { en: "Event too old", es: "Evento demasiado antiguo", pt: "Evento antigo demais" },
-  weight_required: { en: "Weight missing", es: "Falta el peso", pt: "Falta o peso" },
-  order_conflict: {
-    en: "Handed over although the order had ended",
-    es: "Entregado aunque el pedido había terminado",
-    pt: "Entregue embora o pedido estivesse encerrado",
-  },
-  exceeds_order: { en: "More handed over than ordered", es: "Se entregó más de lo pedido", pt: "Foi entregue mais do que o pedido" },
-  unknown_order: { en: "Unknown order", es: "Pedido desconocido", pt: "Pedido desconhecido" },
-  over_return: { en: "More returned than sold", es: "Se devolvió más de lo vendido", pt: "Foi devolvido mais do que o vendido" },
-  over_receipt: { en: "More received than sent", es: "Se recibió más de lo enviado", pt: "Foi recebido mais do que o enviado" },
-  unknown_transfer: { en: "Unknown transfer", es: "Transferencia desconocida", pt: "Transferência desconhecida" },
-  refunded_and_charged_back: { en: "Refunded and charged back", es: "Reembolsado y con contracargo", pt: "Reembolsado e contestado" },
-  refund_capped: { en: "A refund may be too small", es: "Un reembolso puede ser insuficiente", pt: "Um reembolso pode ser insuficiente" },
-  count_in_future: { en: "Counted with a wrong clock", es: "Contado con un reloj incorrecto", pt: "Contado com um relógio errado" },
-  delivery_failed: {
-    en: "The store did not accept a movement",
-    es: "La tienda no aceptó un movimiento",
-    pt: "A loja não aceitou um movimento",
-  },
-  row_changed: { en: "A till changed a sale", es: "Una caja modificó una venta", pt: "Um caixa alterou uma venda" },
-  row_vanished: { en: "A till deleted a sale", es: "Una caja borró una venta", pt: "Um caixa apagou uma venda" },
-  rows_vanished: { en: "A till deleted many sales", es: "Una caja borró muchas ventas", pt: "Um caixa apagou muitas vendas" },
-  row_returned: { en: "A till restored a sale", es: "Una caja restauró una venta", pt: "Um caixa restaurou uma venda" },
-  rows_purged: { en: "A till purged its old sales", es: "Una caja depuró sus ventas antiguas", pt: "Um caixa limpou suas vendas antigas" },
-  keys_reused: { en: "A till started its numbers again", es: "Una caja reinició su numeración", pt: "Um caixa reiniciou a numeração" },
-  outbox_lost: { en: "A store lost unsent events", es: "Una tienda perdió eventos sin enviar", pt: "Uma loja perdeu eventos não enviados" },
-  other: { en: "Other", es: "Otra", pt: "Outra" },
 });

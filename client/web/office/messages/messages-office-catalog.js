@@ -167,4 +167,27 @@ export const text = messages({
     pt: "Entre {low} e {high} desde {since}",
   },
   chartPoint: { en: "{time}: {what}, then {amount} on hand", es: "{time}: {what}, quedan {amount}", pt: "{time}: {what}, restam {amount}" },
+  mergePreview: {
+    en: "On hand before and after the merge",
+    es: "Stock antes y después de unificar",
+    pt: "Estoque antes e depois de unificar",
+  },
+  thisItem: { en: "This item", es: "Este artículo", pt: "Este item" },
+  afterAdd: { en: "If added", es: "Si se suman", pt: "Se somados" },
+  afterKeep: { en: "If one is kept", es: "Si se conserva uno", pt: "Se ficar só um" },
+  noBalanceChanges: {
+    en: "No store stocks this item, so no balance changes.",
+    es: "Ninguna tienda tiene este artículo, así que ningún saldo cambia.",
+    pt: "Nenhuma loja tem este item, por isso nenhum saldo muda.",
+  },
+  checkPreview: {
+    en: "Nothing is merged yet. Check each store's balance above, and then confirm again.",
+    es: "Aún no se unificó nada. Revise arriba el saldo de cada tienda y confirme de nuevo.",
+    pt: "Nada foi unificado ainda. Confira acima o saldo de cada loja e confirme de novo.",
+  },
+  cannotKeep: {
+    en: "In {stores}, the balance of the item to keep lacks later movements of this item. To use only that balance, have it counted there first.",
+    es: "En {stores}, el saldo del artículo que se conserva no incluye movimientos posteriores de este artículo. Para usar solo ese saldo, pida antes un conteo allí.",
+    pt: "Em {stores}, o saldo do item que fica não inclui movimentos posteriores deste item. Para usar só esse saldo, peça antes uma contagem lá.",
+  },
 });

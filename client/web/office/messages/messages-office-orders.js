@@ -164,6 +164,42 @@ export const text = messages({
     es: "El reembolso quedó registrado como devuelto.",
     pt: "O reembolso foi registrado como devolvido.",
   },
+  heldRefunds: { en: "Held refunds", es: "Reembolsos retenidos", pt: "Reembolsos retidos" },
+  refundIsHeld: {
+    en: "A refund is held until you release it.",
+    es: "Hay un reembolso retenido hasta que usted lo libere.",
+    pt: "Há um reembolso retido até você liberá-lo.",
+  },
+  releaseRefund: { en: "Release refund", es: "Liberar reembolso", pt: "Liberar reembolso" },
+  emptyReleasesAll: {
+    en: "Leave this empty to release all {amount}. Another amount replaces it.",
+    es: "Déjelo vacío para liberar el total de {amount}. Otro importe lo reemplaza.",
+    pt: "Deixe vazio para liberar o total de {amount}. Outro valor o substitui.",
+  },
+  emptyReleasesUnpriced: {
+    en: "If you leave this empty, the refund becomes due without an amount.",
+    es: "Si lo deja vacío, el reembolso queda pendiente sin importe.",
+    pt: "Se ficar vazio, o reembolso fica pendente sem valor.",
+  },
+  refundReleased: {
+    en: "The refund is now due.",
+    es: "El reembolso quedó pendiente de pago.",
+    pt: "O reembolso agora está pendente de pagamento.",
+  },
+  dismissRefund: { en: "Dismiss refund", es: "Descartar reembolso", pt: "Dispensar reembolso" },
+  dismissRefundExplained: {
+    en: "The customer will not get this money back. The stock does not change.",
+    es: "El cliente no recibirá este dinero. El stock no cambia.",
+    pt: "O cliente não receberá este dinheiro de volta. O estoque não muda.",
+  },
+  refundDismissed: { en: "The refund was dismissed.", es: "Se descartó el reembolso.", pt: "O reembolso foi dispensado." },
+  disputeWon: { en: "Record a won dispute", es: "Registrar disputa ganada", pt: "Registrar disputa ganha" },
+  disputeWonExplained: {
+    en: "Confirm that your provider has returned payment {payment} to you. Refunds that its chargeback withdrew become due again.",
+    es: "Confirme que su proveedor le devolvió el pago {payment}. Los reembolsos retirados por el contracargo vuelven a quedar pendientes.",
+    pt: "Confirme que seu provedor devolveu a você o pagamento {payment}. Os reembolsos retirados pela contestação voltam a ficar pendentes.",
+  },
+  disputeRecorded: { en: "The won dispute was recorded.", es: "Se registró la disputa ganada.", pt: "A disputa ganha foi registrada." },
 });
 
 export const orderStatuses = messages({
@@ -177,6 +213,7 @@ export const orderStatuses = messages({
   CANCELLED: { en: "Cancelled", es: "Cancelado", pt: "Cancelado" },
   EXPIRED: { en: "Expired", es: "Vencido", pt: "Expirado" },
   REFUND_DUE: { en: "Refund due", es: "Reembolso pendiente", pt: "Reembolso pendente" },
+  REFUND_HELD: { en: "Refund held", es: "Reembolso retenido", pt: "Reembolso retido" },
 });
 
 export const paymentStatuses = messages({
@@ -213,4 +250,17 @@ export const orderEvents = messages({
   ORDER_REFUNDED: { en: "Refund paid out", es: "Reembolso devuelto", pt: "Reembolso devolvido" },
   ORDER_LINES_REFUNDED: { en: "Refund paid out", es: "Reembolso devuelto", pt: "Reembolso devolvido" },
   ORDER_CHARGED_BACK: { en: "Payment charged back", es: "Contracargo del pago", pt: "Pagamento contestado" },
+});
+
+export const holdCauses = messages({
+  GOODS_LEFT: {
+    en: "The goods have left the store. Release the refund only if the customer is still owed it.",
+    es: "La mercadería salió de la tienda. Libere el reembolso solo si aún se le debe al cliente.",
+    pt: "A mercadoria saiu da loja. Libere o reembolso só se ele ainda for devido ao cliente.",
+  },
+  AMOUNT_NEEDED: {
+    en: "Units were cancelled without an amount. Release the refund with what they cost.",
+    es: "Se cancelaron unidades sin indicar un importe. Libere el reembolso con lo que costaron.",
+    pt: "Unidades foram canceladas sem um valor. Libere o reembolso com o que elas custaram.",
+  },
 });

@@ -177,6 +177,7 @@ export const text = messages({
   hold: { en: "Reservation", es: "Reserva", pt: "Reserva" },
   run: { en: "Bulk change", es: "Cambio masivo", pt: "Alteração em massa" },
   undoOfRun: { en: "undo of a bulk change", es: "anulación de un cambio masivo", pt: "estorno de uma alteração em massa" },
+  reported: { en: "Reported", es: "Informado", pt: "Informado" },
 });
 
 export const steps = messages({

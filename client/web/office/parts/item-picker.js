@@ -54,6 +54,7 @@ export function itemPicker(onPick) {
     if (onPick) control.value = "";
     else [state.picked, control.value] = [entry, nameOf(entry.itemId)];
     onPick?.(entry, qty);
+    control.dispatchEvent(new Event("item-picked"));
   }
 
   /** @type {(typed: string, takesMatch: boolean) => Promise<void>} */

@@ -81,6 +81,7 @@ function openOnly(name) {
  * @returns {Promise<{ items: Item[], isComplete: boolean }>}
  */
 async function read(list, batches, minAgeDays) {
+  if (list.modelVersion && (await ask("/cluster")).modelVersion < list.modelVersion) return { items: [], isComplete: true };
   // A local read also works without a leader.
   const query = new URLSearchParams({ ...list.query(), limit: String(BATCH), consistency: "local" });
   if (list.ageParameter && minAgeDays > 0) query.set(list.ageParameter, new Date(Date.now() - minAgeDays * DAY_MS).toISOString());

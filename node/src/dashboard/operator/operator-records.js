@@ -9,7 +9,8 @@ import { itemName } from "./operator-names.js";
 /**
  * @typedef {"granted" | "reserved" | "picked" | "backordered" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter
  */
-/** @typedef {{ storeId: string, itemId: string, expectedAt?: string } & Partial<Record<Counter, number>>} Line */
+/** @typedef {Record<string, number>} Reported Each reporter's total. */
+/** @typedef {{ storeId: string, itemId: string, expectedAt?: string, reported?: Reported } & Partial<Record<Counter, number>>} Line */
 /** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
 /** @typedef {{ amountMinor?: number | null, maxAmountMinor?: number, currency?: string | null }} Amount */
 /** @typedef {{ status: string, holdId: string, owner: string | null, expiresAt: string | null, lines: Line[] }} Reservation */
@@ -19,7 +20,7 @@ import { itemName } from "./operator-names.js";
  *   payments: (Amount & { paymentId: string, status: string, partial?: boolean, chargedBack?: boolean })[],
  *   fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
  *   refunds?: (Amount & { refundId: string, status: string, lines?: Units[] })[], returns?: { returnId: string, lines: unknown[] }[],
- *   createdAt?: string,
+ *   createdAt?: string, heldRefunds?: (Amount & { refundId?: string, paymentId: string, cause: string })[],
  *   committedAt?: string, paidAt?: string, metadata?: Record<string, string>, ready?: { storeId: string, readyAt: string }[],
  *   edits?: { editId: string, added: Units[], removed: Units[] }[], cancellations?: { refundId: string, lines: Units[] }[],
  *   withdrawnRefunds?: { refundId: string }[], withdrawnPayments?: string[] }} Order
@@ -27,7 +28,7 @@ import { itemName } from "./operator-names.js";
 /**
  * @typedef {{ transferId: string, status: string, kind?: string, supplier?: string, expectedAt?: string, itemId: string,
  *   fromStoreId: string, toStoreId: string, qty: number, received: number, inTransit: number, shortfall: number,
- *   returned: number, excess?: number, fromBlockId?: string, blockId?: string, reference?: string }} Transfer
+ *   returned: number, excess?: number, fromBlockId?: string, blockId?: string, reference?: string, reported?: Reported }} Transfer
  */
 /**
  * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, staff?: string,
@@ -57,6 +58,12 @@ const COUNTERS = [
 /** @param {string} name */
 const words = (name) => name.toLowerCase().replaceAll("_", " ");
 
+/** @param {{ reported?: Reported }} line */
+const reportedLabel = ({ reported = {} }) =>
+  Object.entries(reported)
+    .map(([reporter, qty]) => `${words(reporter)} ${number(qty)}`)
+    .join(", ");
+
 /** @param {string | null | undefined} time */
 const dateTime = (time) => time && new Date(time).toLocaleString("en-GB");
 
@@ -83,7 +90,9 @@ export function recordCard(found, lookUp) {
     case "order": {
       const order = found.record;
       const isUnpaid = order.committedAt && !order.paidAt && order.status !== "CANCELLED";
-      const status = [order.status, isUnpaid && "unpaid", order.refundDue && "refund due"].filter(Boolean).join(", ");
+      const status = [order.status, isUnpaid && "unpaid", order.refundDue && "refund due", order.heldRefunds?.length && "refund held"]
+        .filter(Boolean)
+        .join(", ");
       return card("Order", id, status, [...orderFacts(order), ["Hold", link(order.holdId)]], lineTable(order.lines, id));
     }
     case "hold": {
@@ -117,10 +126,10 @@ export function recordCard(found, lookUp) {
 }
 
 /**
- * A reversal leaves a fulfillment or return on its order, without lines.
+ * A reversal leaves a fulfillment or return on its order, without lines. So does a report of goods that were booked already.
  * @type {(id: string, lines: unknown[]) => string}
  */
-const partLabel = (id, lines) => (lines.length === 0 ? `${id} (reversed)` : id);
+const partLabel = (id, lines) => (lines.length === 0 ? `${id} (reversed or already booked)` : id);
 
 /** @type {(lines: Units[], sign: string) => string[]} */
 const unitLabels = (lines, sign) => lines.map(({ storeId, itemId, qty }) => `${sign}${number(qty)} ${storeId}/${itemId}`);
@@ -159,6 +168,7 @@ function orderFacts(order) {
     ],
     ["Fulfillments", order.fulfillments?.map(({ fulfillmentId, lines }) => partLabel(fulfillmentId, lines)).join(", ")],
     ["Refunds", order.refunds?.map(({ refundId, status }) => `${refundId} (${words(status)})`).join(", ")],
+    ["Held refunds", order.heldRefunds?.map(({ refundId, paymentId, cause }) => `${refundId ?? paymentId} (${words(cause)})`).join(", ")],
     [
       "Withdrawn refunds",
       [...(order.withdrawnRefunds ?? []).map(({ refundId }) => refundId), ...(order.withdrawnPayments ?? [])].join(", "),
@@ -188,6 +198,7 @@ function transferFacts(transfer) {
     ["Quantity", number(transfer.qty)],
     ["In transit", number(transfer.inTransit)],
     ["Received", number(transfer.received)],
+    ["Reported by", reportedLabel(transfer)],
     ["Excess", transfer.excess ? number(transfer.excess) : null],
     ["Shortfall", transfer.shortfall > 0 ? number(transfer.shortfall) : null],
     ["Returned", transfer.returned > 0 ? number(transfer.returned) : null],
@@ -227,6 +238,7 @@ function lineTable(lines, id) {
   /** @type {import("../../../../client/web/shared/columns.js").Column<Line>[]} */
   const columns = [{ title: "Row", cell: (line) => [rowButton(line.storeId, line.itemId), " ", itemName(line.itemId)] }];
   for (const [counter, title] of counters) columns.push({ title, isNumber: true, cell: (line) => number(line[counter] ?? 0) });
+  if (lines.some(reportedLabel)) columns.push({ title: "Reported by", cell: reportedLabel });
   const rows = lines.map((line) => tableRow(columns, line));
   const table = h("table", {}, tableHead(columns), h("tbody", {}, rows));
   return h("div", { class: "scroll", role: "group", "aria-label": `Lines of ${id}` }, table);

@@ -21,6 +21,7 @@ import { age, time } from "./operator-time.js";
  * @property {string} field The member of a page that has the records.
  * @property {() => Record<string, string>} query
  * @property {string} [ageParameter] The query parameter that selects the records from before a time, if the operator may set it.
+ * @property {number} [modelVersion] Below it there are no such records, and a node may not know the query.
  * @property {(item: Item) => number} rank The lowest comes first.
  * @property {import("./operator-table.js").Column<Item>[]} columns
  */
@@ -129,6 +130,28 @@ const refunds = {
   ],
 };
 
+/** @param {Order} order */
+const heldCell = ({ heldRefunds = [] }) =>
+  heldRefunds.map((refund) => h("div", {}, money(refund), h("small", {}, refund.cause.toLowerCase().replaceAll("_", " "))));
+
+/** @type {Worklist<Order>} */
+const held = {
+  title: "Held refunds",
+  hint: "Orders with a refund that waits to be released or dismissed in the back office or the CLI, the oldest order first.",
+  empty: "No refund is held",
+  path: "/orders",
+  field: "orders",
+  query: () => ({ status: "REFUND_HELD" }),
+  modelVersion: 9,
+  rank: () => 0,
+  columns: [
+    { title: "Order", cell: orderCell },
+    { title: "Store", cell: ({ lines }) => storesCell(lines.map(({ storeId }) => storeId)) },
+    { title: "Placed", cell: ({ createdAt }) => createdAt && time(createdAt) },
+    { title: "Held", cell: heldCell, isNumber: true },
+  ],
+};
+
 /** @type {Worklist<Row>} */
 const oversold = {
   title: "Oversold rows",
@@ -219,4 +242,4 @@ const silent = {
   ],
 };
 
-export const WORKLISTS = { refunds, oversold, uncollected, unpaid, overdue, silent };
+export const WORKLISTS = { refunds, held, oversold, uncollected, unpaid, overdue, silent };

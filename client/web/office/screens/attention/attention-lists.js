@@ -2,7 +2,7 @@
 // The lists of what needs attention. The first screen counts them, and the attention screen shows them.
 
 import { listOf } from "../../data/client.js";
-import { may, requiredStore } from "../../data/viewer.js";
+import { hasVersion9, may, requiredStore } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
 import { text as common } from "../../messages/messages-office.js";
 import { itemColumns, storeColumn, timeColumn } from "../../parts/table.js";
@@ -61,6 +61,15 @@ export function attentionLists(query) {
       summary: text.refundsSummary(),
       about: text.refundsAbout(),
       source: listOf("/orders", "orders", { status: "REFUND_DUE", storeId }),
+      hasStoreFilter: true,
+    },
+    hasVersion9() && {
+      ...orderList({ showsHeld: true }),
+      name: "held-refunds",
+      title: text.heldRefunds(),
+      summary: text.heldRefundsSummary(),
+      about: text.heldRefundsAbout(),
+      source: listOf("/orders", "orders", { status: "REFUND_HELD", storeId }),
       hasStoreFilter: true,
     },
     {

@@ -7,12 +7,13 @@ import { canBeId } from "../../../shared/ids.js";
 import { url } from "../../../shared/navigation.js";
 import { identify, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, request } from "../../data/client.js";
-import { bodyOf } from "../../data/letter-bodies.js";
+import { bodyOf, oldestLetters, orderNamedIn } from "../../data/letter-bodies.js";
 import { may } from "../../data/viewer.js";
-import { causes, eventTypes, text } from "../../messages/messages-office-attention.js";
+import { eventTypes, text } from "../../messages/messages-office-attention.js";
 import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page } from "../../parts/layout.js";
+import { causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { link, loadOrderReferences, orderLink } from "../../parts/links.js";
 import { listCard, storeColumn, timeColumn } from "../../parts/table.js";
 import { groupActions, openDismiss } from "./letter-forms.js";
@@ -25,10 +26,7 @@ import { groupActions, openDismiss } from "./letter-forms.js";
 const SHOWN_LETTERS = 25;
 /** A group is told from others with its cause by its kind and direction, and by having no item. */
 const CANDIDATE_GROUPS = 10;
-const ORDER_ID = /\bO-[\da-f-]{36}/;
-
-/** @param {string} cause */
-const causeLabel = (cause) => (Object.hasOwn(causes, cause) ? causes[/** @type {keyof typeof causes} */ (cause)]() : cause);
+const ORDER_ID = /^O-[\da-f-]{36}$/;
 
 /** @param {Group} group */
 export const goodsOf = ({ itemId, code }) => (itemId ? nameOf(itemId) : (code ?? ""));
@@ -84,10 +82,24 @@ export async function readGroup({ cause, kind, direction, itemId, code }, storeI
   return (await read(Math.min(rank, 10_000), Math.max(1, Math.min(letters, Math.floor(10_000 / rank))))).find(isWanted);
 }
 
-/** @type {(letter: Letter) => Promise<ShownLetter>} Only an administrator may read a letter by its id. */
-async function withEvent(letter) {
-  const found = may.administer() ? await find(at`/dead-letters/${letter.deadLetterId}`) : null;
-  return { ...letter, event: found ? bodyOf(found) : {} };
+/** @type {(letters: Letter[]) => Promise<ShownLetter[]>} Only an administrator may read a letter by its id. */
+async function withEvents(letters) {
+  const stored = may.administer()
+    ? await Promise.all(letters.map(({ deadLetterId }) => find(at`/dead-letters/${deadLetterId}`)))
+    : await oldestLetters(letters.map(({ storeId }) => storeId));
+  return letters.map((letter) => {
+    const found = stored.find((other) => other?.deadLetterId === letter.deadLetterId);
+    return { ...letter, event: found ? bodyOf(found) : {} };
+  });
+}
+
+/** @type {(letter: ShownLetter, cause: string) => HTMLElement | null} */
+function documentLink({ event }, cause) {
+  const order = orderNamedIn(event, cause);
+  if (order)
+    return ORDER_ID.test(order) ? orderLink(order) : link(url("/orders", { reference: order }), common.orderNamed({ name: order }));
+  if (typeof event.transferId === "string") return link(at`/transfers/${event.transferId}`, common.transfer());
+  return typeof event.stocktakeId === "string" ? link(at`/stocktakes/${event.stocktakeId}`, common.stocktake()) : null;
 }
 
 /** @param {ShownLetter} letter What the till has sent, with the quantities as it wrote them. */
@@ -124,8 +136,8 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       h("div", { class: "o-card o-problem" }, emptyState(text.settled(), text.settledHint()), actionLink(listUrl, text.letters())),
     );
 
-  const orderOf = (/** @type {ShownLetter} */ { reason, event }) => ORDER_ID.exec(`${event.orderId} ${reason}`)?.[0];
-  const shown = await Promise.all(group.letters.map(withEvent));
+  const orderOf = (/** @type {ShownLetter} */ { event }) => ORDER_ID.exec(orderNamedIn(event, cause) ?? "")?.[0];
+  const shown = await withEvents(group.letters);
   const isNotice = group.kind === "NOTICE";
   const letters = await listCard({
     name: "letters",
@@ -141,8 +153,8 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       timeColumn(common.when(), (/** @type {ShownLetter} */ letter) => letter.at),
       storeColumn((/** @type {ShownLetter} */ letter) => letter.storeId),
       shown.some(({ event }) => event.type) && { title: text.event(), show: eventText },
-      shown.some(orderOf) && { title: common.document(), show: (letter) => orderOf(letter) && orderLink(orderOf(letter) ?? "") },
-      { title: text.clusterSays(), show: ({ reason }) => h("span", { lang: "en" }, userText(reason.replace(/^[a-z_]+: /, ""))) },
+      shown.some((letter) => documentLink(letter, cause)) && { title: common.document(), show: (letter) => documentLink(letter, cause) },
+      { title: text.clusterSays(), show: ({ reason }) => detailsOf(reason, cause) },
       isNotice &&
         may.administer() && {
           title: common.actions(),
@@ -171,6 +183,7 @@ export async function letterGroupScreen({ ids: [cause], query }) {
     },
     card(
       text.whatToDo(),
+      h("p", {}, remedyOf(cause)),
       hint(explanation),
       may.administer() ? h("ul", { class: "o-entries" }, choices.map(entry)) : hint(text.needsAdministrator()),
     ),

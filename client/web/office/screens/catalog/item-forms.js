@@ -1,5 +1,5 @@
 // @ts-check
-// The dialogs that add, edit and merge an item. Each write is conditional on the entry that the page has shown.
+// The dialogs that add and edit an item. Each write is conditional on the entry that the page has shown.
 
 import { h } from "../../../shared/elements.js";
 import { canBeId } from "../../../shared/ids.js";
@@ -12,10 +12,9 @@ import { allStores, folded } from "../../data/stores.js";
 import { hasVersion8 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, checkbox, choice, field, input, optional, quantityInput, radio, select, storeInput } from "../../parts/fields.js";
+import { InputError, checkbox, choice, field, input, optional, quantityInput, select, storeInput } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
-import { itemPicker } from "../../parts/item-picker.js";
-import { action, banner, hint } from "../../parts/layout.js";
+import { action, banner } from "../../parts/layout.js";
 import { balanceUrl, itemUrl } from "../../parts/links.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
@@ -191,29 +190,4 @@ export async function openAddToStore({ itemId }) {
     submit: text.addToStore(),
     act,
   });
-}
-
-/** @param {CatalogItem} entry */
-export function openMerge({ itemId, version, mergedInto }) {
-  const [picker, add, keep] = [itemPicker(), radio("balances", "ADD"), radio("balances", "KEEP")];
-  add.required = true;
-  const content = [
-    hint(text.mergeExplained({ item: nameOf(itemId) })),
-    !mergedInto && field(text.mergeInto(), picker.element),
-    h(
-      "fieldset",
-      {},
-      h("legend", {}, text.whereBoth()),
-      choice(add, text.addBalances(), text.addBalancesHint()),
-      choice(keep, text.keepBalance(), text.keepBalanceHint()),
-    ),
-    banner("warn", text.mergeIsFinal()),
-  ];
-  async function act(/** @type {import("../../parts/forms.js").Attempt} */ { key }) {
-    const into = mergedInto ?? (await picker.read()).itemId;
-    if (into === itemId) throw new InputError(text.mergeWithItself(), picker.control);
-    await write(key, "POST", at`/catalog/${itemId}/merge`, { into, balances: add.checked ? "ADD" : "KEEP", ifVersion: version });
-    return { message: text.mergedItems(), url: itemUrl(into) };
-  }
-  openDialog(text.mergeItem({ item: nameOf(itemId) }), { content, submit: text.merge(), isDangerous: true, act });
 }

@@ -17,7 +17,8 @@ import { dialogAction } from "../../parts/forms.js";
 import { actionLink, banner, card, facts, filterBar, page } from "../../parts/layout.js";
 import { balanceUrl, itemLink, link } from "../../parts/links.js";
 import { itemColumns, listCard } from "../../parts/table.js";
-import { openAddToStore, openEditItem, openMerge, openNewItem } from "./item-forms.js";
+import { openAddToStore, openEditItem, openNewItem } from "./item-forms.js";
+import { openMerge } from "./merge-form.js";
 import { balanceColumns } from "./store-screens.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */

@@ -5,7 +5,7 @@ import { badge, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime, number } from "../../../shared/locale.js";
 import { refresh, withFilters } from "../../app/router.js";
-import { at, listOf, readAll, request, write } from "../../data/client.js";
+import { at, ifVersionOf, listOf, readAll, request, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-goods.js";
@@ -77,11 +77,11 @@ export async function stocktakesScreen({ query }) {
 const linesOf = (stocktakeId, filter) => listOf(at`/stocktakes/${stocktakeId}`, "lines", { filter });
 
 /**
- * What a review depends on. Posting has no condition in the cluster, so the page compares this just before it posts.
+ * What a review depends on. The page compares it just before it writes, because only a posting from model version 9 on has a condition.
  * @param {string} stocktakeId
  */
 async function tallied(stocktakeId) {
-  const [{ status, tallies, countedItems, heldItems }, lines] = await Promise.all([
+  const [{ status, tallies, countedItems, heldItems, version }, lines] = await Promise.all([
     request(at`/stocktakes/${stocktakeId}`, { limit: 1 }),
     readAll(linesOf(stocktakeId, "variance"), Infinity),
   ]);
@@ -89,6 +89,7 @@ async function tallied(stocktakeId) {
   return {
     status,
     heldItems,
+    version,
     differing: differing.length,
     state: JSON.stringify([status, tallies, countedItems, heldItems, differing.map(({ itemId, counted }) => [itemId, counted])]),
   };
@@ -110,7 +111,7 @@ const ifUnchanged =
   };
 
 /** @type {(stocktake: Stocktake, reviewed: Awaited<ReturnType<typeof tallied>>) => Promise<void>} */
-async function openPost(stocktake, { differing, state }) {
+async function openPost(stocktake, { differing, state, version }) {
   const uncounted = (await readAll(linesOf(stocktake.stocktakeId, "uncounted"), MOST_UNCOUNTED)).filter(({ variance }) => variance);
   const [keep, zero] = [radio("uncounted", "KEEP", true), radio("uncounted", "ZERO")];
   const rest = h(
@@ -120,7 +121,7 @@ async function openPost(stocktake, { differing, state }) {
     choice(keep, text.keepUncounted()),
     choice(zero, text.zeroUncounted(), text.zeroUncountedHint()),
   );
-  const act = ifUnchanged(stocktake, state, "post", () => ({ uncounted: zero.checked ? "ZERO" : "KEEP" }), {
+  const act = ifUnchanged(stocktake, state, "post", () => ({ uncounted: zero.checked ? "ZERO" : "KEEP", ...ifVersionOf({ version }) }), {
     message: text.stocktakePosted(),
   });
   openDialog(text.postStocktake(), {
@@ -178,7 +179,7 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
         content: [h("p", {}, explanation)],
         submit: label,
         isDangerous: name === "cancel",
-        act: ifUnchanged(stocktake, reviewed.state, name, () => ({}), { message }),
+        act: ifUnchanged(stocktake, reviewed.state, name, () => (name === "cancel" ? {} : ifVersionOf(reviewed)), { message }),
       }),
     );
   const mayPost = may.stock(storeId);

@@ -6,9 +6,10 @@ import { h } from "../../../shared/elements.js";
 import { tail } from "../../../shared/ids.js";
 import { day } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
+import { reportedText } from "../../../shared/reporters.js";
 import { withFilters } from "../../app/router.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
-import { at, listOf, readAll, request, write } from "../../data/client.js";
+import { at, ifVersionOf, listOf, readAll, request, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-goods.js";
@@ -64,7 +65,10 @@ function documentActions(open) {
   if (open.length < 2 || open.length > MOST_LINES || routes.size > 1) return [];
   const [{ fromStoreId, toStoreId }] = open;
   async function cancel(/** @type {import("../../parts/forms.js").Attempt} */ { key }) {
-    await write(key, "POST", "/batch", { atomic: true, commands: open.map(({ transferId }) => ({ op: "cancelTransfer", transferId })) });
+    await write(key, "POST", "/batch", {
+      atomic: true,
+      commands: open.map((line) => ({ op: "cancelTransfer", transferId: line.transferId, ...ifVersionOf(line) })),
+    });
     return { message: text.linesCancelled({ count: open.length }) };
   }
   const content = [h("p", {}, fromStoreId ? text.cancelAllOfTransfer({ count: open.length, store: fromStoreId }) : text.cancelDelivery())];
@@ -111,15 +115,12 @@ export async function transfersScreen({ query }) {
 }
 
 /** @type {(transfer: Transfer, name: "cancel" | "close", label: string, explanation: string) => void} */
-function openEnding({ transferId, inTransit }, name, label, explanation) {
-  // The cluster cancels only what is wholly in transit, which is its own condition.
+function openEnding({ transferId, inTransit, version }, name, label, explanation) {
   const act = async (/** @type {import("../../parts/forms.js").Attempt} */ { key }) => {
-    await write(
-      key,
-      "POST",
-      at`/transfers/${transferId}/${name}`,
-      name === "close" ? { ifOpenQty: inTransit, reason: "did not arrive" } : {},
-    );
+    await write(key, "POST", at`/transfers/${transferId}/${name}`, {
+      ...ifVersionOf({ version }),
+      ...(name === "close" && { ifOpenQty: inTransit, reason: "did not arrive" }),
+    });
     return { message: name === "close" ? text.lineEnded() : text.lineCancelled() };
   };
   openDialog(label, { content: [h("p", {}, explanation)], submit: label, isDangerous: true, act });
@@ -135,7 +136,12 @@ function openNewDate(lines) {
     if (now !== expectedAt && !isOwnChange) throw staleError();
     await write(key, "POST", "/batch", {
       atomic: true,
-      commands: lines.map((line) => ({ op: "changeTransfer", transferId: line.transferId, expectedAt: endOfDay(date) })),
+      commands: lines.map((line) => ({
+        op: "changeTransfer",
+        transferId: line.transferId,
+        expectedAt: endOfDay(date),
+        ...ifVersionOf(line),
+      })),
     });
     return { message: text.dateChanged() };
   }
@@ -175,6 +181,7 @@ export async function transferScreen({ ids: [transferId] }) {
     [text.to(), storeLink(toStoreId)],
     [text.expected(), expectedAt && day(expectedAt)],
     [common.reference(), reference && link(url("/transfers", { reference }), text.allLinesOf({ reference }))],
+    [common.reported(), reportedText(transfer, amount)],
     [common.id(), transferId],
   ]);
   const totals = figures([

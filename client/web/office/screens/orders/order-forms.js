@@ -35,7 +35,7 @@ export const refundablePayments = ({ payments }) => payments.filter(({ status, c
  * The condition that the order is as shown. Below model version 8 the page compares it itself, a moment before the write.
  * @type {(order: Order, attempt: Attempt) => Promise<{ ifVersion?: number }>}
  */
-async function unchanged(order, { isRetry }) {
+export async function unchanged(order, { isRetry }) {
   if (hasVersion8() && typeof order.version === "number") return { ifVersion: order.version };
   const stateOf = (/** @type {Order} */ { status, holdId, lines, payments, refunds }) =>
     JSON.stringify([status, holdId, lines.map(({ reserved, confirmed }) => [reserved, confirmed]), payments, refunds]);
@@ -94,7 +94,7 @@ export function openCancel(order) {
     // A refund without an amount would block every later one until somebody prices it.
     if (left && !waived.checked && amountMinor === undefined && !(isWhole && isUntouched))
       throw new InputError(text.amountNeeded(), refund.control);
-    const { status } = await write(attempt.key, "POST", at`/orders/${order.orderId}/cancel`, {
+    const { status, heldRefunds = [] } = await write(attempt.key, "POST", at`/orders/${order.orderId}/cancel`, {
       ...(await unchanged(order, attempt)),
       // A viewer with a store scope is shown only some of the lines.
       ...(lines.length > 0 && {
@@ -105,7 +105,8 @@ export function openCancel(order) {
       ...(waived.checked && { refund: false }),
       reason: optional(reason),
     });
-    return { message: status === "CANCELLED" ? text.orderCancelled() : text.unitsCancelled() };
+    const message = status === "CANCELLED" ? text.orderCancelled() : text.unitsCancelled();
+    return { message: heldRefunds.length > 0 ? `${message} ${text.refundIsHeld()}` : message };
   }
   const content = [
     hint(lines.length > 0 ? text.cancelExplained() : text.cancelUnpaid()),
@@ -165,15 +166,16 @@ export async function openMove(order) {
 }
 
 /** @param {string[]} known The currencies of the order's payments, if they state any. */
-function currencyInput(known) {
+export function currencyInput(known, { isRequired = true } = {}) {
   const control =
     known.length > 0
       ? select(
           "currency",
           known.map((code) => [code, code]),
         )
-      : input("currency", { required: true, pattern: "[A-Za-z]{3}", placeholder: "EUR" });
+      : input("currency", { required: isRequired, pattern: "[A-Za-z]{3}", placeholder: "EUR" });
   return {
+    control,
     element: known.length !== 1 && field(text.currency(), control),
     label: known.length === 1 ? text.refundAmount({ currency: known[0] }) : text.amount(),
     read: () => control.value.toUpperCase(),
@@ -229,4 +231,18 @@ export function openRefundPaid(order, due) {
     currency ? field(text.refundAmount({ currency }), refunded.control) : null,
   ];
   openDialog(text.markRefunded(), { content, submit: text.markRefunded(), act });
+}
+
+/** @type {(order: Order, paymentId: string) => void} */
+export function openDisputeWon(order, paymentId) {
+  /** @param {Attempt} attempt */
+  async function act(attempt) {
+    await write(attempt.key, "POST", at`/orders/${order.orderId}/chargebacks/reverse`, { ...(await unchanged(order, attempt)), paymentId });
+    return { message: text.disputeRecorded() };
+  }
+  openDialog(text.disputeWon(), {
+    content: [h("p", {}, text.disputeWonExplained({ payment: paymentId }))],
+    submit: text.disputeWon(),
+    act,
+  });
 }

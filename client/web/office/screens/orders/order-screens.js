@@ -5,25 +5,29 @@ import { badge, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
+import { reportedText } from "../../../shared/reporters.js";
+import { reasonText } from "../../../shared/store-reasons.js";
 import { withFilters } from "../../app/router.js";
-import { loadItems, nameOf } from "../../data/catalog.js";
+import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, listOf, request } from "../../data/client.js";
 import { lettersAbout } from "../../data/letter-bodies.js";
-import { hasVersion8, may, seesChain } from "../../data/viewer.js";
+import { hasVersion8, hasVersion9, may, seesChain } from "../../data/viewer.js";
 import { orderEvents, orderStatuses, paymentStatuses, text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
 import { authorLinks, loadAuthors } from "../../parts/authors.js";
 import { storeFilter, textFilter } from "../../parts/fields.js";
 import { dialogAction } from "../../parts/forms.js";
 import { banner, card, facts, filterBar, hint, page, sideBySide, tabs } from "../../parts/layout.js";
+import { causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { link, orderName, storeLink } from "../../parts/links.js";
 import { money } from "../../parts/money.js";
 import { labelOf } from "../../parts/movement-list.js";
 import { itemColumns, listCard, quantityColumn, storeColumn, timeColumn } from "../../parts/table.js";
-import { isChangeable, isRefundable, openCancel, openMove, openRefund, openRefundPaid } from "./order-forms.js";
+import { heldRefundsCard } from "./held-refunds.js";
+import { isChangeable, isRefundable, openCancel, openDisputeWon, openMove, openRefund, openRefundPaid } from "./order-forms.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
-/** @typedef {import("../../../shared/api-types.d.ts").HoldLine} HoldLine */
+/** @typedef {Order["lines"][number]} HoldLine */
 
 /** The history reads this many of an order's latest records, with one request each. */
 const MOST_EVENTS = 20;
@@ -48,6 +52,7 @@ const badgesOf = (order) => [
   badge(statusLabel(order), ["FULFILLED", "PAID", "READY"].includes(statusOf(order)) ? "good" : undefined),
   order.lines.some(({ backordered }) => backordered) && badge(text.short(), "bad"),
   order.refundDue && badge(orderStatuses.REFUND_DUE(), "warn"),
+  Boolean(order.heldRefunds?.length) && badge(orderStatuses.REFUND_HELD(), "warn"),
 ];
 
 /** @param {Order} order The lines that a move has emptied say nothing. */
@@ -71,10 +76,16 @@ const due = ({ payments, refunds }) =>
     .join(" + ");
 
 /** @param {Order} order */
+const held = ({ heldRefunds = [] }) => heldRefunds.map((refund) => money(refund) ?? text.noAmount()).join(" + ");
+
+/** @param {Order} order */
 const storesOf = (order) => [...new Set(linesOf(order).map(({ storeId }) => storeId))];
 
-/** @type {(options?: { showsDue?: boolean }) => Pick<import("../../parts/table.js").List<Order>, "name" | "columns" | "items">} */
-export const orderList = ({ showsDue = false } = {}) => ({
+/**
+ * @type {(options?: { showsDue?: boolean, showsHeld?: boolean }) =>
+ *   Pick<import("../../parts/table.js").List<Order>, "name" | "columns" | "items">}
+ */
+export const orderList = ({ showsDue = false, showsHeld = false } = {}) => ({
   name: "orders",
   items: (order) =>
     linesOf(order)
@@ -96,6 +107,7 @@ export const orderList = ({ showsDue = false } = {}) => ({
     },
     { title: text.paid(), value: paid, isNumber: true },
     showsDue && { title: orderStatuses.REFUND_DUE(), value: due, isNumber: true },
+    showsHeld && { title: orderStatuses.REFUND_HELD(), value: held, isNumber: true },
     { title: text.customer(), value: ({ owner }) => owner, isHidden: true },
     { title: common.id(), value: ({ orderId }) => orderId, isHidden: true },
   ],
@@ -105,13 +117,14 @@ export const orderList = ({ showsDue = false } = {}) => ({
 export async function ordersScreen({ query }) {
   const [storeId, reference] = [query.get("store") ?? "", query.get("reference")];
   /** @type {(keyof typeof orderStatuses)[]} */
-  const views = ["OPEN", "READY", "REFUND_DUE", "FULFILLED", "CANCELLED", "ALL"];
+  const known = ["OPEN", "READY", "REFUND_DUE", "REFUND_HELD", "FULFILLED", "CANCELLED", "ALL"];
+  const views = known.filter((name) => name !== "REFUND_HELD" || hasVersion9());
   const view = views.find((name) => name === query.get("status")) ?? (reference ? "ALL" : "OPEN");
   const source = listOf("/orders", "orders", { storeId, reference, status: view === "ALL" ? null : view });
   const [filter, list] = await Promise.all([
     storeFilter(storeId),
     listCard({
-      ...orderList({ showsDue: view === "REFUND_DUE" }),
+      ...orderList({ showsDue: view === "REFUND_DUE", showsHeld: view === "REFUND_HELD" }),
       title: orderStatuses[view](),
       about: text.listIsRecent(),
       source,
@@ -146,6 +159,10 @@ function moneyCard(order) {
       entry.status === "REFUND_DUE" &&
         may.sell() &&
         dialogAction("refund-paid", text.markRefunded(), () => openRefundPaid(order, { ...entry, refundId })),
+      status === "CHARGED_BACK" &&
+        hasVersion9() &&
+        may.sell() &&
+        dialogAction("dispute-won", text.disputeWon(), () => openDisputeWon(order, entry.paymentId)),
     );
   const rows = [
     ...order.payments.map((payment) =>
@@ -196,7 +213,7 @@ async function historyCard(order) {
     })),
     ...records.map((record) => ({
       at: record.at,
-      label: [labelOf(record), money(record), record.reason].filter(Boolean).join(" · "),
+      label: [labelOf(record), money(record), reasonText(record.reason ?? "")].filter(Boolean).join(" · "),
       by: authorLinks(record),
     })),
   ].flatMap((entry) => (entry.at ? [{ by: null, ...entry, at: entry.at }] : []));
@@ -222,8 +239,8 @@ async function historyCard(order) {
 export async function orderScreen({ ids: [orderId] }) {
   /** @type {Order} */
   const order = await request(at`/orders/${orderId}`);
-  await loadItems(order.lines.map(({ itemId }) => itemId));
-  const some = (/** @type {"picked" | "backordered" | "returned"} */ name) => order.lines.some((line) => line[name]);
+  await loadItems([...order.lines, ...(order.heldRefunds ?? []).flatMap((refund) => refund.lines ?? [])].map(({ itemId }) => itemId));
+  const some = (/** @type {"picked" | "backordered" | "returned" | "reported"} */ name) => order.lines.some((line) => line[name]);
   const [lines, history, letters] = await Promise.all([
     listCard({
       name: "order-lines",
@@ -246,10 +263,11 @@ export async function orderScreen({ ids: [orderId] }) {
         ),
         quantityColumn(text.cancelled(), (/** @type {HoldLine} */ line) => line.released + line.expired),
         some("returned") && quantityColumn(text.returned(), (/** @type {HoldLine} */ line) => line.returned ?? 0),
+        some("reported") && { title: common.reported(), value: (/** @type {HoldLine} */ line) => reportedText(line, amount) },
       ],
     }),
     historyCard(order),
-    lettersAbout(orderId, storesOf(order)),
+    lettersAbout(order, storesOf(order)),
   ]);
   const actions = may.sell()
     ? [
@@ -261,11 +279,12 @@ export async function orderScreen({ ids: [orderId] }) {
   const short = order.lines
     .filter(({ backordered }) => backordered)
     .map(({ storeId, itemId }) => h("p", {}, text.lacksGoods({ store: storeId, item: nameOf(itemId) })));
-  const notices = letters.map(({ storeId, reason }) =>
+  const notices = letters.map(({ storeId, reason, cause }) =>
     banner(
       "warn",
       h("p", {}, h("b", {}, text.storeReports({ store: storeId }))),
-      h("span", { lang: "en" }, userText(reason.replace(/^[a-z_]+: /, ""))),
+      cause && h("p", {}, `${causeLabel(cause)}. `, remedyOf(cause)),
+      detailsOf(reason, cause),
       link(url("/attention/letters", { store: storeId }), common.attention()),
     ),
   );
@@ -287,6 +306,7 @@ export async function orderScreen({ ids: [orderId] }) {
     { back: ["/orders", common.orders()], badges: badgesOf(order), actions },
     short.length > 0 && banner("bad", short),
     ...notices,
+    heldRefundsCard(order),
     lines,
     sideBySide(moneyCard(order), history),
     card(common.details(), details),

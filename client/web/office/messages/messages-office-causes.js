@@ -1,0 +1,306 @@
+// @ts-check
+// Dead letters and notices by their `cause`: what has happened, and what to do about it.
+
+import { messages } from "../../shared/locale.js";
+
+export const causes = messages({
+  unknown_item: { en: "Unknown item", es: "Artículo desconocido", pt: "Item desconhecido" },
+  unknown_code: { en: "Unknown barcode", es: "Código de barras desconocido", pt: "Código de barras desconhecido" },
+  malformed: { en: "Unreadable event", es: "Evento ilegible", pt: "Evento ilegível" },
+  event_exists: { en: "Event id used twice", es: "ID de evento repetido", pt: "ID de evento repetido" },
+  event_too_old: { en: "Event too old", es: "Evento demasiado antiguo", pt: "Evento antigo demais" },
+  weight_required: { en: "Weight missing", es: "Falta el peso", pt: "Falta o peso" },
+  order_conflict: {
+    en: "Handed over although the order had ended",
+    es: "Entregado aunque el pedido había terminado",
+    pt: "Entregue embora o pedido estivesse encerrado",
+  },
+  exceeds_order: { en: "More handed over than ordered", es: "Se entregó más de lo pedido", pt: "Foi entregue mais do que o pedido" },
+  unknown_order: { en: "Unknown order", es: "Pedido desconocido", pt: "Pedido desconhecido" },
+  over_return: { en: "More returned than sold", es: "Se devolvió más de lo vendido", pt: "Foi devolvido mais do que o vendido" },
+  over_receipt: { en: "More received than sent", es: "Se recibió más de lo enviado", pt: "Foi recebido mais do que o enviado" },
+  unknown_transfer: { en: "Unknown transfer", es: "Transferencia desconocida", pt: "Transferência desconhecida" },
+  refunded_and_charged_back: { en: "Refunded and charged back", es: "Reembolsado y con contracargo", pt: "Reembolsado e contestado" },
+  refund_capped: { en: "A refund may be too small", es: "Un reembolso puede ser insuficiente", pt: "Um reembolso pode ser insuficiente" },
+  count_in_future: { en: "Counted with a wrong clock", es: "Contado con un reloj incorrecto", pt: "Contado com um relógio errado" },
+  delivery_failed: {
+    en: "The store did not accept a movement",
+    es: "La tienda no aceptó un movimiento",
+    pt: "A loja não aceitou um movimento",
+  },
+  row_changed: { en: "A till changed a sale", es: "Una caja modificó una venta", pt: "Um caixa alterou uma venda" },
+  row_vanished: { en: "A till deleted a sale", es: "Una caja borró una venta", pt: "Um caixa apagou uma venda" },
+  rows_vanished: { en: "A till deleted many sales", es: "Una caja borró muchas ventas", pt: "Um caixa apagou muitas vendas" },
+  row_returned: { en: "A till restored a sale", es: "Una caja restauró una venta", pt: "Um caixa restaurou uma venda" },
+  rows_purged: { en: "A till purged its old sales", es: "Una caja depuró sus ventas antiguas", pt: "Um caixa limpou suas vendas antigas" },
+  keys_reused: { en: "A till started its numbers again", es: "Una caja reinició su numeración", pt: "Um caixa reiniciou a numeração" },
+  outbox_lost: { en: "A store lost unsent events", es: "Una tienda perdió eventos sin enviar", pt: "Uma loja perdeu eventos não enviados" },
+  other: { en: "Other", es: "Otra", pt: "Outra" },
+  reports_differ: {
+    en: "Reports of the same goods differ",
+    es: "Los informes de la misma mercadería difieren",
+    pt: "Os registros da mesma mercadoria divergem",
+  },
+  handed_over_elsewhere: {
+    en: "Handed over by another store",
+    es: "Entregado por otra tienda",
+    pt: "Entregue por outra loja",
+  },
+  too_many_reports: {
+    en: "Too many reports for one document",
+    es: "Demasiados informes para un documento",
+    pt: "Registros demais para um documento",
+  },
+  sale_before_order: {
+    en: "A sale is older than the order with its number",
+    es: "Una venta es anterior al pedido con su número",
+    pt: "Uma venda é anterior ao pedido com o seu número",
+  },
+  held_refund_paid: {
+    en: "Refunded although the goods have left",
+    es: "Reembolsado aunque la mercadería salió",
+    pt: "Reembolsado embora a mercadoria tenha saído",
+  },
+  dispute_won: {
+    en: "A refund may be owed after a won dispute",
+    es: "Puede deberse un reembolso tras una disputa ganada",
+    pt: "Pode haver um reembolso devido após uma disputa ganha",
+  },
+  reported_twice: {
+    en: "Two people entered the same goods",
+    es: "Dos personas ingresaron la misma mercadería",
+    pt: "Duas pessoas lançaram a mesma mercadoria",
+  },
+  late_tally: {
+    en: "Counts arrived after their stocktake had ended",
+    es: "Llegaron conteos después de cerrar el inventario",
+    pt: "Chegaram contagens depois de encerrado o inventário",
+  },
+  reinstated_conflict: {
+    en: "A restored event no longer fits its document",
+    es: "Un evento restaurado ya no coincide con su documento",
+    pt: "Um evento restaurado não confere mais com o documento",
+  },
+  exceeds_hold: {
+    en: "More taken from a block than it had",
+    es: "Se retiró de un bloqueo más de lo que tenía",
+    pt: "Foi retirado de um bloqueio mais do que ele tinha",
+  },
+  hold_released: { en: "The block had been released", es: "El bloqueo ya estaba liberado", pt: "O bloqueio já tinha sido liberado" },
+  transfer_conflict: { en: "The transfer had ended", es: "La transferencia había terminado", pt: "A transferência estava encerrada" },
+  not_reversible: { en: "An event cannot be undone", es: "Un evento no se puede anular", pt: "Um evento não pode ser desfeito" },
+  outcome_unknown: {
+    en: "A device cannot tell whether a change was saved",
+    es: "Un dispositivo no sabe si se guardó un cambio",
+    pt: "Um dispositivo não sabe se uma alteração foi salva",
+  },
+  record_changed: {
+    en: "The quantities changed before an entry arrived",
+    es: "Las cantidades cambiaron antes de que llegara un registro",
+    pt: "As quantidades mudaram antes de um lançamento chegar",
+  },
+  version_conflict: {
+    en: "The document changed before a decision arrived",
+    es: "El documento cambió antes de que llegara una decisión",
+    pt: "O documento mudou antes de uma decisão chegar",
+  },
+});
+
+export const remedies = messages({
+  unknown_item: {
+    en: "Say which item the till means, or add it to the catalog.",
+    es: "Indique a qué artículo se refiere la caja, o agréguelo al catálogo.",
+    pt: "Indique a qual item o caixa se refere, ou adicione-o ao catálogo.",
+  },
+  unknown_code: {
+    en: "Say which item has this barcode, or add it to the catalog.",
+    es: "Indique qué artículo tiene este código, o agréguelo al catálogo.",
+    pt: "Indique qual item tem este código, ou adicione-o ao catálogo.",
+  },
+  malformed: {
+    en: "Have the till's connection corrected, and the events sent again.",
+    es: "Pida que corrijan la conexión de la caja y reenvíen los eventos.",
+    pt: "Peça para corrigir a conexão do caixa e reenviar os eventos.",
+  },
+  event_exists: {
+    en: "If these are new sales, book them as new events. Otherwise discard them.",
+    es: "Si son ventas nuevas, regístrelas como eventos nuevos. Si no, descártelas.",
+    pt: "Se forem vendas novas, registre-as como eventos novos. Se não, descarte-as.",
+  },
+  event_too_old: {
+    en: "Check the sender's clock, and have the items counted.",
+    es: "Revise el reloj del emisor y pida un conteo de los artículos.",
+    pt: "Verifique o relógio do remetente e peça uma contagem dos itens.",
+  },
+  weight_required: {
+    en: "Have the event sent again with its weight, saying whether its quantity counts labels or units.",
+    es: "Pida que reenvíen el evento con su peso, indicando si la cantidad cuenta etiquetas o unidades.",
+    pt: "Peça para reenviar o evento com o peso, indicando se a quantidade conta etiquetas ou unidades.",
+  },
+  order_conflict: {
+    en: "Check whether the customer has paid for the goods, and decide on any held refund.",
+    es: "Compruebe si el cliente pagó la mercadería y decida sobre los reembolsos retenidos.",
+    pt: "Verifique se o cliente pagou a mercadoria e decida sobre os reembolsos retidos.",
+  },
+  exceeds_order: {
+    en: "Check whether the customer has paid for the extra units, and decide on any held refund.",
+    es: "Compruebe si el cliente pagó las unidades de más y decida sobre los reembolsos retenidos.",
+    pt: "Verifique se o cliente pagou as unidades a mais e decida sobre os reembolsos retidos.",
+  },
+  unknown_order: {
+    en: "This closes when the order arrives. If the number is wrong, have the store void the event and report it again.",
+    es: "Se cierra cuando llega el pedido. Si el número es incorrecto, pida a la tienda que anule el evento y lo informe de nuevo.",
+    pt: "Isto se encerra quando o pedido chega. Se o número estiver errado, peça à loja para anular o evento e informá-lo de novo.",
+  },
+  over_return: {
+    en: "Check that the return belongs to this order before you refund it.",
+    es: "Compruebe que la devolución sea de este pedido antes de reembolsarla.",
+    pt: "Confira se a devolução é deste pedido antes de reembolsá-la.",
+  },
+  over_receipt: {
+    en: "Compare the receipt with the delivery note, and tell the sender.",
+    es: "Compare la recepción con la nota de entrega y avise al remitente.",
+    pt: "Compare o recebimento com a nota de entrega e avise o remetente.",
+  },
+  unknown_transfer: {
+    en: "This closes when the transfer is recorded. If it stays, ask the sender to record it.",
+    es: "Se cierra cuando se registra la transferencia. Si sigue aquí, pida al remitente que la registre.",
+    pt: "Isto se encerra quando a transferência é registrada. Se continuar aqui, peça ao remetente para registrá-la.",
+  },
+  refunded_and_charged_back: {
+    en: "The customer got the money twice. Dispute the chargeback with your provider.",
+    es: "El cliente recibió el dinero dos veces. Dispute el contracargo con su proveedor.",
+    pt: "O cliente recebeu o dinheiro duas vezes. Dispute a contestação com seu provedor.",
+  },
+  refund_capped: {
+    en: "If the cancelled units cost more than the refund, refund the difference.",
+    es: "Si las unidades canceladas costaron más que el reembolso, reembolse la diferencia.",
+    pt: "Se as unidades canceladas custaram mais que o reembolso, reembolse a diferença.",
+  },
+  count_in_future: {
+    en: "Have the clock corrected, and the items counted again.",
+    es: "Pida que corrijan el reloj y cuenten de nuevo los artículos.",
+    pt: "Peça para corrigir o relógio e contar os itens de novo.",
+  },
+  delivery_failed: {
+    en: "Have the store's system repaired, and then deliver the movements again.",
+    es: "Pida que reparen el sistema de la tienda y luego reenvíe los movimientos.",
+    pt: "Peça para consertar o sistema da loja e depois reenvie os movimentos.",
+  },
+  row_changed: {
+    en: "The original sale is still booked. Compare it with the receipt, and correct the stock.",
+    es: "La venta original sigue registrada. Compárela con el ticket y corrija el stock.",
+    pt: "A venda original continua registrada. Compare-a com o cupom e corrija o estoque.",
+  },
+  row_vanished: {
+    en: "The sale is still booked. Have it voided if it was cancelled.",
+    es: "La venta sigue registrada. Pida que la anulen si se canceló.",
+    pt: "A venda continua registrada. Peça para anulá-la se foi cancelada.",
+  },
+  rows_vanished: {
+    en: "The sales are still booked. Ask the store whether they were cancelled or the till was restored.",
+    es: "Las ventas siguen registradas. Pregunte a la tienda si se cancelaron o si se restauró la caja.",
+    pt: "As vendas continuam registradas. Pergunte à loja se foram canceladas ou se o caixa foi restaurado.",
+  },
+  row_returned: {
+    en: "If the sale was voided meanwhile, have it reported again.",
+    es: "Si la venta se anuló mientras tanto, pida que la informen de nuevo.",
+    pt: "Se a venda foi anulada nesse meio-tempo, peça para informá-la de novo.",
+  },
+  rows_purged: {
+    en: "The sales are still booked. That is right unless they were cancelled.",
+    es: "Las ventas siguen registradas. Es correcto, salvo que se hayan cancelado.",
+    pt: "As vendas continuam registradas. Está certo, a menos que tenham sido canceladas.",
+  },
+  keys_reused: {
+    en: "The sales were booked as new ones. Ask the store whether the till was emptied.",
+    es: "Las ventas se registraron como nuevas. Pregunte a la tienda si se vaciaron los datos de la caja.",
+    pt: "As vendas foram registradas como novas. Pergunte à loja se os dados do caixa foram apagados.",
+  },
+  outbox_lost: {
+    en: "Have the store send its recent events again, or count its stock.",
+    es: "Pida a la tienda que reenvíe sus eventos recientes o cuente su stock.",
+    pt: "Peça à loja para reenviar os eventos recentes ou contar o estoque.",
+  },
+  other: {
+    en: "Show the details to your administrator.",
+    es: "Muestre los detalles a su administrador.",
+    pt: "Mostre os detalhes ao seu administrador.",
+  },
+  reports_differ: {
+    en: "The largest total is booked. Ask the store how many units really moved, and have the missing report entered or the wrong one undone.",
+    es: "Se registró el total mayor. Pregunte a la tienda cuántas unidades se movieron y pida que ingresen el informe que falta o anulen el incorrecto.",
+    pt: "O maior total foi registrado. Pergunte à loja quantas unidades foram movimentadas e peça para lançar o registro que falta ou desfazer o errado.",
+  },
+  handed_over_elsewhere: {
+    en: "Tell the store that has the order not to hand these units over again.",
+    es: "Avise a la tienda que tiene el pedido que no vuelva a entregar estas unidades.",
+    pt: "Avise a loja que está com o pedido que não entregue estas unidades de novo.",
+  },
+  too_many_reports: {
+    en: "Further reports may be booked twice. Find out which system repeats them, and have the items counted.",
+    es: "Los próximos informes pueden registrarse dos veces. Averigüe qué sistema los repite y pida un conteo de los artículos.",
+    pt: "Os próximos registros podem ser lançados duas vezes. Descubra qual sistema os repete e peça uma contagem dos itens.",
+  },
+  sale_before_order: {
+    en: "It was booked as an ordinary sale. If it was for the order, check the till's clock, and have the sale voided and the order handed over.",
+    es: "Se registró como venta común. Si era del pedido, revise el reloj de la caja y pida que anulen la venta y registren la entrega.",
+    pt: "Foi registrada como venda comum. Se era do pedido, verifique o relógio do caixa e peça para anular a venda e registrar a entrega.",
+  },
+  held_refund_paid: {
+    en: "The customer may have both the goods and the money. Check the order, and ask for one of them back.",
+    es: "El cliente puede tener la mercadería y el dinero. Revise el pedido y reclame una de las dos cosas.",
+    pt: "O cliente pode estar com a mercadoria e o dinheiro. Confira o pedido e peça um dos dois de volta.",
+  },
+  dispute_won: {
+    en: "Units were cancelled without a refund during the dispute. Refund them if the customer is owed their price.",
+    es: "Durante la disputa se cancelaron unidades sin reembolso. Reembólselas si se le deben al cliente.",
+    pt: "Durante a disputa, unidades foram canceladas sem reembolso. Reembolse-as se o valor for devido ao cliente.",
+  },
+  reported_twice: {
+    en: "They were booked once. If they were different goods, have the items counted.",
+    es: "Se registró una sola vez. Si era mercadería distinta, pida un conteo de los artículos.",
+    pt: "Foi registrada só uma vez. Se eram mercadorias diferentes, peça uma contagem dos itens.",
+  },
+  late_tally: {
+    en: "Open the stocktake, and review its late counts.",
+    es: "Abra el inventario y revise sus conteos tardíos.",
+    pt: "Abra o inventário e revise as contagens atrasadas.",
+  },
+  reinstated_conflict: {
+    en: "The goods are booked. Compare them with their order or delivery.",
+    es: "La mercadería está registrada. Compárela con su pedido o su envío.",
+    pt: "A mercadoria está registrada. Compare-a com o pedido ou a entrega.",
+  },
+  exceeds_hold: {
+    en: "Check that the goods were not written off twice.",
+    es: "Compruebe que la mercadería no se haya dado de baja dos veces.",
+    pt: "Confira se a mercadoria não foi baixada duas vezes.",
+  },
+  hold_released: {
+    en: "Ask the store where the goods are, and have them blocked again if they must not be sold.",
+    es: "Pregunte a la tienda dónde está la mercadería y pida que la bloqueen de nuevo si no debe venderse.",
+    pt: "Pergunte à loja onde está a mercadoria e peça para bloqueá-la de novo se não puder ser vendida.",
+  },
+  transfer_conflict: {
+    en: "Compare the transfer with what the store has received.",
+    es: "Compare la transferencia con lo que recibió la tienda.",
+    pt: "Compare a transferência com o que a loja recebeu.",
+  },
+  not_reversible: { en: "Have the items counted instead.", es: "Pida un conteo de los artículos.", pt: "Peça uma contagem dos itens." },
+  outcome_unknown: {
+    en: "Look for the change in the item's history, and have it entered again if it is missing.",
+    es: "Busque el cambio en el historial del artículo y pida que lo ingresen de nuevo si falta.",
+    pt: "Procure a alteração no histórico do item e peça para lançá-la de novo se faltar.",
+  },
+  record_changed: {
+    en: "Ask the store to enter again what still applies.",
+    es: "Pida a la tienda que ingrese de nuevo lo que aún corresponda.",
+    pt: "Peça à loja para lançar de novo o que ainda se aplica.",
+  },
+  version_conflict: {
+    en: "Ask the store to look at the document and decide again.",
+    es: "Pida a la tienda que revise el documento y decida de nuevo.",
+    pt: "Peça à loja para conferir o documento e decidir de novo.",
+  },
+});
