@@ -28,7 +28,8 @@ def request(models: Models, method: Method, is_flattened: bool) -> tuple[list[st
         body = "Call.fields(" + ", ".join(f'"{it}", {it}' for it in fields) + ")"
     elif operation.body:
         body = "body"
-        (required if operation.is_body_required else optional).append(f"{models.use(operation.body, True)[0]} body")
+        is_required = operation.is_body_required or operation.is_flattened
+        (required if is_required else optional).append(f"{models.use(operation.body, True)[0]} body")
     if verb == "GET":
         call = f"Call.read({target})"
     elif method.takes_key:
@@ -38,7 +39,7 @@ def request(models: Models, method: Method, is_flattened: bool) -> tuple[list[st
     else:
         call = f'Call.unkeyed("{verb}", {target}, {body})'
     if query := query_type(models, method.name, operation):
-        optional.append(f"{query} query")
+        (required if operation.required_query else optional).append(f"{query} query")
         call += ".with(query)"
     return required, optional, f"caller.consistent({call})" if operation.takes_consistency else call
 
@@ -56,7 +57,9 @@ def overloads(models: Models, method: Method, is_async: bool, is_flattened: bool
         value = f"caller.send(() -> {call}, {decoder})"
         java, value = (f"CompletableFuture<{java}>", value) if is_async else (java, f"Caller.await({value})")
     doc = javadoc(f"{operation.summary.rstrip('.')}: `{operation.verb} {operation.path}`.")
-    for count in range(len(optional) + 1):
+    # A body in the place of the flattened overload's key would make a null key ambiguous.
+    is_ambiguous = operation.is_flattened and not is_flattened and not operation.arguments
+    for count in range(int(is_ambiguous), len(optional) + 1):
         parameters = required + optional[:count]
         arguments = [it.rpartition(" ")[2] for it in parameters] + ["null"]
         result = value if count == len(optional) else f"{name}({', '.join(arguments)})"

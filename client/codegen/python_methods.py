@@ -85,6 +85,8 @@ def read(method: Method, target: str) -> tuple[list[str], str]:
     operation, page = method.operation, method.operation.page
     paging = (page.cursor, "limit") if page else ()
     filters = {name: query_filter(name, it) for name, it in operation.query.items() if name not in paging}
+    for name in operation.required_query:
+        filters[name] = f"{snake(name)}: {value_type(operation.query[name])}", snake(name)
     keywords = [parameter for parameter, _ in filters.values()]
     query = dictionary({name: value for name, (_, value) in filters.items()})
     if page:
@@ -110,10 +112,11 @@ def write(method: Method, target: str, inputs: Container[str]) -> tuple[list[str
         fields = operation.arguments.items()
         parameters = [f"{snake(name)}: {value_type(it)}" for name, it in fields]
         values = {name: f"as_list({snake(name)})" if "items" in it else snake(name) for name, it in fields}
-        body = dictionary(values) if values else "None"
+        parts = [dictionary(values)] if values else []
         # An older node refuses an unknown field, even if it is null.
         for name in operation.options:
-            body += f" | ({{}} if {snake(name)} is None else {dictionary({name: snake(name)})})"
+            parts.append(f"({{}} if {snake(name)} is None else {dictionary({name: snake(name)})})")
+        body = " | ".join(parts) or "None"
     elif operation.body:
         name = schema_name(operation.body)
         default = "" if operation.is_body_required or method.requires_body else " | None = None"

@@ -12,7 +12,7 @@ Json = dict[str, Any]
 SOURCE = "client/codegen/methods.toml and the OpenAPI documents"
 RETRY = re.compile(r"key|read|repeatable|unkeyed|idempotent( with(out)? \w+)?")
 # The fields of these bodies are passed as arguments, and their optional fields as options.
-FLATTENED = ("Extend", "ExtendOrder", "GroupStores", "Redemption", "Retire")
+FLATTENED = ("Extend", "ExtendOrder", "GroupStores", "LatePosting", "Redemption", "Retire")
 # A call's options set `consistency`, `rowAt` sets `atSeq`, and only browsers need a `ticket`.
 HIDDEN_PARAMETERS = ("consistency", "atSeq", "ticket")
 
@@ -73,6 +73,9 @@ class Operation:
         }
         self.takes_consistency = "consistency" in query
         self.query: Json = {name: it for name, it in query.items() if name not in HIDDEN_PARAMETERS}
+        self.required_query: list[str] = [
+            it["name"] for it in spec.get("parameters", []) if it.get("in") == "query" and it.get("required")
+        ]
         self.body = json_schema(spec["requestBody"]) if "requestBody" in spec else {}
         self.is_body_required = bool(spec.get("requestBody", {}).get("required"))
         self.is_flattened = schema_name(self.body) in FLATTENED

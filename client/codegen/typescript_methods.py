@@ -71,9 +71,10 @@ def request(method: Method, route: str) -> tuple[list[str], str]:
     if operation.query and not method.is_read:
         arguments.append(f"query: {braces(from_options(operation.query))}")
     elif operation.query:
-        filters = (f"{name}?: {value_type(it)}" for name, it in operation.query.items())
+        marks = {name: "" if name in operation.required_query else "?" for name in operation.query}
+        filters = (f"{name}{marks[name]}: {value_type(it)}" for name, it in operation.query.items())
         query = f"ListQuery<{route}>" if operation.page else braces(list(filters), "; ")
-        parameters.append(f"query: {query} = {{}}")
+        parameters.append(f"query: {query}" + ("" if operation.required_query else " = {}"))
         arguments.append("query")
     return parameters, braces(arguments)
 

@@ -10,6 +10,7 @@ type Bodies = Record<RowOp | "reverse", api.Row> &
   Record<HoldOp, api.Hold> &
   Record<"transfer" | `${"receive" | "change" | "close" | "cancel"}Transfer`, api.Transfer> &
   Record<"replaceOrderLines" | "requestRefund" | "recordChargeback" | `${OrderVerb}Order`, api.Order> &
+  Record<"reverseChargeback" | "releaseRefund" | "dismissRefund", api.Order> &
   Record<"heartbeat" | "stopMonitoring", api.StoreStatus> &
   Record<"subscribe" | "unsubscribe", api.SubscriptionRef> &
   Record<"deadLetter" | "notice" | `${"requeue" | "remove"}DeadLetter`, api.DeadLetterRef> & {

@@ -52,15 +52,19 @@ export interface components {
       occurredAt: string;
       /** The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with. */
       orderId?: OrderId | null;
-      /** In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a till and the shop report them too. */
+      /** The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have taken, it stands in place of `orderId`. The units are booked once, even if others report them too. */
       orderReference?: Reference | null;
       qty?: Quantity | null;
+      /** Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9. */
+      qtyCounts?: QtyCounts | null;
       reason?: Reason | null;
       reference?: Reference | null;
       /** The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line. */
       replacesItemId?: ItemId | null;
       /** The open units that a `SUBSTITUTION` replaces. */
       replacesQty?: Quantity | null;
+      /** Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9. */
+      reporter?: Reporter | null;
       /** The import that a `COUNT` or a `RECEIPT` belongs to. */
       runId?: RunId | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
@@ -163,7 +167,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; runId?: RunId | null; storeId: StoreId; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION"; voidsEventId?: EventId | null; } | { details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -175,13 +179,15 @@ export interface components {
       /** The HTTP status that the command would have returned on its own. */
       status: number;
     };
-    /** The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from an [`AnswerBody`]. */
+    /** The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from a [`ResponseBody`]. */
     BatchResult: {
       /** One outcome for each command, in order. */
       outcomes: BatchOutcome[];
     };
     /** Cancels a transfer. */
     Cancel: {
+      /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
+      ifVersion?: number | null;
       /** When the goods were back in the source store, in RFC 3339. */
       occurredAt?: string | null;
       /** A free-text reason. */
@@ -277,8 +283,17 @@ export interface components {
       kitsDigest?: string | null;
       /** The value of `after` for the next page, or null on the last page. */
       next: number | null;
+      /** With `rowless=true`, a hash of all such entries. */
+      rowlessDigest?: string | null;
       /** True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight. */
       weightRequired?: boolean;
+    };
+    /** Records that a dispute was won. The refunds that its chargeback withdrew become due again. */
+    ChargebackReversal: {
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
+      /** The payment that was charged back. */
+      paymentId: PaymentId;
     };
     /** A node that has run its health checks. */
     CheckedNode: {
@@ -291,6 +306,8 @@ export interface components {
     Close: {
       /** If given, the request is refused unless this many units are in transit. */
       ifOpenQty?: number | null;
+      /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
+      ifVersion?: number | null;
       /** The reason for the shortfall. */
       reason: Reason;
     };
@@ -410,10 +427,20 @@ export interface components {
       at: string;
       /** The message as base64. */
       bodyBase64: string;
+      /** A code such as `unknown_item`. Nodes of release 0.4 and earlier report neither it nor `kind`. */
+      cause?: string | null;
+      /** The barcode that it is about. */
+      code?: Code | null;
       /** The id that identifies this dead letter when it is read, requeued or deleted. */
       deadLetterId: string;
       /** `TO_STORE` or `FROM_STORE`. */
       direction: string;
+      /** The event that the letter is about. */
+      eventId?: EventId | null;
+      /** The item that it is about. */
+      itemId?: ItemId | null;
+      /** `FAILURE` if nothing was booked or delivered, or `NOTICE` if a person must make a decision. */
+      kind?: string | null;
       /** The most recent reason why delivery failed. */
       reason: string;
       /** `DEAD` or `REQUEUED`. */
@@ -423,7 +450,7 @@ export interface components {
     };
     /** The dead letters with one kind, cause and item or barcode. */
     DeadLetterGroup: {
-      /** The code with which the letters' reasons start, such as `unknown_item`. */
+      /** The letters' cause, such as `unknown_item`. */
       cause: string;
       /** The barcode that they are about. All labels of a weighed item share one. */
       code?: Code | null;
@@ -623,7 +650,7 @@ export interface components {
     Fulfillment: {
       /** The caller's id for the fulfillment. */
       fulfillmentId: string;
-      /** The units that left. A reversal removes its lines, so the list can be empty. */
+      /** The units that left. The list is empty after a reversal, or if another report has booked them. */
       lines: OrderUnits[];
       /** The sequence number of the order event that recorded it. */
       seq: number;
@@ -710,6 +737,21 @@ export interface components {
       /** What needs an operator in the store, such as an export that has stopped. Needs model version 8. */
       warning?: Reference | null;
     };
+    /** A refund that is not due until a person releases it. */
+    HeldRefund: {
+      /** The amount in minor units, if it is known. */
+      amountMinor?: number | null;
+      /** `GOODS_LEFT` if the buyer has the goods, or `AMOUNT_NEEDED` if the cancellation stated no amount and needs one. */
+      cause: string;
+      /** The currency of the amount. */
+      currency?: string | null;
+      /** The cancelled units. */
+      lines: OrderUnits[];
+      /** The payment from which the money would be refunded. */
+      paymentId: string;
+      /** The refund's id. Absent if a deposit is held as a whole. */
+      refundId?: string | null;
+    };
     /** A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires. */
     Hold: {
       /** The deadline in RFC 3339, or null if the hold never expires. */
@@ -751,6 +793,8 @@ export interface components {
       picked?: number | null;
       /** The quantity released. */
       released: number;
+      /** For an order, the units whose hand-over `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none. */
+      reported?: { [key: string]: number; };
       /** The quantity that the client asked to reserve. */
       requested: number;
       /** The quantity still reserved. */
@@ -835,6 +879,11 @@ export interface components {
       secret?: string | null;
       /** The key's secrets, oldest first. It is empty if the key has never been rotated. */
       secrets: ListedSecret[];
+    };
+    /** Books the held items of a posted stocktake. */
+    LatePosting: {
+      /** If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9. */
+      ifVersion?: number | null;
     };
     /** A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart. */
     LedgerRecord: Movement | OrderEvent;
@@ -931,6 +980,24 @@ export interface components {
     };
     /** What a store with rows of both items has after a merge: their sum, or the target's balance. */
     MergeBalances: "ADD" | "KEEP";
+    /** The balances that a merge would leave. */
+    MergePreview: {
+      /** The stores that have a row of the merged item, ordered by id. */
+      stores: MergePreviewStore[];
+    };
+    /** What a merge would do in one store. */
+    MergePreviewStore: {
+      /** The target's units on hand after `ADD`. */
+      afterAdd: number;
+      /** The target's units on hand after `KEEP`, or null if its balance is out of date, so that `KEEP` is refused. */
+      afterKeep: number | null;
+      /** The units of the target that are on hand, or null if it has no row there. */
+      intoOnHand: number | null;
+      /** The units of the merged item that are on hand. */
+      onHand: number;
+      /** The store. */
+      storeId: StoreId;
+    };
     /** The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters. */
     Metadata: { [key: string]: string; };
     /** A ledger record of one change to one stock row. */
@@ -1114,7 +1181,7 @@ export interface components {
       fulfillmentId: FulfillmentId;
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
       ifHoldId?: HoldId | null;
-      /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. */
+      /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. With a `reporter`, it may also be the units that this reporter has yet to report. */
       ifOpenQty?: number | null;
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
@@ -1122,6 +1189,8 @@ export interface components {
       lines?: LineBody[] | null;
       /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. */
       occurredAt?: string | null;
+      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      reporter?: Reporter | null;
     };
     /** Reserves stock in a new hold. Each line names a store or a group of stores. */
     NewHold: {
@@ -1180,6 +1249,8 @@ export interface components {
       occurredAt?: string | null;
       /** A free-text reason, which is also the reason of the block. */
       reason?: Reason | null;
+      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      reporter?: Reporter | null;
       /** The caller's id for the return, which makes retries idempotent. */
       returnId: ReturnId;
       /** The store that receives the units. Without it, each goes back to the store that it left from. */
@@ -1322,6 +1393,8 @@ export interface components {
       fulfillment: string;
       /** The shipments and pick-ups, oldest first. Absent if there are none. */
       fulfillments?: Fulfillment[];
+      /** The refunds that must not be paid until a person releases them. Absent if there are none. */
+      heldRefunds?: HeldRefund[];
       /** The id of the hold that reserves the order's goods. */
       holdId: string;
       /** The ordered items and their quantities, one line per stock row. */
@@ -1354,7 +1427,7 @@ export interface components {
       version?: number | null;
       /** The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none. */
       withdrawnPayments?: string[];
-      /** The refunds that a chargeback has withdrawn, which must not be paid. Absent if there are none. */
+      /** The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Absent if there are none. */
       withdrawnRefunds?: Refund[];
     };
     /** Committed units that were cancelled without a refund. */
@@ -1664,6 +1737,8 @@ export interface components {
       /** How long store events are deduplicated. */
       windowMs?: number;
     } & { [key: string]: unknown; };
+    /** What the quantity beside a code counts. - `LABELS`: Packs with this code. Each has the weight on its label, or the code's quantity in the catalog. - `UNITS`: Whole units of the item, such as grams. The code only names the item. */
+    QtyCounts: "LABELS" | "UNITS";
     /** A quantity, in the item's own smallest unit. */
     Quantity: number;
     /** Raises the cluster's model version, which selects the rules that the state machine applies. */
@@ -1712,10 +1787,14 @@ export interface components {
       occurredAt?: string | null;
       /** The quantity received. */
       qty: Quantity;
+      /** If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9. */
+      qtyCounts?: QtyCounts | null;
       /** A free-text reason. */
       reason?: Reason | null;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
+      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      reporter?: Reporter | null;
       /** The import that this request belongs to. A retry may name another. */
       runId?: RunId | null;
     };
@@ -1723,12 +1802,16 @@ export interface components {
     ReceiveTransfer: {
       /** Whether `qty` may exceed what is in transit. All of it is booked. */
       allowExcess?: boolean;
-      /** If given, the request is refused unless this many units are in transit. */
+      /** If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that this reporter has yet to report. */
       ifOpenQty?: number | null;
+      /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
+      ifVersion?: number | null;
       /** When the goods arrived, in RFC 3339. */
       occurredAt?: string | null;
       /** The quantity received. Defaults to everything still in transit. */
       qty?: Quantity | null;
+      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      reporter?: Reporter | null;
     };
     /** Redeems an enrolment. A retry with the same secret succeeds. */
     Redemption: {
@@ -1760,6 +1843,15 @@ export interface components {
       /** `REFUND_DUE` or `REFUNDED`, and in `withdrawnRefunds`, `WITHDRAWN`. */
       status: string;
     };
+    /** Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required. */
+    RefundDismissal: {
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
+      /** A deposit that is held as a whole, and so has no `refundId`. */
+      paymentId?: PaymentId | null;
+      /** One of the order's `heldRefunds`. */
+      refundId?: RefundId | null;
+    };
     /** The id of a refund for cancelled units. It is the refund's idempotency key. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     RefundId: string;
     /** Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required. */
@@ -1773,6 +1865,19 @@ export interface components {
       /** A payment that is `REFUND_DUE` as a whole. */
       paymentId?: PaymentId | null;
       /** One of the order's `refunds` or `withdrawnRefunds`. */
+      refundId?: RefundId | null;
+    };
+    /** Makes a held refund due. Exactly one of `refundId` and `paymentId` is required. */
+    RefundRelease: {
+      /** The amount to refund in its place, in minor units. It requires `currency`. */
+      amountMinor?: number | null;
+      /** The currency of the amount. */
+      currency?: Currency | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
+      /** A deposit that is held as a whole, and so has no `refundId`. */
+      paymentId?: PaymentId | null;
+      /** One of the order's `heldRefunds`. */
       refundId?: RefundId | null;
     };
     /** Counts of refused commands. */
@@ -1942,6 +2047,8 @@ export interface components {
       /** The part of `broken` for which the buyer got another item. */
       substituted: number;
     };
+    /** A source of reports. Two reports of one reporter are always different goods. - `TILL`: A point of sale, or the agent that reads it. - `STAFF`: A person in the store. - `SYSTEM`: The web shop, the ERP or another central system. */
+    Reporter: "TILL" | "STAFF" | "SYSTEM";
     /** Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is. */
     RerouteOrder: {
       /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. */
@@ -2041,7 +2148,7 @@ export interface components {
         response: Hold;
       };
       "GET /catalog": {
-        query?: { code?: Code; q?: ItemName; storeId?: StoreId; itemId?: string[]; kits?: boolean; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { code?: Code; q?: ItemName; storeId?: StoreId; itemId?: string[]; kits?: boolean; rowless?: boolean; after?: number; limit?: number; consistency?: Consistency; };
         response: CatalogPage;
       };
       "DELETE /catalog/{itemId}": {
@@ -2063,6 +2170,11 @@ export interface components {
         path: { itemId: ItemId; };
         body: ItemMerge;
         response: CatalogItem;
+      };
+      "GET /catalog/{itemId}/merge-preview": {
+        path: { itemId: ItemId; };
+        query: { into: ItemId; consistency?: Consistency; };
+        response: MergePreview;
       };
       "GET /cluster": { response: Status; };
       "POST /cluster/backup/stored": { response: unknown; };
@@ -2297,7 +2409,7 @@ export interface components {
       };
       "GET /openapi.json": { response: unknown; };
       "GET /orders": {
-        query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "COMMITTED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN" | "READY_TO_PICK" | "READY" | "REROUTABLE"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; owner?: Owner; createdBefore?: string; readyBefore?: string; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "COMMITTED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN" | "READY_TO_PICK" | "READY" | "REROUTABLE" | "REFUND_HELD"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; owner?: Owner; createdBefore?: string; readyBefore?: string; after?: number; limit?: number; consistency?: Consistency; };
         response: OrderPage;
       };
       "POST /orders": { body: PlaceOrder; response: Order; };
@@ -2316,6 +2428,11 @@ export interface components {
         body: NewChargeback;
         response: Order;
       };
+      "POST /orders/{orderId}/chargebacks/reverse": {
+        path: { orderId: OrderId; };
+        body: ChargebackReversal;
+        response: Order;
+      };
       "POST /orders/{orderId}/commit": {
         path: { orderId: OrderId; };
         body?: CommitOrder;
@@ -2329,6 +2446,16 @@ export interface components {
       "POST /orders/{orderId}/fulfillments": {
         path: { orderId: OrderId; };
         body: NewFulfillment;
+        response: Order;
+      };
+      "POST /orders/{orderId}/held-refunds/dismiss": {
+        path: { orderId: OrderId; };
+        body: RefundDismissal;
+        response: Order;
+      };
+      "POST /orders/{orderId}/held-refunds/release": {
+        path: { orderId: OrderId; };
+        body: RefundRelease;
         response: Order;
       };
       "PUT /orders/{orderId}/lines": {
@@ -2418,6 +2545,7 @@ export interface components {
       };
       "POST /stocktakes/{stocktakeId}/post-late": {
         path: { stocktakeId: StocktakeId; };
+        body?: LatePosting;
         response: Stocktake;
       };
       "POST /stocktakes/{stocktakeId}/tallies": {
@@ -2686,12 +2814,18 @@ export interface components {
       eventId?: EventId | null;
       /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
       occurredAt?: string | null;
+      /** The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9. */
+      orderReference?: Reference | null;
       /** The quantity sold. */
       qty: Quantity;
+      /** If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9. */
+      qtyCounts?: QtyCounts | null;
       /** A free-text note, such as why or where the sale happened. */
       reason?: Reason | null;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
+      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      reporter?: Reporter | null;
     };
     /** The layout of the scale labels that start with one prefix. */
     ScaleLabel: {
@@ -2965,6 +3099,8 @@ export interface components {
       tallies: number;
       /** What posting does with uncounted rows. Absent before it is posted. */
       uncounted?: Uncounted | null;
+      /** A number that changes with its tallies and status, for `ifVersion`. Only reads have it, from model version 9. */
+      version?: number | null;
     };
     /** A stocktake. */
     StocktakeId: string;
@@ -3002,8 +3138,10 @@ export interface components {
       /** The stocktakes, ordered by id. */
       stocktakes: Stocktake[];
     };
-    /** Posts a stocktake. */
+    /** Posts a stocktake, optionally only as it was reviewed. */
     StocktakePosting: {
+      /** If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9. */
+      ifVersion?: number | null;
       /** What happens to the rows that nobody has tallied. */
       uncounted: Uncounted;
     };
@@ -3051,6 +3189,8 @@ export interface components {
       tallies: number;
       /** What posting does with uncounted rows. Absent before it is posted. */
       uncounted?: Uncounted | null;
+      /** A number that changes with its tallies and status, for `ifVersion`. Only reads have it, from model version 9. */
+      version?: number | null;
     };
     /** The progress of a stocktake. - `OPEN`: It takes tallies. - `POSTING`: The leader is booking its counts. - `POSTED`: Every item has its result. - `CANCELLED`: It ended without changing any stock. */
     StocktakeStatus: "OPEN" | "POSTING" | "POSTED" | "CANCELLED";
@@ -3087,15 +3227,19 @@ export interface components {
       occurredAt: string;
       /** The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with. */
       orderId?: OrderId | null;
-      /** In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a till and the shop report them too. */
+      /** The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have taken, it stands in place of `orderId`. The units are booked once, even if others report them too. */
       orderReference?: Reference | null;
       qty?: Quantity | null;
+      /** Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9. */
+      qtyCounts?: QtyCounts | null;
       reason?: Reason | null;
       reference?: Reference | null;
       /** The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line. */
       replacesItemId?: ItemId | null;
       /** The open units that a `SUBSTITUTION` replaces. */
       replacesQty?: Quantity | null;
+      /** Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9. */
+      reporter?: Reporter | null;
       /** The import that a `COUNT` or a `RECEIPT` belongs to. */
       runId?: RunId | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
@@ -3246,6 +3390,8 @@ export interface components {
       received: number;
       /** The reference with which it was created. If that was before model version 8, it is present only in a list with `withReference`, while the ledger has it. */
       reference?: string | null;
+      /** The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none. */
+      reported?: { [key: string]: number; };
       /** The quantity returned to the source store. */
       returned: number;
       /** The quantity written off because it will never arrive. */
@@ -3258,11 +3404,15 @@ export interface components {
       toStoreId: string;
       /** The id that identifies this transfer when it is received, closed or cancelled. */
       transferId: string;
+      /** A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent before model version 9. */
+      version?: number | null;
     };
     /** Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required. */
     TransferChange: {
       /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
       expectedAt?: string | null;
+      /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
+      ifVersion?: number | null;
       /** The new total of a supplier's delivery, which includes the units that have arrived. */
       qty?: Quantity | null;
     };
@@ -3376,6 +3526,7 @@ export type CatalogEntry = components['schemas']['CatalogEntry'];
 export type CatalogItem = components['schemas']['CatalogItem'];
 export type CatalogItemRef = components['schemas']['CatalogItemRef'];
 export type CatalogPage = components['schemas']['CatalogPage'];
+export type ChargebackReversal = components['schemas']['ChargebackReversal'];
 export type CheckedNode = components['schemas']['CheckedNode'];
 export type Close = components['schemas']['Close'];
 export type ClusterPosition = components['schemas']['ClusterPosition'];
@@ -3432,6 +3583,7 @@ export type HealthFinding = components['schemas']['HealthFinding'];
 export type HealthLevel = components['schemas']['HealthLevel'];
 export type HealthReport = components['schemas']['HealthReport'];
 export type Heartbeat = components['schemas']['Heartbeat'];
+export type HeldRefund = components['schemas']['HeldRefund'];
 export type Hold = components['schemas']['Hold'];
 export type HoldId = components['schemas']['HoldId'];
 export type HoldLine = components['schemas']['HoldLine'];
@@ -3445,6 +3597,7 @@ export type ItemName = components['schemas']['ItemName'];
 export type ItemTotal = components['schemas']['ItemTotal'];
 export type KeyRotation = components['schemas']['KeyRotation'];
 export type KeySecrets = components['schemas']['KeySecrets'];
+export type LatePosting = components['schemas']['LatePosting'];
 export type LedgerRecord = components['schemas']['LedgerRecord'];
 export type LedgerStart = components['schemas']['LedgerStart'];
 export type Letter = components['schemas']['Letter'];
@@ -3457,6 +3610,8 @@ export type MadeApiKey = components['schemas']['MadeApiKey'];
 export type MemberState = components['schemas']['MemberState'];
 export type MemberVersion = components['schemas']['MemberVersion'];
 export type MergeBalances = components['schemas']['MergeBalances'];
+export type MergePreview = components['schemas']['MergePreview'];
+export type MergePreviewStore = components['schemas']['MergePreviewStore'];
 export type Metadata = components['schemas']['Metadata'];
 export type Movement = components['schemas']['Movement'];
 export type MovementPage = components['schemas']['MovementPage'];
@@ -3502,6 +3657,7 @@ export type Place = components['schemas']['Place'];
 export type PlaceOrder = components['schemas']['PlaceOrder'];
 export type Policy = components['schemas']['Policy'];
 export type Problem = components['schemas']['Problem'];
+export type QtyCounts = components['schemas']['QtyCounts'];
 export type Quantity = components['schemas']['Quantity'];
 export type RaiseModelVersion = components['schemas']['RaiseModelVersion'];
 export type RaisePlan = components['schemas']['RaisePlan'];
@@ -3513,8 +3669,10 @@ export type ReceiveTransfer = components['schemas']['ReceiveTransfer'];
 export type Redemption = components['schemas']['Redemption'];
 export type Reference = components['schemas']['Reference'];
 export type Refund = components['schemas']['Refund'];
+export type RefundDismissal = components['schemas']['RefundDismissal'];
 export type RefundId = components['schemas']['RefundId'];
 export type RefundOrder = components['schemas']['RefundOrder'];
+export type RefundRelease = components['schemas']['RefundRelease'];
 export type Refusals = components['schemas']['Refusals'];
 export type RefusedCode = components['schemas']['RefusedCode'];
 export type RefusedRow = components['schemas']['RefusedRow'];
@@ -3528,6 +3686,7 @@ export type ReportDay = components['schemas']['ReportDay'];
 export type ReportFigures = components['schemas']['ReportFigures'];
 export type ReportLoss = components['schemas']['ReportLoss'];
 export type ReportStore = components['schemas']['ReportStore'];
+export type Reporter = components['schemas']['Reporter'];
 export type RerouteOrder = components['schemas']['RerouteOrder'];
 export type Reserve = components['schemas']['Reserve'];
 export type ResetBody = components['schemas']['ResetBody'];

@@ -133,6 +133,11 @@ export class Methods extends BaseClient {
     return this.write("POST /catalog/{itemId}/merge", { path: { itemId }, body }, "key", options);
   }
 
+  /** Returns the balances that merging an item into the item `into` would leave in each store. */
+  mergePreview(itemId: string, query: { into: string }, options?: ReadOptions): Promise<api.MergePreview> {
+    return this.read("GET /catalog/{itemId}/merge-preview", { path: { itemId }, query }, options);
+  }
+
   /**
    * Deletes an item's catalog entry, and keeps its rows. With `correction`, late events do not use the entry
    * either.
@@ -278,6 +283,21 @@ export class Methods extends BaseClient {
     return this.write("POST /orders/{orderId}/chargebacks", { path: { orderId }, body }, "key", options);
   }
 
+  /** Records that a dispute was won, which makes the withdrawn refunds due again. */
+  reverseChargeback(orderId: string, body: api.ChargebackReversal, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/chargebacks/reverse", { path: { orderId }, body }, "key", options);
+  }
+
+  /** Makes one of the order's `heldRefunds` due, or `amountMinor` in its place. */
+  releaseRefund(orderId: string, body: api.RefundRelease, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/held-refunds/release", { path: { orderId }, body }, "key", options);
+  }
+
+  /** Decides that one of the order's `heldRefunds` is not owed. */
+  dismissRefund(orderId: string, body: api.RefundDismissal, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/held-refunds/dismiss", { path: { orderId }, body }, "key", options);
+  }
+
   /** Records that all open units of a paid or committed deferred order have left, or only `lines`. */
   fulfilOrder(orderId: string, body: api.NewFulfillment, options?: WriteOptions): Promise<api.Order> {
     return this.write("POST /orders/{orderId}/fulfillments", { path: { orderId }, body }, "inherent", options);
@@ -356,8 +376,8 @@ export class Methods extends BaseClient {
   }
 
   /** Starts to book the held items of a posted stocktake: follow with `awaitStocktake()`. */
-  postLateTallies(stocktakeId: string, options?: WriteOptions): Promise<api.Stocktake> {
-    return this.write("POST /stocktakes/{stocktakeId}/post-late", { path: { stocktakeId } }, "key", options);
+  postLateTallies(stocktakeId: string, options?: WriteOptions & { ifVersion?: number | null | undefined }): Promise<api.Stocktake> {
+    return this.write("POST /stocktakes/{stocktakeId}/post-late", { path: { stocktakeId }, body: { ...(options?.ifVersion != null && { ifVersion: options.ifVersion }) } }, "key", options);
   }
 
   /** Discards an open stocktake. No balance changes. */

@@ -37,10 +37,12 @@ from holdfast.types import (
     Owner,
     PaymentId,
     Place,
+    QtyCounts,
     Quantity,
     Reason,
     Reference,
     RefundId,
+    Reporter,
     ReturnId,
     Role,
     RoleName,
@@ -182,12 +184,18 @@ class BatchCommandSale(TypedDict):
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: ReadOnly[Literal["sale"]]
+    orderReference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9."""
     qty: ReadOnly[Quantity]
     """The quantity sold."""
+    qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text note, such as why or where the sale happened."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     storeId: ReadOnly[StoreId | UUID]
 
 
@@ -205,10 +213,14 @@ class BatchCommandReceive(TypedDict):
     op: ReadOnly[Literal["receive"]]
     qty: ReadOnly[Quantity]
     """The quantity received."""
+    qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
@@ -403,6 +415,50 @@ class BatchCommandRecordChargeback(TypedDict):
     """The payment provider's id for the payment."""
 
 
+class BatchCommandReverseChargeback(TypedDict):
+    """Records that a dispute was won. The refunds that its chargeback withdrew become due again."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: ReadOnly[Literal["reverseChargeback"]]
+    orderId: ReadOnly[OrderId | UUID]
+    paymentId: ReadOnly[PaymentId | UUID]
+    """The payment that was charged back."""
+
+
+class BatchCommandReleaseRefund(TypedDict):
+    """Makes a held refund due. Exactly one of `refundId` and `paymentId` is required."""
+
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount to refund in its place, in minor units. It requires `currency`."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: ReadOnly[Literal["releaseRefund"]]
+    orderId: ReadOnly[OrderId | UUID]
+    paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
+    """A deposit that is held as a whole, and so has no `refundId`."""
+    refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """One of the order's `heldRefunds`."""
+
+
+class BatchCommandDismissRefund(TypedDict):
+    """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: ReadOnly[Literal["dismissRefund"]]
+    orderId: ReadOnly[OrderId | UUID]
+    paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
+    """A deposit that is held as a whole, and so has no `refundId`."""
+    refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """One of the order's `heldRefunds`."""
+
+
 class BatchCommandTransfer(TypedDict):
     """
     Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
@@ -444,12 +500,19 @@ class BatchCommandReceiveTransfer(TypedDict):
     """Whether `qty` may exceed what is in transit. All of it is booked."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifOpenQty: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this many units are in transit."""
+    """
+    If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
+    this reporter has yet to report.
+    """
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods arrived, in RFC 3339."""
     op: ReadOnly[Literal["receiveTransfer"]]
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The quantity received. Defaults to everything still in transit."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     transferId: ReadOnly[TransferId | UUID]
 
 
@@ -459,6 +522,8 @@ class BatchCommandChangeTransfer(TypedDict):
     expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     op: ReadOnly[Literal["changeTransfer"]]
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The new total of a supplier's delivery, which includes the units that have arrived."""
@@ -471,6 +536,8 @@ class BatchCommandCloseTransfer(TypedDict):
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are in transit."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     op: ReadOnly[Literal["closeTransfer"]]
     reason: ReadOnly[Reason]
     """The reason for the shortfall."""
@@ -481,6 +548,8 @@ class BatchCommandCancelTransfer(TypedDict):
     """Cancels a transfer."""
 
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods were back in the source store, in RFC 3339."""
     op: ReadOnly[Literal["cancelTransfer"]]
@@ -597,6 +666,11 @@ class BatchCommandStopMonitoring(TypedDict):
 class BatchCommandNotice(TypedDict):
     """A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided."""
 
+    cause: ReadOnly[NotRequired[str | None]]
+    """
+    The cause by which the notice is grouped and translated, such as `over_receipt`. Needs model version 9. Without it, the
+    cause is the code in `reason`.
+    """
     details: ReadOnly[NotRequired[NoticeDetails]]
     """Further members of the letter's body, such as `itemId` and `orderId`. Defaults to `{}`."""
     eventId: ReadOnly[EventId | UUID]
@@ -611,10 +685,21 @@ class BatchCommandNotice(TypedDict):
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods were back in the source store, in RFC 3339."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason."""
+
+
+class ChargebackReversal(TypedDict):
+    """Records that a dispute was won. The refunds that its chargeback withdrew become due again."""
+
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: ReadOnly[PaymentId | UUID]
+    """The payment that was charged back."""
 
 
 class CommitOrder(TypedDict):
@@ -841,13 +926,18 @@ class NewFulfillment(TypedDict):
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    """
+    If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. With a
+    `reporter`, it may also be the units that this reporter has yet to report.
+    """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The units that left. Without it, all open units."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
 
 
 class NewRefund(TypedDict):
@@ -880,6 +970,8 @@ class NewReturn(TypedDict):
     """When the units came back, in RFC 3339."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason, which is also the reason of the block."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     returnId: ReadOnly[ReturnId | UUID]
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
@@ -1036,10 +1128,14 @@ class Receive(TypedDict):
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     qty: ReadOnly[Quantity]
     """The quantity received."""
+    qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. A retry may name another."""
 
@@ -1050,11 +1146,29 @@ class ReceiveTransfer(TypedDict):
     allowExcess: ReadOnly[NotRequired[bool]]
     """Whether `qty` may exceed what is in transit. All of it is booked."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this many units are in transit."""
+    """
+    If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
+    this reporter has yet to report.
+    """
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods arrived, in RFC 3339."""
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The quantity received. Defaults to everything still in transit."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+
+
+class RefundDismissal(TypedDict):
+    """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
+
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
+    """A deposit that is held as a whole, and so has no `refundId`."""
+    refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """One of the order's `heldRefunds`."""
 
 
 class RefundOrder(TypedDict):
@@ -1070,6 +1184,21 @@ class RefundOrder(TypedDict):
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
     """One of the order's `refunds` or `withdrawnRefunds`."""
+
+
+class RefundRelease(TypedDict):
+    """Makes a held refund due. Exactly one of `refundId` and `paymentId` is required."""
+
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount to refund in its place, in minor units. It requires `currency`."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
+    """A deposit that is held as a whole, and so has no `refundId`."""
+    refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """One of the order's `heldRefunds`."""
 
 
 class Release(TypedDict):
@@ -1129,12 +1258,18 @@ class Sale(TypedDict):
     """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    orderReference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9."""
     qty: ReadOnly[Quantity]
     """The quantity sold."""
+    qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text note, such as why or where the sale happened."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
 
 
 class SourcedLineBody(TypedDict):
@@ -1162,6 +1297,8 @@ class TransferChange(TypedDict):
 
     expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The new total of a supplier's delivery, which includes the units that have arrived."""
 
@@ -1404,7 +1541,10 @@ class BatchCommandFulfilOrder(TypedDict):
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    """
+    If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. With a
+    `reporter`, it may also be the units that this reporter has yet to report.
+    """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
@@ -1413,6 +1553,8 @@ class BatchCommandFulfilOrder(TypedDict):
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     op: ReadOnly[Literal["fulfilOrder"]]
     orderId: ReadOnly[OrderId | UUID]
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
 
 
 class BatchCommandReturnOrder(TypedDict):
@@ -1431,6 +1573,8 @@ class BatchCommandReturnOrder(TypedDict):
     orderId: ReadOnly[OrderId | UUID]
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason, which is also the reason of the block."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     returnId: ReadOnly[ReturnId | UUID]
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
@@ -1503,16 +1647,20 @@ class BatchCommandStoreEvent(TypedDict):
     """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
     orderReference: ReadOnly[NotRequired[Reference | UUID | None]]
     """
-    In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
-    till and the shop report them too.
+    The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     """
     qty: ReadOnly[NotRequired[Quantity | None]]
+    qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
+    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9."""
     reason: ReadOnly[NotRequired[Reason | None]]
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     replacesItemId: ReadOnly[NotRequired[ItemId | UUID | None]]
     """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
     replacesQty: ReadOnly[NotRequired[Quantity | None]]
     """The open units that a `SUBSTITUTION` replaces."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     storeId: ReadOnly[StoreId | UUID]
@@ -1558,6 +1706,9 @@ BatchCommand: TypeAlias = (
     | BatchCommandPickOrder
     | BatchCommandRequestRefund
     | BatchCommandRecordChargeback
+    | BatchCommandReverseChargeback
+    | BatchCommandReleaseRefund
+    | BatchCommandDismissRefund
     | BatchCommandTransfer
     | BatchCommandReceiveTransfer
     | BatchCommandChangeTransfer

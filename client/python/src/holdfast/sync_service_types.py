@@ -542,6 +542,15 @@ OrderId: TypeAlias = str
 """An order."""
 
 
+QtyCounts: TypeAlias = Literal["LABELS", "UNITS"]
+"""
+What the quantity beside a code counts.
+
+- `LABELS`: Packs with this code. Each has the weight on its label, or the code's quantity in the catalog.
+- `UNITS`: Whole units of the item, such as grams. The code only names the item.
+"""
+
+
 Quantity: TypeAlias = int
 """A quantity, in the item's own smallest unit."""
 
@@ -570,6 +579,16 @@ class ReplayResult1(TypedDict):
 
     status: str
     """`DELIVERED` or `ENABLED`."""
+
+
+Reporter: TypeAlias = Literal["TILL", "STAFF", "SYSTEM"]
+"""
+A source of reports. Two reports of one reporter are always different goods.
+
+- `TILL`: A point of sale, or the agent that reads it.
+- `STAFF`: A person in the store.
+- `SYSTEM`: The web shop, the ERP or another central system.
+"""
 
 
 @final
@@ -959,6 +978,8 @@ class CatalogPage(TypedDict):
     """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
     next: int | None
     """The value of `after` for the next page, or null on the last page."""
+    rowlessDigest: NotRequired[str | None]
+    """With `rowless=true`, a hash of all such entries."""
     weightRequired: NotRequired[bool]
     """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
@@ -1206,16 +1227,20 @@ class StoreEvent(TypedDict):
     """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
     orderReference: NotRequired[Reference | None]
     """
-    In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
-    till and the shop report them too.
+    The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     """
     qty: NotRequired[Quantity | None]
+    qtyCounts: NotRequired[QtyCounts | None]
+    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9."""
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
     replacesItemId: NotRequired[ItemId | None]
     """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
     replacesQty: NotRequired[Quantity | None]
     """The open units that a `SUBSTITUTION` replaces."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     transferId: NotRequired[TransferId | None]
@@ -1305,16 +1330,20 @@ class AnyStoreEvent(TypedDict):
     """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
     orderReference: NotRequired[Reference | None]
     """
-    In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
-    till and the shop report them too.
+    The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     """
     qty: NotRequired[Quantity | None]
+    qtyCounts: NotRequired[QtyCounts | None]
+    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9."""
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
     replacesItemId: NotRequired[ItemId | None]
     """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
     replacesQty: NotRequired[Quantity | None]
     """The open units that a `SUBSTITUTION` replaces."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     transferId: NotRequired[TransferId | None]

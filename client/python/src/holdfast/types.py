@@ -84,7 +84,7 @@ class BatchOutcome(TypedDict):
 
 @final
 class BatchResult(TypedDict):
-    """The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from an [`AnswerBody`]."""
+    """The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from a [`ResponseBody`]."""
 
     outcomes: list[BatchOutcome]
     """One outcome for each command, in order."""
@@ -142,38 +142,8 @@ class DatedQuantity(TypedDict):
     """The number of units."""
 
 
-@final
-class DeadLetter(TypedDict):
-    """A message that could not be delivered."""
-
-    at: str
-    """When the dead letter was first stored, in RFC 3339."""
-    bodyBase64: str
-    """The message as base64."""
-    deadLetterId: str
-    """The id that identifies this dead letter when it is read, requeued or deleted."""
-    direction: str
-    """`TO_STORE` or `FROM_STORE`."""
-    reason: str
-    """The most recent reason why delivery failed."""
-    status: str
-    """`DEAD` or `REQUEUED`."""
-    storeId: str
-    """The store that the message was addressed to or came from."""
-
-
 DeadLetterId: TypeAlias = str
 """A dead letter."""
-
-
-@final
-class DeadLetterPage(TypedDict):
-    """A page of dead letters."""
-
-    deadLetters: list[DeadLetter]
-    """The dead letters, in creation order."""
-    next: int | None
-    """The `after` value for the next page, or null on the last page."""
 
 
 @final
@@ -555,6 +525,8 @@ class HoldLine(TypedDict):
     """For an order, the part of `reserved` that is set aside. Absent if none is."""
     released: int
     """The quantity released."""
+    reported: NotRequired[dict[str, int]]
+    """For an order, the units whose hand-over `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none."""
     requested: int
     """The quantity that the client asked to reserve."""
     reserved: int
@@ -612,6 +584,14 @@ class KeyRotation(TypedDict):
     The hex-encoded SHA-256 of a secret that the client generated. If absent, the node generates a secret and returns it
     once. A request with an idempotency key needs it.
     """
+
+
+@final
+class LatePosting(TypedDict):
+    """Books the held items of a posted stocktake."""
+
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9."""
 
 
 @final
@@ -854,6 +834,15 @@ Place: TypeAlias = str
 """Where in the store the units were found. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+QtyCounts: TypeAlias = Literal["LABELS", "UNITS"]
+"""
+What the quantity beside a code counts.
+
+- `LABELS`: Packs with this code. Each has the weight on its label, or the code's quantity in the catalog.
+- `UNITS`: Whole units of the item, such as grams. The code only names the item.
+"""
+
+
 Quantity: TypeAlias = int
 """A quantity, in the item's own smallest unit."""
 
@@ -888,20 +877,6 @@ class ReadyStore(TypedDict):
 
 Reason: TypeAlias = str
 """A human-readable reason for a change."""
-
-
-@final
-class ReceiveTransfer(TypedDict):
-    """Records the receipt of a transfer at its destination."""
-
-    allowExcess: NotRequired[bool]
-    """Whether `qty` may exceed what is in transit. All of it is booked."""
-    ifOpenQty: NotRequired[int | None]
-    """If given, the request is refused unless this many units are in transit."""
-    occurredAt: NotRequired[str | None]
-    """When the goods arrived, in RFC 3339."""
-    qty: NotRequired[Quantity | None]
-    """The quantity received. Defaults to everything still in transit."""
 
 
 @final
@@ -966,6 +941,22 @@ class RefundOrder(TypedDict):
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: NotRequired[RefundId | None]
     """One of the order's `refunds` or `withdrawnRefunds`."""
+
+
+@final
+class RefundRelease(TypedDict):
+    """Makes a held refund due. Exactly one of `refundId` and `paymentId` is required."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount to refund in its place, in minor units. It requires `currency`."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: NotRequired[PaymentId | None]
+    """A deposit that is held as a whole, and so has no `refundId`."""
+    refundId: NotRequired[RefundId | None]
+    """One of the order's `heldRefunds`."""
 
 
 @final
@@ -1080,6 +1071,16 @@ class ReportStore(TypedDict):
     """The store."""
     substituted: int
     """The part of `broken` for which the buyer got another item."""
+
+
+Reporter: TypeAlias = Literal["TILL", "STAFF", "SYSTEM"]
+"""
+A source of reports. Two reports of one reporter are always different goods.
+
+- `TILL`: A point of sale, or the agent that reads it.
+- `STAFF`: A person in the store.
+- `SYSTEM`: The web shop, the ERP or another central system.
+"""
 
 
 @final
@@ -1258,12 +1259,18 @@ class Sale(TypedDict):
     """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     occurredAt: NotRequired[str | None]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    orderReference: NotRequired[Reference | None]
+    """The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9."""
     qty: Quantity
     """The quantity sold."""
+    qtyCounts: NotRequired[QtyCounts | None]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
     reason: NotRequired[Reason | None]
     """A free-text note, such as why or where the sale happened."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
 
 
 Secret: TypeAlias = str
@@ -1570,6 +1577,8 @@ class Transfer(TypedDict):
     The reference with which it was created. If that was before model version 8, it is present only in a list
     with `withReference`, while the ledger has it.
     """
+    reported: NotRequired[dict[str, int]]
+    """The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none."""
     returned: int
     """The quantity returned to the source store."""
     shortfall: int
@@ -1582,6 +1591,8 @@ class Transfer(TypedDict):
     """The destination store."""
     transferId: str
     """The id that identifies this transfer when it is received, closed or cancelled."""
+    version: NotRequired[int | None]
+    """A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent before model version 9."""
 
 
 @final
@@ -1590,6 +1601,8 @@ class TransferChange(TypedDict):
 
     expectedAt: NotRequired[str | None]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     qty: NotRequired[Quantity | None]
     """The new total of a supplier's delivery, which includes the units that have arrived."""
 
@@ -1887,12 +1900,18 @@ class BatchCommandSale(TypedDict):
     occurredAt: NotRequired[str | None]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["sale"]
+    orderReference: NotRequired[Reference | None]
+    """The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9."""
     qty: Quantity
     """The quantity sold."""
+    qtyCounts: NotRequired[QtyCounts | None]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
     reason: NotRequired[Reason | None]
     """A free-text note, such as why or where the sale happened."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     storeId: StoreId
 
 
@@ -1911,10 +1930,14 @@ class BatchCommandReceive(TypedDict):
     op: Literal["receive"]
     qty: Quantity
     """The quantity received."""
+    qtyCounts: NotRequired[QtyCounts | None]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
@@ -2123,6 +2146,53 @@ class BatchCommandRecordChargeback(TypedDict):
 
 
 @final
+class BatchCommandReverseChargeback(TypedDict):
+    """Records that a dispute was won. The refunds that its chargeback withdrew become due again."""
+
+    idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: Literal["reverseChargeback"]
+    orderId: OrderId
+    paymentId: PaymentId
+    """The payment that was charged back."""
+
+
+@final
+class BatchCommandReleaseRefund(TypedDict):
+    """Makes a held refund due. Exactly one of `refundId` and `paymentId` is required."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount to refund in its place, in minor units. It requires `currency`."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: Literal["releaseRefund"]
+    orderId: OrderId
+    paymentId: NotRequired[PaymentId | None]
+    """A deposit that is held as a whole, and so has no `refundId`."""
+    refundId: NotRequired[RefundId | None]
+    """One of the order's `heldRefunds`."""
+
+
+@final
+class BatchCommandDismissRefund(TypedDict):
+    """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
+
+    idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: Literal["dismissRefund"]
+    orderId: OrderId
+    paymentId: NotRequired[PaymentId | None]
+    """A deposit that is held as a whole, and so has no `refundId`."""
+    refundId: NotRequired[RefundId | None]
+    """One of the order's `heldRefunds`."""
+
+
+@final
 class BatchCommandTransfer(TypedDict):
     """
     Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
@@ -2165,12 +2235,19 @@ class BatchCommandReceiveTransfer(TypedDict):
     """Whether `qty` may exceed what is in transit. All of it is booked."""
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
-    """If given, the request is refused unless this many units are in transit."""
+    """
+    If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
+    this reporter has yet to report.
+    """
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339."""
     op: Literal["receiveTransfer"]
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     transferId: TransferId
 
 
@@ -2181,6 +2258,8 @@ class BatchCommandChangeTransfer(TypedDict):
     expectedAt: NotRequired[str | None]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     op: Literal["changeTransfer"]
     qty: NotRequired[Quantity | None]
     """The new total of a supplier's delivery, which includes the units that have arrived."""
@@ -2194,6 +2273,8 @@ class BatchCommandCloseTransfer(TypedDict):
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are in transit."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     op: Literal["closeTransfer"]
     reason: Reason
     """The reason for the shortfall."""
@@ -2205,6 +2286,8 @@ class BatchCommandCancelTransfer(TypedDict):
     """Cancels a transfer."""
 
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     occurredAt: NotRequired[str | None]
     """When the goods were back in the source store, in RFC 3339."""
     op: Literal["cancelTransfer"]
@@ -2341,6 +2424,11 @@ class BatchCommandStopMonitoring(TypedDict):
 class BatchCommandNotice(TypedDict):
     """A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided."""
 
+    cause: NotRequired[str | None]
+    """
+    The cause by which the notice is grouped and translated, such as `over_receipt`. Needs model version 9. Without it, the
+    cause is the code in `reason`.
+    """
     details: NotRequired[NoticeDetails]
     """Further members of the letter's body, such as `itemId` and `orderId`. Defaults to `{}`."""
     eventId: EventId
@@ -2356,6 +2444,8 @@ class BatchCommandNotice(TypedDict):
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     occurredAt: NotRequired[str | None]
     """When the goods were back in the source store, in RFC 3339."""
     reason: NotRequired[Reason | None]
@@ -2424,8 +2514,20 @@ class CatalogPage(TypedDict):
     """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
     next: int | None
     """The value of `after` for the next page, or null on the last page."""
+    rowlessDigest: NotRequired[str | None]
+    """With `rowless=true`, a hash of all such entries."""
     weightRequired: NotRequired[bool]
     """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
+
+
+@final
+class ChargebackReversal(TypedDict):
+    """Records that a dispute was won. The refunds that its chargeback withdrew become due again."""
+
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: PaymentId
+    """The payment that was charged back."""
 
 
 @final
@@ -2434,6 +2536,8 @@ class Close(TypedDict):
 
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are in transit."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
     reason: Reason
     """The reason for the shortfall."""
 
@@ -2547,6 +2651,46 @@ class CounterReport(TypedDict):
 
 
 @final
+class DeadLetter(TypedDict):
+    """A message that could not be delivered."""
+
+    at: str
+    """When the dead letter was first stored, in RFC 3339."""
+    bodyBase64: str
+    """The message as base64."""
+    cause: NotRequired[str | None]
+    """A code such as `unknown_item`. Nodes of release 0.4 and earlier report neither it nor `kind`."""
+    code: NotRequired[Code | None]
+    """The barcode that it is about."""
+    deadLetterId: str
+    """The id that identifies this dead letter when it is read, requeued or deleted."""
+    direction: str
+    """`TO_STORE` or `FROM_STORE`."""
+    eventId: NotRequired[EventId | None]
+    """The event that the letter is about."""
+    itemId: NotRequired[ItemId | None]
+    """The item that it is about."""
+    kind: NotRequired[str | None]
+    """`FAILURE` if nothing was booked or delivered, or `NOTICE` if a person must make a decision."""
+    reason: str
+    """The most recent reason why delivery failed."""
+    status: str
+    """`DEAD` or `REQUEUED`."""
+    storeId: str
+    """The store that the message was addressed to or came from."""
+
+
+@final
+class DeadLetterPage(TypedDict):
+    """A page of dead letters."""
+
+    deadLetters: list[DeadLetter]
+    """The dead letters, in creation order."""
+    next: int | None
+    """The `after` value for the next page, or null on the last page."""
+
+
+@final
 class EnrolledDevice(TypedDict):
     """A device that has redeemed its enrolment."""
 
@@ -2614,7 +2758,7 @@ class Fulfillment(TypedDict):
     fulfillmentId: str
     """The caller's id for the fulfillment."""
     lines: list[OrderUnits]
-    """The units that left. A reversal removes its lines, so the list can be empty."""
+    """The units that left. The list is empty after a reversal, or if another report has booked them."""
     seq: int
     """The sequence number of the order event that recorded it."""
 
@@ -2718,6 +2862,24 @@ class Heartbeat(TypedDict):
 
 
 @final
+class HeldRefund(TypedDict):
+    """A refund that is not due until a person releases it."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount in minor units, if it is known."""
+    cause: str
+    """`GOODS_LEFT` if the buyer has the goods, or `AMOUNT_NEEDED` if the cancellation stated no amount and needs one."""
+    currency: NotRequired[str | None]
+    """The currency of the amount."""
+    lines: list[OrderUnits]
+    """The cancelled units."""
+    paymentId: str
+    """The payment from which the money would be refunded."""
+    refundId: NotRequired[str | None]
+    """The refund's id. Absent if a deposit is held as a whole."""
+
+
+@final
 class Hold(TypedDict):
     """A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires."""
 
@@ -2797,6 +2959,22 @@ class LineBody(TypedDict):
     """The number of units of the item."""
     storeId: StoreId
     """The store whose stock this line refers to."""
+
+
+@final
+class MergePreviewStore(TypedDict):
+    """What a merge would do in one store."""
+
+    afterAdd: int
+    """The target's units on hand after `ADD`."""
+    afterKeep: int | None
+    """The target's units on hand after `KEEP`, or null if its balance is out of date, so that `KEEP` is refused."""
+    intoOnHand: int | None
+    """The units of the target that are on hand, or null if it has no row there."""
+    onHand: int
+    """The units of the merged item that are on hand."""
+    storeId: StoreId
+    """The store."""
 
 
 @final
@@ -2891,13 +3069,18 @@ class NewFulfillment(TypedDict):
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
-    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    """
+    If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. With a
+    `reporter`, it may also be the units that this reporter has yet to report.
+    """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
     occurredAt: NotRequired[str | None]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
 
 
 @final
@@ -2932,6 +3115,8 @@ class NewReturn(TypedDict):
     """When the units came back, in RFC 3339."""
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: NotRequired[StoreId | None]
@@ -3361,16 +3546,53 @@ class Receive(TypedDict):
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     qty: Quantity
     """The quantity received."""
+    qtyCounts: NotRequired[QtyCounts | None]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. A retry may name another."""
 
 
+@final
+class ReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    allowExcess: NotRequired[bool]
+    """Whether `qty` may exceed what is in transit. All of it is booked."""
+    ifOpenQty: NotRequired[int | None]
+    """
+    If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
+    this reporter has yet to report.
+    """
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    occurredAt: NotRequired[str | None]
+    """When the goods arrived, in RFC 3339."""
+    qty: NotRequired[Quantity | None]
+    """The quantity received. Defaults to everything still in transit."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+
+
 Record: TypeAlias = Movement | OrderEvent
 """A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart."""
+
+
+@final
+class RefundDismissal(TypedDict):
+    """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
+
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: NotRequired[PaymentId | None]
+    """A deposit that is held as a whole, and so has no `refundId`."""
+    refundId: NotRequired[RefundId | None]
+    """One of the order's `heldRefunds`."""
 
 
 @final
@@ -3569,6 +3791,8 @@ class Stocktake(TypedDict):
     """The number of tallies that are not withdrawn."""
     uncounted: NotRequired[Uncounted | None]
     """What posting does with uncounted rows. Absent before it is posted."""
+    version: NotRequired[int | None]
+    """A number that changes with its tallies and status, for `ifVersion`. Only reads have it, from model version 9."""
 
 
 @final
@@ -3583,8 +3807,10 @@ class StocktakePage(TypedDict):
 
 @final
 class StocktakePosting(TypedDict):
-    """Posts a stocktake."""
+    """Posts a stocktake, optionally only as it was reviewed."""
 
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9."""
     uncounted: Uncounted
     """What happens to the rows that nobody has tallied."""
 
@@ -3927,7 +4153,10 @@ class BatchCommandFulfilOrder(TypedDict):
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
-    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    """
+    If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. With a
+    `reporter`, it may also be the units that this reporter has yet to report.
+    """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     lines: NotRequired[list[LineBody] | None]
@@ -3936,6 +4165,8 @@ class BatchCommandFulfilOrder(TypedDict):
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     op: Literal["fulfilOrder"]
     orderId: OrderId
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
 
 
 @final
@@ -3955,6 +4186,8 @@ class BatchCommandReturnOrder(TypedDict):
     orderId: OrderId
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
     returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: NotRequired[StoreId | None]
@@ -4030,16 +4263,20 @@ class BatchCommandStoreEvent(TypedDict):
     """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
     orderReference: NotRequired[Reference | None]
     """
-    In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
-    till and the shop report them too.
+    The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     """
     qty: NotRequired[Quantity | None]
+    qtyCounts: NotRequired[QtyCounts | None]
+    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9."""
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
     replacesItemId: NotRequired[ItemId | None]
     """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
     replacesQty: NotRequired[Quantity | None]
     """The open units that a `SUBSTITUTION` replaces."""
+    reporter: NotRequired[Reporter | None]
+    """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     storeId: StoreId
@@ -4083,6 +4320,9 @@ BatchCommand: TypeAlias = (
     | BatchCommandPickOrder
     | BatchCommandRequestRefund
     | BatchCommandRecordChargeback
+    | BatchCommandReverseChargeback
+    | BatchCommandReleaseRefund
+    | BatchCommandDismissRefund
     | BatchCommandTransfer
     | BatchCommandReceiveTransfer
     | BatchCommandChangeTransfer
@@ -4173,7 +4413,7 @@ class DeadLetterGroup(TypedDict):
     """The dead letters with one kind, cause and item or barcode."""
 
     cause: str
-    """The code with which the letters' reasons start, such as `unknown_item`."""
+    """The letters' cause, such as `unknown_item`."""
     code: NotRequired[Code | None]
     """The barcode that they are about. All labels of a weighed item share one."""
     count: int
@@ -4243,6 +4483,14 @@ class ItemAvailability(TypedDict):
     """The stores that have a row for the item, in request or group order."""
     total: int
     """The sum of `sellable` over the stores where it is positive."""
+
+
+@final
+class MergePreview(TypedDict):
+    """The balances that a merge would leave."""
+
+    stores: list[MergePreviewStore]
+    """The stores that have a row of the merged item, ordered by id."""
 
 
 @final
@@ -4325,6 +4573,8 @@ class Order(TypedDict):
     """
     fulfillments: NotRequired[list[Fulfillment]]
     """The shipments and pick-ups, oldest first. Empty if there are none."""
+    heldRefunds: NotRequired[list[HeldRefund]]
+    """The refunds that must not be paid until a person releases them. Empty if there are none."""
     holdId: str
     """The id of the hold that reserves the order's goods."""
     lines: list[HoldLine]
@@ -4361,7 +4611,7 @@ class Order(TypedDict):
     withdrawnPayments: NotRequired[list[str]]
     """The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Empty if there are none."""
     withdrawnRefunds: NotRequired[list[Refund]]
-    """The refunds that a chargeback has withdrawn, which must not be paid. Empty if there are none."""
+    """The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Empty if there are none."""
 
 
 @final
@@ -4543,6 +4793,8 @@ class StocktakeReport(TypedDict):
     """The number of tallies that are not withdrawn."""
     uncounted: NotRequired[Uncounted | None]
     """What posting does with uncounted rows. Absent before it is posted."""
+    version: NotRequired[int | None]
+    """A number that changes with its tallies and status, for `ifVersion`. Only reads have it, from model version 9."""
 
 
 @final

@@ -185,6 +185,11 @@ class Methods(Base):
         call = write("POST", route("/catalog/{}/merge", item_id), body, idempotency_key)
         return self._send(types.CatalogItem, call)
 
+    def merge_preview(self, item_id: Id, *, into: Id) -> types.MergePreview:
+        """Returns the balances that merging an item into the item `into` would leave in each store."""
+        call = self._read(route("/catalog/{}/merge-preview", item_id), {"into": into})
+        return self._send(types.MergePreview, call)
+
     def delete_catalog_item(
         self,
         item_id: Id,
@@ -466,6 +471,27 @@ class Methods(Base):
         call = write("POST", route("/orders/{}/chargebacks", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
+    def reverse_chargeback(
+        self, order_id: Id, body: inputs.ChargebackReversal, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Records that a dispute was won, which makes the withdrawn refunds due again."""
+        call = write("POST", route("/orders/{}/chargebacks/reverse", order_id), body, idempotency_key)
+        return self._send(types.Order, call)
+
+    def release_refund(
+        self, order_id: Id, body: inputs.RefundRelease, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Makes one of the order's `heldRefunds` due, or `amountMinor` in its place."""
+        call = write("POST", route("/orders/{}/held-refunds/release", order_id), body, idempotency_key)
+        return self._send(types.Order, call)
+
+    def dismiss_refund(
+        self, order_id: Id, body: inputs.RefundDismissal, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Decides that one of the order's `heldRefunds` is not owed."""
+        call = write("POST", route("/orders/{}/held-refunds/dismiss", order_id), body, idempotency_key)
+        return self._send(types.Order, call)
+
     def fulfil_order(
         self, order_id: Id, body: inputs.NewFulfillment, *, idempotency_key: Id | None = None
     ) -> types.Order:
@@ -626,9 +652,16 @@ class Methods(Base):
         call = write("POST", route("/stocktakes/{}/counters", stocktake_id), body, idempotency_key)
         return self._send(types.Stocktake, call)
 
-    def post_late_tallies(self, stocktake_id: Id, *, idempotency_key: Id | None = None) -> types.Stocktake:
+    def post_late_tallies(
+        self, stocktake_id: Id, *, if_version: int | None = None, idempotency_key: Id | None = None
+    ) -> types.Stocktake:
         """Starts to book the held items of a posted stocktake: follow with `await_stocktake()`."""
-        call = write("POST", route("/stocktakes/{}/post-late", stocktake_id), None, idempotency_key)
+        call = write(
+            "POST",
+            route("/stocktakes/{}/post-late", stocktake_id),
+            ({} if if_version is None else {"ifVersion": if_version}),
+            idempotency_key,
+        )
         return self._send(types.Stocktake, call)
 
     def cancel_stocktake(self, stocktake_id: Id, *, idempotency_key: Id | None = None) -> types.Stocktake:

@@ -254,6 +254,11 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("POST", Call.path("/catalog/{itemId}/merge", itemId), body, idempotencyKey), CatalogItem::new);
   }
 
+  /** Show each store's balance after a merge: <code>GET /catalog/{itemId}/merge-preview</code>. */
+  public CompletableFuture<MergePreview> mergePreview(String itemId, MergePreviewQuery query) {
+    return caller.send(() -> caller.consistent(Call.read(Call.path("/catalog/{itemId}/merge-preview", itemId)).with(query)), MergePreview::new);
+  }
+
   /** Delete an item's catalog entry, and keep its rows: <code>DELETE /catalog/{itemId}</code>. */
   public CompletableFuture<CatalogItemRef> deleteCatalogItem(String itemId) {
     return deleteCatalogItem(itemId, null);
@@ -579,6 +584,36 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/chargebacks", orderId), body, idempotencyKey), Order::new);
   }
 
+  /** Record that a dispute was won: <code>POST /orders/{orderId}/chargebacks/reverse</code>. */
+  public CompletableFuture<Order> reverseChargeback(String orderId, ChargebackReversal body) {
+    return reverseChargeback(orderId, body, null);
+  }
+
+  /** Record that a dispute was won: <code>POST /orders/{orderId}/chargebacks/reverse</code>. */
+  public CompletableFuture<Order> reverseChargeback(String orderId, ChargebackReversal body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/chargebacks/reverse", orderId), body, idempotencyKey), Order::new);
+  }
+
+  /** Make a held refund due: <code>POST /orders/{orderId}/held-refunds/release</code>. */
+  public CompletableFuture<Order> releaseRefund(String orderId, RefundRelease body) {
+    return releaseRefund(orderId, body, null);
+  }
+
+  /** Make a held refund due: <code>POST /orders/{orderId}/held-refunds/release</code>. */
+  public CompletableFuture<Order> releaseRefund(String orderId, RefundRelease body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/held-refunds/release", orderId), body, idempotencyKey), Order::new);
+  }
+
+  /** Decide that a held refund is not owed: <code>POST /orders/{orderId}/held-refunds/dismiss</code>. */
+  public CompletableFuture<Order> dismissRefund(String orderId, RefundDismissal body) {
+    return dismissRefund(orderId, body, null);
+  }
+
+  /** Decide that a held refund is not owed: <code>POST /orders/{orderId}/held-refunds/dismiss</code>. */
+  public CompletableFuture<Order> dismissRefund(String orderId, RefundDismissal body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/held-refunds/dismiss", orderId), body, idempotencyKey), Order::new);
+  }
+
   /** Record that units of a paid order left their stores: <code>POST /orders/{orderId}/fulfillments</code>. */
   public CompletableFuture<Order> fulfilOrder(String orderId, NewFulfillment body) {
     return fulfilOrder(orderId, body, null);
@@ -741,7 +776,12 @@ public abstract class AsyncMethods {
 
   /** Book the held items of a posted stocktake: <code>POST /stocktakes/{stocktakeId}/post-late</code>. */
   public CompletableFuture<Stocktake> postLateTallies(String stocktakeId, String idempotencyKey) {
-    return caller.send(() -> Call.write("POST", Call.path("/stocktakes/{stocktakeId}/post-late", stocktakeId), null, idempotencyKey), Stocktake::new);
+    return caller.send(() -> Call.write("POST", Call.path("/stocktakes/{stocktakeId}/post-late", stocktakeId), Call.fields(), idempotencyKey), Stocktake::new);
+  }
+
+  /** Book the held items of a posted stocktake: <code>POST /stocktakes/{stocktakeId}/post-late</code>. */
+  public CompletableFuture<Stocktake> postLateTallies(String stocktakeId, LatePosting body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/stocktakes/{stocktakeId}/post-late", stocktakeId), body, idempotencyKey), Stocktake::new);
   }
 
   /** End an open stocktake without changing any stock: <code>POST /stocktakes/{stocktakeId}/cancel</code>. */

@@ -14,11 +14,12 @@ import java.util.Map;
  * {@link PlaceOrderCommand}, {@link ReplaceOrderLinesCommand}, {@link PayOrderCommand}, {@link CancelOrderCommand}, {@link
  * RefundOrderCommand}, {@link ExtendOrderCommand}, {@link FulfilOrderCommand}, {@link ReturnOrderCommand}, {@link
  * CommitOrderCommand}, {@link RerouteOrderCommand}, {@link PickOrderCommand}, {@link RequestRefundCommand}, {@link
- * RecordChargebackCommand}, {@link TransferCommand}, {@link ReceiveTransferCommand}, {@link ChangeTransferCommand}, {@link
- * CloseTransferCommand}, {@link CancelTransferCommand}, {@link ReverseCommand}, {@link SubscribeCommand}, {@link
- * UnsubscribeCommand}, {@link DeadLetterCommand}, {@link RequeueDeadLetterCommand}, {@link RemoveDeadLetterCommand},
- * {@link PutCatalogItemCommand}, {@link DeleteCatalogItemCommand}, {@link HeartbeatCommand}, {@link
- * StopMonitoringCommand}, {@link StoreEventCommand}, {@link NoticeCommand}. */
+ * RecordChargebackCommand}, {@link ReverseChargebackCommand}, {@link ReleaseRefundCommand}, {@link DismissRefundCommand},
+ * {@link TransferCommand}, {@link ReceiveTransferCommand}, {@link ChangeTransferCommand}, {@link CloseTransferCommand},
+ * {@link CancelTransferCommand}, {@link ReverseCommand}, {@link SubscribeCommand}, {@link UnsubscribeCommand}, {@link
+ * DeadLetterCommand}, {@link RequeueDeadLetterCommand}, {@link RemoveDeadLetterCommand}, {@link PutCatalogItemCommand},
+ * {@link DeleteCatalogItemCommand}, {@link HeartbeatCommand}, {@link StopMonitoringCommand}, {@link StoreEventCommand},
+ * {@link NoticeCommand}. */
 public interface BatchCommand extends JsonValue {
   String idempotencyKey();
 
@@ -58,6 +59,9 @@ public interface BatchCommand extends JsonValue {
       case "pickOrder" -> new PickOrderCommand(json);
       case "requestRefund" -> new RequestRefundCommand(json);
       case "recordChargeback" -> new RecordChargebackCommand(json);
+      case "reverseChargeback" -> new ReverseChargebackCommand(json);
+      case "releaseRefund" -> new ReleaseRefundCommand(json);
+      case "dismissRefund" -> new DismissRefundCommand(json);
       case "transfer" -> new TransferCommand(json);
       case "receiveTransfer" -> new ReceiveTransferCommand(json);
       case "changeTransfer" -> new ChangeTransferCommand(json);

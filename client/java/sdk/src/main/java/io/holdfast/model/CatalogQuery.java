@@ -31,6 +31,9 @@ public final class CatalogQuery extends JsonModel {
   /** Only kits. */
   public boolean kits() { return at("kits").asBoolean(false); }
 
+  /** Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items. */
+  public boolean rowless() { return at("rowless").asBoolean(false); }
+
   /** The <code>next</code> value of the previous page. May be null. */
   public Long after() { return read("after", JsonNode::asLong); }
 
@@ -59,6 +62,9 @@ public final class CatalogQuery extends JsonModel {
 
     /** Only kits. */
     public Builder kits(boolean value) { set("kits", value, false); return this; }
+
+    /** Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items. */
+    public Builder rowless(boolean value) { set("rowless", value, false); return this; }
 
     /** The <code>next</code> value of the previous page. */
     public Builder after(long value) { set("after", value, false); return this; }

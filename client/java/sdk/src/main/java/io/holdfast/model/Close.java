@@ -18,6 +18,10 @@ public final class Close extends JsonModel {
   /** If given, the request is refused unless this many units are in transit. May be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
 
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
+   * null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
   /** The reason for the shortfall. */
   public String reason() { return read("reason", JsonNode::asText); }
 
@@ -31,6 +35,12 @@ public final class Close extends JsonModel {
 
     /** If given, the request is refused unless this many units are in transit. */
     public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The reason for the shortfall. */
     public Builder reason(String value) { set("reason", value, false); return this; }

@@ -20,11 +20,28 @@ public final class DeadLetter extends JsonModel {
   /** The message as base64. */
   public String bodyBase64() { return read("bodyBase64", JsonNode::asText); }
 
+  /** A code such as <code>unknown_item</code>. Nodes of release 0.4 and earlier report neither it nor <code>kind</code>. May
+   * be null. */
+  public String cause() { return read("cause", JsonNode::asText); }
+
+  /** The barcode that it is about. May be null. */
+  public String code() { return read("code", JsonNode::asText); }
+
   /** The id that identifies this dead letter when it is read, requeued or deleted. */
   public String deadLetterId() { return read("deadLetterId", JsonNode::asText); }
 
   /** <code>TO_STORE</code> or <code>FROM_STORE</code>. */
   public String direction() { return read("direction", JsonNode::asText); }
+
+  /** The event that the letter is about. May be null. */
+  public String eventId() { return read("eventId", JsonNode::asText); }
+
+  /** The item that it is about. May be null. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** <code>FAILURE</code> if nothing was booked or delivered, or <code>NOTICE</code> if a person must make a decision. May be
+   * null. */
+  public String kind() { return read("kind", JsonNode::asText); }
 
   /** The most recent reason why delivery failed. */
   public String reason() { return read("reason", JsonNode::asText); }

@@ -15,7 +15,7 @@ public final class DeadLetterGroup extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static DeadLetterGroup fromPlain(Map<String, Object> fields) { return new DeadLetterGroup(Json.tree(fields)); }
 
-  /** The code with which the letters' reasons start, such as <code>unknown_item</code>. */
+  /** The letters' cause, such as <code>unknown_item</code>. */
   public String cause() { return read("cause", JsonNode::asText); }
 
   /** The barcode that they are about. All labels of a weighed item share one. May be null. */

@@ -31,8 +31,8 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
    * null. */
   public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
 
-  /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. May
-   * be null. */
+  /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all.
+   * With a <code>reporter</code>, it may also be the units that this reporter has yet to report. May be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
 
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
@@ -47,6 +47,11 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
   public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  public String reporter() { return read("reporter", JsonNode::asText); }
+
+  public enum Reporter { TILL, STAFF, SYSTEM }
 
   public static Builder builder() { return new Builder(); }
 
@@ -64,10 +69,12 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
     /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
     public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
 
-    /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. */
+    /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all.
+     * With a <code>reporter</code>, it may also be the units that this reporter has yet to report. */
     public Builder ifOpenQty(long value) { set("ifOpenQty", value, true); return this; }
 
-    /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. */
+    /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all.
+     * With a <code>reporter</code>, it may also be the units that this reporter has yet to report. */
     public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
@@ -86,6 +93,9 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
+
+    /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+    public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public FulfilOrderCommand build() { return new FulfilOrderCommand(finish("FulfilOrderCommand", "fulfillmentId", "op", "orderId")); }
   }

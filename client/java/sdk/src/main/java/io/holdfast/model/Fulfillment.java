@@ -18,7 +18,7 @@ public final class Fulfillment extends JsonModel {
   /** The caller's id for the fulfillment. */
   public String fulfillmentId() { return read("fulfillmentId", JsonNode::asText); }
 
-  /** The units that left. A reversal removes its lines, so the list can be empty. */
+  /** The units that left. The list is empty after a reversal, or if another report has booked them. */
   public List<OrderUnits> lines() { return readList("lines", OrderUnits::new); }
 
   /** The sequence number of the order event that recorded it. */

@@ -40,6 +40,10 @@ public final class HoldLine extends JsonModel {
   /** The quantity released. */
   public long released() { return at("released").asLong(); }
 
+  /** For an order, the units whose hand-over <code>TILL</code>, <code>STAFF</code> and <code>SYSTEM</code> have each
+   * reported. Absent if there are none. */
+  public Map<String, Long> reported() { return readMap("reported", JsonNode::asLong); }
+
   /** The quantity that the client asked to reserve. */
   public long requested() { return at("requested").asLong(); }
 

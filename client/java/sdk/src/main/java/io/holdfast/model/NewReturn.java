@@ -33,11 +33,16 @@ public final class NewReturn extends JsonModel {
   /** A free-text reason, which is also the reason of the block. May be null. */
   public String reason() { return read("reason", JsonNode::asText); }
 
+  /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  public String reporter() { return read("reporter", JsonNode::asText); }
+
   /** The caller's id for the return, which makes retries idempotent. */
   public String returnId() { return read("returnId", JsonNode::asText); }
 
   /** The store that receives the units. Without it, each goes back to the store that it left from. May be null. */
   public String toStoreId() { return read("toStoreId", JsonNode::asText); }
+
+  public enum Reporter { TILL, STAFF, SYSTEM }
 
   public static Builder builder() { return new Builder(); }
 
@@ -64,6 +69,9 @@ public final class NewReturn extends JsonModel {
 
     /** A free-text reason, which is also the reason of the block. */
     public Builder reason(String value) { set("reason", value, true); return this; }
+
+    /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+    public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     /** The caller's id for the return, which makes retries idempotent. */
     public Builder returnId(String value) { set("returnId", value, false); return this; }

@@ -40,6 +40,9 @@ public final class Order extends JsonModel {
   /** The shipments and pick-ups, oldest first. Absent if there are none. */
   public List<Fulfillment> fulfillments() { return readList("fulfillments", Fulfillment::new); }
 
+  /** The refunds that must not be paid until a person releases them. Absent if there are none. */
+  public List<HeldRefund> heldRefunds() { return readList("heldRefunds", HeldRefund::new); }
+
   /** The id of the hold that reserves the order's goods. */
   public String holdId() { return read("holdId", JsonNode::asText); }
 
@@ -91,6 +94,7 @@ public final class Order extends JsonModel {
    * are none. */
   public List<String> withdrawnPayments() { return readList("withdrawnPayments", JsonNode::asText); }
 
-  /** The refunds that a chargeback has withdrawn, which must not be paid. Absent if there are none. */
+  /** The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Absent if there
+   * are none. */
   public List<Refund> withdrawnRefunds() { return readList("withdrawnRefunds", Refund::new); }
 }

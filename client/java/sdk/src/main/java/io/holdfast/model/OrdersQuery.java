@@ -15,10 +15,11 @@ public final class OrdersQuery extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static OrdersQuery fromPlain(Map<String, Object> fields) { return new OrdersQuery(Json.tree(fields)); }
 
-  /** Filter by status. <code>REFUND_DUE</code> selects orders with an outstanding refund, <code>AWAITING_FULFILLMENT</code>
-   * paid or committed orders with open units, and <code>OPEN</code> all that reserve stock. <code>READY_TO_PICK</code>
-   * selects those that a store has yet to pick and has the goods for, and <code>READY</code> those that a store has picked.
-   * <code>REROUTABLE</code> selects those that rerouting would move now. May be null. */
+  /** Filter by status. <code>REFUND_DUE</code> selects orders with an outstanding refund, <code>REFUND_HELD</code> those with
+   * a held one, <code>AWAITING_FULFILLMENT</code> paid or committed orders with open units, and <code>OPEN</code> all that
+   * reserve stock. <code>READY_TO_PICK</code> selects those that a store has yet to pick and has the goods for, and
+   * <code>READY</code> those that a store has picked. <code>REROUTABLE</code> selects those that rerouting would move now.
+   * May be null. */
   public String status() { return read("status", JsonNode::asText); }
 
   /** Only orders with a line in this store. May be null. */
@@ -45,17 +46,17 @@ public final class OrdersQuery extends JsonModel {
   /** The maximum page size. Defaults to 100. May be null. */
   public Long limit() { return read("limit", JsonNode::asLong); }
 
-  public enum Status { PLACED, PAID, CANCELLED, EXPIRED, FULFILLED, COMMITTED, REFUND_DUE, AWAITING_FULFILLMENT, OPEN, READY_TO_PICK, READY, REROUTABLE }
+  public enum Status { PLACED, PAID, CANCELLED, EXPIRED, FULFILLED, COMMITTED, REFUND_DUE, AWAITING_FULFILLMENT, OPEN, READY_TO_PICK, READY, REROUTABLE, REFUND_HELD }
 
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** Filter by status. <code>REFUND_DUE</code> selects orders with an outstanding refund, <code>AWAITING_FULFILLMENT</code>
-     * paid or committed orders with open units, and <code>OPEN</code> all that reserve stock. <code>READY_TO_PICK</code>
-     * selects those that a store has yet to pick and has the goods for, and <code>READY</code> those that a store has picked.
-     * <code>REROUTABLE</code> selects those that rerouting would move now. */
+    /** Filter by status. <code>REFUND_DUE</code> selects orders with an outstanding refund, <code>REFUND_HELD</code> those with
+     * a held one, <code>AWAITING_FULFILLMENT</code> paid or committed orders with open units, and <code>OPEN</code> all that
+     * reserve stock. <code>READY_TO_PICK</code> selects those that a store has yet to pick and has the goods for, and
+     * <code>READY</code> those that a store has picked. <code>REROUTABLE</code> selects those that rerouting would move now. */
     public Builder status(Status value) { set("status", value, false); return this; }
 
     /** Only orders with a line in this store. */

@@ -29,16 +29,27 @@ public final class Receive extends JsonModel {
   /** The quantity received. */
   public long qty() { return at("qty").asLong(); }
 
+  /** If the item is named by a barcode, whether <code>qty</code> counts <code>LABELS</code>, or <code>UNITS</code> such as
+   * grams. Needs model version 9. May be null. */
+  public String qtyCounts() { return read("qtyCounts", JsonNode::asText); }
+
   /** A free-text reason. May be null. */
   public String reason() { return read("reason", JsonNode::asText); }
 
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
+  /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  public String reporter() { return read("reporter", JsonNode::asText); }
+
   /** The import that this request belongs to. A retry may name another. May be null. */
   public String runId() { return read("runId", JsonNode::asText); }
 
   public enum Kind { DELIVERY, RETURN }
+
+  public enum QtyCounts { LABELS, UNITS }
+
+  public enum Reporter { TILL, STAFF, SYSTEM }
 
   public static Builder builder() { return new Builder(); }
 
@@ -58,11 +69,18 @@ public final class Receive extends JsonModel {
     /** The quantity received. */
     public Builder qty(long value) { set("qty", value, false); return this; }
 
+    /** If the item is named by a barcode, whether <code>qty</code> counts <code>LABELS</code>, or <code>UNITS</code> such as
+     * grams. Needs model version 9. */
+    public Builder qtyCounts(QtyCounts value) { set("qtyCounts", value, true); return this; }
+
     /** A free-text reason. */
     public Builder reason(String value) { set("reason", value, true); return this; }
 
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+    public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     /** The import that this request belongs to. A retry may name another. */
     public Builder runId(String value) { set("runId", value, true); return this; }

@@ -19,14 +19,24 @@ public final class ReceiveTransfer extends JsonModel {
   /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
   public boolean allowExcess() { return at("allowExcess").asBoolean(false); }
 
-  /** If given, the request is refused unless this many units are in transit. May be null. */
+  /** If given, the request is refused unless this many units are in transit. With a <code>reporter</code>, it may also be the
+   * units that this reporter has yet to report. May be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
+
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
+   * null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** When the goods arrived, in RFC 3339. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
 
   /** The quantity received. Defaults to everything still in transit. May be null. */
   public Long qty() { return read("qty", JsonNode::asLong); }
+
+  /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  public String reporter() { return read("reporter", JsonNode::asText); }
+
+  public enum Reporter { TILL, STAFF, SYSTEM }
 
   public static Builder builder() { return new Builder(); }
 
@@ -36,11 +46,19 @@ public final class ReceiveTransfer extends JsonModel {
     /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
     public Builder allowExcess(boolean value) { set("allowExcess", value, false); return this; }
 
-    /** If given, the request is refused unless this many units are in transit. */
+    /** If given, the request is refused unless this many units are in transit. With a <code>reporter</code>, it may also be the
+     * units that this reporter has yet to report. */
     public Builder ifOpenQty(long value) { set("ifOpenQty", value, true); return this; }
 
-    /** If given, the request is refused unless this many units are in transit. */
+    /** If given, the request is refused unless this many units are in transit. With a <code>reporter</code>, it may also be the
+     * units that this reporter has yet to report. */
     public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** When the goods arrived, in RFC 3339. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
@@ -50,6 +68,9 @@ public final class ReceiveTransfer extends JsonModel {
 
     /** The quantity received. Defaults to everything still in transit. */
     public Builder qty(Long value) { set("qty", value, true); return this; }
+
+    /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+    public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public ReceiveTransfer build() { return new ReceiveTransfer(finish("ReceiveTransfer")); }
   }

@@ -23,14 +23,28 @@ public final class Sale extends JsonModel {
   /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
 
+  /** The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9. May be null. */
+  public String orderReference() { return read("orderReference", JsonNode::asText); }
+
   /** The quantity sold. */
   public long qty() { return at("qty").asLong(); }
+
+  /** If the item is named by a barcode, whether <code>qty</code> counts <code>LABELS</code>, or <code>UNITS</code> such as
+   * grams. Needs model version 9. May be null. */
+  public String qtyCounts() { return read("qtyCounts", JsonNode::asText); }
 
   /** A free-text note, such as why or where the sale happened. May be null. */
   public String reason() { return read("reason", JsonNode::asText); }
 
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
+
+  /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  public String reporter() { return read("reporter", JsonNode::asText); }
+
+  public enum QtyCounts { LABELS, UNITS }
+
+  public enum Reporter { TILL, STAFF, SYSTEM }
 
   public static Builder builder() { return new Builder(); }
 
@@ -44,14 +58,24 @@ public final class Sale extends JsonModel {
     /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
 
+    /** The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9. */
+    public Builder orderReference(String value) { set("orderReference", value, true); return this; }
+
     /** The quantity sold. */
     public Builder qty(long value) { set("qty", value, false); return this; }
+
+    /** If the item is named by a barcode, whether <code>qty</code> counts <code>LABELS</code>, or <code>UNITS</code> such as
+     * grams. Needs model version 9. */
+    public Builder qtyCounts(QtyCounts value) { set("qtyCounts", value, true); return this; }
 
     /** A free-text note, such as why or where the sale happened. */
     public Builder reason(String value) { set("reason", value, true); return this; }
 
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+    public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public Sale build() { return new Sale(finish("Sale", "qty")); }
   }

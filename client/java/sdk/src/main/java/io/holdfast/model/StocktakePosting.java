@@ -8,12 +8,16 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Posts a stocktake. */
+/** Posts a stocktake, optionally only as it was reviewed. */
 public final class StocktakePosting extends JsonModel {
   public StocktakePosting(JsonNode json) { super(json); }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static StocktakePosting fromPlain(Map<String, Object> fields) { return new StocktakePosting(Json.tree(fields)); }
+
+  /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. May
+   * be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** What happens to the rows that nobody has tallied. */
   public String uncounted() { return read("uncounted", JsonNode::asText); }
@@ -24,6 +28,12 @@ public final class StocktakePosting extends JsonModel {
 
   public static final class Builder extends JsonBuilder {
     private Builder() { }
+
+    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** What happens to the rows that nobody has tallied. */
     public Builder uncounted(Uncounted value) { set("uncounted", value, false); return this; }

@@ -58,12 +58,17 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
    * <code>RETURN</code> left with. May be null. */
   public String orderId() { return read("orderId", JsonNode::asText); }
 
-  /** In place of <code>orderId</code>: the reference or id of the order whose <code>RETURN</code> staff have taken. The units
-   * are booked once, even if a till and the shop report them too. May be null. */
+  /** The reference or id of the order whose goods a <code>SALE</code> rings up, which needs model version 9. For a
+   * <code>RETURN</code> that staff have taken, it stands in place of <code>orderId</code>. The units are booked once, even
+   * if others report them too. May be null. */
   public String orderReference() { return read("orderReference", JsonNode::asText); }
 
   /** May be null. */
   public Long qty() { return read("qty", JsonNode::asLong); }
+
+  /** Whether the quantities of barcodes count <code>LABELS</code>, or <code>UNITS</code> of the item such as grams. Needs
+   * model version 9. May be null. */
+  public String qtyCounts() { return read("qtyCounts", JsonNode::asText); }
 
   /** May be null. */
   public String reason() { return read("reason", JsonNode::asText); }
@@ -78,6 +83,9 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
   /** The open units that a <code>SUBSTITUTION</code> replaces. May be null. */
   public Long replacesQty() { return read("replacesQty", JsonNode::asLong); }
 
+  /** Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  public String reporter() { return read("reporter", JsonNode::asText); }
+
   /** The import that a <code>COUNT</code> or a <code>RECEIPT</code> belongs to. May be null. */
   public String runId() { return read("runId", JsonNode::asText); }
 
@@ -90,6 +98,10 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
   /** The event that a <code>VOID</code> takes back. It need not have arrived yet. May be null. */
   public String voidsEventId() { return read("voidsEventId", JsonNode::asText); }
+
+  public enum QtyCounts { LABELS, UNITS }
+
+  public enum Reporter { TILL, STAFF, SYSTEM }
 
   public enum Type { SALE, RECEIPT, RETURN, COUNT, FULFILLMENT, WASTE, VOID, SUBSTITUTION }
 
@@ -148,13 +160,18 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
      * <code>RETURN</code> left with. */
     public Builder orderId(String value) { set("orderId", value, true); return this; }
 
-    /** In place of <code>orderId</code>: the reference or id of the order whose <code>RETURN</code> staff have taken. The units
-     * are booked once, even if a till and the shop report them too. */
+    /** The reference or id of the order whose goods a <code>SALE</code> rings up, which needs model version 9. For a
+     * <code>RETURN</code> that staff have taken, it stands in place of <code>orderId</code>. The units are booked once, even
+     * if others report them too. */
     public Builder orderReference(String value) { set("orderReference", value, true); return this; }
 
     public Builder qty(long value) { set("qty", value, true); return this; }
 
     public Builder qty(Long value) { set("qty", value, true); return this; }
+
+    /** Whether the quantities of barcodes count <code>LABELS</code>, or <code>UNITS</code> of the item such as grams. Needs
+     * model version 9. */
+    public Builder qtyCounts(QtyCounts value) { set("qtyCounts", value, true); return this; }
 
     public Builder reason(String value) { set("reason", value, true); return this; }
 
@@ -169,6 +186,9 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
     /** The open units that a <code>SUBSTITUTION</code> replaces. */
     public Builder replacesQty(Long value) { set("replacesQty", value, true); return this; }
+
+    /** Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9. */
+    public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     /** The import that a <code>COUNT</code> or a <code>RECEIPT</code> belongs to. */
     public Builder runId(String value) { set("runId", value, true); return this; }

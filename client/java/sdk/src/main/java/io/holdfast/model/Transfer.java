@@ -50,6 +50,10 @@ public final class Transfer extends JsonModel {
    * <code>withReference</code>, while the ledger has it. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
+  /** The units whose arrival <code>TILL</code>, <code>STAFF</code> and <code>SYSTEM</code> have each reported. Absent if
+   * there are none. */
+  public Map<String, Long> reported() { return readMap("reported", JsonNode::asLong); }
+
   /** The quantity returned to the source store. */
   public long returned() { return at("returned").asLong(); }
 
@@ -67,4 +71,8 @@ public final class Transfer extends JsonModel {
 
   /** The id that identifies this transfer when it is received, closed or cancelled. */
   public String transferId() { return read("transferId", JsonNode::asText); }
+
+  /** A number that changes with the transfer, for <code>ifVersion</code>. Compare it only for equality. Absent before model
+   * version 9. May be null. */
+  public Long version() { return read("version", JsonNode::asLong); }
 }

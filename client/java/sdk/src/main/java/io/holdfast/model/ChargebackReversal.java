@@ -1,0 +1,40 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** Records that a dispute was won. The refunds that its chargeback withdrew become due again. */
+public final class ChargebackReversal extends JsonModel {
+  public ChargebackReversal(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ChargebackReversal fromPlain(Map<String, Object> fields) { return new ChargebackReversal(Json.tree(fields)); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
+  /** The payment that was charged back. */
+  public String paymentId() { return read("paymentId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    /** The payment that was charged back. */
+    public Builder paymentId(String value) { set("paymentId", value, false); return this; }
+
+    public ChargebackReversal build() { return new ChargebackReversal(finish("ChargebackReversal", "paymentId")); }
+  }
+}

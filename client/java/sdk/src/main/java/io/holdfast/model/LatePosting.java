@@ -1,0 +1,35 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** Books the held items of a posted stocktake. */
+public final class LatePosting extends JsonModel {
+  public LatePosting(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static LatePosting fromPlain(Map<String, Object> fields) { return new LatePosting(Json.tree(fields)); }
+
+  /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. May
+   * be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    public LatePosting build() { return new LatePosting(finish("LatePosting")); }
+  }
+}
