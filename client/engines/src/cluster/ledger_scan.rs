@@ -16,6 +16,7 @@ const PAGE_SIZE: usize = 1000;
 const PAGES_IN_FLIGHT: usize = 3;
 
 /// The part of the ledger that is still to be read.
+#[derive(Clone)]
 pub struct LedgerScan<'a> {
     client: &'a Client,
     query: MovementQuery,

@@ -268,8 +268,9 @@ impl ExportOptions {
         };
         let form = self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv);
         if let Some(at) = self.at {
-            let stock = past_rows::read(client, out, at, store, item).await?;
-            return write_all(ExportWriter::new(target, form, PAST_ROW, self.raw)?, stock.rows());
+            let stock = past_rows::read(client, out, at, store, item.clone()).await?;
+            let rows = stock.rows().filter(|row| is_selected(row.item_id));
+            return write_all(ExportWriter::new(target, form, PAST_ROW, self.raw)?, rows);
         }
         let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
         match self.what {

@@ -9,11 +9,7 @@ use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
 use super::table::{FileRow, RowState};
-use crate::runs;
-
-/// The reason of the movements that book a negative balance. A later import finds them in the ledger by this text, so it must not
-/// change.
-pub const NEGATIVE_BALANCE: &str = "import: negative balance";
+use crate::runs::{self, NEGATIVE_BALANCE};
 
 /// Builds the batch command that creates a row.
 pub fn create(store: &StoreId, item: &ItemId, available: u64) -> BatchCommand {

@@ -10,10 +10,9 @@ use holdfast_sdk::model::{MAX_LOOKUP_MOVEMENTS, Refusal, Seq, UtcMillis};
 use holdfast_sdk::{Client, Error};
 use serde_json::Value;
 
-use super::commands::NEGATIVE_BALANCE;
 use super::current::CurrentRows;
 use super::table::FileRow;
-use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE};
+use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE, NEGATIVE_BALANCE};
 
 /// How far a commit time can be behind the time at which its movement occurred: twice the error of the cluster's clock.
 const CLOCK_SLACK_MS: i64 = 2000;

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use futures_util::TryStreamExt;
 use holdfast_sdk::api::{ErrorCode, Movement, Record, time};
-use holdfast_sdk::model::{Fact, FactKind, ItemId, Occurred, RunId, StoreId, UtcMillis};
+use holdfast_sdk::model::{Fact, FactKind, ItemId, Occurred, ReasonCode, RunId, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error};
 use sha2::{Digest, Sha256};
 
@@ -23,6 +23,10 @@ pub const SHRINK_FACTOR: usize = 10;
 
 /// The time of a count that replaces a row's opening stock. It precedes every sale and every real count, so all of those still apply.
 pub const OPENING_TIME: UtcMillis = UtcMillis(0);
+
+/// The reason of the movements that book a negative balance. A later import finds them in the ledger by this text, so it must not
+/// change.
+pub const NEGATIVE_BALANCE: &str = "import: negative balance";
 
 /// Builds the count that replaces a row's opening stock.
 pub fn opening_count(store: &StoreId, item: &ItemId, counted: u64) -> Fact {
@@ -76,6 +80,11 @@ pub fn run_of(movement: &Movement) -> Option<RunId> {
 /// Whether a movement is a count, and not the correction that cancels a late change.
 pub fn is_count(movement: &Movement) -> bool {
     movement.kind == "COUNTED" && !movement.already_counted
+}
+
+/// Whether a merge of two items booked a movement.
+pub fn is_of_merge(movement: &Movement) -> bool {
+    movement.reason_code.as_deref() == Some(ReasonCode::Merged.name())
 }
 
 /// When a movement occurred.

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use serde_json::json;
+use holdfast_model::{Action, Merge};
+use serde_json::{Value, json};
 
 use super::shop::{ORDER, Shop, count, event, utc, void};
 use crate::{History, PastStock, Planner, RiskPolicy};
@@ -31,11 +32,29 @@ fn evidence(shop: &Shop) -> [i64; 6] {
     .map(|value| (value * 1000.0).round() as i64)
 }
 
-fn on_hand_at(shop: &Shop, hour: i64) -> Option<i64> {
+/// The items of S1, each with its units on hand.
+fn stock_at(shop: &Shop, hour: i64) -> Vec<(String, i64)> {
     let mut past = PastStock::new(utc(hour));
-    past.set_row(&shop.row());
-    shop.ledger.iter().filter_map(|record| record.movement()).for_each(|movement| past.add(&movement.into()));
-    past.rows().find(|row| row.store_id == "S1").map(|row| row.on_hand)
+    if shop.inventory.row(&"S1".parse().unwrap(), &"mug".parse().unwrap()).is_some() {
+        past.set_row(&shop.row());
+    }
+    let movements = || shop.ledger.iter().filter_map(|record| record.movement());
+    for movement in movements() {
+        past.add(&movement.into());
+    }
+    past.rebase_on_late_counts(None);
+    for movement in movements() {
+        past.add_after_late_count(&movement.into());
+    }
+    past.rows().filter(|row| row.store_id == "S1").map(|row| (row.item_id.to_owned(), row.on_hand)).collect()
+}
+
+fn on_hand_at(shop: &Shop, hour: i64) -> Option<i64> {
+    stock_at(shop, hour).pop().map(|(_, on_hand)| on_hand)
+}
+
+fn sale(id: &str, hour: i64, qty: u64) -> Value {
+    event(id, "SALE", hour, json!({"itemId": "mug", "qty": qty}))
 }
 
 #[test]
@@ -86,6 +105,40 @@ fn past_stock_has_a_late_sale_from_its_time_and_a_loss_from_its_count() {
     assert_eq!([23, 25, 49].map(|hour| on_hand_at(&shop, hour)), [20, 17, 15].map(Some));
     shop.send(&void("v", "s"));
     assert_eq!([23, 25, 49].map(|hour| on_hand_at(&shop, hour)), [20, 20, 15].map(Some));
+}
+
+#[test]
+fn past_stock_rests_on_a_count_that_arrived_after_a_later_one() {
+    let mut shop = shop();
+    for request in
+        [sale("s", 12, 1), sale("t", 30, 2), count("b", 48, 10), count("a", 24, 15), sale("u", 36, 1)]
+    {
+        shop.send(&request);
+    }
+    let hours = [23, 25, 31, 37, 49];
+    assert_eq!(hours.map(|hour| on_hand_at(&shop, hour)), [19, 15, 13, 12, 10].map(Some));
+    shop.send(&void("v", "a"));
+    assert_eq!(hours.map(|hour| on_hand_at(&shop, hour)), [19, 19, 17, 16, 10].map(Some));
+}
+
+#[test]
+fn past_stock_follows_late_facts_across_renames() {
+    let mut shop = Shop::new(8);
+    shop.hour = 30;
+    shop.send(&sale("s", 30, 2));
+    for (hour, item, into) in [(40, "mug", "cup"), (50, "cup", "beaker")] {
+        shop.hour = hour;
+        shop.apply(Action::Merge(Merge::new(item.parse().unwrap(), into.parse().unwrap(), None)).into());
+    }
+    shop.hour = 96;
+    for request in [count("b", 60, 10), count("a", 24, 15), sale("t", 12, 1)] {
+        shop.send(&request);
+    }
+    for (hour, item, on_hand) in
+        [(13, "mug", 19), (25, "mug", 15), (41, "cup", 13), (51, "beaker", 13), (61, "beaker", 10)]
+    {
+        assert_eq!(stock_at(&shop, hour), [(item.to_owned(), on_hand)], "hour {hour}");
+    }
 }
 
 #[test]

@@ -14,7 +14,7 @@ async fn on_hand_at(shell: &Shell, time: &str) -> Vec<i64> {
 }
 
 #[tokio::test]
-async fn past_stock_equals_the_shelf_however_late_sales_and_receipts_arrive() {
+async fn past_stock_equals_the_shelf_however_late_counts_sales_and_receipts_arrive() {
     let (shell, mut rng) = (Shell::start().await, fastrand::Rng::with_seed(7));
     let times = Vec::from_iter((1..=24).rev().map(minutes_ago));
     let (mut shelves, mut reports) = (vec![Vec::new(); times.len()], Vec::new());
@@ -24,7 +24,7 @@ async fn past_stock_equals_the_shelf_however_late_sales_and_receipts_arrive() {
         for (step, time) in times.iter().enumerate() {
             let qty = rng.i64(1..5);
             let (change, delay, mut report) = match rng.u8(..3) {
-                0 => (-qty, 0, json!({"op": "count", "counted": shelf - qty})),
+                0 => (-qty, rng.usize(..30), json!({"op": "count", "counted": shelf - qty})),
                 1 => (-qty, rng.usize(..30), json!({"op": "sale", "qty": qty})),
                 _ => (qty, rng.usize(..30), json!({"op": "receive", "qty": qty})),
             };
