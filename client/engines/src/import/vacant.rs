@@ -9,7 +9,7 @@ use holdfast_sdk::{Client, Error};
 
 use super::current::CurrentRows;
 use super::table::FileRow;
-use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE, is_count};
+use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE, OPENING_TIME, is_count, occurred};
 use crate::undo::undone_by;
 
 /// Returns the positions of the vacant rows.
@@ -32,7 +32,7 @@ async fn is_vacant(client: &Client, row: &FileRow) -> Result<bool, Error> {
     loop {
         match history.try_next().await {
             Ok(Some(Record::Movement(it))) if is_count(&it) && !reversed.contains(&it.seq) => {
-                return Ok(undone_by(&it).is_some());
+                return Ok(undone_by(&it).is_some() && occurred(&it) == Some(OPENING_TIME));
             }
             Ok(Some(Record::Movement(movement))) => reversed.extend(movement.reverses_seq),
             Err(error)

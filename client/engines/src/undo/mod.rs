@@ -1,6 +1,8 @@
 //! `holdfast undo`: takes back an import or a posted stocktake. It streams the run from the ledger, and works out what is left to do
 //! from each row's history, so it keeps no state and can be run again at any point.
 
+mod lineage;
+mod lineage_reader;
 mod plan;
 mod report;
 mod scan;

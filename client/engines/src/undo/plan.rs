@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use holdfast_sdk::api::Movement;
-use holdfast_sdk::model::RunId;
+use holdfast_sdk::model::{ReasonCode, RunId, UtcMillis};
 
 use crate::output::row_name::RowId;
 use crate::runs::{is_count, occurred, run_of, undo_id};
@@ -17,6 +17,10 @@ pub enum Step {
     Reverse(u64),
     /// Replaces the opening stock with 0.
     ClearOpening,
+    /// Books the part of a restated balance that is below 0, which no count can state.
+    Deduct { units: u64, at: UtcMillis },
+    /// Sets the stock of a merge's target as of a time.
+    Restate { counted: u64, at: UtcMillis },
     /// Removes the empty row.
     Remove,
 }
@@ -55,6 +59,11 @@ impl RowUndo {
         Self { row, steps: Vec::new(), outcome, before: 0, after: None, is_created: false, has_policy: false }
     }
 
+    /// Leaves the row as it is.
+    pub fn unchanged(self, outcome: RowOutcome) -> Self {
+        Self { steps: Vec::new(), outcome, after: Some(self.before), ..self }
+    }
+
     /// `history` has the row's movements since the run began, newest first.
     pub fn plan(row: RowId, run: RunId, history: &[Movement]) -> Self {
         let reversed: HashSet<u64> = history.iter().filter_map(|movement| movement.reverses_seq).collect();
@@ -79,7 +88,10 @@ impl RowUndo {
         let before = history.first().map_or(0, |newest| newest.on_hand);
         let (mut steps, mut after, mut is_counted_since) = (Vec::new(), before, false);
         for movement in pending {
-            if counts.iter().any(|count| supersedes(count, movement)) {
+            // It would take effect once the later count is withdrawn.
+            let is_superseded_tally =
+                movement.superseded && movement.reason_code.as_deref() == Some(ReasonCode::Stocktake.name());
+            if !is_superseded_tally && counts.iter().any(|count| supersedes(count, movement)) {
                 is_counted_since = true;
                 break;
             }
@@ -104,7 +116,7 @@ impl RowUndo {
 }
 
 /// Whether `count` has taken the place of a movement of the run.
-fn supersedes(count: &Movement, movement: &Movement) -> bool {
+pub fn supersedes(count: &Movement, movement: &Movement) -> bool {
     movement.kind == "CREATED" || (occurred(count), count.seq) > (occurred(movement), movement.seq)
 }
 

@@ -121,12 +121,7 @@ impl Report {
         }
         print_rows(out, &format!("{changed} {}", self.stock_change), self.stock_change.rows, &self.changes)?;
         print_rows(out, &format!("{skipped} {}", rows(self.skipped)), self.skipped, &self.skipped_rows)?;
-        print_rows(
-            out,
-            &format!("the cluster refused {}", rows(self.refused)),
-            self.refused,
-            &self.refused_rows,
-        )?;
+        print_rows(out, &format!("could not undo {}", rows(self.refused)), self.refused, &self.refused_rows)?;
         if self.skipped > 0 {
             out.note("a skipped row keeps the run's movements; if its later count is withdrawn, run this command again");
         }

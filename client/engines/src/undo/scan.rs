@@ -1,6 +1,6 @@
 //! Reads a run from the ledger, a window at a time, and plans the undo of each of its rows once.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::ops::RangeInclusive;
 
 use futures_util::stream::{self, LocalBoxStream};
@@ -9,6 +9,7 @@ use holdfast_sdk::api::{ErrorCode, Movement, Record};
 use holdfast_sdk::model::{ItemId, RunId, StoreId};
 use holdfast_sdk::{Client, Error};
 
+use super::lineage_reader;
 use super::plan::RowUndo;
 use crate::cluster::snapshot_retry;
 use crate::output::failure::Failure;
@@ -43,6 +44,13 @@ impl RowHeads {
     }
 }
 
+/// What a window finds out about one of its rows.
+enum ScannedRow {
+    Planned(RowUndo),
+    /// This row has its goods after a merge.
+    Merged(RowId),
+}
+
 /// The part of a run that is still to be read.
 pub struct RunScan<'a> {
     client: &'a Client,
@@ -51,6 +59,8 @@ pub struct RunScan<'a> {
     records: LocalBoxStream<'a, Result<Record, Error>>,
     read_through: u64,
     heads: RowHeads,
+    /// The targets of merges. Several rows of the run can lead to one, so they are planned last.
+    survivors: BTreeSet<RowId>,
 }
 
 impl<'a> RunScan<'a> {
@@ -66,7 +76,7 @@ impl<'a> RunScan<'a> {
             if is_small { RowHeads::default() } else { RowHeads::read(client, store, &extent).await? };
         let read_through = extent.start().saturating_sub(1);
         let records = client.movements(read_through, store, None).boxed_local();
-        Ok(Self { client, run, extent, records, read_through, heads })
+        Ok(Self { client, run, extent, records, read_through, heads, survivors: BTreeSet::new() })
     }
 
     pub fn records_read(&self) -> u64 {
@@ -76,13 +86,26 @@ impl<'a> RunScan<'a> {
     /// Plans the rows whose first movement of the run is in the next window.
     pub async fn next_rows(&mut self) -> Result<Option<Vec<RowUndo>>, Failure> {
         if self.read_through == *self.extent.end() {
-            return Ok(None);
+            let rows = Vec::from_iter(std::iter::from_fn(|| self.survivors.pop_first()).take(runs::BATCH));
+            if rows.is_empty() {
+                return Ok(None);
+            }
+            let plans = stream::iter(rows).map(|row| self.plan_survivor(row)).buffered(CONCURRENT_READS);
+            return Ok(Some(plans.try_collect().await?));
         }
         let mut window = Vec::from_iter(self.read_window().await?);
         // In this order, the leader's look-ups read neighbouring ledger records.
         window.sort_unstable_by_key(|(_, seen)| seen[0].seq);
         let plans = stream::iter(window).map(|(row, seen)| self.plan(row, seen)).buffered(CONCURRENT_READS);
-        Ok(Some(plans.try_filter_map(async |plan| Ok(plan)).try_collect().await?))
+        let scanned: Vec<_> = plans.try_collect().await?;
+        let mut planned = Vec::with_capacity(scanned.len());
+        for row in scanned.into_iter().flatten() {
+            match row {
+                ScannedRow::Planned(undo) => planned.push(undo),
+                ScannedRow::Merged(survivor) => _ = self.survivors.insert(survivor),
+            }
+        }
+        Ok(Some(planned))
     }
 
     /// Returns the run's movements by row, oldest first.
@@ -115,20 +138,53 @@ impl<'a> RunScan<'a> {
     }
 
     /// Returns `None` if another window deals with the row.
-    async fn plan(&self, row: RowId, mut seen: Vec<Movement>) -> Result<Option<RowUndo>, Error> {
+    async fn plan(&self, row: RowId, mut seen: Vec<Movement>) -> Result<Option<ScannedRow>, Error> {
         let first_seq = *self.extent.start();
         let (is_first, is_created) = (seen[0].prev_seq < first_seq, seen[0].kind == "CREATED");
         seen.reverse();
         let is_chain = seen.windows(2).all(|pair| pair[0].prev_seq == pair[1].seq);
         if is_first && is_chain && self.heads.contains(seen[0].seq) {
-            return Ok(Some(RowUndo::plan(row, self.run, &seen)));
+            return Ok(Some(ScannedRow::Planned(RowUndo::plan(row, self.run, &seen))));
         }
         let history = runs::history_from(self.client, (&row.0, &row.1), first_seq).await?;
-        Ok(match history.iter().rfind(|movement| runs::run_of(movement) == Some(self.run)) {
-            Some(first) => {
-                seen.iter().any(|it| it.seq == first.seq).then(|| RowUndo::plan(row, self.run, &history))
+        let Some(first) = history.iter().rfind(|movement| runs::run_of(movement) == Some(self.run)) else {
+            if !is_first {
+                return Ok(None);
             }
-            None => is_first.then(|| RowUndo::of_removed(row, is_created)),
-        })
+            let removed = ScannedRow::Planned(RowUndo::of_removed(row.clone(), is_created));
+            return Ok(Some(self.survivor_of(row).await?.map_or(removed, ScannedRow::Merged)));
+        };
+        if !seen.iter().any(|it| it.seq == first.seq) {
+            return Ok(None);
+        }
+        if history.iter().any(runs::is_of_merge) {
+            return Ok(Some(ScannedRow::Merged(row)));
+        }
+        let mut undo = RowUndo::plan(row, self.run, &history);
+        // A count that the run has superseded takes over, so the run's own correction does not predict the result.
+        if undo.after.is_some() && !undo.steps.is_empty() && history.iter().any(|it| it.superseded) {
+            undo.after = self.plan_lineage(undo.row.clone(), &history).await?.after;
+        }
+        Ok(Some(ScannedRow::Planned(undo)))
+    }
+
+    /// The row that a merged item's ID stands for in its store.
+    async fn survivor_of(&self, (store, item): RowId) -> Result<Option<RowId>, Error> {
+        let found = match self.client.row(&store, &item).await {
+            Err(error) if error.code() == Some(ErrorCode::UnknownItem) => return Ok(None),
+            found => found?,
+        };
+        let target = ItemId::new(&found.item_id).map_err(|error| Error::Protocol(error.to_string()))?;
+        Ok((target != item).then_some((store, target)))
+    }
+
+    async fn plan_survivor(&self, row: RowId) -> Result<RowUndo, Error> {
+        let history = runs::history_from(self.client, (&row.0, &row.1), *self.extent.start()).await?;
+        self.plan_lineage(row, &history).await
+    }
+
+    async fn plan_lineage(&self, row: RowId, history: &[Movement]) -> Result<RowUndo, Error> {
+        let lineage = lineage_reader::read(self.client, &row.0, history, *self.extent.start()).await?;
+        Ok(lineage.plan(row, self.run, history))
     }
 }

@@ -4,16 +4,21 @@ use std::time::{Duration, Instant};
 
 use holdfast_sdk::api::{BatchCommand, ErrorCode, Movement, Problem};
 use holdfast_sdk::model::{
-    Command, CommandOptions, Irreversible, Outcome, Reason, Refusal, Reply, Reverse, RunId, Seq,
+    Command, CommandOptions, Fact, FactKind, Irreversible, MAX_TOTAL, Occurred, Outcome, Quantity, Reason,
+    Reference, Refusal, Reply, Reverse, RunId, Seq,
 };
 use holdfast_sdk::{Client, Error};
+use sha2::{Digest, Sha256};
 
 use super::plan::{RowOutcome, RowUndo, Step};
 use crate::output::row_name::RowId;
-use crate::runs::{BATCH, SHRINK_FACTOR, opening_count, run_of, undo_id};
+use crate::runs::{BATCH, NEGATIVE_BALANCE, SHRINK_FACTOR, opening_count, run_of, undo_id};
 
 /// Precedes the run's ID in the reason of an undo's movements. The cluster recognises a retried reversal by its reason.
 const REASON_PREFIX: &str = "undo of ";
+
+/// The reference of a [`Step::Restate`], by which later undos recognise it.
+const RESTATEMENT: &str = "restated after a merge";
 
 /// How long a batch should take. The cost of a withdrawal depends on its row's history, so batches start small, and double or halve
 /// to stay far below a request's timeout.
@@ -26,6 +31,11 @@ const MIN_BATCH: usize = 25;
 pub fn undone_by(movement: &Movement) -> Option<RunId> {
     let run = movement.reason.as_ref()?.strip_prefix(REASON_PREFIX)?.parse().ok()?;
     (run_of(movement) == Some(undo_id(run))).then_some(run)
+}
+
+/// The run whose undo has restated a row with this movement.
+pub fn restated_run(movement: &Movement) -> Option<RunId> {
+    undone_by(movement).filter(|_| movement.reference.as_deref() == Some(RESTATEMENT))
 }
 
 /// The writing side of one undo.
@@ -90,12 +100,13 @@ impl<'a> Sender<'a> {
         Ok(replies)
     }
 
-    /// Every step is safe to repeat, so none takes an idempotency key.
+    /// Only a deduction is not safe to repeat, and takes an idempotency key.
     fn command(&self, (store, item): &RowId, step: Step) -> BatchCommand {
         let mut options = CommandOptions::default();
         options.tagged.run = Some(self.undo_id);
         options.withdraw_count = matches!(step, Step::Withdraw(_));
-        options.tagged.book_entry = step == Step::ClearOpening;
+        options.tagged.book_entry = matches!(step, Step::ClearOpening | Step::Restate { .. });
+        let mut idempotency_key = None;
         let command = match step {
             Step::Withdraw(seq) | Step::Reverse(seq) => Reverse::command(Seq(seq), self.reason.clone()),
             Step::ClearOpening => {
@@ -103,9 +114,24 @@ impl<'a> Sender<'a> {
                 count.reason = Some(self.reason.clone());
                 count.into_command()
             }
+            Step::Deduct { units, at } => {
+                let hash = Sha256::digest(format!("{}\n{store}\n{item}\n{units}", self.undo_id));
+                idempotency_key = Some(format!("undo-{hash:x}"));
+                let qty = Quantity::new(units.min(MAX_TOTAL)).expect("a deduction is positive");
+                let mut sale = Fact::new(store.clone(), item.clone(), FactKind::Sale(qty), Occurred::At(at));
+                sale.reason = Reason::new(NEGATIVE_BALANCE).ok();
+                sale.into_command()
+            }
+            Step::Restate { counted, at } => {
+                let kind = FactKind::Count { counted, as_of_seq: None };
+                let mut count = Fact::new(store.clone(), item.clone(), kind, Occurred::At(at));
+                count.reason = Some(self.reason.clone());
+                count.reference = Reference::new(RESTATEMENT).ok();
+                count.into_command()
+            }
             Step::Remove => Command::RetireSku { store: store.clone(), item: item.clone(), remove: true },
         };
-        BatchCommand { command: command.with_options(options), idempotency_key: None }
+        BatchCommand { command: command.with_options(options), idempotency_key }
     }
 }
 

@@ -57,3 +57,64 @@ async fn opening_stock_is_undone_and_imported_again_around_a_sale() {
         assert_eq!(balances(&shop).await, [8, 5, -1]);
     }
 }
+
+async fn sync(shop: &Fixture, rows: &str) -> String {
+    shop.write("night.csv", &format!("{HEADER}{rows}"));
+    undo_of(&shop.json("import night.csv --mode set --as-of now --yes", 0).await)
+}
+
+#[tokio::test]
+async fn an_undo_follows_renames_and_merges() {
+    let shop = Fixture::start().await;
+    shop.write(
+        "opening.csv",
+        &format!("{HEADER}S1,A,20\nS1,B,20\nS1,B2,5\nS1,C,20\nS1,D,20\nS1,D2,5\nS1,E,20\nS1,F,1\n"),
+    );
+    shop.run("import opening.csv", 0).await;
+    shop.run("sku sale S1/F 3", 0).await;
+    let earlier = sync(&shop, "S1,A,30\nS1,B,30\n").await;
+    let undo = sync(&shop, "S1,A,-1\nS1,B,0\nS1,C2,25\nS1,D,0\nS1,E,0\nS1,F,9\n").await;
+    for merge in [
+        "A --into A2",
+        "A2 --into A3",
+        "B --into B2 --balances add",
+        "C --into C2 --balances keep",
+        "C2 --into C3",
+        "D --into D2 --balances keep",
+        "E --into E2",
+        "F --into F2",
+    ] {
+        shop.run(&format!("catalog merge {merge}"), 0).await;
+    }
+    shop.run("sku sale S1/A 2", 0).await;
+    shop.run("sku count S1/E2 7", 0).await;
+
+    let predicted = shop.json(&format!("{undo} --dry-run"), 0).await;
+    assert_eq!(shop.json(&undo, 0).await["changes"], predicted["changes"]);
+    assert_eq!(balances(&shop).await, [28, 35, 20, 5, 7, -2]);
+    shop.run(&earlier, 0).await;
+    assert_eq!(totals(&shop.json(&undo, 0).await, ["undone", "alreadyUndone", "skipped"]), [0, 4, 2]);
+    assert_eq!(balances(&shop).await, [18, 25, 20, 5, 7, -2]);
+}
+
+#[tokio::test]
+async fn a_tally_that_an_import_superseded_stands_once_the_import_is_undone() {
+    let shop = Fixture::start().await;
+    shop.run("sku create S1/A 20", 0).await;
+    for (tally, is_stocktake_undone, expected) in [(12, false, 11), (5, true, 10)] {
+        let id = text_of(&shop.json("stocktake open S1", 0).await, "stocktakeId");
+        let outdated = shop.json(&format!("stocktake show {id}"), 0).await["version"].take();
+        shop.run(&format!("stocktake tally {id} A {tally}"), 0).await;
+        shop.run("sku sale S1/A 1", 0).await;
+        let undo = sync(&shop, "S1,A,20\n").await;
+        let post = format!("stocktake post {id} --uncounted keep");
+        assert!(shop.run(&format!("{post} --if-version {outdated}"), 1).await.1.contains("version_conflict"));
+        let posted = shop.json(&post, 0).await;
+        if is_stocktake_undone {
+            shop.run(&undo_of(&posted), 0).await;
+        }
+        assert_eq!(shop.json(&format!("{undo} --dry-run"), 0).await["changes"][0]["after"], expected);
+        shop.run(&undo, 0).await;
+        assert_eq!(balances(&shop).await, [expected]);
+    }
+}
