@@ -107,6 +107,12 @@ fn incomplete_or_contradictory_arguments_are_refused() {
         ("import a.csv --mode set --max-change 5% --yes", "import a.csv --mode set --max-change few"),
         ("undo RUN-01a20dc2-446b-724d-bce1-e99c8f060962", "undo ORDER"),
         ("order request-refund ORDER --amount-minor 5 --currency EUR", "order request-refund ORDER"),
+        ("order release-refund ORDER p1", "order release-refund ORDER p1 --refund-id r1"),
+        ("order release-refund ORDER --refund-id r1", "order release-refund ORDER p1 --amount-minor 5"),
+        ("order dismiss-refund ORDER --refund-id r1", "order dismiss-refund ORDER"),
+        ("order fulfil ORDER --reporter STAFF", "order fulfil ORDER --reporter phone"),
+        ("sku sale S1/A 1 --reporter till --qty-counts labels", "sku count S1/A 1 --reporter till"),
+        ("sku receive S1/A 1 --reporter system --qty-counts units", "sku receive S1/A 1 --qty-counts kg"),
         ("order chargeback ORDER p1 --if-version 2", "order chargeback ORDER"),
         (
             "order refund ORDER --refund-id r1 --amount-minor 5 --currency EUR",

@@ -75,6 +75,8 @@ async fn add_orders(load: &Load, shelves: &[Shelves]) -> CliResult {
             ..16 => commands
                 .push(json!({"op": "fulfilOrder", "orderId": order(number), "fulfillmentId": "collected"})),
             16..19 => commands.push(json!({"op": "pickOrder", "orderId": order(number)})),
+            23 => commands
+                .push(json!({"op": "cancelOrder", "orderId": order(number), "refundId": "WEB-1024-R1"})),
             _ => {}
         }
     }
@@ -163,7 +165,7 @@ async fn add_till_problems(load: &Load, shelves: &[Shelves]) -> CliResult {
         let heartbeat = json!({"op": "heartbeat", "storeId": store.id, "completeThrough": time(load.now_ms - age_ms), "backlog": backlog});
         load.apply(&callers.till(store), vec![heartbeat]).await?;
     }
-    // Bristol hands over the order that was cancelled.
+    // Bristol hands over the order that was cancelled, so its refund is held.
     let (store, lines) =
         (&STORES[BRISTOL], json!({"orderId": load.id("O", 2), "lines": [{"itemId": CARAFE.id(), "qty": 1}]}));
     callers

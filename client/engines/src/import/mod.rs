@@ -173,7 +173,9 @@ impl ImportOptions {
         if renamed.is_empty() {
             renamed.extend(renames::by_absence(&table, &current, &absent));
         }
-        renamed.into_iter().for_each(&mut warn);
+        for rename in &renamed {
+            warn(rename.warning.clone());
+        }
         let zero_at = as_of.filter(|_| self.zero_absent);
         let has_runs = model_version::is_reached(client, VERSION_8).await?;
         if self.correction && !has_runs {
@@ -236,6 +238,9 @@ impl ImportOptions {
         applied?;
         if let Some(as_of) = zero_at.filter(|_| !self.dry_run) {
             absent.zero(client, out, as_of, label).await?;
+        }
+        if !self.dry_run {
+            renames::preview(client, out, &renamed, self.max_listed).await;
         }
 
         let has_usable_entries = catalog.as_ref().is_some_and(|report| report.not_imported.is_none());

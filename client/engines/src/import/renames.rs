@@ -3,25 +3,36 @@
 use std::collections::HashMap;
 
 use holdfast_files::columns::KnownItems;
+use holdfast_sdk::Client;
 use holdfast_sdk::model::{ItemId, StoreId};
 
 use super::absent::AbsentRows;
 use super::catalog::CatalogTable;
 use super::current::CurrentRows;
 use super::table::StockTable;
+use crate::output::{Output, tables};
+
+/// A suspected rename.
+pub struct Rename {
+    pub warning: String,
+    /// The old ID and the new one, if the file shows which they are.
+    pub items: Option<(ItemId, ItemId)>,
+}
 
 /// Returns a warning for each item of the file that has the barcode of another item in the catalog.
-pub fn by_barcode<'a>(entries: &'a CatalogTable, known: &'a KnownItems) -> impl Iterator<Item = String> + 'a {
+pub fn by_barcode<'a>(entries: &'a CatalogTable, known: &'a KnownItems) -> impl Iterator<Item = Rename> + 'a {
     entries.entries.iter().filter(|(_, entry)| !entry.replaces_codes).filter_map(|(line, entry)| {
         let new = &entry.item;
         let (old, _) =
             entry.codes.iter().filter_map(|(code, _)| known.owner(code)).find(|(old, _)| old != new)?;
-        Some(format!("line {line}: {new} has the barcode of {old}; {}", advice(old.as_str(), new.as_str())))
+        let warning =
+            format!("line {line}: {new} has the barcode of {old}; {}", advice(old.as_str(), new.as_str()));
+        Some(Rename { warning, items: Some((old.clone(), new.clone())) })
     })
 }
 
 /// Returns a warning if a store gains an item while one with stock is absent. It names them only if there is one of each.
-pub fn by_absence(table: &StockTable, current: &CurrentRows, absent: &AbsentRows) -> Option<String> {
+pub fn by_absence(table: &StockTable, current: &CurrentRows, absent: &AbsentRows) -> Option<Rename> {
     let lost: HashMap<&StoreId, &ItemId> = absent.with_stock().collect();
     let created = table.rows.iter().enumerate().filter(|(position, _)| current.get(*position).is_none());
     let mut pairs = created.filter_map(|(_, row)| Some((*lost.get(&row.store)?, &row.item)));
@@ -29,9 +40,30 @@ pub fn by_absence(table: &StockTable, current: &CurrentRows, absent: &AbsentRows
     let is_only_pair =
         pairs.all(|(_, other)| other == new) && absent.with_stock().all(|(_, other)| other == old);
     let advice = if is_only_pair { advice(old.as_str(), new.as_str()) } else { advice("OLD", "NEW") };
-    Some(format!(
+    let warning = format!(
         "the file has new items, such as {new}, and lacks some that have stock, such as {old}; {advice}"
-    ))
+    );
+    Some(Rename { warning, items: is_only_pair.then(|| (old.clone(), new.clone())) })
+}
+
+/// Shows what the suggested merges would leave, in up to `max_listed` lines. It is only advice, so a failed read is ignored.
+pub async fn preview(client: &Client, out: &Output, renames: &[Rename], max_listed: usize) {
+    let mut remaining = if out.is_json() { 0 } else { max_listed };
+    for (old, new) in renames.iter().filter_map(|rename| rename.items.as_ref()) {
+        if remaining == 0 {
+            return;
+        }
+        let Ok(preview) = client.merge_preview(old, new).await else { continue };
+        let (listed, unlisted) = preview.stores.split_at(remaining.min(preview.stores.len()));
+        remaining -= listed.len();
+        if !listed.is_empty() {
+            out.note(&format!("merging {old} into {new} now would leave on hand:"));
+            out.note_table(&tables::merge_preview(listed));
+        }
+        if !unlisted.is_empty() {
+            out.note(&format!("and {} more; catalog merge --dry-run lists every store", unlisted.len()));
+        }
+    }
 }
 
 fn advice(old: &str, new: &str) -> String {
@@ -42,6 +74,6 @@ fn advice(old: &str, new: &str) -> String {
         format!("{from} --into {into} --balances keep")
     };
     format!(
-        "if {old} was renamed to {new}, move its orders and barcodes with: holdfast catalog merge {arguments}"
+        "if {old} was renamed to {new}, move its orders and barcodes before it sells again (--dry-run previews each store) with: holdfast catalog merge {arguments}"
     )
 }

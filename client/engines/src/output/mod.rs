@@ -89,6 +89,13 @@ impl Output {
         }
     }
 
+    /// Like [`Self::note`], for a table.
+    pub fn note_table(&self, table: &Table) {
+        for line in table.lines() {
+            self.note(&line);
+        }
+    }
+
     /// Prints a line of text in table format, and nothing in JSON format.
     pub fn line(&self, text: &str) -> CliResult {
         if self.is_json() { Ok(()) } else { self.raw((printable_lines(text) + "\n").as_bytes()) }

@@ -6,7 +6,9 @@ use std::time::Duration;
 use comfy_table::{CellAlignment, Table, presets};
 use hdrhistogram::Histogram;
 use holdfast_files::cell_text::printable;
-use holdfast_sdk::api::{Hold, HoldLine, OrderEvent, Record, Row, Transfer};
+use holdfast_sdk::api::{
+    Hold, MergePreviewStore, OrderEvent, OrderLine, Record, ReportedTotals, Row, TransferDetails,
+};
 use holdfast_sdk::model::SignalBasis;
 use serde_json::{Value, json};
 
@@ -108,23 +110,44 @@ pub fn rows(rows: &[Row]) -> Table {
 
 /// Formats a hold's lines.
 pub fn hold(hold: &Hold) -> Table {
-    hold_lines(&hold.lines)
+    hold_lines(&Vec::from_iter(hold.lines.iter().cloned().map(OrderLine::from)))
 }
 
 /// Formats the lines of a hold or an order.
-pub fn hold_lines(lines: &[HoldLine]) -> Table {
-    let line = |line: &HoldLine| {
+pub fn hold_lines(lines: &[OrderLine]) -> Table {
+    let line = |line: &OrderLine| {
         let mut cells = vec![line.store_id.clone(), line.item_id.clone()];
         let counts =
             [line.requested, line.granted, line.reserved, line.confirmed, line.released, line.expired];
         cells.extend(counts.map(|count| count.to_string()));
         cells.extend([line.written_off, line.returned, line.picked, line.backordered].map(or_blank));
         cells.push(or_blank(line.expected_at.as_ref()));
+        cells.push(reported(&line.reported));
         cells
     };
     let always = ["store", "item", "requested", "granted", "reserved", "confirmed", "released", "expired"];
-    let optional = ["written off", "returned", "picked", "backordered", "expected at"];
+    let optional = ["written off", "returned", "picked", "backordered", "expected at", "reported"];
     numbers(sparse_table(&always, &optional, lines.iter().map(line).collect()), 2)
+}
+
+/// Formats each reporter's total, as in `STAFF=2 TILL=1`.
+fn reported(totals: &ReportedTotals) -> String {
+    Vec::from_iter(totals.iter().map(|(reporter, qty)| format!("{reporter}={qty}"))).join(" ")
+}
+
+/// Formats the units on hand before and after a merge, one store per line.
+pub fn merge_preview(stores: &[MergePreviewStore]) -> Table {
+    let line = |store: &MergePreviewStore| {
+        vec![
+            store.store_id.to_string(),
+            store.on_hand.to_string(),
+            store.into_on_hand.map_or_else(|| "no row".to_owned(), |units| units.to_string()),
+            store.after_add.to_string(),
+            store.after_keep.map_or_else(|| "refused".to_owned(), |units| units.to_string()),
+        ]
+    };
+    let header = ["store", "old item", "target", "after add", "after keep"];
+    numbers(sparse_table(&header, &[], stores.iter().map(line).collect()), 1)
 }
 
 /// Formats holds, one per line.
@@ -149,8 +172,8 @@ pub fn holds(holds: &[Hold]) -> Table {
 }
 
 /// Formats transfers and expected deliveries. A delivery has no source store.
-pub fn transfers(transfers: &[Transfer]) -> Table {
-    let line = |transfer: &Transfer| {
+pub fn transfers(transfers: &[TransferDetails]) -> Table {
+    let line = |transfer: &TransferDetails| {
         vec![
             transfer.transfer_id.clone(),
             transfer.status.clone(),
@@ -167,6 +190,7 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
             or_blank(transfer.supplier.as_ref()),
             or_blank(transfer.expected_at.as_ref()),
             or_blank(transfer.reference.as_ref()),
+            reported(&transfer.reported),
         ]
     };
     let always = [
@@ -181,7 +205,7 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
         "shortfall",
         "returned",
     ];
-    let optional = ["excess", "kind", "supplier", "expected at", "reference"];
+    let optional = ["excess", "kind", "supplier", "expected at", "reference", "reported"];
     numbers(sparse_table(&always, &optional, transfers.iter().map(line).collect()), 5)
 }
 

@@ -3,5 +3,6 @@
 pub mod line_args;
 pub mod occurred;
 pub mod paging;
+pub mod reporting;
 pub mod row_args;
 pub mod sourcing;

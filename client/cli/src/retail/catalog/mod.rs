@@ -53,6 +53,8 @@ pub enum CatalogCommand {
     ///
     /// Stock, open orders, incoming goods and barcodes move, and the old ID stays an alias. If the command is interrupted, run it again.
     ///
+    /// Example: holdfast catalog merge MUG --into MUG-BLUE --dry-run
+    ///
     /// Example: holdfast catalog merge MUG --into MUG-BLUE --balances keep
     Merge(MergeArgs),
     /// Delete an item's entry, which frees its barcodes. Its rows stay
@@ -188,7 +190,8 @@ impl CatalogCommand {
                 entry.version.inspect(|version| out.note(&format!("version {version}")));
                 return Ok(());
             }
-            Self::Merge(args) => args.run(client).await?,
+            Self::Merge(args) if args.dry_run => return args.preview(client, out).await,
+            Self::Merge(args) => args.run(client, out).await?,
             Self::Find(args) => return args.run(client, out).await,
             Self::List(args) => return args.run(client, out, None).await,
             Self::Delete { item, correction, if_version } => {

@@ -7,12 +7,12 @@ use comfy_table::Table;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::tables::{or_blank, sparse_table};
-use holdfast_sdk::api::DeadLetter;
+use holdfast_sdk::api::{DeadLetter, DeadLetterDetails};
 use holdfast_sdk::model::{
     Code, DeadLetterId, IdError, ItemId, LetterKind, LetterSummary, ScaleLabel, StoreId,
 };
 use holdfast_sdk::{Client, Error};
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use crate::retail::args::paging;
 
@@ -41,10 +41,14 @@ pub struct Filter {
 
 #[derive(Serialize)]
 pub struct Summarized {
-    #[serde(flatten)]
-    pub letter: DeadLetter,
+    #[serde(flatten, serialize_with = "without_summary")]
+    pub letter: DeadLetterDetails,
     #[serde(flatten)]
     pub summary: LetterSummary,
+}
+
+fn without_summary<S: Serializer>(letter: &DeadLetterDetails, serializer: S) -> Result<S::Ok, S::Error> {
+    DeadLetter::from(letter.clone()).serialize(serializer)
 }
 
 impl Summarized {
@@ -72,7 +76,7 @@ impl Filter {
         };
         replace_label(&mut self.item, &mut self.code, &labels);
         paging::collect(limit, async |after, _| {
-            let page = client.dead_letter_page(self.store.as_ref(), after, PAGE_SIZE).await?;
+            let page = client.dead_letter_details_page(self.store.as_ref(), after, PAGE_SIZE).await?;
             let all = page.dead_letters.into_iter().map(|letter| {
                 let mut summary = letter.summary();
                 replace_label(&mut summary.item_id, &mut summary.code, &labels);

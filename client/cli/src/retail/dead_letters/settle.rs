@@ -2,7 +2,7 @@
 //!
 //! A letter is deleted only after its event is booked, and every step is idempotent, so an interrupted command can be run again.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{ArgGroup, Args};
@@ -13,15 +13,17 @@ use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, quantity};
 use holdfast_sdk::api::{BatchCommand, CatalogEntry, ErrorCode, ItemCode, ItemMerge, Problem};
 use holdfast_sdk::model::{
-    Command, DeadLetterId, ItemId, LetterAction, Quantity, Refusal, StoreId, VERSION_8,
+    Command, DeadLetterId, ItemId, LetterAction, QtyCounts, Quantity, Refusal, StoreId, VERSION_8,
 };
 use holdfast_sdk::{Client, Error};
 use holdfast_service::events::{self, Destination, EventStatus, Openings, Quantities, reused};
 use serde::Serialize;
 use serde_json::json;
+use serde_json::value::{RawValue, to_raw_value};
 
 use super::groups::{Filter, Summarized, describe_deletion};
 use crate::confirmation::Confirmation;
+use crate::retail::args::reporting::QtyMeaning;
 
 /// The letters in one request: few enough that live sales do not wait behind it.
 const BATCH_LETTERS: usize = 200;
@@ -55,11 +57,13 @@ pub struct SettleArgs {
     #[arg(long, group = "action")]
     as_new: bool,
     /// Delete the letters and use up their event IDs. Notices are included only with --cause
-    #[arg(long, group = "action")]
+    #[arg(long, group = "action", conflicts_with = "qty_counts")]
     discard: bool,
     /// For an item that got its unit after the letters: whether the store writes 5 kg as 5 (decimal) or as 5000 (whole)
     #[arg(long, value_parser = quantities(), conflicts_with = "discard")]
     quantities: Option<Quantities>,
+    #[command(flatten)]
+    meaning: QtyMeaning,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -208,6 +212,13 @@ impl SettleArgs {
                 event => event,
             });
         }
+        if let Some(counts) = self.meaning.qty_counts {
+            for event in parsed.iter_mut().flatten() {
+                if let Some(stated) = with_qty_counts(event, counts) {
+                    *event = stated;
+                }
+            }
+        }
         let valid = Vec::from_iter(parsed.iter().flatten().map(Box::as_ref));
         let mut results = events::apply(to, &valid).await.map_err(of_problem)?.into_iter();
         let mut next_problem = || {
@@ -216,6 +227,16 @@ impl SettleArgs {
         };
         Ok(parsed.into_iter().map(|event| event.err().or_else(&mut next_problem)).collect())
     }
+}
+
+/// States what the quantities of an event count. Returns `None` if it has none.
+fn with_qty_counts(event: &RawValue, counts: QtyCounts) -> Option<Box<RawValue>> {
+    let mut members: BTreeMap<String, Box<RawValue>> = serde_json::from_str(event.get()).ok()?;
+    if members.contains_key("voidsEventId") {
+        return None;
+    }
+    members.insert("qtyCounts".to_owned(), to_raw_value(&counts).ok()?);
+    to_raw_value(&members).ok()
 }
 
 fn of_problem(problem: Problem) -> Error {

@@ -63,6 +63,8 @@ enum Status {
     Expired,
     /// A payment or cancelled units must be refunded.
     RefundDue,
+    /// A refund waits for a person to release or dismiss it.
+    RefundHeld,
     /// Paid or committed, with open units.
     AwaitingFulfillment,
     /// A store has the goods and has yet to pick them.
@@ -84,7 +86,7 @@ impl ListArgs {
         (query.created_before, query.ready_before) = (self.older_than.map(ago), self.ready_for.map(ago));
         let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
-            client.find_orders(&query).await.map(|page| (page.orders, page.next))
+            client.find_order_details(&query).await.map(|page| (page.orders, page.next))
         });
         paging::print(out, &found.await?, self.limit, list)
     }
@@ -107,7 +109,7 @@ pub async fn at_risk(client: &Client, out: &Output, row: &RowArgs, limit: usize)
     let has_more = found.next.is_some() || found.orders.len() > limit;
     found.orders.truncate(limit);
     let value = serde_json::json!({"shortBy": found.short_by, "orders": found.orders, "truncated": has_more});
-    out.print(&value, |_| list(&found.orders))?;
+    out.print(&value, |_| list(&Vec::from_iter(found.orders.iter().cloned().map(Into::into))))?;
     let more = if has_more { "; raise --limit to see more orders" } else { "" };
     out.line(&format!("short by {}{more}", found.short_by))
 }

@@ -11,7 +11,7 @@ use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_sdk::api::{
     CancelOrder, CommitOrder, ExtendOrder, LineBody, NewFulfillment, NewOrder, NewOrderLines, NewReturn,
-    Order, OrderPicks, PickLine, ReportPayment, SourcedLineBody,
+    Order, OrderDetails, OrderPicks, PickLine, ReportPayment, SourcedLineBody,
 };
 use holdfast_sdk::model::{
     Currency, EditId, FulfillmentId, GroupId, HoldId, Metadata, OrderId, Owner, PaymentId, Reason, Reference,
@@ -21,11 +21,12 @@ use holdfast_sdk::{Client, Error};
 use uuid::Uuid;
 
 use self::list::{ListArgs, at_risk};
-use self::money::{ChargebackArgs, RefundArgs, RequestRefundArgs};
+use self::money::{ChargebackArgs, HeldRefundArgs, RefundArgs, ReleaseRefundArgs, RequestRefundArgs};
 use self::output::print;
 use crate::duration;
 use crate::retail::args::line_args::{line, pick_line, sourced_line, unless_empty};
 use crate::retail::args::occurred::Occurred;
+use crate::retail::args::reporting::ReportedBy;
 use crate::retail::args::row_args::RowArgs;
 use crate::retail::args::sourcing::Sourcing;
 
@@ -33,6 +34,9 @@ use crate::retail::args::sourcing::Sourcing;
 #[derive(Debug, Subcommand)]
 pub enum OrderCommand {
     /// Place an order, reserving all its lines or none
+    ///
+    /// Use --deferred unless the goods leave at payment. Without it, payment sells them, and a count that still finds them in the
+    /// store puts them on sale again.
     ///
     /// Example: holdfast order place //north/MUG=2 S1/TEE=1 --deferred --ttl 15m
     Place(PlaceArgs),
@@ -46,6 +50,8 @@ pub enum OrderCommand {
     /// Example: holdfast order list --store S1 --status ready-to-pick
     ///
     /// Example: holdfast order list --store S1 --ready-for 3d
+    ///
+    /// Example: holdfast order list --status refund-held
     List(ListArgs),
     /// Replace the lines of a placed order, or move a paid order's open units to other stores, atomically
     ///
@@ -141,6 +147,8 @@ pub enum OrderCommand {
         /// Take the units even if they are blocked
         #[arg(long)]
         force: bool,
+        #[command(flatten)]
+        by: ReportedBy,
         /// Apply the change only if the order still has this hold, which means that it has not been moved
         #[arg(long, value_name = "HOLD")]
         if_hold: Option<HoldId>,
@@ -163,10 +171,22 @@ pub enum OrderCommand {
     RequestRefund(RequestRefundArgs),
     /// Record that a refund, or a payment that was due for one, has been paid back
     Refund(RefundArgs),
+    /// Make a held refund due
+    ///
+    /// A refund is held if its goods have left the store, or if it needs an amount.
+    ///
+    /// Example: holdfast order release-refund ORDER --refund-id R1 --amount-minor 950 --currency EUR
+    ReleaseRefund(ReleaseRefundArgs),
+    /// Decide that a held refund is not owed
+    DismissRefund(HeldRefundArgs),
     /// Record that the buyer's bank has taken a payment back
     ///
     /// The refunds that are still due from that payment are withdrawn. No goods move.
     Chargeback(ChargebackArgs),
+    /// Record that the dispute over a charged-back payment was won
+    ///
+    /// The refunds that the chargeback withdrew become due again.
+    ReverseChargeback(ChargebackArgs),
     /// Take back units that have left with an order
     ///
     /// Example: holdfast order return ORDER S1/MUG=1 --to S2 --blocked --reason damaged
@@ -327,6 +347,8 @@ pub struct ReturnArgs {
     #[arg(long)]
     id: Option<ReturnId>,
     #[command(flatten)]
+    by: ReportedBy,
+    #[command(flatten)]
     guard: IfVersion,
     #[command(flatten)]
     occurred: Occurred,
@@ -338,7 +360,10 @@ impl OrderCommand {
             Self::List(args) => return args.run(client, out).await,
             Self::AtRisk { row, limit } => return at_risk(client, out, &row, limit).await,
             Self::Place(args) => args.send(client).await?,
-            Self::Get { order } => client.get_order(order).await?,
+            Self::Get { order } => return print(out, &client.order_details(order).await?),
+            Self::ReleaseRefund(args) => return print(out, &args.send(client).await?),
+            Self::DismissRefund(args) => return print(out, &args.dismiss(client).await?),
+            Self::ReverseChargeback(args) => return print(out, &args.reverse(client).await?),
             Self::Lines(args) => args.send(client).await?,
             Self::Edit(args) => args.send(client).await?,
             Self::Extend { order, ttl, guard } => {
@@ -366,11 +391,12 @@ impl OrderCommand {
                 body.if_version = guard.if_version;
                 client.pick_order(order, &body).await?
             }
-            Self::Fulfil { order, lines, id, force, if_hold, guard, occurred } => {
+            Self::Fulfil { order, lines, id, force, by, if_hold, guard, occurred } => {
                 let mut body = NewFulfillment::new(id.unwrap_or_else(|| generated_id("F")));
                 (body.lines, body.occurred_at) = (unless_empty(lines), occurred.at);
                 (body.force, body.if_hold_id) = (force, if_hold);
                 body.if_version = guard.if_version;
+                body.reporter = by.reporter;
                 let fulfilled = client.fulfil_order(order, &body).await;
                 fulfilled.map_err(|error| error.about(&format!("retry with --id {}", body.fulfillment_id)))?
             }
@@ -380,8 +406,24 @@ impl OrderCommand {
             Self::Chargeback(args) => args.send(client).await?,
             Self::Return(args) => args.send(client).await?,
         };
-        print(out, &order)
+        print(out, &with_details(client, order).await)
     }
+}
+
+/// Adds what a write's response type lacks, unless the order has changed since. The write stands even if this read fails.
+async fn with_details(client: &Client, written: Order) -> OrderDetails {
+    let mut order = OrderDetails::from(written);
+    if order.version.is_some()
+        && let Ok(id) = order.order_id.parse()
+        && let Ok(current) = client.order_details(id).await
+        && current.version == order.version
+    {
+        order.held_refunds = current.held_refunds;
+        for (line, current) in order.lines.iter_mut().zip(current.lines) {
+            line.reported = current.reported;
+        }
+    }
+    order
 }
 
 impl PlaceArgs {
@@ -465,6 +507,7 @@ impl ReturnArgs {
         (body.to_store_id, body.blocked, body.reason) = (self.to, self.blocked, self.reason);
         body.occurred_at = self.occurred.at;
         body.if_version = self.guard.if_version;
+        body.reporter = self.by.reporter;
         let returned = client.return_order(self.order, &body).await;
         returned.map_err(|error| error.about(&format!("retry with --id {}", body.return_id)))
     }

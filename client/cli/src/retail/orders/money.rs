@@ -1,7 +1,10 @@
-//! `holdfast order request-refund`, `refund` and `chargeback`, which change what an order owes and move no goods.
+//! The subcommands of `holdfast order` that change what an order owes and move no goods.
 
 use clap::Args;
-use holdfast_sdk::api::{NewChargeback, NewRefund, Order, ReportRefund};
+use holdfast_sdk::api::{
+    ChargebackReversal, NewChargeback, NewRefund, Order, OrderDetails, RefundDismissal, RefundRelease,
+    ReportRefund,
+};
 use holdfast_sdk::model::{Currency, OrderId, PaymentId, Reason, RefundId};
 use holdfast_sdk::{Client, Error};
 
@@ -52,7 +55,35 @@ pub struct RefundArgs {
     guard: IfVersion,
 }
 
-/// Arguments of `holdfast order chargeback`.
+/// Names a held refund.
+#[derive(Debug, Args)]
+pub struct HeldRefundArgs {
+    /// Order ID
+    order: OrderId,
+    /// Payment ID, for a deposit that is held as a whole
+    #[arg(required_unless_present = "refund_id", conflicts_with = "refund_id")]
+    payment: Option<PaymentId>,
+    /// ID of the held refund, which order get shows
+    #[arg(long)]
+    refund_id: Option<RefundId>,
+    #[command(flatten)]
+    guard: IfVersion,
+}
+
+/// Arguments of `holdfast order release-refund`.
+#[derive(Debug, Args)]
+pub struct ReleaseRefundArgs {
+    #[command(flatten)]
+    held: HeldRefundArgs,
+    /// Amount to refund in place of the held one, in the currency's minor unit
+    #[arg(long, requires = "currency", value_parser = clap::value_parser!(u64).range(1..))]
+    amount_minor: Option<u64>,
+    /// Currency code, such as EUR
+    #[arg(long, requires = "amount_minor")]
+    currency: Option<Currency>,
+}
+
+/// Arguments of `holdfast order chargeback` and `reverse-chargeback`.
 #[derive(Debug, Args)]
 pub struct ChargebackArgs {
     /// Order ID
@@ -83,7 +114,35 @@ impl RefundArgs {
     }
 }
 
+impl HeldRefundArgs {
+    pub async fn dismiss(self, client: &Client) -> Result<OrderDetails, Error> {
+        let mut body = RefundDismissal::new();
+        body.payment_id = self.payment;
+        body.refund_id = self.refund_id;
+        body.if_version = self.guard.if_version;
+        client.dismiss_refund(self.order, &body).await
+    }
+}
+
+impl ReleaseRefundArgs {
+    pub async fn send(self, client: &Client) -> Result<OrderDetails, Error> {
+        let mut body = RefundRelease::new();
+        body.payment_id = self.held.payment;
+        body.refund_id = self.held.refund_id;
+        body.amount_minor = self.amount_minor;
+        body.currency = self.currency;
+        body.if_version = self.held.guard.if_version;
+        client.release_refund(self.held.order, &body).await
+    }
+}
+
 impl ChargebackArgs {
+    pub async fn reverse(self, client: &Client) -> Result<OrderDetails, Error> {
+        let mut body = ChargebackReversal::new(self.payment);
+        body.if_version = self.guard.if_version;
+        client.reverse_chargeback(self.order, &body).await
+    }
+
     pub async fn send(self, client: &Client) -> Result<Order, Error> {
         let mut body = NewChargeback::new(self.payment);
         body.if_version = self.guard.if_version;

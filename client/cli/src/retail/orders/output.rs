@@ -5,10 +5,10 @@ use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::row_name;
 use holdfast_engines::output::tables::{hold_lines, numbers, or_blank, sparse_table};
-use holdfast_sdk::api::{HoldLine, Order, OrderEdit, OrderUnits, Refund};
+use holdfast_sdk::api::{HeldRefund, OrderDetails, OrderEdit, OrderLine, OrderUnits, Refund};
 
 /// Prints an order's lines and status, followed by its labels and its history.
-pub fn print(out: &Output, order: &Order) -> CliResult {
+pub fn print(out: &Output, order: &OrderDetails) -> CliResult {
     out.print(order, |order| hold_lines(&order.lines))?;
     let left = match (order.status.as_str(), order.expires_in_ms) {
         ("PLACED", Some(ms)) => format!(", {ms} ms left"),
@@ -61,6 +61,12 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
         let (id, payment) = (&part.refund_id, &part.payment_id);
         out.line(&format!("refund {id}{amount} {}{lines}{key}, of payment {payment}", part.status))?;
     }
+    for held in &order.held_refunds {
+        out.line(&held_refund(held))?;
+    }
+    if !order.held_refunds.is_empty() {
+        out.note("a held refund is not paid; decide it with order release-refund or order dismiss-refund");
+    }
     for payment in &order.withdrawn_payments {
         out.line(&format!("refund of payment {payment} WITHDRAWN"))?;
     }
@@ -70,6 +76,13 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
         out.line(&format!("return {}{to}{block}: {}", part.return_id, units_or_reversed(&part.lines)))?;
     }
     Ok(())
+}
+
+fn held_refund(held: &HeldRefund) -> String {
+    let id = held.refund_id.as_ref().map(|id| format!(" {id}")).unwrap_or_default();
+    let amount = amount(held.amount_minor, held.currency.as_deref());
+    let lines = if held.lines.is_empty() { String::new() } else { format!(": {}", units(&held.lines)) };
+    format!("refund{id}{amount} HELD ({}){lines}, of payment {}", held.cause, held.payment_id)
 }
 
 fn edit(edit: &OrderEdit) -> String {
@@ -95,9 +108,9 @@ fn refund_key(key: Option<&str>) -> String {
     key.map(|key| format!(" (idempotency key {key})")).unwrap_or_default()
 }
 
-/// A fulfillment or return that was reversed keeps its id, and has no lines.
+/// A fulfillment or return that books nothing keeps its id, and has no lines.
 fn units_or_reversed(lines: &[OrderUnits]) -> String {
-    if lines.is_empty() { "reversed".to_owned() } else { units(lines) }
+    if lines.is_empty() { "reversed, or booked by another report".to_owned() } else { units(lines) }
 }
 
 /// Formats lines in the notation of the arguments.
@@ -107,9 +120,10 @@ pub fn units(lines: &[OrderUnits]) -> String {
 }
 
 /// Formats orders, one per line.
-pub fn list(orders: &[Order]) -> Table {
-    let line = |order: &Order| {
-        let total = |units: fn(&HoldLine) -> u64| order.lines.iter().map(units).map(u128::from).sum::<u128>();
+pub fn list(orders: &[OrderDetails]) -> Table {
+    let line = |order: &OrderDetails| {
+        let total =
+            |units: fn(&OrderLine) -> u64| order.lines.iter().map(units).map(u128::from).sum::<u128>();
         let unless_zero = |total: u128| or_blank((total > 0).then_some(total));
         vec![
             order.order_id.clone(),
@@ -126,6 +140,7 @@ pub fn list(orders: &[Order]) -> Table {
             or_blank(order.created_at.as_ref()),
             Vec::from_iter(order.ready.iter().map(|store| store.store_id.as_str())).join(", "),
             amounts_due(order),
+            amounts_held(order),
         ]
     };
     let always = ["order", "status", "refund due", "owner", "reference", "units", "payments"];
@@ -137,11 +152,12 @@ pub fn list(orders: &[Order]) -> Table {
         "placed at",
         "ready in",
         "due, in minor units",
+        "held, in minor units",
     ];
     numbers(sparse_table(&always, &optional, orders.iter().map(line).collect()), 5)
 }
 
-fn amounts_due(order: &Order) -> String {
+fn amounts_due(order: &OrderDetails) -> String {
     let payments =
         order.payments.iter().map(|it| (&it.status, amount(it.amount_minor, it.currency.as_deref())));
     let refunds = order.refunds.iter().map(|it| (&it.status, refund_amount(it)));
@@ -150,8 +166,16 @@ fn amounts_due(order: &Order) -> String {
     Vec::from_iter(text).join(" + ")
 }
 
+fn amounts_held(order: &OrderDetails) -> String {
+    let held = order.held_refunds.iter().map(|held| {
+        let amount = amount(held.amount_minor, held.currency.as_deref());
+        format!("{} ({})", amount.strip_prefix(' ').unwrap_or("unpriced"), held.cause)
+    });
+    Vec::from_iter(held).join(" + ")
+}
+
 /// When an order's last backordered unit is expected, if all of them have a date. The cluster's times are in UTC, so they sort as text.
-fn expected_at(order: &Order) -> Option<&String> {
+fn expected_at(order: &OrderDetails) -> Option<&String> {
     let waiting = order.lines.iter().filter(|line| line.backordered.is_some());
     waiting.map(|line| line.expected_at.as_ref()).collect::<Option<Vec<_>>>()?.into_iter().max()
 }

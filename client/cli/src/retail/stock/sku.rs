@@ -4,12 +4,13 @@ use clap::{Args, Subcommand, ValueEnum};
 use futures_util::TryStreamExt;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::{Output, tables};
-use holdfast_sdk::api::{Adjustment, Count, NewSku, Receive, Row, RowPolicy, Sale};
+use holdfast_sdk::api::{Adjustment, Count, NewReceipt, NewSale, NewSku, Row, RowPolicy};
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, SignalBasis, StoreId};
 use holdfast_sdk::{Client, RowQuery};
 
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::paging;
+use crate::retail::args::reporting::{QtyMeaning, ReportedBy};
 use crate::retail::args::row_args::{Operands, Positional, RowArgs, value};
 
 /// Subcommands of `holdfast sku`.
@@ -64,9 +65,18 @@ pub enum Sku {
         about: About,
     },
     /// Record a sale that has already happened, without a hold
+    ///
+    /// Example: holdfast sku sale S1/MUG 2 --order-reference WEB-1001 --reporter till
     Sale {
         #[command(flatten)]
         row: RowArgs<Units>,
+        /// Reference or ID of the order whose goods were rung up. The order need not exist yet
+        #[arg(long, value_name = "ORDER")]
+        order_reference: Option<Reference>,
+        #[command(flatten)]
+        by: ReportedBy,
+        #[command(flatten)]
+        meaning: QtyMeaning,
         #[command(flatten)]
         about: About,
     },
@@ -77,6 +87,10 @@ pub enum Sku {
         /// Record a customer return instead of a delivery
         #[arg(long)]
         r#return: bool,
+        #[command(flatten)]
+        by: ReportedBy,
+        #[command(flatten)]
+        meaning: QtyMeaning,
         #[command(flatten)]
         about: About,
     },
@@ -230,16 +244,27 @@ impl Sku {
                 let body = Count { counted: row.rest.0, as_of_seq, reason, reference, event_id, occurred_at };
                 client.count(&row.store, &row.item, &body).await?
             }
-            Self::Sale { row, about } => {
-                let About { reason, reference, event_id, occurred_at } = about;
-                let body = Sale { qty: row.rest.0, reason, reference, event_id, occurred_at };
-                client.sale(&row.store, &row.item, &body).await?
+            Self::Sale { row, order_reference, by, meaning, about } => {
+                let mut body = NewSale::new(row.rest.0);
+                body.reason = about.reason;
+                body.reference = about.reference;
+                body.event_id = about.event_id;
+                body.occurred_at = about.occurred_at;
+                body.reporter = by.reporter;
+                body.qty_counts = meaning.qty_counts;
+                body.order_reference = order_reference;
+                client.sell_row(&row.store, &row.item, &body).await?
             }
-            Self::Receive { row, r#return, about } => {
-                let About { reason, reference, event_id, occurred_at } = about;
+            Self::Receive { row, r#return, by, meaning, about } => {
                 let kind = if r#return { "RETURN" } else { "DELIVERY" }.to_owned();
-                let body = Receive { qty: row.rest.0, kind, reason, reference, event_id, occurred_at };
-                client.receive(&row.store, &row.item, &body).await?
+                let mut body = NewReceipt::new(row.rest.0, kind);
+                body.reason = about.reason;
+                body.reference = about.reference;
+                body.event_id = about.event_id;
+                body.occurred_at = about.occurred_at;
+                body.reporter = by.reporter;
+                body.qty_counts = meaning.qty_counts;
+                client.receive_row(&row.store, &row.item, &body).await?
             }
             Self::Policy {
                 row,

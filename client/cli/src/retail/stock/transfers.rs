@@ -7,7 +7,8 @@ use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::{self, RowId};
 use holdfast_engines::output::{Output, tables};
 use holdfast_sdk::api::{
-    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferReceipt,
+    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferDetails,
+    TransferReceipt,
 };
 use holdfast_sdk::model::{HoldId, ItemId, Quantity, Reason, Reference, StoreId, TransferId};
 use holdfast_sdk::{Client, Error, TransferQuery};
@@ -15,6 +16,7 @@ use uuid::Uuid;
 
 use crate::retail::args::occurred::{Occurred, rfc3339_time};
 use crate::retail::args::paging;
+use crate::retail::args::reporting::ReportedBy;
 use crate::retail::args::row_args::{ITEM, Operands, Positional, RowArgs, value};
 use crate::retail::stock::sku::quantity;
 
@@ -74,6 +76,8 @@ pub enum TransferCommand {
         /// New total of a supplier's delivery, including the units that have arrived
         #[arg(long, value_parser = quantity)]
         qty: Option<Quantity>,
+        #[command(flatten)]
+        guard: IfVersion,
     },
     /// Record the receipt of all or part of a transfer
     Receive {
@@ -86,6 +90,10 @@ pub enum TransferCommand {
         #[arg(long, requires = "qty")]
         allow_excess: bool,
         #[command(flatten)]
+        by: ReportedBy,
+        #[command(flatten)]
+        guard: IfVersion,
+        #[command(flatten)]
         occurred: Occurred,
     },
     /// Close a transfer whose remaining units will not arrive
@@ -95,6 +103,8 @@ pub enum TransferCommand {
         /// Reason for the shortfall
         #[arg(long)]
         reason: Reason,
+        #[command(flatten)]
+        guard: IfVersion,
     },
     /// Cancel a transfer of which nothing has been received
     Cancel {
@@ -104,8 +114,18 @@ pub enum TransferCommand {
         #[arg(long)]
         reason: Option<Reason>,
         #[command(flatten)]
+        guard: IfVersion,
+        #[command(flatten)]
         occurred: Occurred,
     },
+}
+
+/// The condition that every change of a transfer takes.
+#[derive(Debug, Args)]
+pub struct IfVersion {
+    /// Apply the change only if the transfer still has this version, which transfer get shows
+    #[arg(long, value_name = "VERSION")]
+    if_version: Option<u64>,
 }
 
 /// The arguments of `holdfast transfer ship` that follow the source row.
@@ -241,7 +261,7 @@ impl ListArgs {
         }
         let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
-            client.find_transfers(&query).await.map(|page| (page.transfers, page.next))
+            client.find_transfer_details(&query).await.map(|page| (page.transfers, page.next))
         });
         paging::print(out, &found.await?, self.limit, tables::transfers)
     }
@@ -262,27 +282,51 @@ impl TransferCommand {
                 body.supplier = supplier;
                 details.send(client, body).await?
             }
-            Self::Get { transfer } => client.get_transfer(transfer).await?,
-            Self::Change { transfer, expected_at, no_expected_at, qty } => {
+            Self::Get { transfer } => return print(out, &client.transfer_details(transfer).await?),
+            Self::Change { transfer, expected_at, no_expected_at, qty, guard } => {
                 let mut body = TransferChange::new();
                 body.expected_at = (no_expected_at || expected_at.is_some()).then_some(expected_at);
                 body.qty = qty;
+                body.if_version = guard.if_version;
                 client.change_transfer(transfer, &body).await?
             }
-            Self::Receive { transfer, qty, allow_excess, occurred } => {
+            Self::Receive { transfer, qty, allow_excess, by, guard, occurred } => {
                 let mut body = TransferReceipt::new();
                 (body.qty, body.allow_excess, body.occurred_at) = (qty, allow_excess, occurred.at);
+                body.reporter = by.reporter;
+                body.if_version = guard.if_version;
                 client.receive_shipment(transfer, &body).await?
             }
-            Self::Close { transfer, reason } => {
-                client.close_shipment(transfer, &TransferClosure::new(reason)).await?
+            Self::Close { transfer, reason, guard } => {
+                let mut body = TransferClosure::new(reason);
+                body.if_version = guard.if_version;
+                client.close_shipment(transfer, &body).await?
             }
-            Self::Cancel { transfer, reason, occurred } => {
+            Self::Cancel { transfer, reason, guard, occurred } => {
                 let mut body = TransferCancellation::new();
                 (body.reason, body.occurred_at) = (reason, occurred.at);
+                body.if_version = guard.if_version;
                 client.cancel_shipment(transfer, &body).await?
             }
         };
-        out.print(&transfer, |transfer| tables::transfers(std::slice::from_ref(transfer)))
+        print(out, &with_details(client, transfer).await)
     }
+}
+
+/// Adds what a write's response type lacks, unless the transfer has changed since. The write stands even if this read fails.
+async fn with_details(client: &Client, written: Transfer) -> TransferDetails {
+    let Ok(id) = written.transfer_id.parse() else { return written.into() };
+    let current = client.transfer_details(id).await.ok();
+    let is_same = |current: &TransferDetails| {
+        written == Transfer { reference: written.reference.clone(), ..current.clone().into() }
+    };
+    current.filter(is_same).unwrap_or_else(|| written.into())
+}
+
+fn print(out: &Output, transfer: &TransferDetails) -> CliResult {
+    out.print(transfer, |transfer| tables::transfers(std::slice::from_ref(transfer)))?;
+    if let Some(version) = transfer.version {
+        out.note(&format!("version {version}"));
+    }
+    Ok(())
 }

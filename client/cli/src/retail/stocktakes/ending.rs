@@ -7,7 +7,9 @@ use holdfast_engines::output::confirm::{Loss, Zeroing};
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::row_name::row_name;
 use holdfast_engines::output::{Output, quantity};
-use holdfast_sdk::api::{CounterReport, LineFilter, Stocktake, StocktakeStatus, Uncounted};
+use holdfast_sdk::api::{
+    CounterReport, LatePosting, LineFilter, NewPosting, Stocktake, StocktakeStatus, Uncounted,
+};
 use holdfast_sdk::model::{CounterId, CounterStatus, StocktakeId};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
@@ -26,6 +28,9 @@ pub struct PostArgs {
     /// What happens to the rows in scope that have no tally
     #[arg(long, value_enum, ignore_case = true, value_name = "RULE")]
     uncounted: UncountedRule,
+    /// Post only if the stocktake still has this version, which stocktake show prints. A new tally changes it
+    #[arg(long, value_name = "VERSION")]
+    if_version: Option<u64>,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -62,6 +67,9 @@ pub struct SubmitArgs {
 pub struct PostLateArgs {
     /// Stocktake ID
     stocktake: StocktakeId,
+    /// Post only if the stocktake still has this version, which stocktake show prints. A new tally changes it
+    #[arg(long, value_name = "VERSION")]
+    if_version: Option<u64>,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -91,7 +99,9 @@ impl PostLateArgs {
         if !self.confirmation.ask(out, &Loss { needs_consent: !sentences.is_empty(), sentences })? {
             return Ok(());
         }
-        await_results(client, out, client.post_late_tallies(self.stocktake).await?).await
+        let mut body = LatePosting::new();
+        body.if_version = self.if_version;
+        await_results(client, out, client.post_late_tallies_with(self.stocktake, &body).await?).await
     }
 }
 
@@ -111,7 +121,9 @@ impl PostArgs {
         if !self.confirmation.ask(out, &loss)? {
             return Ok(());
         }
-        let posted = client.post_stocktake(id, uncounted).await;
+        let mut body = NewPosting::new(uncounted);
+        body.if_version = self.if_version;
+        let posted = client.post_stocktake_with(id, &body).await;
         await_results(client, out, posted.map_err(|error| error.about("run this command again"))?).await
     }
 }

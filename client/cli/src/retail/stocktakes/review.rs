@@ -110,16 +110,20 @@ struct Review<'a> {
 
 impl ShowArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        // Read before the lines, so that the version covers no tally that is not shown.
+        let stocktake = client.stocktake(self.stocktake).await?;
         let lines = match &self.item {
             Some(item) => Vec::from_iter(client.stocktake_line(self.stocktake, item).await?),
             None => client.stocktake_lines(self.stocktake, self.filter.map(Into::into)).await?,
         };
-        let stocktake = client.stocktake(self.stocktake).await?;
         print_lines(out, &stocktake, &lines, self.limit)?;
         if let (Some(_), [line]) = (&self.item, &lines[..])
             && !line.tallies.is_empty()
         {
             out.line(&format!("\n{}", tallies_table(&line.tallies)))?;
+        }
+        if let Some(version) = stocktake.version {
+            out.note(&format!("version {version}"));
         }
         if lines.len() > self.limit {
             out.note(&format!(

@@ -323,6 +323,7 @@ async fn the_sample_trades_until_down_and_its_link_signs_in_once() {
     let admin = office().with_key(key.as_str());
     assert_eq!(admin.get("/api/inventory").await.body, stores, "a second up adds nothing");
     assert_eq!(admin.get("/api/orders?reference=WEB-1001").await.body["orders"].as_array().unwrap().len(), 1);
+    assert_eq!(admin.get("/api/orders?status=REFUND_HELD").await.body["orders"][0]["reference"], "WEB-1003");
     succeeds(&mut install.shell(&format!(". {} && holdfast audit", quoted_env(&install))));
     install.run("wipe");
     assert_eq!(install.files(), [""; 0]);

@@ -107,13 +107,18 @@ async fn a_rename_points_to_the_merge_and_an_alias_is_not_counted_beside_its_tar
     import("SKU,Qty,EAN\nOLD,5,96385074\nB,1,\n", "--yes", 0).await;
     assert!(import("SKU,Qty\nNEW,5\nB,1\n", "--dry-run", 0).await.contains(merge));
     assert!(import("SKU,Qty,EAN\nNEW,5,96385074\nC,1,\n", "--yes", 0).await.contains(merge));
+    shop.run("sku sale S1/96385074 2", 0).await;
+    let preview = shop.json("catalog merge OLD --into NEW --dry-run", 0).await;
+    assert_eq!(totals(&preview["stores"][0], ["onHand", "intoOnHand", "afterAdd"]), [3, 5, 8]);
+    assert!(shop.run(merge, 1).await.1.contains("OLD in S1; count NEW there"));
+    shop.run("sku count S1/NEW 3", 0).await;
     shop.run(merge, 0).await;
 
     import("SKU,Qty\nOLD,2\nNEW,2\nB,1\n", "--sum-duplicates --zero-absent --yes", 1).await;
     assert!(shop.read("night.rejects.csv").contains("NEW and OLD on line 2 are one item"));
-    assert_eq!(shop.on_hand("NEW").await, 5);
-    import("SKU,Qty,EAN\nOLD,3,96385074\n", "--zero-absent --yes", 0).await;
     assert_eq!(shop.on_hand("NEW").await, 3);
+    import("SKU,Qty,EAN\nOLD,4,96385074\n", "--zero-absent --yes", 0).await;
+    assert_eq!(shop.on_hand("NEW").await, 4);
 }
 
 #[tokio::test]

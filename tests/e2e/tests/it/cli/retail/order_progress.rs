@@ -138,3 +138,33 @@ async fn coalesced_writes_and_binary_batches_carry_an_orders_progress() {
     client.reserve_line(&store, &item, reservation).await.unwrap();
     assert_eq!(client.row(&store, &item).await.unwrap().preordered, Some(5));
 }
+
+#[tokio::test]
+async fn reporters_are_shown_and_held_refunds_are_released_or_dismissed() {
+    let shell = Shell::start().await;
+    shell.json("sku create S1/A 20").await;
+    let order = text_of(&shell.json("order place S1/A=5 --deferred --reference WEB-1").await, "orderId");
+    shell.json(&format!("order pay {order} gift --partial --amount-minor 500 --currency EUR")).await;
+    shell.json(&format!("order pay {order} card --amount-minor 4500 --currency EUR")).await;
+    shell.json("sku sale S1/A 2 --order-reference WEB-1 --reporter till").await;
+    for (command, arguments, shown) in [
+        ("fulfil", "S1/A=2 --reporter staff", "STAFF=2 TILL=2"),
+        ("cancel", "S1/A=1 --refund-id r1", "refund r1 HELD (AMOUNT_NEEDED)"),
+        ("release-refund", "--refund-id r1 --amount-minor 900 --currency EUR", "900 EUR REFUND_DUE"),
+        ("chargeback", "card", "900 EUR WITHDRAWN"),
+        ("reverse-chargeback", "card", "900 EUR REFUND_DUE"),
+        ("cancel", "S1/A=1 --refund-id r2", "refund r2 HELD"),
+    ] {
+        shell.shows(&format!("order {command} {order} {arguments}"), 0, &[shown]).await;
+    }
+    shell.shows("order list --status refund-held", 0, &[&order, "unpriced (AMOUNT_NEEDED)"]).await;
+    shell.json(&format!("order dismiss-refund {order} --refund-id r2")).await;
+    assert_eq!(shell.json("order list --status refund-held").await, json!([]));
+
+    let delivery = shell.json("transfer expect S1/A 24 --supplier Acme --reference DN-1").await;
+    let receive = format!("transfer receive {} 10 --reporter staff", text_of(&delivery, "transferId"));
+    shell.json("sku receive S1/A 10 --reference DN-1 --reporter till").await;
+    shell.shows(&format!("{receive} --if-version {}", delivery["version"]), 1, &["version_conflict"]).await;
+    shell.shows(&receive, 0, &["STAFF=10 TILL=10"]).await;
+    assert_eq!(shell.json("sku get S1/A").await["onHand"], 28);
+}
