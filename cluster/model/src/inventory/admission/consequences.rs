@@ -95,6 +95,15 @@ impl Admission<'_> {
                 *lines += rows.max(1);
             }
         }
+        // The void of an event that is still in flight names no document yet, so it counts like the costliest of them.
+        let costliest = Topic::Unnamed(0).id();
+        if command.voided_event().is_some() && work == 0 {
+            return self.pending().filter_map(|it| Some(it.waiting.get(&costliest)?.1)).max().unwrap_or(0);
+        }
+        if command.event().is_some() && work > 0 {
+            let (_, most) = self.footprint.waiting.entry(costliest).or_default();
+            *most = work.max(*most);
+        }
         work
     }
 

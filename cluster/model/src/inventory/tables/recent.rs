@@ -142,6 +142,8 @@ pub enum Memo {
     /// See [`Topic::MergedRows`].
     Rows(Vec<RowSlot>),
     Review(Box<Review>),
+    /// See [`Topic::SharedReference`].
+    Reference(RowSlot, Reference),
 }
 
 tagged! {
@@ -206,6 +208,8 @@ pub enum Topic<'a> {
     NamedOrder(&'a str),
     /// The report with this creation number.
     Unnamed(u64),
+    /// The destination and the reference of an archived transfer that shares both with others.
+    SharedReference(TransferId),
 }
 
 impl Topic<'_> {
@@ -234,6 +238,7 @@ impl Recent {
             Memo::Mark(_) | Memo::Preorder(_) => (Class::Marks, 1),
             Memo::Merge(_) | Memo::Rows(_) => (Class::Catalog, 1),
             Memo::Deliveries(transfers) => (Class::Deliveries, transfers.len()),
+            Memo::Reference(..) => (Class::Deliveries, 1),
             Memo::Review(_) => (Class::Reviews, 1),
             Memo::Time(_) => (Class::Documents, 1),
             Memo::Blocked(transfers) => (Class::Documents, transfers.len()),

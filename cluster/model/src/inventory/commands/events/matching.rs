@@ -14,11 +14,11 @@ use crate::inventory::commands::op::subject::Subject;
 use crate::inventory::commands::pairing::file::DocumentSlot;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening, Sender};
-use crate::inventory::tables::recent::{Class, Memo, Topic, awaited_topics};
+use crate::inventory::tables::recent::{Class, Memo, Topic, awaited_topics, named_order_topic};
 use crate::inventory::tables::slots::RowSlot;
 use crate::{
     ArchiveId, Cause, Conflict, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason,
-    ReasonCode, Record, Refusal, Reporter, Seq,
+    ReasonCode, Record, Reference, Refusal, Reporter, Seq,
 };
 
 /// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
@@ -61,11 +61,11 @@ impl Inventory {
             _ if op.is_report() => {}
             (Op::Ship(shipment), _) => {
                 if let Some(ix) = self.transfers.find(shipment.id) {
-                    self.review_new_delivery(step, ix);
+                    self.review_deliveries(step, ix);
                 }
             }
             (_, Subject::Order(ix)) => self.review_reports(step, DocumentSlot::Order(ix)),
-            (_, Subject::Transfer(ix)) => self.review_reports(step, DocumentSlot::Transfer(ix)),
+            (_, Subject::Transfer(ix)) => self.review_deliveries(step, ix),
             _ if self.recent.has_pending() || matches!(op, Op::Reverse(_) | Op::Action(..)) => {
                 for document in changed_documents(step, first) {
                     self.settle_document(step, document);
@@ -110,7 +110,7 @@ impl Inventory {
         } else if let Some(DocumentSlot::Transfer(ix)) =
             self.documents_of_event(event).into_iter().find_map(|id| self.find_document(id))
         {
-            self.review_new_delivery(step, ix);
+            self.review_deliveries(step, ix);
         }
     }
 
@@ -230,40 +230,62 @@ impl Inventory {
     /// The units of a row that have been handed over for an order which cannot take them yet. They are the order's own, so their
     /// absence must not make it or its payment fail.
     #[inline]
-    pub(crate) fn handed_over_early(&self, order: Option<OrderId>, row: RowSlot) -> u64 {
+    pub(crate) fn handed_over_early(
+        &self,
+        order: Option<OrderId>,
+        reference: Option<&Reference>,
+        row: RowSlot,
+    ) -> u64 {
         if order.is_none() {
             return 0;
         }
-        let on_row = self.early_sales(order).filter(|&(number, _)| number == self.rows.get(row).number.get());
+        let on_row = self
+            .early_sales(order, reference)
+            .filter(|&(number, _)| number == self.rows.get(row).number.get());
         on_row.fold(0, |sum, (_, qty)| (sum + qty).min(MAX_TOTAL))
     }
 
     /// [`Self::handed_over_early`] for all rows, by their numbers.
-    pub(crate) fn early_hand_overs(&self, order: Option<OrderId>) -> BTreeMap<u64, u64> {
+    pub(crate) fn early_hand_overs(
+        &self,
+        order: Option<OrderId>,
+        reference: Option<&Reference>,
+    ) -> BTreeMap<u64, u64> {
         let mut units = BTreeMap::new();
-        for (row, qty) in self.early_sales(order) {
+        for (row, qty) in self.early_sales(order, reference) {
             let sum = units.entry(row).or_insert(0);
             *sum = MAX_TOTAL.min(*sum + qty);
         }
         units
     }
 
-    fn early_sales(&self, order: Option<OrderId>) -> impl Iterator<Item = (u64, u64)> {
-        self.uncovered_hand_overs(order).map(|(row, qty)| (self.rows.get(row).number.get(), qty))
+    fn early_sales(
+        &self,
+        order: Option<OrderId>,
+        reference: Option<&Reference>,
+    ) -> impl Iterator<Item = (u64, u64)> {
+        self.uncovered_hand_overs(order, reference).map(|(row, qty)| (self.rows.get(row).number.get(), qty))
     }
 
     /// The goods that have left for an order without being booked on it, whether they are filed or still wait.
     pub(crate) fn uncovered_hand_overs(
         &self,
         order: Option<OrderId>,
+        reference: Option<&Reference>,
     ) -> impl Iterator<Item = (RowSlot, u64)> {
         let known = order.and_then(|order| self.orders.find(order)).into_iter();
         let filed = known.flat_map(|ix| &self.orders.get(ix).tagged.uncovered).filter_map(|line| {
             Some((self.current_slot(self.row_slot(&line.store, &line.item)?), line.qty.get()))
         });
         let order = order.filter(|_| self.recent.weight(Class::Pending) > 0).into_iter();
-        let events =
-            order.flat_map(|order| self.recent.events_of(Topic::Document(ArchiveId::Order(order)).id()));
+        let events = order
+            .flat_map(move |order| {
+                reference
+                    .map(named_order_topic)
+                    .into_iter()
+                    .chain([Topic::Document(ArchiveId::Order(order)).id()])
+            })
+            .flat_map(|topic| self.recent.events_of(topic));
         let sales =
             events.flat_map(|(_, event)| event.uncovered()).filter(|it| it.kind == MovementKind::Sold);
         sales

@@ -124,6 +124,7 @@ impl Inventory {
             live_only: false,
             rerouting: None,
             order: Some((order, false)),
+            reference: None,
         };
         let id = unused_id(report.event.as_ref(), EditId::new, |id| {
             known.progress().edits.iter().any(|it| it.id == *id)

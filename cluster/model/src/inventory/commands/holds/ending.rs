@@ -348,7 +348,7 @@ impl Inventory {
                 row.backorder_limit.get() + self.extras.get(part.row).preordered
             };
             let available = row.on_hand() - signed(blocked)
-                + signed(backorders + self.handed_over_early(hold.order, part.row));
+                + signed(backorders + self.handed_over_early(hold.order, None, part.row));
             (blocked > 0 && available < signed(part.qty)).then(|| ShortLine {
                 row: self.row_key(part.row),
                 requested: part.qty,
@@ -388,7 +388,7 @@ impl Inventory {
             let sellable = self
                 .sellable_for(part.row, part.qty)
                 .max(0)
-                .saturating_add_unsigned(self.handed_over_early(order, part.row));
+                .saturating_add_unsigned(self.handed_over_early(order, None, part.row));
             if sellable < signed(part.qty) {
                 let (row, requested) = (self.row_key(part.row), part.qty);
                 short.push(ShortLine { row, requested, available: sellable });

@@ -204,7 +204,7 @@ impl Inventory {
         row: RowSlot,
         own: u64,
     ) -> i64 {
-        let own = own.max(self.handed_over_early(terms.order.map(|(order, _)| order), row));
+        let own = own.max(self.handed_over_early(terms.order.map(|(order, _)| order), terms.reference, row));
         let Row { store, item, .. } = *self.rows.get(row);
         if !terms.forced.is_empty() && forced.contains(self.stores.text(store), self.items.text(item)) {
             return signed(wanted);

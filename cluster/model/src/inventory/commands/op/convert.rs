@@ -268,7 +268,9 @@ impl<'a> Converter<'a> {
         };
         self.order = Some((id, is_immediate));
         let place = |hold, fulfillment, reference| {
-            let (basket, is_cart) = (self.basket(command), command.cart().is_some());
+            let mut basket = self.basket(command);
+            basket.terms.reference = reference;
+            let is_cart = command.cart().is_some();
             Op::Place(OrderRequest { id, hold, basket, is_cart, fulfillment, reference })
         };
         let op = match *action {
@@ -356,6 +358,7 @@ impl<'a> Converter<'a> {
             live_only,
             rerouting: self.options.rerouting.as_ref(),
             order: self.order,
+            reference: None,
         }
     }
 

@@ -50,6 +50,9 @@ pub struct Terms<'a> {
     /// The order that asks, and for a new one whether it is immediate.
     #[serde(skip)]
     pub order: Option<(OrderId, bool)>,
+    /// The reference of a new order, under which its goods may have been sold already.
+    #[serde(skip)]
+    pub reference: Option<&'a Reference>,
 }
 
 /// Lines with fixed stores, or `None` for all that a hold reserves.

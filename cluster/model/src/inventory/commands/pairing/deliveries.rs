@@ -118,17 +118,16 @@ impl Inventory {
         files
     }
 
-    /// Reconciles a transfer that has been announced or has a new report at `at_ms`. If it `was_open`, that can change which delivery
-    /// another receipt belongs to.
+    /// Reconciles a transfer that has changed at `at_ms`. That can change which delivery another receipt belongs to.
     pub(super) fn reconcile_delivery(
         &mut self,
         step: &mut Step,
         (ix, file): (TransferSlot, OpenFile),
-        was_open: bool,
+
         at_ms: i64,
     ) -> DeliveryFiles {
         let transfer = self.transfers.get(ix);
-        let mut files = match transfer.tagged.reference.clone().filter(|_| was_open) {
+        let mut files = match transfer.tagged.reference.clone() {
             Some(reference) => self.open_deliveries(step, (transfer.to, &reference), Some((ix, file))),
             None => vec![(ix, file)],
         };
@@ -136,10 +135,14 @@ impl Inventory {
         files
     }
 
-    /// Follows the announcement of a delivery, whose goods may have been reported already.
-    pub(crate) fn review_new_delivery(&mut self, step: &mut Step, ix: TransferSlot) {
+    /// Follows the announcement or a change of a delivery, whose goods may have been reported already.
+    pub(crate) fn review_deliveries(&mut self, step: &mut Step, ix: TransferSlot) {
+        self.review_deliveries_at(step, ix, self.clock.utc().0.0);
+    }
+
+    pub(super) fn review_deliveries_at(&mut self, step: &mut Step, ix: TransferSlot, at_ms: i64) {
         let file = self.open_file(DocumentSlot::Transfer(ix));
-        let files = self.reconcile_delivery(step, (ix, file), true, self.clock.utc().0.0);
+        let files = self.reconcile_delivery(step, (ix, file), at_ms);
         self.close_deliveries(step, files);
     }
 
@@ -187,7 +190,7 @@ impl Inventory {
             };
             let parts = divide(&receipt, qty, home, &mut vacancies, &is_eligible);
             let is_split = receipt.is_split || parts[home] < qty;
-            if is_split && receipt.event.is_some() && self.recent.event(receipt.id).is_none() {
+            if receipt.event.is_some() && self.recent.event(receipt.id).is_none() {
                 // A void finds the other deliveries through the reference in this record.
                 let report = receipt.as_event(&row.store, self.document_id(files[home].1.document));
                 self.follow(step, receipt.id, Followed { report: Some(report), ..Followed::default() });

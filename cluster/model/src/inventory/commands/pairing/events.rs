@@ -70,7 +70,14 @@ impl Inventory {
                 None => event.first_booked_until(self.clock.last_seq),
             };
         }
-        if event.is_pending || is_split || result.conflict.is_some() || self.recent.event(id).is_some() {
+        // A void finds the other deliveries with its reference through this record.
+        let is_shared = self.with_deliveries_beside(Vec::from_iter(report.what.document())).len() > 2;
+        if event.is_pending
+            || is_split
+            || is_shared
+            || result.conflict.is_some()
+            || self.recent.event(id).is_some()
+        {
             report.occurred_at.get_or_insert(now);
             self.follow(
                 step,
@@ -103,11 +110,7 @@ impl Inventory {
                 vec![file]
             }
             DocumentSlot::Transfer(ix) => {
-                let was_open = self.transfers.get(ix).in_transit() > 0;
-                self.reconcile_delivery(step, (ix, file), was_open, at_ms)
-                    .into_iter()
-                    .map(|(_, file)| file)
-                    .collect()
+                self.reconcile_delivery(step, (ix, file), at_ms).into_iter().map(|(_, file)| file).collect()
             }
         };
         let mut result = EventResult::default();

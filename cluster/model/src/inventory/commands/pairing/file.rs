@@ -12,7 +12,7 @@ use crate::types::stores::reporter::PackedReports;
 use crate::{ArchiveId, Reporter, Seq, StoreId, UtcMillis};
 
 /// The most reports of one document, and the most lines in them. Each new report reads them all.
-const MAX_REPORTS: usize = 512;
+const MAX_REPORTS: usize = 256;
 const MAX_REPORTED_LINES: usize = 20_000;
 
 /// One report can displace all others, and booking each again rehashes its order. This bounds their number times the order's lines.

@@ -128,6 +128,7 @@ impl Inventory {
             live_only: false,
             rerouting: None,
             order: Some((order, false)),
+            reference: None,
         };
         let hash = xxh3_128(&codec::encode(&(order, self.clock.last_seq)));
         let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());

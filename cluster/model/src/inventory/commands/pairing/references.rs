@@ -8,8 +8,8 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Happening, Report, Sender};
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::{OrderSlot, RowSlot, TransferSlot};
-use crate::inventory::tables::transfers::MAX_ENDED_PER_REFERENCE;
-use crate::{OrderId, Reference, Reporter};
+use crate::inventory::tables::transfers::{MAX_ENDED_PER_REFERENCE, Transfer};
+use crate::{ArchiveId, OrderId, Reference, Reporter};
 
 /// How much older than its order a receipt may seem, because the till's clock is behind.
 const CLOCK_TOLERANCE_MS: i64 = 60 * 60_000;
@@ -151,6 +151,12 @@ impl Inventory {
 
     /// Keeps the reference of a transfer that is about to be archived.
     pub(crate) fn keep_delivery_reference(&mut self, ix: TransferSlot) {
+        let Transfer { id, to, ref tagged, .. } = *self.transfers.get(ix);
+        if let Some(reference) = &tagged.reference
+            && self.deliveries_beside(id).into_iter().flatten().any(|other| other != ArchiveId::Transfer(id))
+        {
+            self.set_memo(Topic::SharedReference(id).id(), Some(Memo::Reference(to, reference.clone())));
+        }
         let transfer = self.transfers.get(ix);
         let Some(reference) = transfer.tagged.reference.as_ref().filter(|_| self.rules().filed_reports)
         else {

@@ -212,7 +212,7 @@ impl Inventory {
             self.receive_transfer(step, by, ix, qty, allow_excess, conditions)?;
             self.file_booked_request(step, first, &mut file, report);
         }
-        let mut files = self.reconcile_delivery(step, (ix, file), open > 0, at_ms);
+        let mut files = self.reconcile_delivery(step, (ix, file), at_ms);
         if let Some(incoming) = files.iter_mut().find_map(|(_, file)| file.incoming.as_mut())
             && incoming.last.is_none()
         {

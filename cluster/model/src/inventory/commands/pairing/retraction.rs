@@ -83,9 +83,8 @@ impl Inventory {
             self.reconcile(step, file);
             self.resume_picks(step, picks);
         }
-        for file in files {
-            self.close_file(step, file);
-        }
+        let at_ms = event.report.as_ref().and_then(|report| report.occurred_at).map_or(0, |time| time.0);
+        self.close_after_retraction(step, files, at_ms);
         Ok(())
     }
 
@@ -117,9 +116,11 @@ impl Inventory {
         let is_found = |original: &Original| found.contains(&original.seq);
         if let Some(position) = reports.iter().position(|report| report.booked.iter().any(is_found)) {
             let report = &reports[position];
-            let (originals, rest): (Vec<_>, Vec<_>) = report.booked.iter().cloned().partition(is_found);
-            let is_whole =
-                rest.is_empty() && (!found.contains(&named) || report.first_booked.contains(&(named, None)));
+            // A request's response or order event stands for all of it, also for the units that its order did not take.
+            let names_all = !found.contains(&named) || report.first_booked.contains(&(named, None));
+            let is_taken = |original: &Original| is_found(original) || (names_all && report.part.is_some());
+            let (originals, rest): (Vec<_>, Vec<_>) = report.booked.iter().cloned().partition(is_taken);
+            let is_whole = rest.is_empty() && names_all;
             let touched = set_of(originals.iter().map(|it| self.current_row(&it.row)));
             let staying = set_of(rest.iter().map(|it| self.current_row(&it.row)));
             // A share without a movement is that of an immediate order.
@@ -221,16 +222,30 @@ impl Inventory {
             self.reconcile(step, file);
             self.resume_picks(step, picks);
         }
-        for (_, mut file) in selected {
+        let at_ms = selected[0].1.content.reports[selected[0].0.position].occurred_at_ms;
+        for (_, file) in &mut selected {
             file.content.retractions.push(Retraction {
                 named: request.seq,
                 content,
                 last,
                 row: Some(self.row_key(shown)),
             });
+        }
+        self.close_after_retraction(step, selected.into_iter().map(|(_, file)| file).collect(), at_ms);
+        Ok(Success { last: Some(last), ..Success::applied(OutcomeRef::Row(shown)) })
+    }
+
+    /// Without the report at `at_ms`, another receipt may belong to another delivery.
+    fn close_after_retraction(&mut self, step: &mut Step, files: Vec<OpenFile>, at_ms: i64) {
+        let documents = Vec::from_iter(files.iter().map(|file| file.document));
+        for file in files {
             self.close_file(step, file);
         }
-        Ok(Success { last: Some(last), ..Success::applied(OutcomeRef::Row(shown)) })
+        for document in documents {
+            if let DocumentSlot::Transfer(ix) = document {
+                self.review_deliveries_at(step, ix, at_ms);
+            }
+        }
     }
 
     fn check_retractable(&self, step: &Step, file: &OpenFile, selection: &Selection) -> Result<(), Refusal> {

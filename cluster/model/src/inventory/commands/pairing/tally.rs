@@ -190,7 +190,8 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         }
         let booked = round.booked();
         let mut ordered = booked;
-        let mut exchanged = returned.min(booked - round.totals[STAFF].max(round.totals[SYSTEM]));
+        let without_till = Round { totals: [0, round.totals[STAFF], round.totals[SYSTEM]], ..round };
+        let mut exchanged = returned.min(booked - without_till.booked());
         for allotment in tally.allotments[first..].iter_mut().rev() {
             allotment.exchanged = exchanged.min(allotment.units);
             exchanged -= allotment.exchanged;

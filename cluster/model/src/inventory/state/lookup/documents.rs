@@ -2,10 +2,10 @@
 
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening};
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::{Memo, Topic};
 use crate::types::commands::key::{filed_event_id, filed_record_id};
 use crate::{
-    ArchiveId, Command, FactKind, ItemId, ItemRef, ReceiptKind, Reference, StoreEventKind, StoreId,
+    ArchiveId, Command, FactKind, ItemId, ItemRef, ReceiptKind, Reference, StoreEventKind, StoreId, Target,
     TransferId,
 };
 
@@ -40,11 +40,11 @@ impl Inventory {
                 .iter()
                 .flat_map(|(item, _)| self.deliveries_named(&report.store, item, reference))
                 .collect(),
-            (what, _) => Vec::from_iter(what.document()),
+            (what, _) => self.with_deliveries_beside(Vec::from_iter(what.document())),
         }
     }
 
-    /// The deliveries that share a reference with a receipt or with a new transfer.
+    /// The deliveries that share a reference with the receipt or the transfer of a command.
     #[inline]
     pub(crate) fn deliveries_of(&self, command: &Command) -> Vec<ArchiveId> {
         let is_delivery = |kind| matches!(kind, FactKind::Receipt(_, ReceiptKind::Delivery));
@@ -52,8 +52,17 @@ impl Inventory {
             Command::Ship { to, item, reference, .. } | Command::Transfer { to, item, reference, .. } => {
                 reference.as_ref().map(|reference| self.deliveries_named(to, item, reference))
             }
-            Command::ReceiveTransfer { transfer, .. } => self.deliveries_beside(*transfer),
+            Command::ReceiveTransfer { .. }
+            | Command::CloseTransfer { .. }
+            | Command::CancelTransfer { .. }
+            | Command::Reschedule { .. }
+            | Command::Action(_) => match command.properties().target {
+                Target::Transfer(transfer) => self.deliveries_beside(transfer),
+                _ => None,
+            },
+            Command::Reverse(_) => Some(self.deliveries_of_originals(command)),
             Command::StoreEvent(event) => match (&event.kind, &event.reference) {
+                (StoreEventKind::Void { .. }, _) => Some(self.deliveries_of_originals(command)),
                 (StoreEventKind::Receipt { transfer, .. }, _) => self.deliveries_beside(*transfer),
                 (StoreEventKind::Scan { code, kind }, Some(reference)) if is_delivery(*kind) => {
                     self.deliveries_with(command, &event.store, &ItemRef::Code(code.clone()), reference)
@@ -70,10 +79,35 @@ impl Inventory {
         found.unwrap_or_default()
     }
 
-    fn deliveries_beside(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
-        let transfer = self.transfers.get(self.transfers.find(id)?);
-        let row = self.row_key(transfer.to);
-        Some(self.deliveries_named(&row.store, &row.item, transfer.tagged.reference.as_ref()?))
+    /// The deliveries with the destination and the reference of transfer `id`.
+    pub(crate) fn deliveries_beside(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
+        let (to, reference) = match self.transfers.find(id).map(|ix| self.transfers.get(ix)) {
+            Some(transfer) => (transfer.to, transfer.tagged.reference.as_ref()?),
+            None => match self.recent.get(Topic::SharedReference(id).id())? {
+                Memo::Reference(to, reference) => (*to, reference),
+                _ => return None,
+            },
+        };
+        let row = self.row_key(to);
+        Some(self.deliveries_named(&row.store, &row.item, reference))
+    }
+
+    /// Some documents, and the deliveries that share a reference with any of them.
+    pub(crate) fn with_deliveries_beside(&self, mut documents: Vec<ArchiveId>) -> Vec<ArchiveId> {
+        for position in 0..documents.len() {
+            if let ArchiveId::Transfer(id) = documents[position] {
+                documents.extend(self.deliveries_beside(id).unwrap_or_default());
+            }
+        }
+        documents
+    }
+
+    fn deliveries_of_originals(&self, command: &Command) -> Vec<ArchiveId> {
+        let transfers = command.originals().iter().filter_map(|it| match it.archive_id()? {
+            ArchiveId::Transfer(id) => self.deliveries_beside(id),
+            _ => None,
+        });
+        transfers.flatten().collect()
     }
 
     fn deliveries_with(

@@ -330,7 +330,7 @@ impl<'a> Plan<'a> {
             .collect();
         let stock = demands.iter().any(|demand| demand.kit.is_some()).then(BTreeMap::new);
         let (own, taken, kit_rows) = Default::default();
-        let early = inventory.early_hand_overs(terms.order.map(|(order, _)| order));
+        let early = inventory.early_hand_overs(terms.order.map(|(order, _)| order), terms.reference);
         let budget = (pairs > limit).then_some(limit);
         let is_ranked = inventory.extras.has_ranking_buffers()
             || demands.iter().any(|demand| demand.strategy != Strategy::Ordered);
