@@ -8,7 +8,7 @@ use holdfast_sdk::CopyStart;
 use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 
-use self::shop::{ORDER, Shop, at, count, event, utc, void};
+use self::shop::{ORDER, Shop, count, event, utc, void};
 use crate::intake::{Members, Now, event_to_send, from_source, valid_entry};
 use crate::storage::{self, Copy, Outbox, Report, View};
 
@@ -328,9 +328,8 @@ fn paired_and_rebooked_events_are_estimates_until_they_settle_once() {
             store.sync();
         }
         store.shop.send(&event("f", "FULFILLMENT", 11, json!({"orderId": ORDER, "lines": shop::mugs(2)})));
-        store.shop.send(&json!({
-            "op": "receiveTransfer", "transferId": transfer, "qty": 10, "reporter": "STAFF", "occurredAt": at(11),
-        }));
+        let receipt = json!({"transferId": transfer, "itemId": "mug", "qty": 10, "reporter": "STAFF"});
+        store.shop.send(&event("r", "RECEIPT", 11, receipt));
         assert_eq!(store.sync(), 28, "{till_hour} {is_till_first}");
     }
 }

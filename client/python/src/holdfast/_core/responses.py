@@ -15,6 +15,7 @@ EMPTY_LISTS: dict[object, tuple[str, ...]] = {
         "cancellations",
         "edits",
         "fulfillments",
+        "heldRefunds",
         "ready",
         "refunds",
         "returns",

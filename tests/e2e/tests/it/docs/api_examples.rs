@@ -370,7 +370,12 @@ fn json_matches(shown: &Value, real: &Value, exactly: bool) -> bool {
                 && shown.iter().all(|(name, value)| {
                     // The examples' tallies state no time, so they occur on arrival.
                     let is_tally_time = name == "occurredAt" && shown.contains_key("tallyId");
-                    let exactly = exactly && !is_tally_time && !VARYING.contains(&name.as_str());
+                    // A stocktake's version is a hash that covers those times.
+                    let is_stocktake_version = name == "version" && shown.contains_key("stocktakeId");
+                    let exactly = exactly
+                        && !is_tally_time
+                        && !is_stocktake_version
+                        && !VARYING.contains(&name.as_str());
                     real.get(name).is_some_and(|real| json_matches(value, real, exactly))
                 })
         }

@@ -3,5 +3,6 @@
 pub mod failures;
 pub mod fulfillment;
 pub mod money;
+pub mod pairing;
 pub mod relay;
 pub mod rerouting;

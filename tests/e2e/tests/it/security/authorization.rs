@@ -117,7 +117,11 @@ pub fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/availability" => json!({"itemIds": ["A"], "storeIds": [store]}),
         "/orders/{orderId}/payment" => json!({"paymentId": "p1", "outcome": "FAILED"}),
         "/orders/{orderId}/refunds" => json!({"refundId": "r1", "amountMinor": 1, "currency": "EUR"}),
-        "/orders/{orderId}/refund" | "/orders/{orderId}/chargebacks" => json!({"paymentId": "p1"}),
+        "/orders/{orderId}/refund"
+        | "/orders/{orderId}/chargebacks"
+        | "/orders/{orderId}/chargebacks/reverse"
+        | "/orders/{orderId}/held-refunds/release"
+        | "/orders/{orderId}/held-refunds/dismiss" => json!({"paymentId": "p1"}),
         "/holds/{holdId}/extend" | "/orders/{orderId}/extend" => json!({"ttlSeconds": 60}),
         "/transfers" => json!({"itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1}),
         "/transfers/{transferId}" => json!({"expectedAt": "2099-01-05T08:00:00Z"}),
