@@ -43,6 +43,7 @@ test("only a colleague's hand-over is a duplicate", () => {
   assert.equal(duplicateHandOvers(STAFF, 3, expected, line({ TILL: 3, SYSTEM: 2 }, 5)), 0);
   assert.equal(duplicateHandOvers(STAFF, 3, expected, line({ TILL: 3, STAFF: 2 }, 5)), 2);
   assert.equal(duplicateHandOvers(STAFF, 3, expected, line({}, 7)), 2, "an older page's hand-over is in no total");
+  assert.equal(duplicateHandOvers(STAFF, 2, line({ STAFF: 2 }), { confirmed: 0, reported: { STAFF: 2 } }), 2, "the order was cancelled");
 });
 
 test("a write that release 0.4 has queued finds its colleagues on either side of the raise", () => {

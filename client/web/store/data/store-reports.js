@@ -46,10 +46,11 @@ export function allocate(lines, arrived, isSame) {
 }
 
 /**
- * The booked units that a report of staff would add to: their own, and those in no total, such as an older page's.
+ * The booked units that a report of staff would add to: their own, and those in no total, such as an older page's. A cancelled
+ * line shows staff's units only in their total.
  * @type {(booked: number, line?: Reported) => number}
  */
-const bookedByStaff = (booked, line) => booked - othersOnly(line);
+const bookedByStaff = (booked, line) => Math.max(staffTotal(line), booked - othersOnly(line));
 
 /** @type {(booked: number, line?: Reported) => number} Likewise for a write without `reporter`, which adds to the shop's units too. */
 function bookedWithoutTill(booked, line) {

@@ -46,7 +46,8 @@ export async function unchanged(order, { isRetry }) {
 /** @type {(order: Order, currency: string | null | undefined) => number} What is left to refund. It is NaN if an amount is unknown. */
 function restMinor(order, currency) {
   const payments = refundablePayments(order).filter((payment) => !payment.currency || payment.currency === currency);
-  const refunds = (order.refunds ?? []).filter((refund) => payments.some(({ paymentId }) => paymentId === refund.paymentId));
+  const held = (order.heldRefunds ?? []).filter(({ cause }) => cause === "GOODS_LEFT");
+  const refunds = [...(order.refunds ?? []), ...held].filter((refund) => payments.some(({ paymentId }) => paymentId === refund.paymentId));
   const [received, refunded] = [payments, refunds].map((entries) =>
     entries.reduce((total, { amountMinor }) => total + (amountMinor ?? NaN), 0),
   );
