@@ -1,5 +1,6 @@
 //! The back office.
 
+mod decisions;
 mod desk;
 mod mistakes;
 mod sample;

@@ -229,6 +229,7 @@ async fn edit_and_merge_items(desk: &Desk, chain: &Sample) {
     desk.sees("[role=option]", "K-3008").await;
     desk.inspect("merge").await;
     desk.click("[role=option]", "K-3008").await;
+    desk.sees("[data-list=merge-preview]", "Bristol").await;
     desk.click("[value=ADD]", "").await;
     desk.save("were merged").await;
     assert_eq!(chain.get("/catalog/OIL-500").await["mergedInto"], "K-3008");

@@ -11,7 +11,7 @@ const COLA: Item = Item(0);
 const TEA: Item = Item(1);
 
 /// Returns `None` if this machine has no browser.
-async fn start() -> Option<(Cluster, Http, Phone)> {
+pub(super) async fn start() -> Option<(Cluster, Http, Phone)> {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let phone = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await?;
     let admin = cluster.leader_http().await;
@@ -20,14 +20,14 @@ async fn start() -> Option<(Cluster, Http, Phone)> {
     Some((cluster, admin, phone))
 }
 
-async fn go_offline(phone: &Phone) {
+pub(super) async fn go_offline(phone: &Phone) {
     phone.link.cut(true);
     phone.browser.run("dispatchEvent(new Event('offline'));").await;
     phone.shows("#store-live", "Offline").await;
 }
 
 /// The causes of the dead letters, oldest first.
-async fn causes(admin: &Http) -> Vec<String> {
+pub(super) async fn causes(admin: &Http) -> Vec<String> {
     let page = admin.get("/dead-letters").await.expect(200).body;
     let cause = |letter: &Value| Some(letter["reason"].as_str()?.split_once(':')?.0.to_owned());
     page["deadLetters"].as_array().expect("letters").iter().filter_map(cause).collect()
@@ -40,7 +40,7 @@ async fn enter_name(phone: &Phone, name: &str) {
     phone.shows("#store-staff", name).await;
 }
 
-async fn hand_over(phone: &Phone, reference: &str) {
+pub(super) async fn hand_over(phone: &Phone, reference: &str) {
     phone.scan(reference).await;
     phone.shows(".s-heading h2", reference).await;
     phone.act("fulfil").await;
@@ -160,7 +160,10 @@ async fn goods_that_a_colleague_has_booked_meanwhile_are_booked_once() {
     phone.has_stored("WEB-1").await;
     go_offline(&phone).await;
     hand_over(&phone, "WEB-1").await;
-    admin.post(&format!("{path}/fulfillments"), json!({"fulfillmentId": "colleague"})).await.expect(200);
+    admin
+        .post(&format!("{path}/fulfillments"), json!({"fulfillmentId": "colleague", "reporter": "STAFF"}))
+        .await
+        .expect(200);
     let lines = json!([{"storeId": STORE, "itemId": TEA.id(), "qty": 3}]);
     let block = admin.post("/blocks", json!({"reason": "recall", "lines": lines})).await.expect(201).body;
     let write_off = json!({"op": "writeOff", "holdId": block["holdId"], "lines": lines, "ifOpenQty": 3});

@@ -2,5 +2,6 @@
 
 mod app;
 mod facts;
+mod reporters;
 mod sync;
 mod tabs;

@@ -244,7 +244,7 @@ async fn receive(page: &StorePage) {
     page.click(from_store).await;
     page.fill("[name=qty]", "1").await;
     page.admin
-        .post_with_key(&format!("{transfer}/receive"), "colleague", json!({"qty": 1}))
+        .post_with_key(&format!("{transfer}/receive"), "colleague", json!({"qty": 1, "reporter": "STAFF"}))
         .await
         .expect(200);
     page.shows(".s-qty", "3 ×").await;
@@ -347,7 +347,7 @@ async fn a_concurrent_change_refuses_a_decision_but_not_a_fact() {
         if closes {
             page.click("[name=close]").await;
         }
-        let (path, colleague) = (format!("{delivery}/receive"), json!({"qty": 1}));
+        let (path, colleague) = (format!("{delivery}/receive"), json!({"qty": 1, "reporter": "STAFF"}));
         if arrived == "0" {
             lose_race(&page, &path, colleague).await;
         } else {

@@ -1,0 +1,99 @@
+//! What only a person can decide: held refunds, a won dispute, a merge after its preview, and a transfer that has changed.
+
+use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, paid_order, put, row};
+use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office};
+use serde_json::json;
+
+use super::desk::Desk;
+
+const SUBMIT: &str = ".o-form [type=submit]";
+const TAB: &str = "\u{e004}";
+
+#[tokio::test]
+async fn head_office_decides_on_held_refunds_disputes_and_merges() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let admin = cluster.leader_http().await;
+    let office = Office::start(&cluster, &[]).await;
+    create(&admin, "S1", "MUG", 20).await;
+    let Some(desk) = Desk::start(&office.url("")).await else { return };
+    desk.open("/").await;
+    desk.sign_in(ADMIN_KEY).await;
+    release_and_dismiss_refunds(&desk, &admin).await;
+    cancel_a_changed_delivery(&desk, &admin).await;
+    preview_a_merge(&desk, &admin).await;
+    win_a_dispute(&desk, &admin).await;
+}
+
+/// Returns the path of a cancelled order whose goods had left.
+async fn order_with_held_refund(admin: &Http) -> String {
+    let order = paid_order(admin, deferred(&[line("S1", "MUG", 2)])).await;
+    admin.post(&format!("{order}/cancel"), json!({})).await.expect(200);
+    let sale = json!({"qty": 2, "orderReference": order.trim_start_matches("/orders/")});
+    admin.post("/inventory/S1/items/MUG/sale", sale).await.expect(200);
+    order
+}
+
+async fn release_and_dismiss_refunds(desk: &Desk, admin: &Http) {
+    let released = order_with_held_refund(admin).await;
+    desk.open("/").await;
+    desk.click(".o-tiles a", "1Held refunds").await;
+    desk.click("[data-list=held-refunds] tbody a", "").await;
+    desk.sees("[data-list=held-refunds]", "The goods have left").await;
+    desk.inspect("held-refund").await;
+    desk.act("release-refund").await;
+    desk.fill("[name=amount]", "12.50").await;
+    desk.save("is now due").await;
+    assert_fields(
+        &admin.get(&released).await.body,
+        json!({"refunds": [{"amountMinor": 1250, "status": "REFUND_DUE"}]}),
+    );
+
+    let dismissed = order_with_held_refund(admin).await;
+    desk.open(&dismissed).await;
+    desk.act("dismiss-refund").await;
+    desk.save("was dismissed").await;
+    assert_eq!(admin.get(&dismissed).await.body["refundDue"], false);
+    assert_eq!(admin.get("/orders?status=REFUND_HELD").await.body["orders"], json!([]));
+}
+
+async fn cancel_a_changed_delivery(desk: &Desk, admin: &Http) {
+    let delivery = json!({"itemId": "MUG", "toStoreId": "S1", "qty": 5, "supplier": "Acme"});
+    let id = admin.post("/transfers", delivery).await.expect(201).body["transferId"].take();
+    desk.open(&format!("/transfers/{}", id.as_str().unwrap())).await;
+    let change = json!({"op": "changeTransfer", "transferId": id, "expectedAt": "2099-01-01T00:00:00Z"});
+    admin.post("/batch", json!({"atomic": true, "commands": [change]})).await.expect(200);
+    desk.act("cancel").await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "has changed since").await;
+    assert_eq!(row(admin, "S1", "MUG").await["incoming"], 5);
+}
+
+async fn preview_a_merge(desk: &Desk, admin: &Http) {
+    for (item, qty) in [("CUP-OLD", 4), ("CUP", 7)] {
+        put(admin, &format!("/catalog/{item}"), json!({"name": item})).await.expect(200);
+        create(admin, "S1", item, qty).await;
+    }
+    desk.open("/items/CUP-OLD").await;
+    desk.act("merge").await;
+    desk.click("[value=ADD]", "").await;
+    // An id that is only typed has no preview until the form is submitted. Tab closes the suggestions.
+    desk.fill("[name=item]", &format!("CUP{TAB}")).await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "Nothing is merged yet").await;
+    desk.sees("[data-list=merge-preview] tbody", &["S1", "4", "7", "11", "7"].concat()).await;
+    desk.inspect("merge-preview").await;
+    desk.save("were merged").await;
+    assert_eq!(row(admin, "S1", "CUP").await["onHand"], 11);
+}
+
+async fn win_a_dispute(desk: &Desk, admin: &Http) {
+    let order = paid_order(admin, deferred(&[line("S1", "MUG", 1)])).await;
+    admin.post(&format!("{order}/chargebacks"), json!({"paymentId": "p1"})).await.expect(200);
+    admin.post(&format!("{order}/cancel"), json!({})).await.expect(200);
+    desk.prefer("es").await;
+    desk.open(&order).await;
+    desk.act("dispute-won").await;
+    desk.save("disputa ganada").await;
+    desk.sees(".o-banner", "se cancelaron unidades sin reembolso").await;
+    assert_eq!(desk.count("[data-action=dispute-won]").await, 0);
+}
