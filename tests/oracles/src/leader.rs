@@ -3,9 +3,11 @@
 
 use fastrand::Rng;
 use holdfast_model::{
-    ClusterTime, Command, Entry, Fetched, Inventory, Line, MODEL_VERSION, Record, Replay, Reply, Request,
-    Seq, UtcMillis, codec,
+    ClusterTime, Command, ConfigChange, Entry, Fetched, History, Inventory, Record, Replay, Reply, Request,
+    Seq, Setting, UtcMillis, codec,
 };
+
+use crate::commands::{Archive, keyless};
 
 /// The offset from cluster time to UTC.
 pub const MIDNIGHT_MS: i64 = 1_798_243_200_000;
@@ -14,47 +16,65 @@ pub struct Leader {
     pub inventory: Inventory,
     pub ledger: Vec<Record>,
     pub rng: Rng,
+    archive: Archive,
+    archived: Fetched,
 }
 
 impl Leader {
     pub fn new(seed: u64) -> Self {
-        Self { inventory: Inventory::new(), ledger: Vec::new(), rng: Rng::with_seed(!seed) }
+        Self {
+            inventory: Inventory::new(),
+            ledger: Vec::new(),
+            rng: Rng::with_seed(!seed),
+            archive: Archive::default(),
+            archived: Fetched::new(),
+        }
     }
 
-    /// Raises the model version, and creates the row of each line with its opening stock.
-    pub fn open(&mut self, rows: impl Iterator<Item = (Line, u64)>) {
-        let creates =
-            rows.map(|(Line { store, item, .. }, opening)| Command::CreateSku { store, item, opening });
-        let commands = [Command::RaiseModelVersion { to: MODEL_VERSION }].into_iter().chain(creates);
-        self.commit_all(
-            commands.map(|command| Request { command, key: None, actor: None }).collect(),
-            MIDNIGHT_MS,
-        );
+    /// Lets every record that ends go to the archive.
+    pub fn archive_at_once(&mut self) {
+        let changes = vec![ConfigChange { setting: Setting::RecentHistoryBytes, value: 0 }];
+        self.commit_all(vec![keyless(Command::Configure { changes })], MIDNIGHT_MS);
     }
 
-    /// Attaches the ledger data that the state machine needs to apply a late stock count, a reversal or a voided event.
-    pub fn look_up(&self, mut request: Request, now_ms: i64) -> Request {
-        let read = |seq: Seq| self.ledger.get(usize::try_from(seq.0).unwrap() - 1).cloned().ok_or(seq);
-        if let Some(query) = self.inventory.count_query(&request.command, UtcMillis(now_ms)) {
-            request.command.attach_lookup(query.run(read).expect("only committed records are read"));
+    /// The state with everything that has been archived.
+    pub fn history(&self) -> History<'_> {
+        self.inventory.history(&self.archived)
+    }
+
+    /// Attaches the ledger data for late counts, reversals and voids, and appends a request with the archived records that are needed.
+    pub fn look_up(&self, mut requests: Vec<Request>, now_ms: i64) -> Vec<Request> {
+        let read = |seq: Seq| self.ledger.get(seq.0 as usize - 1).cloned().ok_or(seq);
+        for Request { command, .. } in &mut requests {
+            if let Some(query) = self.inventory.count_query(command, UtcMillis(now_ms)) {
+                command.attach_lookup(query.run(read).expect("only committed records are read"));
+            }
+            if let Some(query) = self.history().reversal_query(command) {
+                let originals = query.run(read, |movement| self.inventory.row_head(movement));
+                command.attach_originals(originals.expect("only committed records are read"));
+            }
         }
-        if let Some(query) = self.inventory.history(&Fetched::default()).reversal_query(&request.command) {
-            let originals = query.run(read, |movement| self.inventory.row_head(movement));
-            request.command.attach_originals(originals.expect("only committed records are read"));
-        }
-        request
+        let lookup = self.archive.look_up(&self.inventory, &requests, self.archive.indexed);
+        requests.push(keyless(Command::ArchiveLookup(lookup)));
+        requests
     }
 
     /// Applies one entry after a round trip through the codec. Sometimes it first restores the state from a snapshot.
     pub fn commit(&mut self, requests: Vec<Request>, now_ms: i64) -> Vec<Reply> {
         if self.rng.u8(0..40) == 0 {
-            self.inventory = Inventory::restore(self.inventory.freeze().chunks())
-                .expect("a complete snapshot can be restored");
+            let chunks = Vec::from_iter(self.inventory.freeze().chunks());
+            self.inventory =
+                Inventory::restore(chunks.iter().cloned()).expect("a complete snapshot can be restored");
         }
         let stamp = ClusterTime((now_ms - MIDNIGHT_MS).cast_unsigned());
         let bytes = codec::encode_fast(&Entry { stamp, utc_offset_ms: Some(MIDNIGHT_MS), requests });
         let applied = self.inventory.apply(&codec::decode_fast(&bytes).expect("the entry decodes"));
         self.ledger.extend(applied.records);
+        self.archive.append_from(&self.inventory);
+        for record in &self.archive.records[self.archive.indexed.0 as usize..] {
+            self.archived.extend(record.ids().map(|id| (id, Some(record.clone()))));
+        }
+        self.archive.index_up_to(self.archive.last());
         applied.replies
     }
 

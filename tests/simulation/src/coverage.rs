@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_oracles::chain::SITUATIONS;
 use holdfast_oracles::commands::Kind;
-use holdfast_oracles::desk;
+use holdfast_oracles::shop::situations::{COMMON_ONLINE, COMMON_PREORDERS};
 
 use crate::oracle::RETRIES;
 
@@ -233,8 +232,8 @@ const STOREFRONT_COMMANDS: [&str; 18] = [
     "Unblock",
 ];
 
-/// The commands of the order desk that model version 7 adds. A run must see each of them both accepted and refused.
-const DESK_COMMANDS: [&str; 6] =
+/// The commands of the simulated shop that model version 7 adds. A run must see each of them both accepted and refused.
+const PREORDER_COMMANDS: [&str; 6] =
     ["DeleteCatalogItem", "Order Commit", "Order Edit", "Order Pick", "PutCatalogItem", "Reschedule"];
 
 /// Counts the writes with a command that the leader refused without proposing it.
@@ -347,7 +346,7 @@ pub struct Coverage {
     pub accepted: BTreeMap<Kind, u64>,
     /// How often each refusal was returned.
     pub refusals: BTreeMap<String, u64>,
-    /// How often each command of the storefront and the order desk was accepted, replayed and refused.
+    /// How often each command of the simulated shop was accepted, replayed and refused.
     pub verdicts: BTreeMap<String, u64>,
     /// How often each Raft role transition was observed.
     pub roles: BTreeMap<String, u64>,
@@ -402,14 +401,14 @@ impl Coverage {
             commands.filter(|kind| !self.accepted.contains_key(kind)).map(|kind| format!("{kind:?}"));
         let verdicts = STOREFRONT_COMMANDS
             .iter()
-            .chain(&DESK_COMMANDS)
+            .chain(&PREORDER_COMMANDS)
             .flat_map(|name| ["accepted", "refused"].map(|verdict| format!("{name} {verdict}")))
             .filter(|verdict| !self.verdicts.contains_key(verdict));
         let counts = CLUSTERS
             .iter()
             .chain(&crate::conditions::LASTING)
-            .chain(&SITUATIONS)
-            .chain(&desk::SITUATIONS)
+            .chain(COMMON_ONLINE)
+            .chain(COMMON_PREORDERS)
             .chain(&ARCHIVE)
             .chain(&RETRIES);
         let counts = counts.chain(&[NOT_ADMITTED]).filter(|kind| !self.counts.contains_key(**kind));
@@ -427,7 +426,7 @@ impl Coverage {
             ("faults", list(&self.faults, |fault| format!("{fault:?}"))),
             ("commands accepted", list(&self.accepted, |kind| format!("{kind:?}"))),
             ("refusals", list(&self.refusals, Clone::clone)),
-            ("storefront and desk commands", list(&self.verdicts, Clone::clone)),
+            ("shop commands", list(&self.verdicts, Clone::clone)),
             ("role changes", list(&self.roles, Clone::clone)),
             ("feed", list(&self.feed, ToString::to_string)),
             ("counts", list(&self.counts, ToString::to_string)),

@@ -98,11 +98,10 @@ fn size_label(members: u64) -> &'static str {
 }
 
 async fn simulate(seed: u64, world: World) -> Duration {
-    let shelves = storefront::shelves(seed);
-    let desk = crate::workloads::workload::desk(seed);
-    let has_shelves = shelves.is_some() || desk.is_some();
+    let shop = storefront::shop(seed);
+    let has_shelves = shop.is_some();
     let draws_every_command = crate::workloads::every_command::generator(seed).is_some();
-    let oracle = Oracle::new(world.clone(), shelves, desk, draws_every_command);
+    let oracle = Oracle::new(world.clone(), shop, draws_every_command);
     let net = Net::new(world.clone(), oracle.clone());
     let sizes = sizes(&world);
     world.cover(|coverage| {

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use holdfast_oracles::chain::Shelf;
 use holdfast_sdk::api::DeadLetter;
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
 use super::process::{AgentClient, RETRY_INTERVAL};
+use super::till::Shelf;
 use crate::faults::TIME_LIMIT;
 use crate::history::{Balances, FinalRow, FinalStore};
 use crate::web::ApiClient;
@@ -56,7 +56,7 @@ async fn read_if_settled(
 }
 
 async fn read_row(api: &ApiClient, agent: &AgentClient, shelf: &Shelf) -> Result<FinalRow, String> {
-    let Shelf { store, item, units, sold, received, .. } = shelf;
+    let Shelf { store, item, units, sold, received } = shelf;
     let central = read(api, &format!("/inventory/{store}/items/{item}")).await?;
     let local = agent.get(&format!("/state/{store}/{item}")).await.map_err(text)?;
     if local["pendingEvents"] != 0 || local["seq"].as_u64() < central["lastSeq"].as_u64() {

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use holdfast_oracles::chain::Shelf;
 use holdfast_sdk::api::time::rfc3339;
 use holdfast_sdk::model::UtcMillis;
 use reqwest::Method;
@@ -15,7 +14,7 @@ use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use super::process::{AgentClient, RETRY_INTERVAL};
-use super::till::Till;
+use super::till::{Shelf, Till};
 use crate::faults::TIME_LIMIT;
 use crate::history::{Act, AgentEvent, Event, History, TillEvent};
 

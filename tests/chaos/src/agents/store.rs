@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use fastrand::Rng;
 use holdfast_kit::LinkState;
-use holdfast_oracles::chain::Shelf;
 use reqwest::Method;
 use serde_json::json;
 use tokio::task::JoinSet;
@@ -17,7 +16,7 @@ use super::gateway::Gateway;
 use super::process::{AgentProcess, RETRY_INTERVAL};
 use super::recovery;
 use super::reporter::{Reporter, clock_errors_ms};
-use super::till::Till;
+use super::till::{Shelf, Till};
 use crate::auth;
 use crate::faults::{Fault, TIME_LIMIT};
 use crate::history::{AgentEvent, Event, History};

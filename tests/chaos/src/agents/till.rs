@@ -1,13 +1,21 @@
-//! Moves goods on one of the shelf oracle's shelves, and produces the events that a till would report. It has no rule about time,
+//! Moves goods on a simulated shelf, and produces the events that a till would report. It has no rule about time,
 //! counts or voids: a count reports what is there, and a mistaken event moves nothing.
 
 use fastrand::Rng;
-use holdfast_oracles::chain::Shelf;
 
 use crate::history::{Act, TillEvent};
 
 /// An item that no store has. The cluster refuses its sales.
 const UNSTOCKED_ITEM: &str = "unstocked";
+
+/// One item in one store, with the units that are physically there and those that have really moved.
+pub struct Shelf {
+    pub store: String,
+    pub item: String,
+    pub units: u64,
+    pub sold: u64,
+    pub received: u64,
+}
 
 /// The only till that reports on its shelf.
 pub struct Till {
@@ -22,7 +30,7 @@ pub struct Till {
 
 impl Till {
     pub fn new(store: &str, item: String, mut random: Rng) -> Self {
-        let shelf = Shelf::new(store.to_owned(), item, random.u64(20..60));
+        let shelf = Shelf { store: store.to_owned(), item, units: random.u64(20..60), sold: 0, received: 0 };
         Self { shelf, random, events: 0, mistakes: Vec::new(), has_shrunk: false }
     }
 

@@ -57,14 +57,13 @@ impl Naive {
 
     pub(super) fn remember_key(&mut self, request: &Request, reply: &Reply) {
         let Some(key) = request.key else { return };
-        let is_kept = !matches!(
-            reply.result,
-            Err(Refusal::EventTableFull { .. }
-                | Refusal::SubscriptionsFull { .. }
-                | Refusal::DeadLettersFull { .. }
-                | Refusal::ApiKeysFull { .. }
-                | Refusal::StaleLookup)
-        );
+        let is_kept = match reply.result {
+            Err(Refusal::SubscriptionsFull { .. } | Refusal::ApiKeysFull { .. }) => self.model_version >= 9,
+            Err(Refusal::EventTableFull { .. } | Refusal::DeadLettersFull { .. } | Refusal::StaleLookup) => {
+                false
+            }
+            _ => true,
+        };
         if is_kept {
             let (id, fingerprint, at, reply) = (key.id, key.fingerprint, self.now, reply.clone());
             self.keys.push(KeyMemory { id, fingerprint, at, reply });

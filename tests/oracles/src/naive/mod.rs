@@ -5,7 +5,7 @@
 //! rolling back. It shares only data types with the real model.
 //!
 //! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules and
-//! fields that versions 7 and 8 change or add for them. It has no archive. `mixed` tests the newer commands.
+//! fields that versions 7 to 9 change or add for them. It has no archive. `mixed` tests the newer commands.
 
 mod admin;
 mod backorders;

@@ -1,4 +1,5 @@
-//! Receipts that name a transfer by its reference, from model version 8 on. One that finds none waits for the event window.
+//! Receipts that name a transfer by its reference, at model version 8. One that finds none waits for the event window.
+//! Version 9 pairs such receipts with other reports, which the simulated shop checks.
 
 use holdfast_model::{
     Cause, ClusterTime, EventId, FactCause, Movement, MovementKind, Reason, ReasonCode, ReceiptKind, Record,

@@ -34,7 +34,9 @@ impl Transfer {
 
 impl Naive {
     pub fn transfer_view(&self, id: TransferId) -> Option<TransferView> {
-        self.find_transfer(id).ok().map(|transfer| transfer.view)
+        let Transfer { mut view, last_seq, .. } = self.find_transfer(id).ok()?;
+        view.detail.tagged.version = (self.model_version >= 9).then_some(last_seq.0);
+        Some(view)
     }
 
     fn find_transfer(&self, id: TransferId) -> Result<Transfer, Refusal> {

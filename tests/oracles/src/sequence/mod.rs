@@ -4,6 +4,16 @@
 //! well. [`Writer`] resolves them against the current state, as a client and a leader would. The model version stays at most 5, which
 //! is the last that the naive model implements. `archive::twin` runs the same sequences at version 6.
 
+/// Like `prop_oneof!`, but compiled once for each type of value instead of once for each use.
+macro_rules! one_of {
+    ($($weight:expr => $strategy:expr),+ $(,)?) => {
+        proptest::strategy::Union::new_weighted(vec![$(($weight, Strategy::boxed($strategy))),+])
+    };
+    ($($strategy:expr),+ $(,)?) => {
+        one_of![$(1 => $strategy),+]
+    };
+}
+
 mod commands;
 mod steps;
 mod writer;

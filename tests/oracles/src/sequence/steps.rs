@@ -28,7 +28,7 @@ pub fn steps(scale: Scale, most: usize) -> impl Strategy<Value = Vec<Step>> {
 }
 
 fn setup_step() -> impl Strategy<Value = Step> {
-    let expiries = prop_oneof![3 => Just(1_u64), 1 => 2..=3_u64];
+    let expiries = one_of![3 => Just(1_u64), 1 => 2..=3_u64];
     let limits = (expiries, 2..=6_u64, 4..=40_u64, 60..=75_u64);
     let openings = vec(0..=12_u64, STORES.len() * ITEMS.len() - 1);
     (limits, openings, prop::bool::weighted(0.6)).prop_map(|(limits, openings, is_new_cluster)| {
@@ -67,7 +67,7 @@ fn step(scale: Scale) -> impl Strategy<Value = Step> {
         Scale::Small => (-100_000..100_000_i64).boxed(),
         Scale::Extreme => any::<i64>().boxed(),
     };
-    let offset = prop_oneof![9 => Just(None), 1 => offset.prop_map(Some)];
+    let offset = one_of![9 => Just(None), 1 => offset.prop_map(Some)];
     (passes(scale), offset, vec(draft(scale), 0..=4)).prop_map(|(passes_ms, utc_offset_ms, drafts)| Step {
         passes_ms,
         utc_offset_ms,
@@ -77,7 +77,7 @@ fn step(scale: Scale) -> impl Strategy<Value = Step> {
 
 /// The time between two entries. With `Scale::Small` it is whole seconds, so that entries land exactly on hold deadlines.
 fn passes(scale: Scale) -> BoxedStrategy<i64> {
-    let usual = prop_oneof![
+    let usual = one_of![
         9 => Just(0),
         4 => (1..=4_i64).prop_map(|seconds| seconds * 1000),
         4 => (5..=30_i64).prop_map(|seconds| seconds * 1000),
@@ -86,28 +86,28 @@ fn passes(scale: Scale) -> BoxedStrategy<i64> {
     ];
     match scale {
         Scale::Small => usual.boxed(),
-        Scale::Extreme => prop_oneof![40 => usual, 2 => 1..5_000_i64, 1 => any::<i64>()].boxed(),
+        Scale::Extreme => one_of![40 => usual, 2 => 1..5_000_i64, 1 => any::<i64>()].boxed(),
     }
 }
 
 fn draft(scale: Scale) -> BoxedStrategy<Draft> {
-    let key = prop_oneof![
+    let key = one_of![
         6 => Just(None),
         1 => (0..12_u8).prop_map(|number| Some(KeyDraft::Number(number))),
         2 => Just(Some(KeyDraft::New)),
     ];
     let actor = option::of(Just(Actor::new("anna").expect("an actor")));
-    let parts_need = prop_oneof![8 => Just(Some(KeyDraft::New)), 1 => Just(None)];
+    let parts_need = one_of![8 => Just(Some(KeyDraft::New)), 1 => Just(None)];
     let new = (command(scale), key, parts_need, any::<bool>(), actor).prop_map(
         |(command, key, part_key, is_generated, actor)| {
             let key = key.or(part_key.filter(|_| is_part(&command)));
             Draft::New { command, key, is_generated, actor }
         },
     );
-    let back = prop_oneof![2 => 0..3_usize, 1 => 0..12_usize];
+    let back = one_of![2 => 0..3_usize, 1 => 0..12_usize];
     let field = select(&[ChangedField::Owner, ChangedField::Time, ChangedField::Flag][..]);
     let almost = (0..4_usize, field).prop_map(|(back, field)| Draft::Altered { back, field });
-    prop_oneof![15 => new, 3 => back.prop_map(|back| Draft::Retry { back }), 1 => almost].boxed()
+    one_of![15 => new, 3 => back.prop_map(|back| Draft::Retry { back }), 1 => almost].boxed()
 }
 
 /// Whether a command acts on only part of a hold or transfer, and so needs an idempotency key.

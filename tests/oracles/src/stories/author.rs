@@ -12,6 +12,8 @@ const MAX_PERMUTED: usize = 6;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Subject {
     Order,
+    /// An order that is packed and rung up. It has no returns, because a ring-up next to one is an exchange.
+    Collection,
     Transfer,
     Block,
     Shelf,
@@ -20,6 +22,7 @@ enum Subject {
 struct Author {
     rng: Rng,
     subject: Subject,
+    has_merge: bool,
     shop: Shop,
     story: Story,
     /// Each report that is yet to be voided, and the length of its chain of voids.
@@ -27,20 +30,27 @@ struct Author {
 }
 
 pub fn write(seed: u64) -> Story {
-    use Subject::{Block, Order, Shelf, Transfer};
+    use Subject::{Block, Collection, Order, Shelf, Transfer};
     let mut rng = Rng::with_seed(seed);
-    let subject = [Order, Order, Order, Order, Transfer, Transfer, Block, Shelf][rng.usize(..8)];
+    let subject =
+        [Order, Order, Order, Order, Transfer, Transfer, Block, Shelf, Collection, Collection, Collection]
+            [rng.usize(..11)];
+    let has_merge = rng.u8(..6) == 0;
     let (opening, catalog) = ([2, 4, 9][rng.usize(..3)], draw_catalog(&mut rng));
     let (length, permuted) = (rng.usize(4..=9), rng.usize(4..=MAX_PERMUTED));
     let story = Story { opening, catalogs: vec![(0, catalog)], ..Story::default() };
-    let mut author = Author { rng, subject, shop: Shop::new(opening, catalog), story, to_void: Vec::new() };
+    let mut author =
+        Author { rng, subject, has_merge, shop: Shop::new(opening, catalog), story, to_void: Vec::new() };
     while author.story.acts.len() + author.to_void.iter().map(|&(_, voids)| voids).sum::<usize>() < length {
         author.step();
     }
     while !author.to_void.is_empty() {
         author.void();
     }
-    let Author { story, shop, .. } = author;
+    let Author { story, mut shop, .. } = author;
+    if story.has_merge() {
+        shop.figures.drop_merged_totals();
+    }
     Story {
         prologue: story.prologue.max(story.acts.len().saturating_sub(permuted)),
         truth: shop.figures,
@@ -62,7 +72,15 @@ impl Author {
         if self.shop.after(0, &act).is_none() {
             return;
         }
-        let is_mistaken = act.store().is_some() && self.one_in(4);
+        // A void takes back neither a substitution nor the count of a row that has been merged since.
+        let can_be_voided =
+            matches!(act, Act::Move { .. }) || (matches!(act, Act::Count { .. }) && !self.has_merge);
+        if matches!(act, Act::Substitute { .. }) {
+            // Staff pack only an order that Holdfast has released to them.
+            let release = self.story.acts.iter().position(|it| matches!(it, Act::Pay { .. } | Act::Commit));
+            self.story.prologue = release.map_or(0, |report| report + 1);
+        }
+        let is_mistaken = can_be_voided && self.one_in(4);
         if is_mistaken {
             self.report_mistake(act.clone());
         }
@@ -72,13 +90,13 @@ impl Author {
         if !is_mistaken || !self.one_in(3) {
             let report = self.story.acts.len();
             self.shop = self.shop.after(report, &act).expect("the act is possible");
-            if act.store().is_some() && self.one_in(7) {
+            if can_be_voided && self.one_in(7) {
                 let voids = if self.one_in(5) { 4 } else { 2 };
                 self.to_void.push((report, voids));
             }
             self.story.acts.push(act);
         }
-        if self.one_in(6) {
+        if !self.has_merge && self.subject != Subject::Collection && self.one_in(6) {
             self.change_catalog();
         }
     }
@@ -121,10 +139,17 @@ impl Author {
         let receipt = Flow::Receipt { transfer, by_reference: self.rng.bool() };
         let store = if self.subject == Subject::Shelf { 0 } else { self.rng.usize(..2) };
         match (self.subject, self.rng.u8(..100)) {
-            (Subject::Order, 0..15) => self.draw_order(),
-            (Subject::Order, 15..28) => Act::Pay { is_dated: self.one_in(3) },
-            (Subject::Order, 28..33) => Act::Commit,
-            (Subject::Order, 33..65) => self.draw_move(Flow::HandOver, store),
+            _ if self.has_merge && !self.story.has_merge() && self.one_in(10) => Act::Merge,
+            (Subject::Order | Subject::Collection, 0..15) => self.draw_order(),
+            (Subject::Order | Subject::Collection, 15..28) => Act::Pay { is_dated: self.one_in(3) },
+            (Subject::Order | Subject::Collection, 28..33) => Act::Commit,
+            (Subject::Collection, 55..80) => self.draw_move(Flow::RingUp, store),
+            (Subject::Collection, 80..96) => Act::Substitute {
+                ordered: qty,
+                item: usize::from(self.one_in(3)),
+                packed: self.rng.i64(1..=3),
+            },
+            (Subject::Order, 33..65) | (Subject::Collection, 33..55) => self.draw_move(Flow::HandOver, store),
             (Subject::Order, 65..94) => self.draw_move(Flow::Return, store),
             (Subject::Transfer, 0..20) => Act::Ship { transfer: 0, sender: Sender::Supplier, qty },
             (Subject::Transfer, 20..40) => Act::Ship { transfer, sender: Sender::Store, qty },

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use holdfast_model::{History, HoldView, ItemId, OrderView, StoreId, TransferView};
 
-use super::requests::{BLOCK, ORDER, item_id, store_id, transfer_id};
-use super::story::{Figure, Figures, Label, SHELVES, Shelf, TRANSFERS};
+use super::requests::{BLOCK, MERGED_ITEM, ORDER, ORDER_HOLD, item_id, store_id, transfer_id};
+use super::story::{Act, Figure, Figures, Label, SHELVES, Shelf, Story, TRANSFERS};
+use crate::commands::parsed;
 
 /// The documents, without what records their arrival: sequence numbers, versions, commit times and the order of lists.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -29,12 +30,23 @@ fn shelf_of(store: &StoreId, item: &ItemId) -> Shelf {
     (usize::from(*store == store_id(1)), usize::from(*item == item_id(Label::Item(1))))
 }
 
+/// A document that had ended before the merge still shows the old id.
+fn unmerge(item: &mut ItemId) {
+    if item.as_str() == MERGED_ITEM {
+        *item = item_id(Label::Item(0));
+    }
+}
+
 impl Books {
-    pub fn read(state: &History<'_>) -> Self {
+    pub fn read(state: &History<'_>, story: &Story) -> Self {
         let mut books = Self { notices: state.dead_letter_usage(None).0, ..Self::default() };
         for shelf in SHELVES {
-            let row =
-                state.row(&store_id(shelf.0), &item_id(Label::Item(shelf.1))).expect("the row was created");
+            let item = if story.has_merge() && shelf.1 == 0 {
+                parsed(MERGED_ITEM)
+            } else {
+                item_id(Label::Item(shelf.1))
+            };
+            let row = state.row(&store_id(shelf.0), &item).expect("the row was created");
             books.figures.add(&[Figure::OnHand(shelf)], row.on_hand());
             books.figures.add(&[Figure::Available(shelf)], row.available);
             books.figures.add(&[Figure::Wasted(shelf)], -row.adjusted);
@@ -46,6 +58,9 @@ impl Books {
             books.add(Figure::TransferredIn(shelf), row.transferred_in);
             books.add(Figure::TransferredOut(shelf), row.transferred_out);
         }
+        if story.has_merge() {
+            books.figures.drop_merged_totals();
+        }
         for transfer in 0..TRANSFERS {
             let Some(mut view) = state.transfer(transfer_id(transfer)) else { continue };
             books.add(Figure::InTransit(transfer), view.in_transit());
@@ -53,13 +68,24 @@ impl Books {
                 // This id derives from a sequence number.
                 goods.arrived_in = None;
             }
+            view.detail.tagged.version = None;
+            unmerge(&mut view.item);
+            for reported in &mut view.detail.tagged.reported {
+                unmerge(&mut reported.row.item);
+            }
             books.documents.transfers.push(view);
         }
-        if let Some(block) = state.hold(BLOCK) {
+        if let Some(mut block) = state.hold(BLOCK) {
+            unmerge(&mut block.lines[0].row.item);
             books.add(Figure::InBlock, block.lines[0].reserved);
             books.documents.block = Some(block);
         }
-        if let Some(order) = state.order(ORDER) {
+        if let Some(mut order) = state.order(ORDER) {
+            if story.acts.iter().any(|act| matches!(act, Act::Substitute { .. })) {
+                // The id of the new hold derives from a sequence number.
+                order.hold.hold = ORDER_HOLD;
+                order.hold.lines.sort_by_key(|line| shelf_of(&line.row.store, &line.row.item));
+            }
             books.add_order(order);
         }
         books
@@ -70,7 +96,8 @@ impl Books {
     }
 
     fn add_order(&mut self, mut order: OrderView) {
-        for line in &order.hold.lines {
+        for line in &mut order.hold.lines {
+            unmerge(&mut line.row.item);
             self.add(Figure::OpenOnOrder(shelf_of(&line.row.store, &line.row.item)), line.reserved);
         }
         let detail = order.detail.take().unwrap_or_default();

@@ -3,12 +3,12 @@
 
 use std::collections::VecDeque;
 
-use holdfast_model::{Command, ConfigChange, Outcome, Refusal, Reply, Request, Seq, Setting, UtcMillis};
+use holdfast_model::{Command, OrderStatus, Outcome, Refusal, Reply, Request};
 
 use super::books::Books;
 use super::requests::{self, item_id, occurred_ms, store_id};
-use super::story::{Label, SHELVES, Story};
-use crate::commands::{Archive, keyless};
+use super::story::{Act, Label, SHELVES, Story};
+use crate::commands::keyless;
 use crate::leader::{Leader, MIDNIGHT_MS};
 
 /// An entry whose look-ups are done.
@@ -24,7 +24,6 @@ pub struct Network<'a> {
     pub entries: Vec<Vec<usize>>,
     story: &'a Story,
     leader: Leader,
-    archive: Archive,
     now_ms: i64,
     catalogs_put: usize,
     queue: VecDeque<usize>,
@@ -36,10 +35,6 @@ impl<'a> Network<'a> {
     pub fn new(story: &'a Story, version: u32, seed: u64) -> Self {
         let (mut leader, mut commands) =
             (Leader::new(seed), vec![Command::RaiseModelVersion { to: version }]);
-        if leader.rng.u8(..3) == 0 {
-            let changes = vec![ConfigChange { setting: Setting::RecentHistoryBytes, value: 0 }];
-            commands.push(Command::Configure { changes });
-        }
         let opening = story.opening.cast_unsigned();
         commands.extend(SHELVES.map(|(store, item)| Command::CreateSku {
             store: store_id(store),
@@ -48,18 +43,11 @@ impl<'a> Network<'a> {
         }));
         commands.extend(requests::of_catalog(story.catalogs[0].1));
         leader.commit_all(commands.into_iter().map(keyless).collect(), MIDNIGHT_MS);
-        let (entries, archive, queue, refused, notices) = Default::default();
-        Self {
-            entries,
-            story,
-            leader,
-            archive,
-            now_ms: MIDNIGHT_MS,
-            catalogs_put: 1,
-            queue,
-            refused,
-            notices,
+        if leader.rng.u8(..3) == 0 {
+            leader.archive_at_once();
         }
+        let (entries, queue, refused, notices) = Default::default();
+        Self { entries, story, leader, now_ms: MIDNIGHT_MS, catalogs_put: 1, queue, refused, notices }
     }
 
     pub fn deliver(&mut self, arrival: &[usize]) -> Result<Books, String> {
@@ -84,7 +72,7 @@ impl<'a> Network<'a> {
         }
         self.store_notices();
         self.leader.audit();
-        Ok(self.archive.read(&self.leader.inventory, Books::read))
+        Ok(Books::read(&self.leader.history(), self.story))
     }
 
     fn drain(&mut self, batch: usize, is_pipelined: bool) -> Result<(), String> {
@@ -121,22 +109,8 @@ impl<'a> Network<'a> {
         Proposal { requests: self.with_lookups(commands.collect()), reports, prepared_at: self.entries.len() }
     }
 
-    fn with_lookups(&self, mut commands: Vec<Command>) -> Vec<Request> {
-        let Leader { inventory, ledger, .. } = &self.leader;
-        let read = |seq: Seq| ledger.get(seq.0 as usize - 1).cloned().ok_or(seq);
-        for command in &mut commands {
-            if let Some(query) = inventory.count_query(command, UtcMillis(self.now_ms)) {
-                command.attach_lookup(query.run(read).expect("only committed records are read"));
-            }
-            if let Some(query) = self.archive.read(inventory, |history| history.reversal_query(command)) {
-                let originals = query.run(read, |movement| inventory.row_head(movement));
-                command.attach_originals(originals.expect("only committed records are read"));
-            }
-        }
-        let mut requests = Vec::from_iter(commands.into_iter().map(keyless));
-        let lookup = self.archive.look_up(inventory, &requests, self.archive.indexed);
-        requests.push(keyless(Command::ArchiveLookup(lookup)));
-        requests
+    fn with_lookups(&self, commands: Vec<Command>) -> Vec<Request> {
+        self.leader.look_up(commands.into_iter().map(keyless).collect(), self.now_ms)
     }
 
     fn apply(&mut self, Proposal { reports, requests, prepared_at }: Proposal) -> Result<(), String> {
@@ -147,6 +121,9 @@ impl<'a> Network<'a> {
                 // A look-up that nothing has overtaken must be accepted, so the repeats end.
                 (Err(Refusal::StaleLookup), _) if position > 0 || !is_fresh => repeated.push(report),
                 (Err(refusal), Some(_)) => return Err(format!("event {report} is refused: {refusal:?}")),
+                // A commit has nothing left to do once the payment and the last hand-over have overtaken it.
+                (Err(Refusal::OrderConflict { state: OrderStatus::Fulfilled, .. }), _)
+                    if matches!(self.story.acts[report], Act::Commit) => {}
                 (Err(refusal), None) => self.refused.push((report, refusal)),
                 (Ok(outcome), store) => {
                     if matches!(outcome, Outcome::Booked(booked) if booked.conflict.is_some()) {
@@ -177,9 +154,6 @@ impl<'a> Network<'a> {
 
     fn commit(&mut self, requests: Vec<Request>) -> Vec<Reply> {
         self.now_ms += 1;
-        let replies = self.leader.commit(requests, self.now_ms);
-        self.archive.append_from(&self.leader.inventory);
-        self.archive.index_up_to(self.archive.last());
-        replies
+        self.leader.commit(requests, self.now_ms)
     }
 }

@@ -1,10 +1,10 @@
 //! Translates a story into commands.
 
 use holdfast_model::{
-    CatalogItem, Checkout, Command, CommandOptions, Direction, Event, Fact, FactKind, FulfillmentMode, Goods,
-    HoldId, ItemId, ItemRef, LetterAction, LetterBody, Line, Occurred, OrderAction, OrderId, Origin,
-    PaymentOutcome, Quantity, ReceiptKind, Reference, StoreEvent, StoreEventKind, StoreId, TransferId,
-    UtcMillis, notice_id,
+    Action, CatalogItem, Checkout, Command, CommandOptions, Direction, Event, Fact, FactKind,
+    FulfillmentMode, Goods, HoldId, ItemId, ItemRef, LetterAction, LetterBody, Line, Merge, Occurred,
+    OrderAction, OrderId, Origin, PaymentOutcome, Quantity, ReceiptKind, Reference, StoreEvent,
+    StoreEventKind, StoreId, TransferId, UtcMillis, notice_id,
 };
 use uuid::Uuid;
 
@@ -14,7 +14,9 @@ use crate::leader::MIDNIGHT_MS;
 
 pub const ORDER: OrderId = OrderId::from_uuid(Uuid::from_u128(1));
 pub const BLOCK: HoldId = HoldId::from_uuid(Uuid::from_u128(2));
-const ORDER_HOLD: HoldId = HoldId::from_uuid(Uuid::from_u128(3));
+pub const ORDER_HOLD: HoldId = HoldId::from_uuid(Uuid::from_u128(3));
+pub const MERGED_ITEM: &str = "A2";
+const ORDER_REFERENCE: &str = "WEB-1";
 const CASE_CODE: &str = "10036000291459";
 
 pub const fn occurred_ms(report: usize) -> i64 {
@@ -77,7 +79,9 @@ pub fn of_act(report: usize, act: &Act) -> Command {
             let goods =
                 Goods::Lines { hold: ORDER_HOLD, lines: lines.iter().map(|&it| line(it).into()).collect() };
             let mode = if is_deferred { FulfillmentMode::Deferred } else { FulfillmentMode::Immediate };
-            on_order(OrderAction::Checkout(Box::new(Checkout::new(goods, mode))))
+            let mut checkout = Checkout::new(goods, mode);
+            checkout.reference = Some(parsed(ORDER_REFERENCE));
+            on_order(OrderAction::Checkout(Box::new(checkout)))
         }
         Act::Pay { is_dated } => {
             options.occurred_at = is_dated.then_some(event.occurred_at);
@@ -108,6 +112,13 @@ pub fn of_act(report: usize, act: &Act) -> Command {
             let kind = FactKind::Count { counted: units.cast_unsigned(), as_of_seq: None };
             fact(event, store_id(store), Label::Item(item), kind, None)
         }
+        Act::Substitute { ordered, item, packed } => {
+            let replaced = (item_id(Label::Item(0)), quantity(ordered));
+            let item = item_id(Label::Item(item)).into();
+            let kind = StoreEventKind::Substitution { order: ORDER, replaced, item, qty: quantity(packed) };
+            StoreEvent::new(store_id(0), event, kind).into_command()
+        }
+        Act::Merge => Action::Merge(Merge::new(item_id(Label::Item(0)), parsed(MERGED_ITEM), None)).into(),
         Act::Void { store, report } => {
             StoreEvent::new(store_id(store), event, StoreEventKind::Void { event: event_id(report) })
                 .into_command()
@@ -125,6 +136,10 @@ fn of_move(event: Event, flow: Flow, store: StoreId, goods: &[(Label, i64)]) -> 
     let (label, (item, qty)) = (goods[0].0, named(&goods[0]));
     let kind = match flow {
         Flow::Sale => return fact(event, store, label, FactKind::Sale(qty), None),
+        Flow::RingUp => {
+            let sale = fact(event, store, label, FactKind::Sale(qty), None);
+            return sale.with_tagged(|options| options.order_reference = Some(parsed(ORDER_REFERENCE)));
+        }
         Flow::Receipt { transfer, by_reference: true } => {
             let kind = FactKind::Receipt(qty, ReceiptKind::Delivery);
             return fact(event, store, label, kind, Some(reference(transfer)));

@@ -18,6 +18,9 @@ struct Order {
     /// By store and item.
     to_collect: [[i64; 2]; 2],
     with_buyer: [[i64; 2]; 2],
+    /// The collected units that have passed only the till, or, if negative, only the staff.
+    only_rung_up: [[i64; 2]; 2],
+    has_substitute: bool,
 }
 
 #[derive(Clone)]
@@ -91,7 +94,7 @@ impl Shop {
                 self.figures.add(&[Available(SOURCE)], -qty);
             }
             Act::Move { flow, store, ref goods } => {
-                let is_ordered = matches!(flow, Flow::HandOver | Flow::Return);
+                let is_ordered = matches!(flow, Flow::HandOver | Flow::RingUp | Flow::Return);
                 let kit = if is_ordered { self.order.as_ref()?.kit } else { Some(self.catalog.kit) };
                 for &(label, qty) in goods {
                     for (item, per) in self.contents(label, kit)? {
@@ -105,7 +108,21 @@ impl Shop {
                 require(prepaid.is_none_or(|order| order.to_collect[shelf.0][shelf.1] == 0))?;
                 self.figures.add(&[OnHand(shelf), Available(shelf)], units - self.figures.get(OnHand(shelf)));
             }
-            Act::Void { .. } => {}
+            Act::Substitute { ordered, item, packed } => {
+                let order = self
+                    .order
+                    .as_mut()
+                    .filter(|it| it.is_released && it.is_deferred && !it.has_substitute)?;
+                let is_whole_line = ordered == order.to_collect[0][0] && order.with_buyer[0][0] == 0;
+                require(order.kit.is_none() && (item != 0 || (is_whole_line && packed != ordered)))?;
+                order.has_substitute = true;
+                for (item, units) in [(0, -ordered), (item, packed)] {
+                    order.to_collect[0][item] += units;
+                    self.figures.add(&[OpenOnOrder((0, item)), Committed((0, item))], units);
+                    self.figures.add(&[Available((0, item))], -units);
+                }
+            }
+            Act::Merge | Act::Void { .. } => {}
         }
         Some(())
     }
@@ -137,7 +154,7 @@ impl Shop {
         report: usize,
         flow: Flow,
         shelf @ (store, item): Shelf,
-        units: i64,
+        mut units: i64,
     ) -> Option<()> {
         let (on_hand, available) = (OnHand(shelf), Available(shelf));
         let (more, fewer) = match flow {
@@ -147,9 +164,14 @@ impl Shop {
                 require(shelf == SOURCE)?;
                 (vec![Wasted(shelf)], vec![on_hand, Blocked(shelf), InBlock])
             }
-            Flow::HandOver => {
-                let order =
-                    self.order.as_mut().filter(|it| it.is_released && it.to_collect[store][item] >= units)?;
+            Flow::HandOver | Flow::RingUp => {
+                let order = self.order.as_mut().filter(|it| it.is_released)?;
+                // The buyer first shows the units that have passed only the other counter. Those are off the shelf already.
+                let direction = if flow == Flow::RingUp { 1 } else { -1 };
+                let carried = (-direction * order.only_rung_up[store][item]).clamp(0, units);
+                order.only_rung_up[store][item] += direction * units;
+                units -= carried;
+                require(order.to_collect[store][item] >= units)?;
                 order.to_collect[store][item] -= units;
                 order.with_buyer[store][item] += units;
                 if !order.is_deferred {

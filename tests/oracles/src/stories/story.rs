@@ -39,22 +39,58 @@ pub enum Sender {
 pub enum Flow {
     Sale,
     HandOver,
+    /// The till rings up an order's goods, which staff may hand over too.
+    RingUp,
     Return,
-    Receipt { transfer: usize, by_reference: bool },
-    Waste { is_blocked: bool },
+    Receipt {
+        transfer: usize,
+        by_reference: bool,
+    },
+    Waste {
+        is_blocked: bool,
+    },
 }
 
 /// What one report says. Its position in the story gives its id and its time.
 #[derive(Debug, Clone)]
 pub enum Act {
-    Place { lines: Vec<(usize, Label, i64)>, is_deferred: bool },
-    Pay { is_dated: bool },
+    Place {
+        lines: Vec<(usize, Label, i64)>,
+        is_deferred: bool,
+    },
+    Pay {
+        is_dated: bool,
+    },
     Commit,
-    Ship { transfer: usize, sender: Sender, qty: i64 },
-    Block { qty: i64 },
-    Move { flow: Flow, store: usize, goods: Vec<(Label, i64)> },
-    Count { shelf: Shelf, units: i64 },
-    Void { store: usize, report: usize },
+    Ship {
+        transfer: usize,
+        sender: Sender,
+        qty: i64,
+    },
+    Block {
+        qty: i64,
+    },
+    Move {
+        flow: Flow,
+        store: usize,
+        goods: Vec<(Label, i64)>,
+    },
+    Count {
+        shelf: Shelf,
+        units: i64,
+    },
+    /// The first store packs `packed` units of `item` for `ordered` units of the first item.
+    Substitute {
+        ordered: i64,
+        item: usize,
+        packed: i64,
+    },
+    /// The first item is merged into a new id. Reports keep using the old one.
+    Merge,
+    Void {
+        store: usize,
+        report: usize,
+    },
 }
 
 impl Act {
@@ -64,9 +100,13 @@ impl Act {
             Self::Move { store, .. } | Self::Count { shelf: (store, _), .. } | Self::Void { store, .. } => {
                 Some(store)
             }
-            Self::Place { .. } | Self::Pay { .. } | Self::Commit | Self::Ship { .. } | Self::Block { .. } => {
-                None
-            }
+            Self::Substitute { .. } => Some(0),
+            Self::Merge
+            | Self::Place { .. }
+            | Self::Pay { .. }
+            | Self::Commit
+            | Self::Ship { .. }
+            | Self::Block { .. } => None,
         }
     }
 }
@@ -96,6 +136,16 @@ pub enum Figure {
 pub struct Figures(pub BTreeMap<Figure, i64>);
 
 impl Figures {
+    /// Drops the totals of the merged item, which start afresh on its new rows.
+    pub fn drop_merged_totals(&mut self) {
+        use Figure::{Received, Sold, TransferredIn, TransferredOut, Wasted};
+        for shelf in [(0, 0), (1, 0)] {
+            for total in [Sold, Received, Wasted, TransferredIn, TransferredOut] {
+                self.0.remove(&total(shelf));
+            }
+        }
+    }
+
     pub fn get(&self, figure: Figure) -> i64 {
         self.0.get(&figure).copied().unwrap_or(0)
     }
@@ -123,6 +173,10 @@ pub struct Story {
 }
 
 impl Story {
+    pub fn has_merge(&self) -> bool {
+        self.acts.iter().any(|act| matches!(act, Act::Merge))
+    }
+
     pub fn kind_of(&self, act: &Act) -> &'static str {
         match act {
             Act::Place { is_deferred: true, .. } => "deferred order",
@@ -139,6 +193,10 @@ impl Story {
             Act::Move { flow: Flow::Receipt { by_reference: true, .. }, .. } => "receipt by reference",
             Act::Move { flow: Flow::Receipt { .. }, .. } => "receipt by id",
             Act::Move { flow: Flow::Waste { .. }, .. } => "waste",
+            Act::Move { flow: Flow::RingUp, .. } => "ring-up",
+            Act::Substitute { item: 0, .. } => "weight",
+            Act::Substitute { .. } => "substitution",
+            Act::Merge => "merge",
             Act::Count { .. } => "count",
             Act::Void { report, .. } => match self.acts[*report] {
                 Act::Void { .. } => "void of a void",

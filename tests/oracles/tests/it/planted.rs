@@ -1,112 +1,76 @@
-//! Checks that the simulated-shelf oracles detect deliberately injected bugs in the handling of physical goods.
+//! Checks that the simulated shop detects deliberately injected bugs in the handling of goods and money.
 
+use holdfast_model::MODEL_VERSION;
 use holdfast_model::planted::{Bug, plant};
-use holdfast_oracles::{chain_driver as driver, desk, floor};
+use holdfast_oracles::shop::harness::run;
+use holdfast_oracles::shop::traffic::Day;
+
+/// Asserts that some day has a violation with all the `symptoms` while `bug` is planted, and none without it.
+fn assert_caught(bug: Bug, day: Day, symptoms: &[&str]) {
+    let days = if day.has_one_order() { 300 } else { 50 };
+    let violation = |seed| run(day, seed..=seed, MODEL_VERSION).violations.pop();
+    let catches =
+        |&seed: &u64| violation(seed).is_some_and(|it| symptoms.iter().all(|symptom| it.contains(symptom)));
+    plant(Some(bug));
+    let seed = (1..=days).find(catches).unwrap_or_else(|| panic!("{days} days miss {bug:?}"));
+    println!("{bug:?} | shelf | {seed}");
+    plant(None);
+    assert_eq!(violation(seed), None);
+}
 
 #[test]
 fn a_late_sale_that_is_subtracted_after_a_count_is_caught() {
-    assert_eq!(driver::run(1..=50).wrong_rows, [""; 0]);
-    plant(Some(Bug::LateSaleSubtractedAfterCount));
-    let findings = driver::run(1..=50);
-    println!(
-        "LateSaleSubtractedAfterCount | shelf | {} of {} rows wrong",
-        findings.wrong_rows.len(),
-        findings.rows
-    );
-    assert!(!findings.wrong_rows.is_empty(), "{findings:?}");
-}
-
-#[test]
-fn the_days_that_catch_the_bugs_pass_without_them() {
-    let online = driver::run_online(1..=50);
-    assert_eq!(online.violations, [""; 0]);
-    assert_eq!(online.missing(), [""; 0]);
-    let on_floor = floor::driver::run(1..=200);
-    assert_eq!(on_floor.violations, [""; 0]);
-    assert_eq!(on_floor.missing(), [""; 0]);
-    assert_eq!(desk::driver::run(1..=50).violations, [""; 0]);
-}
-
-/// Returns the violations that simulated days of online trade produce with `bug` planted.
-fn violations_with(bug: Bug) -> Vec<String> {
-    plant(Some(bug));
-    let violations = driver::run_online(1..=50).violations;
-    println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
-    violations
+    assert_caught(Bug::LateSaleSubtractedAfterCount, Day::TILLS, &["is booked as"]);
 }
 
 #[test]
 fn a_deferred_order_that_is_sold_at_payment_is_caught() {
-    let violations = violations_with(Bug::DeferredSoldAtPayment);
-    let is_at_payment = |it: &String| it.contains("the centre has") && it.contains("Pay {");
-    assert!(violations.iter().any(is_at_payment), "{violations:#?}");
+    assert_caught(Bug::DeferredSoldAtPayment, Day::ONLINE, &["other units are open", "Pay("]);
 }
 
 #[test]
 fn units_that_are_returned_twice_are_caught() {
-    let violations = violations_with(Bug::ReturnedTwice);
-    assert!(violations.iter().any(|it| it.contains("more came back than left")), "{violations:#?}");
-}
-
-/// Returns the violations that simulated shop-floor days produce with `bug` planted.
-fn floor_violations_with(bug: Bug) -> Vec<String> {
-    plant(Some(bug));
-    let violations = floor::driver::run(1..=50).violations;
-    println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
-    violations
+    assert_caught(Bug::ReturnedTwice, Day::ONLINE, &["more came back than left"]);
 }
 
 #[test]
 fn a_late_fulfillment_that_is_subtracted_after_a_count_is_caught() {
-    let violations = floor_violations_with(Bug::LateFulfillmentSubtractedAfterCount);
-    assert!(violations.iter().any(|it| it.contains("is booked as")), "{violations:#?}");
+    assert_caught(Bug::LateFulfillmentSubtractedAfterCount, Day::MISTAKES, &["is booked as"]);
 }
 
 #[test]
 fn a_reversal_that_is_added_after_a_count_is_caught() {
-    let violations = floor_violations_with(Bug::ReversalAddedAfterCount);
-    assert!(violations.iter().any(|it| it.contains("is booked as")), "{violations:#?}");
+    assert_caught(Bug::ReversalAddedAfterCount, Day::MISTAKES, &["is booked as"]);
 }
 
 #[test]
 fn a_scope_that_only_the_node_checks_is_caught() {
-    let violations = floor_violations_with(Bug::ScopeCheckedOnlyByNode);
-    assert!(violations.iter().any(|it| it.contains("from another store's shelf")), "{violations:#?}");
-}
-
-/// Returns the violations that simulated days at the order desk produce with `bug` planted.
-fn desk_violations_with(bug: Bug) -> Vec<String> {
-    plant(Some(bug));
-    let violations = desk::driver::run(1..=50).violations;
-    println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
-    violations
+    assert_caught(Bug::ScopeCheckedOnlyByNode, Day::MISTAKES, &["from another store's shelf"]);
 }
 
 #[test]
 fn a_delivery_that_is_sold_twice_is_caught() {
-    let violations = desk_violations_with(Bug::DeliverySoldTwice);
-    assert!(violations.iter().any(|it| it.contains("promised twice")), "{violations:#?}");
+    assert_caught(Bug::DeliverySoldTwice, Day::PREORDERS, &["promised twice"]);
 }
 
 #[test]
 fn a_refund_after_a_chargeback_is_caught() {
-    let at_desk = desk_violations_with(Bug::RefundAfterChargeback);
-    let on_floor = floor::driver::run(1..=50).violations;
-    for violations in [at_desk, on_floor] {
-        assert!(violations.iter().any(|it| it.contains("has wrong refunds")), "{violations:#?}");
-    }
+    assert_caught(Bug::RefundAfterChargeback, Day::PREORDERS, &["has wrong refunds"]);
+    assert_caught(Bug::RefundAfterChargeback, Day::MISTAKES, &["has wrong refunds"]);
 }
 
 #[test]
 fn refunds_that_a_payment_cannot_cover_are_caught() {
-    assert_eq!(desk::money::run(1..=300).violations, [""; 0]);
-    for (bug, symptom) in [
-        (Bug::RefundNotWithdrawn, "after its chargeback"),
-        (Bug::UnpricedRefundIgnored, "more than it brought"),
-    ] {
-        plant(Some(bug));
-        let violations = desk::money::run(1..=300).violations;
-        println!("{bug:?} | shelf | {} of 300 orders wrong", violations.len());
-        assert!(violations.iter().any(|it| it.contains(symptom)), "{violations:#?}");
-    }
+    assert_caught(Bug::RefundNotWithdrawn, Day::MONEY, &["after its chargeback"]);
+    assert_caught(Bug::UnpricedRefundIgnored, Day::MONEY, &["more than it brought"]);
+}
+
+#[test]
+fn reports_of_one_act_that_are_added_up_are_caught() {
+    assert_caught(Bug::ReportsAddedUp, Day::REPORTERS, &["other units"]);
+}
+
+#[test]
+fn a_refund_for_goods_that_have_left_is_caught() {
+    assert_caught(Bug::RefundNotHeld, Day::REPORTERS, &["due for goods that have left"]);
 }

@@ -7,7 +7,7 @@ use holdfast_model::{MODEL_VERSION, SHOP_FLOOR_VERSION};
 use holdfast_oracles::stories::{self, Findings};
 
 const DEFAULT_SEEDS: u64 = 200;
-const KINDS_OF_REPORT: usize = 18;
+const KINDS_OF_REPORT: usize = 22;
 
 fn setting(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().expect("a number"))

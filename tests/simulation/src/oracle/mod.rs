@@ -6,6 +6,7 @@
 //! A failure names its check. These have no module of their own:
 //!
 //! - `replies`: Replies and records are those of the naive reference model.
+//! - `shelf`: Replies, stock, documents and money are those of the simulated shop.
 //! - `recovery`: One corrupt vote file, snapshot or ledger loses nothing, and a corrupt log does not cost a member.
 //! - `durable`: After healing, everything a member has applied is in its log on disk.
 //! - `liveness`: After healing, the whole cluster works again within two minutes.
@@ -21,7 +22,6 @@ mod lookup;
 mod one_effect;
 mod real_time;
 mod sequence;
-mod shelf;
 mod storefront_ledger;
 pub mod time;
 mod votes;
@@ -33,10 +33,9 @@ use holdfast_model::{
     Applied, Command, Digest, Entry, FULFILLMENT_VERSION, History, Inventory, Movement, Record, Refusal,
     Reply, Request, RowKey, RowView, Seq,
 };
-use holdfast_oracles::chain::Shelf;
 use holdfast_oracles::commands::{Checker, Kind};
-use holdfast_oracles::desk::adapter::Judge;
 use holdfast_oracles::naive::Replies;
+use holdfast_oracles::shop::harness::Judge;
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
 use holdfast_replica::{ApplyObserver, ArchiveError, NodeId};
@@ -54,7 +53,6 @@ use committed::Committed;
 use invariants::Invariants;
 use one_effect::OneEffect;
 pub use one_effect::RETRIES;
-pub use shelf::Shelves;
 use storefront_ledger::StorefrontLedger;
 use time::Time;
 use votes::Votes;
@@ -72,8 +70,7 @@ struct Inner {
     one_effect: Mutex<OneEffect>,
     replies: Mutex<Replies>,
     invariants: Mutex<Invariants>,
-    shelves: Option<Mutex<Shelves>>,
-    desk: Option<Mutex<Judge>>,
+    shop: Option<Mutex<Judge>>,
     /// For the seeds that draw every command, of which no reference model knows the replies.
     checker: Option<Mutex<Checker>>,
     storefront_ledger: Mutex<StorefrontLedger>,
@@ -95,22 +92,15 @@ pub struct RowRead {
 }
 
 impl Oracle {
-    /// Creates the checks for a new simulation. `shelves` is given only for seeds that run the online-shop workload, and `desk` for
-    /// those that run the order desk.
-    pub fn new(
-        world: World,
-        shelves: Option<Vec<Shelf>>,
-        desk: Option<Judge>,
-        draws_every_command: bool,
-    ) -> Self {
+    /// Creates the checks for a new simulation. `shop` is given only for the seeds that run the simulated shop.
+    pub fn new(world: World, shop: Option<Judge>, draws_every_command: bool) -> Self {
         Self(Arc::new(Inner {
             world,
             committed: Mutex::default(),
             one_effect: Mutex::default(),
             replies: Mutex::default(),
             invariants: Mutex::default(),
-            shelves: shelves.map(|shelves| Mutex::new(Shelves::new(shelves))),
-            desk: desk.map(Mutex::new),
+            shop: shop.map(Mutex::new),
             checker: draws_every_command.then(Mutex::default),
             storefront_ledger: Mutex::default(),
             attempts: Mutex::default(),
@@ -137,17 +127,15 @@ impl Oracle {
         look(&committed.history(), &committed.records)
     }
 
-    /// Passes the simulated shelves, the committed state and its ledger to `look`. Returns `None` unless the seed runs the online-shop
-    /// workload.
-    pub fn with_shelves<T>(&self, look: impl FnOnce(&mut Shelves, &Inventory, &[Record]) -> T) -> Option<T> {
+    /// Draws requests from the simulated shop, the committed state and its ledger. Returns `None` unless the seed runs the shop.
+    pub fn shop_requests(
+        &self,
+        draw: impl FnOnce(&mut Judge, &Inventory, &[Record]) -> Result<Vec<Request>, String>,
+    ) -> Option<Vec<Request>> {
         let committed = self.0.committed.lock();
-        Some(look(&mut self.0.shelves.as_ref()?.lock(), &committed.inventory, &committed.records))
-    }
-
-    /// The next requests of the order desk, if the seed runs it.
-    pub fn desk_requests(&self) -> Option<Vec<Request>> {
-        let committed = self.0.committed.lock();
-        Some(self.0.desk.as_ref()?.lock().next(&committed.inventory))
+        let drawn = draw(&mut self.0.shop.as_ref()?.lock(), &committed.inventory, &committed.records);
+        // The shop pays refunds out while it draws, and so can find a wrong one.
+        drawn.map_err(|violation| self.0.world.report("shelf", violation)).ok()
     }
 
     /// The index of the last entry with commands that any member has applied, and the state digest after it.
@@ -329,21 +317,17 @@ impl Oracle {
             }
         });
         self.report_if_failed("one_effect", retried.map(drop));
-        if let Some(shelves) = &self.0.shelves {
-            // The reference model lacks the online-shop commands, so check the replies against the simulated shelves instead.
-            let mut shelves = shelves.lock();
-            self.report_if_failed("shelf", shelves.check(&committed.inventory, entry, applied));
-            let situations = std::mem::take(&mut shelves.front.situations);
-            self.0.world.cover(|coverage| {
-                situations.into_iter().for_each(|(name, times)| coverage.count(name, times));
-            });
-        } else if let Some(desk) = &self.0.desk {
-            let mut desk = desk.lock();
-            self.report_if_failed("shelf", desk.check(&committed.inventory, &entry.requests, applied));
-            let situations = desk.take_situations();
-            self.0.world.cover(|coverage| {
-                situations.into_iter().for_each(|(name, times)| coverage.count(name, times));
-            });
+        if let Some(judge) = &self.0.shop {
+            // The reference model lacks the shop's commands, so check the replies against the simulated shelves instead.
+            let mut judge = judge.lock();
+            let checked =
+                judge.check(&committed.history(), &entry.requests, &applied.replies, &applied.records);
+            self.report_if_failed("shelf", checked);
+            for ((subject, case), times) in std::mem::take(&mut judge.traffic.shop.situations).0 {
+                if subject.is_empty() {
+                    self.0.world.cover(|coverage| coverage.count(case, times));
+                }
+            }
         } else if self.0.checker.is_none() {
             self.report_if_failed("replies", self.0.replies.lock().check(entry, applied));
         }
@@ -351,7 +335,7 @@ impl Oracle {
         let invariants = if let Some(checker) = &self.0.checker {
             let checked = checker.lock().check(&committed.inventory, &committed.records, entry, applied);
             checked.map(drop).map_err(|failure| failure.to_string())
-        } else if self.0.shelves.is_some() || self.0.desk.is_some() {
+        } else if self.0.shop.is_some() {
             self.0.storefront_ledger.lock().check(&committed.history(), applied)
         } else {
             self.0.invariants.lock().check(&committed.inventory, entry, applied)

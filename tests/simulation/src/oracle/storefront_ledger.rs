@@ -1,4 +1,4 @@
-//! Checks the ledger invariants for seeds that run the storefront or the order desk. It rebuilds every row's balances (including committed,
+//! Checks the ledger invariants for seeds that run the simulated shop. It rebuilds every row's balances (including committed,
 //! blocked and incoming stock) and every order's status from the ledger, and compares them with the state. The model's own replay and
 //! audit must agree.
 

@@ -1,67 +1,83 @@
-//! The online-shop workload: carts, deferred orders, returns, stock blocks, shipments and stock counts on simulated shelves. Clients
+//! The simulated shop's workload: carts, orders, pre-orders, returns, stock blocks, shipments and stock counts on simulated shelves. Clients
 //! build requests from the committed state, which has often changed by the time that the requests are applied.
 
 use fastrand::Rng;
 use holdfast_model::{
-    Cause, Command, Fact, FactKind, HoldId, Inventory, Line, MODEL_VERSION, MovementKind, Occurred,
-    OrderAction, OrderPart, Origin, Record, Request, Seq, Signal, SubscriptionAction, SubscriptionId,
-    TransferId,
+    Cause, Command, Fact, FactKind, HoldId, Inventory, Line, MovementKind, Occurred, OrderAction, OrderPart,
+    Origin, Record, Request, Seq, Signal, SubscriptionAction, SubscriptionId, TransferId,
 };
-use holdfast_oracles::chain::{Habits, Shelf, Traffic};
-use holdfast_oracles::chain_adapter::line;
-use holdfast_oracles::sequence::rows;
+use holdfast_oracles::shop::harness::{Judge, line};
+use holdfast_oracles::shop::traffic::Day;
+use holdfast_oracles::shop::world::units::SHELVES;
 use uuid::Uuid;
 
-use crate::oracle::Shelves;
+/// Of this many seeds, one trades online and one takes pre-orders. Most others run the default workload, which finds rare consensus and
+/// expiry bugs.
+const SHOP_SEEDS: u64 = 8;
+const ONLINE_SEED: u64 = 3;
+const PREORDER_SEED: u64 = 6;
 
-/// One seed in this many runs the online-shop workload. The others run the default one, which finds rare consensus and expiry bugs.
-const STOREFRONT_SEEDS: u64 = 8;
-
-/// Goods on shelves are never damaged, because an in-flight fulfillment may already have picked those units.
-const HABITS: Habits = Habits { ttl_seconds: Some(2), damages_shelves: false };
-
-/// The initial shelves, or `None` if the seed does not run the online-shop workload. They use the same stock rows as all other seeds.
-pub fn shelves(seed: u64) -> Option<Vec<Shelf>> {
-    let mut rng = Rng::with_seed(seed);
-    let shelves =
-        rows().into_iter().map(|row| Shelf::new(row.store.to_string(), row.item.to_string(), rng.u64(5..40)));
-    (seed % STOREFRONT_SEEDS == 3).then(|| shelves.collect())
+/// The simulated shop, if the seed runs it. It uses the same stock rows as all other seeds.
+pub fn shop(seed: u64) -> Option<Judge> {
+    match seed % SHOP_SEEDS {
+        ONLINE_SEED => Some(Judge::new(seed, Day::STOREFRONT)),
+        PREORDER_SEED => Some(Judge::new(seed, Day::PREORDERS)),
+        _ => None,
+    }
 }
 
-/// Generates the online-shop requests of all clients.
+/// Generates the shop's requests for all clients.
 pub struct Trade {
     rng: Rng,
-    traffic: Traffic,
+    takes_preorders: bool,
     previous: Vec<Request>,
 }
 
 impl Trade {
     pub fn new(seed: u64) -> Self {
-        Self { rng: Rng::with_seed(!seed), traffic: Traffic::new(seed, HABITS), previous: Vec::new() }
+        Self {
+            rng: Rng::with_seed(!seed),
+            takes_preorders: seed % SHOP_SEEDS == PREORDER_SEED,
+            previous: Vec::new(),
+        }
     }
 
     /// Generates the next requests of a client that has read `inventory` and `ledger`.
-    pub fn next(&mut self, goods: &mut Shelves, inventory: &Inventory, ledger: &[Record]) -> Vec<Request> {
+    pub fn next(
+        &mut self,
+        judge: &mut Judge,
+        inventory: &Inventory,
+        ledger: &[Record],
+    ) -> Result<Vec<Request>, String> {
         if ledger.is_empty() {
-            return opening(&goods.shelves);
+            return judge.next_requests();
         }
-        let shelf = &goods.shelves[self.rng.usize(0..goods.shelves.len())];
+        if self.takes_preorders {
+            let mut requests = Vec::new();
+            for _ in 0..self.rng.usize(1..=4) {
+                requests.extend(judge.next_requests()?);
+            }
+            return Ok(requests);
+        }
+        let shelf = self.rng.usize(0..SHELVES);
         let command = match self.rng.u8(0..100) {
-            0..6 => Some(count(shelf, inventory, ledger)),
+            0..6 => {
+                Some(count(shelf, judge.traffic.shop.shelves[shelf].units.cast_unsigned(), inventory, ledger))
+            }
             6..12 => Some(self.administration(shelf)),
             12..18 => self.mistake(shelf, ledger),
-            18..22 if !self.previous.is_empty() => return self.previous.clone(),
+            18..22 if !self.previous.is_empty() => return Ok(self.previous.clone()),
             _ => None,
         };
         if let Some(command) = command {
-            return vec![request(command)];
+            return Ok(vec![Request { command, key: None, actor: None }]);
         }
-        self.previous = goods.send(self.traffic.next(&goods.front, &goods.shelves), self.rng.bool());
-        self.previous.clone()
+        self.previous = judge.next_requests()?;
+        Ok(self.previous.clone())
     }
 
     /// A command that moves no goods, and is refused about half of the time.
-    fn administration(&mut self, shelf: &Shelf) -> Command {
+    fn administration(&mut self, shelf: usize) -> Command {
         let (store, group) = (line(shelf, 1).store, "spare".parse().expect("a group id"));
         match self.rng.u8(0..3) {
             0 => Command::SetGroup { group, stores: self.rng.bool().then_some(store).into_iter().collect() },
@@ -80,7 +96,7 @@ impl Trade {
     }
 
     /// A command that must be refused, because it names an unknown row or misuses an id from the ledger.
-    fn mistake(&mut self, shelf: &Shelf, ledger: &[Record]) -> Option<Command> {
+    fn mistake(&mut self, shelf: usize, ledger: &[Record]) -> Option<Command> {
         let known = line(shelf, 1);
         let unknown = Line { item: "unknown".parse().expect("an item id"), ..known.clone() };
         let (Line { store, item, qty }, uuid) = (unknown.clone(), Uuid::max());
@@ -132,28 +148,10 @@ impl Trade {
     }
 }
 
-fn request(command: Command) -> Request {
-    Request { command, key: None, actor: None }
-}
-
-/// The requests that set up the stock rows. They also raise the model version, which is a no-op on a cluster that starts at the newest.
-fn opening(shelves: &[Shelf]) -> Vec<Request> {
-    let creates = shelves.iter().map(|shelf| {
-        let Line { store, item, .. } = line(shelf, 1);
-        Command::CreateSku { store, item, opening: shelf.units }
-    });
-    let marker = Command::Atomic { commands: u32::try_from(shelves.len()).expect("a few shelves") };
-    [Command::RaiseModelVersion { to: MODEL_VERSION }, marker]
-        .into_iter()
-        .chain(creates)
-        .map(request)
-        .collect()
-}
-
 /// Builds a stock count of a shelf as of the last committed record. It includes units that are paid for or quarantined.
-fn count(shelf: &Shelf, inventory: &Inventory, ledger: &[Record]) -> Command {
+fn count(shelf: usize, counted: u64, inventory: &Inventory, ledger: &[Record]) -> Command {
     let Line { store, item, .. } = line(shelf, 1);
-    let kind = FactKind::Count { counted: shelf.units, as_of_seq: Some(inventory.last_seq()) };
+    let kind = FactKind::Count { counted, as_of_seq: Some(inventory.last_seq()) };
     let mut command = Fact::new(store, item, kind, Occurred::Unstated).into_command();
     let now = inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or(0));
     if let Some(query) = inventory.count_query(&command, now) {

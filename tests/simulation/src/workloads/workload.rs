@@ -1,10 +1,8 @@
 //! Generates client requests from the committed state, with the command generator of the model's property tests. Seeds that run the
-//! online-shop workload use the `storefront` module instead, others use `every_command`, and others run the shelf oracle's
-//! order desk.
+//! simulated shop use the `storefront` module instead, and others use `every_command`.
 //!
-//! The storefront has seeds 3, 11, 19 and so on, and the desk has 6, 14, 22 and so on. The naive model lacks their commands, so
-//! `shelf` replaces `replies` there. The storefront's seeds have no shrinkage and so no short picks, which the model's shelf test
-//! covers.
+//! The shop trades online in seeds 3, 11, 19 and so on, and takes pre-orders in 6, 14, 22 and so on. The naive model lacks those
+//! commands, so `shelf` replaces `replies` there. These seeds have no shrinkage and no late reports, which the model's shelf tests cover.
 
 use std::collections::VecDeque;
 
@@ -12,7 +10,6 @@ use holdfast_model::{
     Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey,
 };
 use holdfast_oracles::commands::Generator;
-use holdfast_oracles::desk::adapter::Judge;
 use holdfast_oracles::sequence::{Scale, Step, Writer, rows, steps};
 use parking_lot::Mutex;
 use proptest::strategy::{Strategy, ValueTree};
@@ -37,14 +34,6 @@ const FLASH_SALE_SEEDS: u64 = 16;
 const FLASH_SALE_CALLS: u128 = 10;
 /// The number of holds in one flash sale. They share a deadline, so expiring them takes several log entries.
 const FLASH_SALE_HOLDS: u128 = 6;
-
-/// One seed in this many runs the order desk.
-const DESK_SEEDS: u64 = 8;
-
-/// The order desk, if the seed runs it: pre-orders, kits, deposits, cash on delivery, edits and picks.
-pub fn desk(seed: u64) -> Option<Judge> {
-    (seed % DESK_SEEDS == 6).then(|| Judge::new(seed))
-}
 
 /// The source of requests that all clients share.
 pub struct Workload(Mutex<Inner>);
@@ -112,8 +101,7 @@ impl Workload {
     /// Generates a client's next requests from the committed state.
     pub fn next(&self, oracle: &Oracle) -> Vec<Request> {
         oracle
-            .with_shelves(|shelves, inventory, ledger| self.0.lock().trade.next(shelves, inventory, ledger))
-            .or_else(|| oracle.desk_requests())
+            .shop_requests(|judge, inventory, ledger| self.0.lock().trade.next(judge, inventory, ledger))
             .or_else(|| {
                 oracle.with_history(|state, ledger| {
                     Some(every_command::next(self.0.lock().generator.as_mut()?, state, ledger))

@@ -37,6 +37,8 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         | Bug::ScopeCheckedOnlyByNode
         | Bug::DeliverySoldTwice
         | Bug::RefundNotWithdrawn
+        | Bug::ReportsAddedUp
+        | Bug::RefundNotHeld
         | Bug::UnpricedRefundIgnored
         | Bug::RefundAfterChargeback => &["shelf"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],

@@ -7,19 +7,25 @@ use futures_util::future::join_all;
 use holdfast_api::time;
 use holdfast_kit::{Cluster, Http, Sync, eventually};
 use holdfast_model::UtcMillis;
-use holdfast_oracles::chain::operation::{
-    Action, Books, Operation, Supply, Units, Verdict, Wanted, shelf_of,
+use holdfast_oracles::shop::traffic::{Day, Step, Traffic};
+use holdfast_oracles::shop::world::act::{
+    Act, Cancellation, Debt, DeliveryAct, Flow, Operation, OrderAct, PurchaseKind, Shipment, Supply, Verdict,
+    Wanted,
 };
-use holdfast_oracles::chain::{Central, Chain, Day, Habits, ITEMS, Observed, Report, Shelf, Step};
+use holdfast_oracles::shop::world::books::ShownRow;
+use holdfast_oracles::shop::world::provider::DueRefund;
+use holdfast_oracles::shop::world::reports::{Report, Response};
+use holdfast_oracles::shop::world::units::{ITEMS, Product, SHELVES, STORES, Units};
+use holdfast_oracles::shop::world::{ALL_STORES, Shelf, Shop};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
 /// The parameters of one simulated day of store activity. The simulation runs in real time, because the cluster timestamps the head
 /// office's commands with its own clock when it commits them.
-const DAY: Day = Day { happenings: 600, max_gap_ms: 3, undated_counts: false, online: None };
-
-const ONLINE: Day =
-    Day { happenings: 500, online: Some(Habits { ttl_seconds: None, damages_shelves: true }), ..DAY };
+const DAY: Day = Day { acts: 600, max_gap_ms: 3, has_undated_counts: false, ..Day::TILLS };
+const ONLINE: Day = Day { acts: 500, max_gap_ms: 3, has_undated_counts: false, ttl_ms: None, ..Day::ONLINE };
+const STORE_IDS: [&str; STORES] = ["S0", "S1", "S2"];
+const ITEM_IDS: [&str; ITEMS] = ["I0", "I1"];
 
 /// The number of event batches that stores send between two leader kills. Each kill happens while a batch is in flight.
 const BATCHES_PER_KILL: u32 = 30;
@@ -52,17 +58,16 @@ impl HeadOffice {
 
     /// Waits until the cluster's clock is ahead of the simulated stores' clock, so that no store event appears to come from the
     /// future.
-    async fn catch_up_with(&self, chain: &Chain) {
+    async fn catch_up_with(&self, shop: &Shop) {
         eventually("the cluster's time passes", || async {
-            (self.now_ms().await > chain.now_ms()).then_some(())
+            (self.now_ms().await > shop.now_ms).then_some(())
         })
         .await;
     }
 
-    /// Sends the online shop's operations to the cluster. Checks their outcomes and the resulting balances against the simulation.
-    async fn trade(&mut self, operations: &[Operation], chain: &mut Chain) {
-        let commands: Vec<Value> =
-            operations.iter().map(|operation| self.online_command(operation, chain.shelves())).collect();
+    /// Sends the shop's requests to the cluster. Checks their outcomes and the resulting balances against the simulation.
+    async fn trade(&mut self, operations: &[Operation], shop: &mut Shop) {
+        let commands: Vec<Value> = operations.iter().map(|operation| self.command(operation)).collect();
         let (key, body) =
             (Uuid::now_v7().to_string(), json!({"atomic": commands.len() > 1, "commands": commands}));
         let first = self.http.post_with_key("/batch", &key, body.clone()).await;
@@ -76,44 +81,52 @@ impl HeadOffice {
         } else {
             response.expect(200).body["outcomes"].as_array().unwrap().clone()
         };
-        let at_ms = self.now_ms().await;
+        shop.now_ms = self.now_ms().await;
         for (operation, outcome) in operations.iter().zip(&outcomes) {
             let verdict = match outcome["status"].as_u64().unwrap() {
-                _ if outcome["replayed"] == true && !is_retry => Verdict::Skipped,
-                200 | 201 => Verdict::Applied(reserved(&outcome["body"], chain.shelves())),
+                _ if outcome["replayed"] == true && !is_retry => Verdict::Replayed,
+                200 | 201 => Verdict::Applied {
+                    open: reserved(&outcome["body"]),
+                    seq: outcome["seq"].as_u64().unwrap(),
+                },
                 _ => Verdict::Refused,
             };
-            let settled = chain.settle(operation, &verdict, outcome["seq"].as_u64().unwrap(), at_ms);
-            assert_eq!(settled, Ok(()), "{outcome}");
+            assert_eq!(shop.settle(operation, verdict), Ok(()), "{operation:?}: {outcome}");
+            if let (Act::OnOrder(order, _), Some(refunds)) =
+                (&operation.act, outcome["body"]["refunds"].as_array())
+            {
+                shop.list_refunds(
+                    *order,
+                    refunds.iter().filter_map(|refund| due_refund(*order, refund)).collect(),
+                );
+            }
             let mut returns = outcome["body"]["returns"].as_array().into_iter().flatten();
             let own = returns.find(|it| it["returnId"].as_str() == Some(&operation.id.to_string()));
             self.blocks.extend(own.map(|it| (operation.id, it["blockId"].clone())));
         }
-        self.check_books(chain).await;
+        self.check_books(shop).await;
     }
 
-    async fn row(&self, Shelf { store, item, .. }: &Shelf) -> Value {
-        let path = format!("/inventory/{store}/items/{item}");
+    async fn row(&self, shelf: usize) -> Value {
+        let path = format!("/inventory/{}/items/{}", store(shelf), item(shelf));
         let row = eventually("the row is read", || async {
             Some(self.http.get(&path).await).filter(|it| it.status != 503)
         });
         row.await.expect(200).body
     }
 
-    async fn check_books(&self, chain: &mut Chain) {
-        let (node, (front, shelves)) = (&self.http, chain.storefront());
-        let items: Vec<&String> = shelves[..ITEMS].iter().map(|shelf| &shelf.item).collect();
-        let stores: Vec<&String> = shelves.iter().step_by(ITEMS).map(|shelf| &shelf.store).collect();
+    async fn check_books(&self, shop: &Shop) {
         let availability = eventually("availability is read", || async {
-            let response = node.post("/availability", json!({"itemIds": items, "storeIds": stores})).await;
+            let response =
+                self.http.post("/availability", json!({"itemIds": ITEM_IDS, "storeIds": STORE_IDS})).await;
             (response.status != 503).then_some(response)
         });
         let availability = availability.await.expect(200).body;
         // Concurrent linearizable reads share a round of heartbeats.
-        let rows = join_all(shelves.iter().map(|shelf| self.row(shelf))).await;
+        let rows = join_all((0..SHELVES).map(|shelf| self.row(shelf))).await;
         for (index, row) in rows.iter().enumerate() {
             let pair = &availability["items"][index % ITEMS]["stores"][index / ITEMS];
-            let books = Books {
+            let shown = ShownRow {
                 on_hand: pair["onHand"].as_i64().unwrap(),
                 sellable: pair["sellable"].as_i64().unwrap(),
                 committed: row["committed"].as_u64().unwrap(),
@@ -125,157 +138,184 @@ impl HeadOffice {
                     .map(|it| it["qty"].as_u64().unwrap())
                     .sum(),
             };
-            assert_eq!(front.check_books(shelves, index, books), Ok(()), "{row}");
+            assert_eq!(shop.check_row(index, shown), Ok(()), "{row}");
         }
     }
 
-    fn online_command(&self, operation: &Operation, shelves: &[Shelf]) -> Value {
-        let (number, name) = (operation.id, operation.id.to_string());
-        let store = |store: usize| shelves[shelf_of(store, 0)].store.as_str();
-        let fixed = |lines: &[Units]| -> Value {
-            let line = |it: &Units| json!({"storeId": shelves[it.shelf].store, "itemId": shelves[it.shelf].item, "qty": it.qty});
-            lines.iter().map(line).collect()
-        };
-        let sourced = |lines: &[Wanted]| -> Value {
-            let line = |&Wanted { item, from, qty }: &Wanted| match from {
-                Supply::Store(from) => {
-                    json!({"storeId": store(from), "itemId": shelves[item].item, "qty": qty})
-                }
-                Supply::Group { group, may_split } => json!({
-                    "groupId": format!("G{group}"), "allowSplit": may_split, "itemId": shelves[item].item, "qty": qty,
-                }),
-            };
-            lines.iter().map(line).collect()
-        };
-        match operation.action {
-            Action::SetGroup { group, ref stores } => {
-                let stores: Vec<&str> = stores.iter().copied().map(store).collect();
+    fn command(&self, &Operation { id: number, ref act }: &Operation) -> Value {
+        match *act {
+            Act::SetGroup { group, ref stores } => {
+                let stores: Vec<&str> = stores.iter().map(|&store| STORE_IDS[store]).collect();
                 json!({"op": "setGroup", "groupId": format!("G{group}"), "storeIds": stores})
             }
-            Action::SetLevel { shelf, level } => json!({
-                "op": "policy", "storeId": shelves[shelf].store, "itemId": shelves[shelf].item, "lowStockAt": level,
-            }),
-            Action::Cart { ref lines, .. } => {
-                json!({"op": "reserve", "holdId": id("H", number), "lines": sourced(lines)})
+            Act::SetLevel { shelf, level } => {
+                json!({"op": "policy", "storeId": store(shelf), "itemId": item(shelf), "lowStockAt": level})
             }
-            Action::EditCart { cart, ref lines } => {
-                json!({"op": "replaceHoldLines", "holdId": id("H", cart), "lines": sourced(lines)})
+            Act::Move { flow, shelf, qty } => json!({
+                "op": "adjust", "storeId": store(shelf), "itemId": item(shelf), "reason": "recount",
+                "delta": if flow == Flow::Found { qty.cast_signed() } else { -qty.cast_signed() },
+            }),
+            Act::Place(ref cart) if cart.kind == PurchaseKind::Cart => {
+                json!({"op": "reserve", "holdId": id("H", number), "lines": sourced(&cart.lines)})
             }
-            Action::DropCart { cart } => json!({"op": "release", "holdId": id("H", cart)}),
-            Action::CheckOut { cart } => json!({
-                "op": "placeOrder", "orderId": id("O", cart), "fromHoldId": id("H", cart), "fulfillment": "DEFERRED",
+            Act::Place(ref order) => json!({
+                "op": "placeOrder", "orderId": id("O", number), "holdId": id("H", number), "lines": sourced(&order.lines),
+                "fulfillment": if order.kind == PurchaseKind::Deferred { "DEFERRED" } else { "IMMEDIATE" },
             }),
-            Action::Order { ref lines, is_deferred, .. } => json!({
-                "op": "placeOrder", "orderId": id("O", number), "holdId": id("H", number), "lines": sourced(lines),
-                "fulfillment": if is_deferred { "DEFERRED" } else { "IMMEDIATE" },
+            Act::OnOrder(order, ref act) => order_command(number, order, act),
+            Act::Block { shelf, qty } => json!({
+                "op": "block", "holdId": id("H", number), "lines": fixed(Units::on(shelf, qty)), "reason": "damaged",
             }),
-            Action::Extend { order, ttl_seconds } => {
-                json!({"op": "extendOrder", "orderId": id("O", order), "ttlSeconds": ttl_seconds})
-            }
-            Action::ReplaceLines { order, ref lines } => json!({
-                "op": "replaceOrderLines", "orderId": id("O", order), "holdId": id("H", number), "lines": sourced(lines),
-            }),
-            Action::Pay { order, hold } => json!({
-                "op": "payOrder", "orderId": id("O", order), "holdId": id("H", hold), "paymentId": name,
-                "outcome": "SUCCEEDED",
-            }),
-            Action::Fulfil { order, ref lines } => json!({
-                "op": "fulfilOrder", "orderId": id("O", order), "fulfillmentId": name, "lines": fixed(lines),
-            }),
-            Action::Cancel { order, ref lines } => json!({
-                "op": "cancelOrder", "orderId": id("O", order), "refundId": name, "lines": lines.as_deref().map(fixed),
-            }),
-            Action::Refund { order, refund } => {
-                json!({"op": "refundOrder", "orderId": id("O", order), "refundId": refund.to_string()})
-            }
-            Action::Return { order, units, to, is_damaged } => json!({
-                "op": "returnOrder", "orderId": id("O", order), "returnId": name, "lines": fixed(&[units]),
-                "toStoreId": to.map(store), "blocked": is_damaged,
-            }),
-            Action::Block { units } => {
-                json!({"op": "block", "holdId": id("H", number), "lines": fixed(&[units]), "reason": "damaged"})
-            }
-            Action::Unblock { block, units, write_off } => json!({
-                "op": if write_off { "writeOff" } else { "releaseBlock" }, "lines": fixed(&[units]),
+            Act::Unblock { block, shelf, qty, write_off } => json!({
+                "op": if write_off { "writeOff" } else { "releaseBlock" }, "lines": fixed(Units::on(shelf, qty)),
                 "holdId": self.blocks.get(&block).cloned().unwrap_or_else(|| id("H", block).into()),
             }),
-            Action::Ship { from, units } => json!({
-                "op": "transfer", "transferId": id("T", number), "itemId": shelves[units.shelf].item,
-                "toStoreId": shelves[units.shelf].store, "qty": units.qty, "expectedAt": "2030-01-01T08:00:00Z",
-                "fromStoreId": from.map(store), "supplier": from.is_none().then_some("wholesaler"),
+            Act::Ship(Shipment { from, to, qty, due_ms, .. }) => json!({
+                "op": "transfer", "transferId": id("T", number), "itemId": item(to), "toStoreId": store(to), "qty": qty,
+                "expectedAt": due_ms.map(timestamp), "fromStoreId": from.map(store),
+                "supplier": from.is_none().then_some("wholesaler"),
             }),
-            Action::Arrive { shipment, qty } => {
-                json!({"op": "receiveTransfer", "transferId": id("T", shipment), "qty": qty})
+            Act::OnDelivery(delivery, act) => {
+                let mut command = match act {
+                    DeliveryAct::Arrive { qty, allows_excess } => {
+                        json!({"op": "receiveTransfer", "qty": qty, "allowExcess": allows_excess})
+                    }
+                    DeliveryAct::Redate(due_ms) => {
+                        json!({"op": "changeTransfer", "expectedAt": due_ms.map(timestamp)})
+                    }
+                    DeliveryAct::Close => json!({"op": "closeTransfer", "reason": "never arrived"}),
+                    DeliveryAct::Cancel => json!({"op": "cancelTransfer"}),
+                };
+                command["transferId"] = json!(id("T", delivery));
+                command
             }
-            Action::Close { shipment } => {
-                json!({"op": "closeTransfer", "transferId": id("T", shipment), "reason": "never arrived"})
-            }
+            _ => unreachable!("these days do not request {act:?}"),
         }
     }
 }
 
-/// The units that the hold or order in a response body reserves. The result is empty for any other body.
-fn reserved(body: &Value, shelves: &[Shelf]) -> Vec<Units> {
-    let units = body["lines"].as_array().into_iter().flatten().map(|line| Units {
-        shelf: shelves
-            .iter()
-            .position(|it| line["storeId"] == it.store && line["itemId"] == it.item)
-            .unwrap(),
-        qty: line["reserved"].as_u64().unwrap(),
-    });
-    units.filter(|units| units.qty > 0).collect()
+fn order_command(number: u64, order: u64, act: &OrderAct) -> Value {
+    let cart = id("H", order);
+    let mut command = match *act {
+        OrderAct::EditCart(ref lines) => {
+            return json!({"op": "replaceHoldLines", "holdId": cart, "lines": sourced(lines)});
+        }
+        OrderAct::DropCart => return json!({"op": "release", "holdId": cart}),
+        OrderAct::CheckOut => json!({"op": "placeOrder", "fromHoldId": cart, "fulfillment": "DEFERRED"}),
+        OrderAct::Extend { ttl_ms } => json!({"op": "extendOrder", "ttlSeconds": ttl_ms / 1000}),
+        OrderAct::ReplaceLines(ref lines) => {
+            json!({"op": "replaceOrderLines", "holdId": id("H", number), "lines": sourced(lines)})
+        }
+        OrderAct::Pay(tender) => json!({
+            "op": "payOrder", "holdId": tender.hold.map(|hold| id("H", hold)), "paymentId": tender.payment.to_string(),
+            "outcome": "SUCCEEDED",
+        }),
+        OrderAct::HandOver { units, .. } => {
+            json!({"op": "fulfilOrder", "fulfillmentId": number.to_string(), "lines": units.map(fixed)})
+        }
+        OrderAct::Cancel(Cancellation { units, .. }) => {
+            json!({"op": "cancelOrder", "refundId": number.to_string(), "lines": units.map(fixed)})
+        }
+        OrderAct::RecordRefund { debt: Debt::Refund(ref refund), .. } => {
+            json!({"op": "refundOrder", "refundId": refund})
+        }
+        OrderAct::Return { origin, to, qty, is_damaged } => json!({
+            "op": "returnOrder", "returnId": number.to_string(), "lines": fixed(Units::on(origin, qty)),
+            "toStoreId": (to != origin).then(|| store(to)), "blocked": is_damaged,
+        }),
+        _ => unreachable!("these days do not request {act:?}"),
+    };
+    command["orderId"] = json!(id("O", order));
+    command
+}
+
+const fn store(shelf: usize) -> &'static str {
+    STORE_IDS[shelf / ITEMS]
+}
+
+const fn item(shelf: usize) -> &'static str {
+    ITEM_IDS[shelf % ITEMS]
 }
 
 fn id(prefix: &str, id: u64) -> String {
     format!("{prefix}-{}", Uuid::from_u128(id.into()))
 }
 
-fn commands(operation: Central, shelves: &[Shelf]) -> Value {
-    match operation {
-        Central::Order { id: number, shelf, qty } => {
-            let lines = json!([{"storeId": shelves[shelf].store, "itemId": shelves[shelf].item, "qty": qty}]);
-            json!([
-                {"op": "placeOrder", "orderId": id("O", number), "lines": lines},
-                {"op": "payOrder", "orderId": id("O", number), "paymentId": "card", "outcome": "SUCCEEDED"},
-            ])
-        }
-        Central::Ship { id: number, from, to, qty } => json!([{
-            "op": "transfer", "transferId": id("T", number), "itemId": shelves[from].item,
-            "fromStoreId": shelves[from].store, "toStoreId": shelves[to].store, "qty": qty,
-        }]),
-        Central::Arrive { id: number, .. } => {
-            json!([{"op": "receiveTransfer", "transferId": id("T", number)}])
-        }
-        Central::Adjust { id, shelf, delta } => json!([{
-            "op": "adjust", "storeId": shelves[shelf].store, "itemId": shelves[shelf].item,
-            "delta": delta, "reason": format!("report {id}"),
-        }]),
-    }
+fn timestamp(at_ms: i64) -> Value {
+    json!(time::rfc3339(UtcMillis(at_ms)))
 }
 
-fn event(report: &Report, shelves: &[Shelf]) -> Value {
-    let mut event = match report.observed {
-        Observed::Sale(qty) => json!({"type": "SALE", "qty": qty}),
-        Observed::Delivery(qty) => json!({"type": "RECEIPT", "qty": qty}),
-        Observed::Return(qty) => json!({"type": "RETURN", "qty": qty}),
-        Observed::Count { units, as_of_seq } => {
-            json!({"type": "COUNT", "counted": units, "asOfSeq": as_of_seq})
+fn fixed(units: Units) -> Value {
+    let line = |(shelf, qty)| json!({"storeId": store(shelf), "itemId": item(shelf), "qty": qty});
+    units.lines().into_iter().map(line).collect()
+}
+
+fn sourced(lines: &[Wanted]) -> Value {
+    let line = |&Wanted { product, from, qty }: &Wanted| {
+        let Product::Item(item) = product else { unreachable!("these days have no kits") };
+        match from {
+            Supply::Store(store) => {
+                json!({"storeId": STORE_IDS[store], "itemId": ITEM_IDS[item], "qty": qty})
+            }
+            Supply::Group { group, may_split } => json!({
+                "groupId": format!("G{group}"), "allowSplit": may_split, "itemId": ITEM_IDS[item], "qty": qty,
+            }),
         }
     };
+    lines.iter().map(line).collect()
+}
+
+/// The units that the hold or order in a response body reserves. The result is empty for any other body.
+fn reserved(body: &Value) -> Units {
+    let mut units = Units::NONE;
+    for line in body["lines"].as_array().into_iter().flatten() {
+        let shelf = (0..SHELVES).find(|&it| line["storeId"] == store(it) && line["itemId"] == item(it));
+        units[shelf.unwrap()] += line["reserved"].as_u64().unwrap();
+    }
+    units
+}
+
+/// Payments are reported without amounts here, so no refund has one.
+fn due_refund(order: u64, refund: &Value) -> Option<DueRefund> {
+    let id = refund["refundId"].as_str().unwrap();
+    (refund["status"] == "REFUND_DUE").then(|| DueRefund {
+        debt: Debt::Refund(id.to_owned()),
+        key: format!("{order}/{id}"),
+        payment: refund["paymentId"].as_str().unwrap().parse().unwrap(),
+        amount: None,
+        units: refund["lines"].as_array().unwrap().iter().map(|line| line["qty"].as_u64().unwrap()).sum(),
+        cap: None,
+    })
+}
+
+fn event(report: &Report) -> Value {
+    let mut event = match report.act {
+        Act::Move { flow: Flow::Sale, qty, .. } => json!({"type": "SALE", "qty": qty}),
+        Act::Move { flow: Flow::Delivery, qty, .. } => json!({"type": "RECEIPT", "qty": qty}),
+        Act::Move { flow: Flow::WalkInReturn, qty, .. } => json!({"type": "RETURN", "qty": qty}),
+        Act::Count { units, as_of_seq, .. } => {
+            json!({"type": "COUNT", "counted": units, "asOfSeq": as_of_seq})
+        }
+        ref act => unreachable!("these days do not report {act:?}"),
+    };
     event["eventId"] = json!(report.id.to_string());
-    event["itemId"] = json!(shelves[report.shelf].item);
-    event["occurredAt"] = json!(time::rfc3339(UtcMillis(report.at_ms.expect("every report has a time"))));
+    event["itemId"] = json!(item(report.shelf));
+    event["occurredAt"] = timestamp(report.at_ms);
     event
 }
 
 /// Sends a batch until the sync service acknowledges it, as a store does after a 503.
-async fn deliver(sync: &Http, reports: &[Report], shelves: &[Shelf]) {
-    let path = format!("/stores/{}/events", shelves[reports[0].shelf].store);
-    let events: Vec<Value> = reports.iter().map(|report| event(report, shelves)).collect();
+async fn deliver(sync: &Http, reports: &[Report], shop: &mut Shop) {
+    let path = format!("/stores/{}/events", store(reports[0].shelf));
+    let events: Vec<Value> = reports.iter().map(event).collect();
     let response = eventually("the batch is acknowledged", || async {
         Some(sync.post(&path, json!(events)).await).filter(|response| response.status != 503)
     });
     response.await.expect(200);
+    // An event that was not booked would be a dead letter, of which the day must end without any.
+    for report in reports {
+        assert_eq!(shop.acknowledge(report, Response::Booked { seq: 0, has_conflict: false }), Ok(()));
+    }
 }
 
 #[tokio::test]
@@ -285,40 +325,34 @@ async fn balances_match_the_simulated_shelves_after_late_reports_and_leader_kill
 
 #[tokio::test]
 async fn no_unit_is_promised_twice_and_returns_never_exceed_fulfillments() {
-    let mut chain = run_day(ONLINE).await;
-    let situations = &chain.storefront().0.situations;
+    let situations = run_day(ONLINE).await.situations;
     for situation in
         ["promise checked against the shelf", "partial fulfillment", "return", "shipment arrived"]
     {
-        assert!(situations.contains_key(situation), "{situation} is not in {situations:?}");
+        assert!(situations.times(situation) > 0, "{situation} is not in {situations:?}");
     }
 }
 
-async fn run_day(day: Day) -> Chain {
+async fn run_day(day: Day) -> Shop {
     let cluster = Cluster::start(3).await;
     let mut office = HeadOffice { http: cluster.http(0), cluster, node: 0, blocks: BTreeMap::new() };
     let sync = Sync::start(&office.cluster, &[]).await;
-    let mut chain = Chain::new(1, day);
-    let create = |store: &str, item: &str, units| json!({"op": "createSku", "storeId": store, "itemId": item, "available": units});
-    let creates = chain.shelves().iter().map(|shelf| create(&shelf.store, &shelf.item, shelf.units));
-    office.commit(creates.chain([create("clock", "clock", 0)]).collect()).await;
-    chain.wait_until(office.now_ms().await + 1);
-
+    let mut traffic = Traffic::new(1, day);
+    let create = |store: &str, item: &str, units: i64| json!({"op": "createSku", "storeId": store, "itemId": item, "available": units});
+    let creates = (0..SHELVES).map(|it| create(store(it), item(it), traffic.shop.shelves[it].units));
+    let group = json!({"op": "setGroup", "groupId": format!("G{ALL_STORES}"), "storeIds": STORE_IDS});
+    office.commit(creates.chain([create("clock", "clock", 0), group]).collect()).await;
+    traffic.shop.now_ms = office.now_ms().await + 1;
     let (mut batches, mut kills) = (0, 0);
-    while let Some(step) = chain.next_step() {
-        office.catch_up_with(&chain).await;
+    while let Some(step) = traffic.next_step().unwrap() {
+        office.catch_up_with(&traffic.shop).await;
         match step {
-            Step::Commit(operation) => {
-                let outcome = office.commit(commands(operation, chain.shelves())).await;
-                if outcome["status"].as_u64() < Some(300) {
-                    chain.committed(operation, outcome["seq"].as_u64().unwrap(), office.now_ms().await);
-                }
-            }
-            Step::Trade(operations) => office.trade(&operations, &mut chain).await,
+            Step::Wait => {}
+            Step::Request { operations, .. } => office.trade(&operations, &mut traffic.shop).await,
             Step::Deliver(reports) => {
                 batches += 1;
                 let http = sync.http();
-                let delivery = deliver(&http, &reports, chain.shelves());
+                let delivery = deliver(&http, &reports, &mut traffic.shop);
                 if batches % BATCHES_PER_KILL != 0 {
                     delivery.await;
                     continue;
@@ -333,14 +367,16 @@ async fn run_day(day: Day) -> Chain {
         }
     }
     assert!(kills >= 2, "{batches} batches");
-    office.check_books(&mut chain).await;
+    office.check_books(&traffic.shop).await;
 
     let (node, view) = (office.cluster.leader_http().await, sync.http());
-    for Shelf { store, item, units, sold, received, .. } in chain.shelves() {
+    for (index, Shelf { units, totals, .. }) in traffic.shop.shelves.iter().enumerate() {
+        let store = store(index);
+        let item = item(index);
         let row = node.get(&format!("/inventory/{store}/items/{item}")).await.expect(200).body;
         assert_eq!(
             json!([row["onHand"], row["sold"], row["received"]]),
-            json!([units, sold, received]),
+            json!([units, totals.sold, totals.received]),
             "{row}"
         );
         let synced = eventually("the view has the row's last movement", || async {
@@ -352,5 +388,5 @@ async fn run_day(day: Day) -> Chain {
     assert_eq!(node.get("/cluster").await.body["deadLetters"], 0);
     office.cluster.equal_digests().await;
     office.cluster.audit().await;
-    chain
+    traffic.shop
 }
