@@ -68,10 +68,16 @@ tagged! {
         21 => pub is_split: bool,
         /// Whether it has a notice, which closes once the document covers its shares.
         22 => pub has_conflict: bool,
+        /// Whether a fulfillment has named no lines, so that it stands for whatever the store has packed.
+        23 => pub is_whole: bool,
     }
 }
 
 impl FiledReport {
+    pub fn conflicts(&self, explains_returns: bool) -> bool {
+        !(self.is_covered() || (self.act == Act::Return && explains_returns))
+    }
+
     pub fn is_covered(&self) -> bool {
         self.shares.values().all(|share| share.covered == share.units)
     }

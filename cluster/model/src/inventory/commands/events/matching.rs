@@ -194,7 +194,11 @@ impl Inventory {
         let seqs = set_of(reversed.iter().map(|it| it.seq));
         // The shop's return is followed store by store.
         for id in set_of(seqs.iter().filter_map(|&seq| Some(self.recent.event_with(seq)?.0))) {
+            let report = self.recent.event(id).and_then(|event| event.report.clone());
             self.drop_movements(step, id, &seqs);
+            if let Some(report) = report {
+                self.review_unannounced(step, &report);
+            }
         }
     }
 

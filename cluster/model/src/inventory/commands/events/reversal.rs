@@ -76,13 +76,14 @@ impl Inventory {
         let planned = self.plan_reversals(step, originals, OnReturned::Refuse)?;
         let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
         self.book_reversals(step, by, &planned, None, content);
+        let last = self.rules().filed_reports.then_some(self.clock.last_seq);
         self.drop_reversed(step, originals);
         if let Some(Document::Order(order)) = originals.iter().find_map(|it| it.document)
             && !self.rules().filed_reports
         {
             self.review_pairs(step, order);
         }
-        Ok(Success::applied(OutcomeRef::Row(row.slot())))
+        Ok(Success { last, ..Success::applied(OutcomeRef::Row(row.slot())) })
     }
 
     /// Books what the leader's look-up has worked out, and returns the row.

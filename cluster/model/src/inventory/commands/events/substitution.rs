@@ -14,12 +14,15 @@ use crate::inventory::commands::pairing::moved::Move;
 use crate::inventory::commands::pairing::units::{Units, row_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::Report;
-use crate::inventory::tables::reports::Act;
+use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{EditId, HoldId, Line, Metadata, OrderId, Reason, RowKey, codec};
 
 /// The reason of a substitute that states none. Reports and plans know by it that the ordered goods were missing.
 const SUBSTITUTE: &str = "substitute";
+
+/// The most substitutes that an order remembers without having taken them. Each also has a notice.
+const MAX_LATE_SUBSTITUTES: usize = 256;
 
 impl Inventory {
     /// Puts the goods of `report` in place of the `replaced` units, even if those have moved to another store or were rung up first.
@@ -35,6 +38,26 @@ impl Inventory {
         if !self.rules().filed_reports {
             return self.replace_open_units(step, report, ix, replaced);
         }
+        let result = self.replace_units(step, report, ix, replaced);
+        if result.is_none() && self.items_of_order(ix).contains(self.final_id(&replaced.item)) {
+            // The units may have been cancelled, and their refund must be held if these goods leave.
+            let known = &self.orders.get(ix).tagged.late_substitutes;
+            let pairs = report.goods.iter().map(|(packed, _)| (packed.clone(), replaced.item.clone()));
+            let room = MAX_LATE_SUBSTITUTES.saturating_sub(known.len());
+            let new = Vec::from_iter(pairs.filter(|pair| !known.contains(pair)).take(room));
+            self.change_order_tags(ix, |tags| tags.late_substitutes.extend(new));
+            self.review_reports(step, DocumentSlot::Order(ix));
+        }
+        result
+    }
+
+    fn replace_units(
+        &mut self,
+        step: &mut Step,
+        report: &Report,
+        ix: OrderSlot,
+        replaced: &Line,
+    ) -> Option<()> {
         let row = row_of(replaced);
         let mut file = self.open_file(DocumentSlot::Order(ix));
         let open = self.order_units(ix, |line| line.reserved).of(&row);
@@ -43,7 +66,10 @@ impl Inventory {
         // The till may have rung up the real weight against the ordered one.
         let handed_over = file.covered(Act::HandOver).of(&row);
         let was_rung_up = weight.is_some() && missing > 0 && self.orders.get(ix).is_deferred();
-        let reopened = if was_rung_up { handed_over } else { 0 };
+        // The shop may have fulfilled the whole order without knowing what was packed.
+        let is_whole = |it: &FiledReport| it.is_whole && self.units_in(&it.goods).of(&row) >= missing;
+        let whole = file.content.reports.iter().position(is_whole).filter(|_| missing > 0);
+        let reopened = if was_rung_up { handed_over } else { whole.map_or(0, |_| missing.min(handed_over)) };
         let moves = self.moves_for_substitute(ix, &row, open, missing.checked_sub(reopened)?, weight)?;
         let moved: u64 = moves.iter().map(|(units, _)| units.qty.get()).sum();
         if weight.is_some() && open > replaced.qty.get() {
@@ -59,6 +85,12 @@ impl Inventory {
         let result = self.replace_open_units(step, report, ix, &replaced);
         if result.is_some() {
             self.record_substitution(ix, &report.goods, &replaced);
+            if let Some(whole) =
+                whole.map(|position| &mut file.content.reports[position]).filter(|it| it.shares.is_empty())
+            {
+                let rest = self.units_in(&whole.goods).less(&self.units_in(std::slice::from_ref(&replaced)));
+                whole.goods = self.current_lines(&[rest.lines(), report.lines()].concat());
+            }
         }
         self.reconcile(step, &mut file);
         self.resume_picks(step, picks);

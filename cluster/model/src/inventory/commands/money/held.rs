@@ -69,6 +69,9 @@ impl Inventory {
         if left.is_empty() {
             return Vec::new();
         }
+        let substitutes =
+            order.tagged.late_substitutes.iter().filter(|(packed, _)| left.contains(self.final_id(packed)));
+        let left = set_of(substitutes.map(|(_, paid)| self.final_id(paid)).chain(left.iter().copied()));
         let has_substitute = !left.is_subset(&self.items_of_order(ix));
         let has_left = |lines: &[Line]| {
             lines.iter().any(|line| has_substitute || left.contains(self.final_id(&line.item)))

@@ -140,7 +140,7 @@ impl Inventory {
             self.sums.orders.wrapping_sub(before).wrapping_add(self.orders.get(ix).tagged_digest());
     }
 
-    /// The final ids of the items that an order has, or that an edit has removed from it.
+    /// The final ids of the items that an order has, that an edit has removed from it, or that were packed for it.
     pub(crate) fn items_of_order(&self, ix: OrderSlot) -> BTreeSet<&ItemId> {
         let lines = self
             .holds
@@ -149,7 +149,12 @@ impl Inventory {
             .iter()
             .map(|line| self.items.text(self.rows.get(line.row).item));
         let removed = self.orders.get(ix).progress().edits.iter().flat_map(|edit| &edit.removed);
-        set_of(lines.chain(removed.map(|line| &line.item)).map(|item| self.final_id(item)))
+        set_of(
+            lines
+                .chain(removed.map(|line| &line.item))
+                .chain(self.orders.get(ix).tagged.late_substitutes.iter().map(|(packed, _)| packed))
+                .map(|item| self.final_id(item)),
+        )
     }
 
     pub(crate) fn raise_version(&mut self, ix: OrderSlot) {
@@ -170,7 +175,10 @@ impl Inventory {
         else {
             return;
         };
-        let stores = set_of(self.ordered_units(ix).into_keys().map(|row| self.row_key(row).store));
+        // Goods can have left for an order that was cancelled or has expired.
+        let lines = self.holds.get(self.hold_of(ix)).lines.iter();
+        let lines = lines.filter(|line| self.rules().filed_reports || line.reserved + line.confirmed > 0);
+        let stores = set_of(lines.map(|line| self.row_key(line.row).store));
         let mut keep = |store: Option<&StoreId>| {
             let topic = Topic::OrderReference(store, &reference);
             let mut orders = self.recent.archived_orders(&topic).to_vec();

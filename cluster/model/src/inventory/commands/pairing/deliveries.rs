@@ -17,8 +17,9 @@ use crate::inventory::tables::slots::{RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{Reference, RowKey, Seq, TransferStatus, UtcMillis};
 
-/// Receipts within this time of each other may be of the same lorry. Older ones stay on their delivery.
-const SAME_ARRIVAL_MS: u64 = 24 * 60 * 60_000;
+/// Receipts within this time of each other may be of the same lorry, and older ones stay on their delivery. It spans a weekend, and
+/// its end falls between the deliveries of two mornings.
+pub const SAME_ARRIVAL_MS: u64 = 84 * 60 * 60_000;
 
 /// The deliveries to one row that share a reference, oldest first.
 pub type DeliveryFiles = Vec<(TransferSlot, OpenFile)>;
@@ -86,7 +87,12 @@ impl Inventory {
         self.rebook_reports(step, file, Act::Receipt, wanted);
         let is_open = self.transfers.get(ix).in_transit() > 0;
         let lines = tallies.iter().map(|(row, tally)| TalliedLine { act: Act::Receipt, row, tally, is_open });
-        self.review_agreement(step, file, &Vec::from_iter(lines));
+        self.review_agreement(
+            step,
+            self.document_id(file.document),
+            &mut file.content.disagreement,
+            &Vec::from_iter(lines),
+        );
     }
 
     /// Whether a receipt without the transfer's id may be of its goods.

@@ -79,11 +79,14 @@ impl Inventory {
             || self.recent.event(id).is_some()
         {
             report.occurred_at.get_or_insert(now);
+            let last = self.clock.last_seq;
             self.follow(
                 step,
                 id,
-                Followed { report: Some(report), is_settled: result.conflict.is_none(), ..event },
+                Followed { report: Some(report.clone()), is_settled: result.conflict.is_none(), ..event },
             );
+            self.review_unannounced(step, &report);
+            result.last = result.last.or((self.clock.last_seq > last).then_some(last));
         }
         Ok(result)
     }
@@ -115,7 +118,10 @@ impl Inventory {
         };
         let mut result = EventResult::default();
         for mut file in files {
-            if let Some(report) = file.report_mut(incoming.id).filter(|report| !report.is_covered()) {
+            let explains_returns = file.explains_returns;
+            if let Some(report) =
+                file.report_mut(incoming.id).filter(|report| report.conflicts(explains_returns))
+            {
                 report.has_conflict = true;
                 result.conflict = Some(conflict);
             }

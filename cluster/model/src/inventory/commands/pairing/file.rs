@@ -33,6 +33,8 @@ pub struct OpenFile {
     pub incoming: Option<IncomingReport>,
     /// The last ledger record before the file was opened.
     pub opened_at: Seq,
+    /// After reconciling, whether the reported sales account for all returns that the order does not cover.
+    pub explains_returns: bool,
 }
 
 /// The report that the current command brings.
@@ -175,7 +177,14 @@ impl Inventory {
                 }
             }
         }
-        OpenFile { document, content, adopted: Vec::new(), incoming: None, opened_at: self.clock.last_seq }
+        OpenFile {
+            document,
+            content,
+            adopted: Vec::new(),
+            incoming: None,
+            opened_at: self.clock.last_seq,
+            explains_returns: false,
+        }
     }
 
     /// Whether a file can take another report with this many lines.

@@ -25,6 +25,7 @@ mod retraction;
 mod returns;
 mod tally;
 mod totals;
+mod unannounced;
 pub mod units;
 mod unpaid;
 mod waiting;

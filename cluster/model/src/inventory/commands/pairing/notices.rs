@@ -5,6 +5,7 @@ use serde_json::json;
 use super::file::{DocumentSlot, OpenFile};
 use super::tally::Tally;
 use super::units::Units;
+use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::content::hash_of;
@@ -42,7 +43,9 @@ fn name_of(document: ArchiveId) -> (&'static str, String) {
     match document {
         ArchiveId::Order(order) => ("order", order.to_string()),
         ArchiveId::Transfer(transfer) => ("transfer", transfer.to_string()),
-        ArchiveId::Hold(_) | ArchiveId::Key(_) | ArchiveId::Event(_) => ("document", String::new()),
+        // Receipts without a delivery have only the hash of their reference.
+        ArchiveId::Key(hash) | ArchiveId::Event(hash) => ("receipt", format!("{:016x}", hash >> 64)),
+        ArchiveId::Hold(hold) => ("hold", hold.to_string()),
     }
 }
 
@@ -96,10 +99,10 @@ impl Inventory {
     pub(super) fn review_agreement(
         &mut self,
         step: &mut Step,
-        file: &mut OpenFile,
+        document: ArchiveId,
+        known: &mut Option<u64>,
         lines: &[TalliedLine<'_>],
     ) {
-        let document = self.document_id(file.document);
         let apart =
             lines.iter().find(|it| it.tally.apart_ms > if it.is_open { APART_MS } else { FAR_APART_MS });
         let found =
@@ -111,7 +114,7 @@ impl Inventory {
             act: line.act,
         });
         let disagreement = review.as_ref().map(|review| hash_of(&(review, apart.is_some())));
-        let earlier = std::mem::replace(&mut file.content.disagreement, disagreement);
+        let earlier = std::mem::replace(known, disagreement);
         if earlier == disagreement {
             return;
         }
@@ -163,7 +166,7 @@ impl Inventory {
         self.notify_about(step, REPORTS_DIFFER, *document, (store, item), &text);
     }
 
-    /// Tells of goods that have left one store while the order has them in another, which may ship them too.
+    /// Tells of goods that have left one store while the order has them in another, which may ship them too, or has their substitute.
     pub(super) fn review_stray_goods(
         &self,
         step: &mut Step,
@@ -176,18 +179,24 @@ impl Inventory {
         }
         let ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
         let everywhere = self.by_item(&ordered);
+        let substitutions =
+            self.orders.get(ix).tagged.substitutions.iter().filter_map(|it| it.items.as_ref());
+        let replaced = set_of(
+            substitutions.filter(|(packed, paid)| packed != paid).map(|(_, paid)| self.final_id(paid)),
+        );
         // A hand-over event has a notice of its own.
         let reports = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
         let unnoticed = reports.filter(|it| it.event.is_none() || it.reporter == Reporter::Till);
-        let stray = unnoticed
-            .flat_map(|it| it.shares.keys())
-            .find(|row| uncovered.of(row) > 0 && everywhere.of(self.final_id(&row.item)) > ordered.of(row));
+        let stray = unnoticed.flat_map(|it| it.shares.keys()).find(|row| {
+            let item = self.final_id(&row.item);
+            uncovered.of(row) > 0 && (everywhere.of(item) > ordered.of(row) || replaced.contains(item))
+        });
         let document = self.document_id(file.document);
         let found = stray.map(hash_of);
         match stray {
             _ if found == file.content.stray_goods => {}
             Some(row) => {
-                let text = "was handed over by a store that did not have those units. Check that no other store ships them too";
+                let text = "had those units in another store, or had a substitute for them. Check which goods have left";
                 self.notify_about(step, HANDED_OVER_ELSEWHERE, document, (&row.store, &row.item), text);
             }
             None => step.notices.push(Notice::Close(letter_of(HANDED_OVER_ELSEWHERE, document))),

@@ -4,7 +4,7 @@
 use super::booking::{Unbooking, shares_of};
 use super::file::OpenFile;
 use super::notices::TalliedLine;
-use super::tally::{DocumentLine, Tallies, claims_of, tally};
+use super::tally::{DocumentLine, Tallies, claims_of, tallied_units, tally};
 use super::units::Units;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
@@ -31,6 +31,11 @@ impl Inventory {
         self.record_uncovered(step, ix, file, &uncovered);
         self.review_stray_goods(step, ix, file, &uncovered);
 
+        // Goods that were sold beside the order, such as a replacement, can come back under its number.
+        let sold = self.by_item(&tallied_units(&hand_overs).less(&file.covered(Act::HandOver)));
+        let back = self.by_item(&tallied_units(&returns).less(&file.covered(Act::Return)));
+        file.explains_returns = back.less(&sold).is_empty();
+
         let open = self.open_to_hand_over(ix, file);
         let returnable = self.by_item(&self.returnable_units(ix));
         let returned = self.booked_returns(&returns);
@@ -44,7 +49,7 @@ impl Inventory {
             let is_open = returnable.of(self.final_id(&row.item)) > 0;
             lines.push(TalliedLine { act: Act::Return, row, tally, is_open });
         }
-        self.review_agreement(step, file, &lines);
+        self.review_agreement(step, self.document_id(file.document), &mut file.content.disagreement, &lines);
         self.settle_early_returns(step, self.orders.get(ix).id);
     }
 
@@ -64,6 +69,7 @@ impl Inventory {
         let ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
         let unfiled = self.unfiled_hand_overs(ix, file);
         let returns = self.booked_returns(returns);
+        let fulfilled = self.by_item(&self.order_units(ix, |line| line.confirmed));
         let is_prepaid =
             self.orders.get(ix).status == OrderStatus::Paid && !self.orders.get(ix).is_deferred();
         let mut tallies = Tallies::new();
@@ -73,7 +79,7 @@ impl Inventory {
                 act: Act::HandOver,
                 qty: ordered.of(&row),
                 unfiled: unfiled.of(&row),
-                is_prepaid,
+                has_left: is_prepaid || (ordered.of(&row) == 0 && fulfilled.of(self.final_id(&row.item)) > 0),
                 returns,
             };
             tallies.insert(row, tally(line, claims));

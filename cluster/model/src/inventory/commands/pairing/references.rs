@@ -38,8 +38,8 @@ impl Inventory {
         if !self.rules().filed_reports {
             return self.with_rung_up_order(report);
         }
-        let receipt = report.reference.as_ref().filter(|_| report.event.is_some() || by.reporter.is_some());
-        let what = match (&report.what, by.order_reference, receipt) {
+
+        let what = match (&report.what, by.order_reference, &report.reference) {
             (Happening::Sale(None), Some(reference), _) => self.named_sale(&report, reference),
             (Happening::Sale(None), None, Some(receipt)) => {
                 Happening::Sale(self.best_order(&report, receipt, Fit::SameStore, CLOCK_TOLERANCE_MS))
@@ -142,7 +142,7 @@ impl Inventory {
     pub(crate) fn review_plain_sale(&self, step: &mut Step, report: &Report) {
         if self.rules().filed_reports
             && report.what == Happening::Sale(None)
-            && let (Some(_), Some(receipt)) = (&report.event, &report.reference)
+            && let Some(receipt) = &report.reference
             && let Some(order) = self.best_order(report, receipt, Fit::UntoldUnits, ZONE_TOLERANCE_MS)
         {
             self.notify_of_early_sale(step, order, report);

@@ -45,6 +45,7 @@ impl Inventory {
         let (mut file, mut report) =
             self.begin_request(DocumentSlot::Order(ix), Act::HandOver, by, request.taking.timing);
         report.part = Some((OrderPart::Fulfillment(request.id.clone()), self.content(&request)));
+        report.is_whole = request.lines.is_none();
         if report.is_stated
             && conditions.open_qty.is_some()
             && conditions.open_qty == Some(self.untold_on_rows(ix, &file, &report, request.lines))

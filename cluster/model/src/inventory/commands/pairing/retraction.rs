@@ -85,6 +85,9 @@ impl Inventory {
         }
         let at_ms = event.report.as_ref().and_then(|report| report.occurred_at).map_or(0, |time| time.0);
         self.close_after_retraction(step, files, at_ms);
+        if let Some(report) = &event.report {
+            self.review_unannounced(step, report);
+        }
         Ok(())
     }
 

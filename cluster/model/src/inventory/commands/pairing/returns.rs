@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::tally::{Claim, DocumentLine, Tallies, claims_of, tally};
+use super::tally::{Claim, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, tally};
 use super::units::{Units, row_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::reports::{Act, FiledReport};
@@ -49,9 +49,18 @@ impl Inventory {
                 }
             }
         }
+        let mut sales: BTreeMap<ItemId, Vec<Claim>> = BTreeMap::new();
+        let is_sale =
+            |it: &FiledReport| !claims.is_empty() && it.act == Act::HandOver && it.reporter == Reporter::Till;
+        for (row, of_row) in claims_of(reports, is_sale) {
+            sales.entry(self.final_id(&row.item).clone()).or_default().extend(of_row);
+        }
         let mut tallies = Tallies::new();
         for (row, claims) in claims {
-            let mut tally = tally(DocumentLine { act: Act::Return, ..DocumentLine::default() }, claims);
+            let sales = sales.get(self.final_id(&row.item)).map_or(&[][..], Vec::as_slice);
+            let returns = &ends_of_exchanges(sales, &claims);
+            let mut tally =
+                tally(DocumentLine { act: Act::Return, returns, ..DocumentLine::default() }, claims);
             tally.allotments.retain(|it| it.claim.report != BOOKED_ELSEWHERE);
             tallies.insert(row, tally);
         }
@@ -91,4 +100,23 @@ fn untold_by(claims: &[Claim], reporter: Reporter) -> u64 {
         totals[claim.reporter as usize] = totals[claim.reporter as usize].saturating_add(claim.qty);
     }
     totals.into_iter().max().unwrap_or(0) - totals[reporter as usize]
+}
+
+/// When the customer had left with a replacement. A later return is of that one, and does not pair with the first.
+fn ends_of_exchanges(sales: &[Claim], returns: &[Claim]) -> Vec<Claim> {
+    let first_ms = returns
+        .iter()
+        .filter(|claim| claim.report != BOOKED_ELSEWHERE)
+        .map(|claim| claim.at_ms)
+        .min()
+        .unwrap_or(i64::MAX);
+    let replacements =
+        sales.iter().filter(|sale| sale.at_ms >= first_ms.saturating_sub_unsigned(EXCHANGE_LEAD_MS));
+    let mut ends = Vec::from_iter(replacements.map(|sale| Claim {
+        at_ms: sale.at_ms.saturating_add_unsigned(VISIT_MS),
+        qty: 0,
+        ..*sale
+    }));
+    ends.sort_by_key(|claim| (claim.at_ms, claim.report));
+    ends
 }

@@ -15,10 +15,10 @@ use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::{Reporter, RowKey};
 
 /// How long a customer is in the store at most. A till's sale within this time of a return replaces the returned goods.
-const VISIT_MS: u64 = 60 * 60_000;
+pub const VISIT_MS: u64 = 60 * 60_000;
 
-/// How long before the return a cashier may ring up its replacement.
-const EXCHANGE_LEAD_MS: u64 = 15 * 60_000;
+/// How long before the return a cashier may ring up its replacement. Closer than this to the first hand-over, a sale is that one.
+pub const EXCHANGE_LEAD_MS: u64 = 15 * 60_000;
 
 const TILL: usize = Reporter::Till as usize;
 const STAFF: usize = Reporter::Staff as usize;
@@ -62,9 +62,9 @@ pub struct DocumentLine<'a> {
     pub qty: u64,
     /// The units that were booked without a filed report, such as those from before model version 9.
     pub unfiled: u64,
-    /// Whether a payment has taken the units off the books, so that nobody need have reported their hand-over.
-    pub is_prepaid: bool,
-    /// For hand-overs, the booked returns of the item, oldest first.
+    /// Whether the item has left without a report on this line: at the payment of an immediate order, or from another store.
+    pub has_left: bool,
+    /// The acts in the opposite direction, oldest first. Reports on either side of one do not pair.
     pub returns: &'a [Claim],
 }
 
@@ -173,8 +173,9 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         for claim in claims {
             let reporter = claim.reporter as usize;
             let before = round.booked();
-            // An undated report may be a late one of goods that left before the return.
-            let late = match (claim.is_dated, claim.is_stated || tally.totals[TILL] > 0) {
+            // An undated report may be a late one of goods that left before the return. The shop records returns late, too.
+            let is_on_time = claim.is_dated && (line.act, claim.reporter) != (Act::Return, Reporter::System);
+            let late = match (is_on_time, claim.is_stated || tally.totals[TILL] > 0) {
                 (true, _) => 0,
                 (false, true) => claim.qty,
                 (false, false) => claim.qty.saturating_sub(round.qty.saturating_sub(before)),
@@ -196,6 +197,11 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
             allotment.exchanged = exchanged.min(allotment.units);
             exchanged -= allotment.exchanged;
             ordered -= allotment.exchanged;
+        }
+        // More than has come back and is open may be a late ring-up of the earlier goods.
+        let may_be_new = line.returns.iter().fold(round.qty, |sum, it| sum.saturating_add(it.qty));
+        if line.act == Act::HandOver && untold[TILL] > 0 && round.totals[TILL] > may_be_new {
+            tally.apart_ms = u64::MAX;
         }
         tally.differs |= round.differs() && ordered == booked;
         for (untold, total) in untold.iter_mut().zip(round.totals) {
@@ -224,7 +230,7 @@ struct RoundClaims {
 /// Divides sorted claims at each return. An exchange is a round of its own, so that a later hand-over does not pair with it.
 fn rounds_of(line: DocumentLine<'_>, claims: &[Claim]) -> Vec<RoundClaims> {
     let first_ms = claims.first().filter(|_| line.unfiled == 0).map_or(i64::MIN, |claim| claim.at_ms);
-    let first_ms = first_ms.saturating_sub(line.is_prepaid.into());
+    let first_ms = first_ms.saturating_sub(line.has_left.into());
     let mut rounds = vec![RoundClaims::default()];
     let mut returns = line.returns;
     for (position, &claim) in claims.iter().enumerate() {
@@ -235,10 +241,10 @@ fn rounds_of(line: DocumentLine<'_>, claims: &[Claim]) -> Vec<RoundClaims> {
             claims[..position].last().is_some_and(|last| last.at_ms.abs_diff(claim.at_ms) > VISIT_MS);
         let ends_exchange = is_new_visit && rounds.last().is_some_and(|round| round.returned > 0);
         // Goods leave before they come back, whatever the clocks say.
-        let has_left = position > 0 || line.unfiled > 0 || line.is_prepaid;
+        let has_left = position > 0 || line.unfiled > 0 || line.has_left;
         if (count > 0 && has_left) || ends_exchange {
             let is_near = |returned: &&Claim| {
-                (line.is_prepaid && position == 0) || returned.at_ms.abs_diff(claim.at_ms) <= VISIT_MS
+                (line.has_left && position == 0) || returned.at_ms.abs_diff(claim.at_ms) <= VISIT_MS
             };
             let returned = passed.iter().filter(is_near).fold(0, |sum: u64, it| sum.saturating_add(it.qty));
             rounds.push(RoundClaims { claims: vec![claim], returned });
@@ -260,5 +266,6 @@ fn follows(claim: Claim, returned: Claim, first_ms: i64) -> bool {
     if claim.at_ms == returned.at_ms {
         return first_ms < claim.at_ms || claim.report > returned.report;
     }
-    claim.at_ms.abs_diff(returned.at_ms) <= EXCHANGE_LEAD_MS && claim.at_ms.abs_diff(first_ms) > VISIT_MS
+    claim.at_ms.abs_diff(returned.at_ms) <= EXCHANGE_LEAD_MS
+        && claim.at_ms.abs_diff(first_ms) > EXCHANGE_LEAD_MS
 }

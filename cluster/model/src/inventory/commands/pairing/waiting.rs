@@ -56,11 +56,13 @@ impl Inventory {
         let report = event.report.as_ref().filter(|_| event.voids == 0)?;
         let mut filed = FiledReport::of_event(id, report, self.clock.utc().0)?;
         filed.booked = event.standing().cloned().collect();
+        let mut paired = event.paired.clone();
         match document {
             // The other components of a kit go on waiting for their own deliveries.
             DocumentSlot::Transfer(ix) if filed.is_by_reference && self.can_have_brought(ix, &filed) => {
                 let destination = self.row_key(self.transfers.get(ix).to);
                 filed.booked.retain(|it| it.document.is_none() && self.current_row(&it.row) == destination);
+                paired.retain(|(row, _)| self.current_slot(*row) == self.transfers.get(ix).to);
                 filed.is_split = report.goods.len() > 1;
             }
             DocumentSlot::Transfer(_) if !matches!(report.what.document(), Some(ArchiveId::Transfer(_))) => {
@@ -79,7 +81,7 @@ impl Inventory {
             share.units += qty;
             share.covered += if is_covered { qty } else { 0 };
         }
-        for line in event.paired.iter().filter_map(|&(row, qty)| self.line_on(row, qty)) {
+        for line in paired.iter().filter_map(|&(row, qty)| self.line_on(row, qty)) {
             goods.add(&self.current_row(&row_of(&line)), line.qty.get());
         }
         filed.goods = goods.lines();
@@ -105,9 +107,10 @@ impl Inventory {
                 self.follow_prepaid(step, id, reported.clone(), std::mem::take(&mut event.handed_over));
             }
             event.booked.retain(|it| !it.is_reversed && !adopted.contains(&it.seq));
-            event.paired.clear();
+            let goods = self.units_in(&report.goods);
+            event.paired.retain(|(row, _)| goods.of(&self.row_key(self.current_slot(*row))) == 0);
             event.first_booked.clear();
-            event.is_pending &= !event.booked.is_empty();
+            event.is_pending &= !event.booked.is_empty() || !event.paired.is_empty();
             self.follow(step, id, event);
         }
     }
@@ -115,7 +118,12 @@ impl Inventory {
     /// Closes the notice of each event that its document now covers.
     pub(super) fn close_conflicts(&mut self, step: &mut Step, file: &mut OpenFile) {
         let document = self.document_id(file.document);
-        for report in file.content.reports.iter_mut().filter(|it| it.has_conflict && it.is_covered()) {
+        for report in file
+            .content
+            .reports
+            .iter_mut()
+            .filter(|it| it.has_conflict && !it.conflicts(file.explains_returns))
+        {
             report.has_conflict = false;
             let mut event = self.recent.event(report.id).cloned().unwrap_or_default();
             if event.report.is_none() {

@@ -46,6 +46,9 @@ impl Inventory {
                 self.keep_reference(ix, shipment, reference, timing);
             }
             self.annotate_incoming(step, ix);
+        } else if let Some(reference) = by.reference.filter(|_| self.rules().filed_reports) {
+            // The destination's till may report the arrival too.
+            self.keep_reference(ix, shipment, reference, Timing::Decision);
         }
         Ok(Success::applied(OutcomeRef::Transfer(ix)))
     }

@@ -2,6 +2,7 @@
 //! it must write there.
 
 use crate::inventory::state::Inventory;
+use crate::version::Rules;
 
 use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Topic};
 use crate::types::commands::key::{
@@ -145,7 +146,7 @@ impl Inventory {
         command: &'a Command,
     ) -> impl Iterator<Item = ArchiveId> + use<'a> {
         let voided = command.voided_event().and_then(|id| self.recent.event(self.recent.chain(id).last()?));
-        let rung_up = order_reference(command)
+        let rung_up = order_reference(command, self.rules())
             .map_or_else(Vec::new, |(store, reference)| self.orders_to_ring_up(store, reference));
         command
             .named_records()
@@ -183,7 +184,7 @@ impl Inventory {
 }
 
 /// The store and the reference of a store event that may name an order by it.
-fn order_reference(command: &Command) -> Option<(&StoreId, Option<&Reference>)> {
+fn order_reference(command: &Command, rules: Rules) -> Option<(&StoreId, Option<&Reference>)> {
     let is_on_till = |kind| matches!(kind, FactKind::Sale(_) | FactKind::Receipt(_, ReceiptKind::Return));
     let tagged = || &command.options().tagged;
     if let Command::StoreEvent(event) = command.plain() {
@@ -196,6 +197,6 @@ fn order_reference(command: &Command) -> Option<(&StoreId, Option<&Reference>)> 
         };
     }
     let fact = command.fact().filter(|fact| is_on_till(fact.kind))?;
-    let receipt = fact.reference.filter(|_| fact.event.is_some() || tagged().reporter.is_some());
+    let receipt = fact.reference.filter(|_| fact.event.is_some() || rules.filed_reports);
     Some((fact.store, tagged().order_reference.as_ref().or(receipt)))
 }

@@ -120,6 +120,8 @@ tagged! {
         17 => pub paid_for: Vec<(RefundId, Vec<Line>)>,
         /// The payments that have come back after a chargeback.
         18 => pub disputes_won: Vec<PaymentId>,
+        /// The items that were packed in place of others which the order no longer had, each with that other.
+        19 => pub late_substitutes: Vec<(ItemId, ItemId)>,
     }
 }
 

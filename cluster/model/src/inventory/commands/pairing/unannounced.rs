@@ -1,0 +1,106 @@
+//! Goods that nobody has announced have no document to keep their reports. Their receipts wait under their reference, and are
+//! tallied there if several reporters have named themselves.
+
+use super::deliveries::SAME_ARRIVAL_MS;
+use super::notices::TalliedLine;
+use super::tally::{Claim, DocumentLine, tally};
+use super::units::line_of;
+use crate::collections::btree::map_of;
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::events::matching::{MATCHED, MATCHED_REASON};
+use crate::inventory::commands::events::reversal::OnReturned;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::{Followed, Happening, Report};
+use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::reports::{Act, FiledReport};
+use crate::inventory::tables::slots::RowSlot;
+use crate::{ArchiveId, Original, Reason, ReasonCode};
+
+impl Inventory {
+    /// Follows the arrival or the removal of a receipt that has only a reference.
+    pub(crate) fn review_unannounced(&mut self, step: &mut Step, receipt: &Report) {
+        let (Happening::Delivery(None), Some(reference), Some(time)) =
+            (&receipt.what, &receipt.reference, receipt.occurred_at)
+        else {
+            return;
+        };
+        for (item, _) in &receipt.goods {
+            let item = self.stocked_as(&receipt.store, item);
+            if let Some(row) = self.find_row(&receipt.store, &item).filter(|_| self.rules().filed_reports) {
+                self.tally_unannounced(
+                    step,
+                    row,
+                    Topic::Reference(&receipt.store, &item, reference).id(),
+                    time.0,
+                );
+            }
+        }
+    }
+
+    /// The units of a waiting receipt on `row` that it has booked, and those that others have.
+    fn waiting_units(&self, event: &Followed, row: RowSlot) -> (u64, u64) {
+        let key = self.row_key(row);
+        let booked =
+            event.uncovered().filter(|it| self.current_row(&it.row) == key).map(|it| it.delta.unsigned_abs());
+        let paired =
+            event.paired.iter().filter(|(other, _)| self.current_slot(*other) == row).map(|(_, qty)| qty);
+        (booked.sum(), paired.sum())
+    }
+
+    fn tally_unannounced(&mut self, step: &mut Step, row: RowSlot, topic: u128, at_ms: i64) {
+        let waiting = self.recent.events_of(topic).filter(|(_, event)| event.is_pending);
+        let by_arrival = map_of(
+            waiting.map(|(id, event)| ((event.first_booked.first().map_or(0, |it| it.0.0), id), event)),
+        );
+        let mut receipts = Vec::new();
+        let mut claims = Vec::new();
+        let mut is_shared = self.recent.get(Topic::Review(ArchiveId::Event(topic)).id()).is_some();
+        for ((_, id), event) in by_arrival {
+            let report =
+                event.report.as_ref().and_then(|it| FiledReport::of_event(id, it, self.clock.utc().0));
+            let Some(report) = report.filter(|it| it.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS)
+            else {
+                continue;
+            };
+            let (booked, paired) = self.waiting_units(event, row);
+            claims.push(Claim::of(receipts.len(), &report, booked + paired));
+            receipts.push((id, booked));
+            is_shared |= paired > 0 || report.reporter != claims[0].reporter;
+        }
+        if !is_shared {
+            return;
+        }
+        let tally = tally(DocumentLine { act: Act::Receipt, ..DocumentLine::default() }, claims);
+        for allotment in tally.allotments.iter().rev() {
+            let (id, booked) = receipts[allotment.claim.report];
+            if booked != allotment.units {
+                self.rebook_unannounced(step, id, row, allotment.units, allotment.claim.qty);
+            }
+        }
+        let line = TalliedLine { act: Act::Receipt, row: &self.row_key(row), tally: &tally, is_open: false };
+        // Nothing stores the earlier finding, so this one replaces any.
+        self.review_agreement(step, ArchiveId::Event(topic), &mut Some(0), &[line]);
+    }
+
+    /// Leaves `units` of the `reported` ones booked for a waiting receipt.
+    fn rebook_unannounced(&mut self, step: &mut Step, id: u128, row: RowSlot, units: u64, reported: u64) {
+        let Some(mut event) = self.recent.event(id).cloned() else { return };
+        let Some(report) = event.report.clone() else { return };
+        let key = self.row_key(row);
+        let on_row = event.booked.extract_if(.., |it| self.current_row(&it.row) == key);
+        let originals = Vec::from_iter(on_row.map(|it| Original { occurred_at: report.occurred_at, ..it }));
+        let Ok(planned) = self.plan_reversals(step, &originals, OnReturned::Reopen) else { return };
+        let first = step.records.len();
+        let reason = Reason::new(MATCHED_REASON).ok();
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
+        self.book_reversals(step, by, &planned, None, MATCHED);
+        let lines = Vec::from_iter(line_of(&key, units));
+        event
+            .booked
+            .extend(self.book_unfiled(step, &report, &lines, report.occurred_at, true).unwrap_or_default());
+        step.link_movements(first);
+        event.paired.retain(|(other, _)| self.current_slot(*other) != row);
+        event.paired.extend((reported > units).then_some((row, reported - units)));
+        self.follow(step, id, event);
+    }
+}
