@@ -69,7 +69,7 @@ impl Naive {
         };
         let mut detail = TransferDetail::default();
         detail.tagged.reference =
-            attribution.reference.clone().filter(|_| self.model_version >= 8 && !at_once);
+            attribution.reference.clone().filter(|_| self.model_version >= if *at_once { 9 } else { 8 });
         let view = TransferView {
             transfer: *id,
             status: TransferStatus::Shipped,
