@@ -51,7 +51,7 @@ impl Frozen {
             (0..found.len()).for_each(|list| unmatched[list] -= usize::from(found[list] > 0));
             let (left, released) = (u128::from(line.confirmed), u128::from(line.released));
             // An unpaid order only shows what has been sold for it.
-            let left = if order.status == OrderStatus::Placed && !order.tagged.uncovered.is_empty() {
+            let left = if order.status == OrderStatus::Placed && !order.tagged.rare.uncovered.is_empty() {
                 0
             } else {
                 left

@@ -169,7 +169,7 @@ impl Inventory {
             Action::ReverseChargeback { payment, .. } => {
                 let ix = subject.order()?;
                 let order = self.orders.get(ix);
-                let is_reached = order.tagged.disputes_won.contains(payment)
+                let is_reached = order.tagged.rare.disputes_won.contains(payment)
                     && !order.progress().charged_back.contains(payment);
                 (by_state(is_reached, 0), OutcomeRef::Order(ix))
             }

@@ -278,7 +278,7 @@ impl Inventory {
         reference: Option<&Reference>,
     ) -> impl Iterator<Item = (RowSlot, u64)> {
         let known = order.and_then(|order| self.orders.find(order)).into_iter();
-        let filed = known.flat_map(|ix| &self.orders.get(ix).tagged.uncovered).filter_map(|line| {
+        let filed = known.flat_map(|ix| &self.orders.get(ix).tagged.rare.uncovered).filter_map(|line| {
             Some((self.current_slot(self.row_slot(&line.store, &line.item)?), line.qty.get()))
         });
         let order = order.filter(|_| self.recent.weight(Class::Pending) > 0).into_iter();

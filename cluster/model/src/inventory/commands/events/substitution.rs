@@ -41,11 +41,11 @@ impl Inventory {
         let result = self.replace_units(step, report, ix, replaced);
         if result.is_none() && self.items_of_order(ix).contains(self.final_id(&replaced.item)) {
             // The units may have been cancelled, and their refund must be held if these goods leave.
-            let known = &self.orders.get(ix).tagged.late_substitutes;
+            let known = &self.orders.get(ix).tagged.rare.late_substitutes;
             let pairs = report.goods.iter().map(|(packed, _)| (packed.clone(), replaced.item.clone()));
             let room = MAX_LATE_SUBSTITUTES.saturating_sub(known.len());
             let new = Vec::from_iter(pairs.filter(|pair| !known.contains(pair)).take(room));
-            self.change_order_tags(ix, |tags| tags.late_substitutes.extend(new));
+            self.change_order_tags(ix, |tags| tags.rare.late_substitutes.extend(new));
             self.review_reports(step, DocumentSlot::Order(ix));
         }
         result

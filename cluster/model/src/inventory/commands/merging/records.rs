@@ -114,7 +114,7 @@ impl Inventory {
             let (old, new) = (self.row_key(old), self.row_key(new).item);
             self.change_order(order, |order| {
                 recorded_lines(order).for_each(|lines| rename(lines, &old, &new));
-                for total in order.tagged.reported.iter_mut().filter(|total| total.row == old) {
+                for total in order.tagged.rare.reported.iter_mut().filter(|total| total.row == old) {
                     total.row.item = new.clone();
                 }
             });

@@ -63,8 +63,8 @@ impl Inventory {
         let now = self.clock.now;
         self.change_order(ix, |order| {
             order.progress_mut().charged_back.retain(|payment| payment != id);
-            order.tagged.disputes_won.retain(|payment| payment != id);
-            order.tagged.disputes_won.push(id.clone());
+            order.tagged.rare.disputes_won.retain(|payment| payment != id);
+            order.tagged.rare.disputes_won.push(id.clone());
             order.tagged.withdrawn = withdrawn;
             order.ended_at = order.ended_at.map(|_| now);
         });

@@ -69,8 +69,12 @@ impl Inventory {
         if left.is_empty() {
             return Vec::new();
         }
-        let substitutes =
-            order.tagged.late_substitutes.iter().filter(|(packed, _)| left.contains(self.final_id(packed)));
+        let substitutes = order
+            .tagged
+            .rare
+            .late_substitutes
+            .iter()
+            .filter(|(packed, _)| left.contains(self.final_id(packed)));
         let left = set_of(substitutes.map(|(_, paid)| self.final_id(paid)).chain(left.iter().copied()));
         let has_substitute = !left.is_subset(&self.items_of_order(ix));
         let has_left = |lines: &[Line]| {
@@ -105,8 +109,12 @@ impl Inventory {
         let to_hold = Vec::from_iter(
             concerned.iter().filter(|owed| is_unpaid(order, owed) && order.hold_of(owed).is_none()),
         );
-        let to_free =
-            order.tagged.holds.iter().filter(|(owed, hold)| *hold == GOODS_LEFT && !concerned.contains(owed));
+        let to_free = order
+            .tagged
+            .rare
+            .holds
+            .iter()
+            .filter(|(owed, hold)| *hold == GOODS_LEFT && !concerned.contains(owed));
         let to_free = Vec::from_iter(to_free.map(|(owed, _)| owed.clone()));
         let withdrawn = order.tagged.withdrawn.clone();
         for owed in to_hold {

@@ -94,7 +94,7 @@ fn keeps_money(order: &Order) -> bool {
     let refunds = || order.refunds().iter().filter(|it| !progress.charged_back.contains(&it.payment));
     let is_free = |refund: &Refund| refund.amount.is_some_and(|amount| amount.minor_units() == 0);
     progress.cancellations.iter().any(|known| known.was_paid)
-        || order.tagged.holds.iter().any(|(_, hold)| *hold == RefundHold::Dismissed)
+        || order.tagged.rare.holds.iter().any(|(_, hold)| *hold == RefundHold::Dismissed)
         || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))
 }
 

@@ -3,7 +3,7 @@
 use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::commands::orders::cancellation::CancelEffect;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::orders::Substitution;
+use crate::inventory::tables::orders::rare::Substitution;
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{ItemId, Line, Quantity};
 
@@ -21,12 +21,12 @@ impl Inventory {
             packed: qty.get(),
             paid,
         });
-        self.change_order_tags(ix, |tags| tags.substitutions.extend(records));
+        self.change_order_tags(ix, |tags| tags.rare.substitutions.extend(records));
     }
 
     /// Records what was paid for the units of a cancellation. Substitutes are the first units of their item to be cancelled.
     pub(crate) fn price_substitutes(&mut self, ix: OrderSlot, effect: &CancelEffect<'_>) {
-        let mut substitutions = self.orders.get(ix).tagged.substitutions.clone();
+        let mut substitutions = self.orders.get(ix).tagged.rare.substitutions.clone();
         let (cancelled, refund) = match effect {
             CancelEffect::Refunded(plan) if !substitutions.is_empty() => {
                 (&plan.refund.lines, Some(&plan.refund))
@@ -50,8 +50,8 @@ impl Inventory {
         let paid_for =
             refund.filter(|_| !lines.is_empty() && lines != *cancelled).map(|it| (it.id.clone(), lines));
         self.change_order_tags(ix, |tags| {
-            tags.substitutions = substitutions;
-            tags.paid_for.extend(paid_for);
+            tags.rare.substitutions = substitutions;
+            tags.rare.paid_for.extend(paid_for);
         });
     }
 

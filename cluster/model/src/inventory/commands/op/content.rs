@@ -235,6 +235,7 @@ impl Content for CancelRequest<'_> {
 pub struct Unrefunded<'a>(pub CancelRequest<'a>);
 
 impl Content for Unrefunded<'_> {
+    #[expect(clippy::misnamed_getters, reason = "this form of the request has a hash of its own")]
     fn sent_hash(&self) -> SentHash {
         self.0.sent_unrefunded_hash
     }

@@ -152,7 +152,7 @@ impl Inventory {
         set_of(
             lines
                 .chain(removed.map(|line| &line.item))
-                .chain(self.orders.get(ix).tagged.late_substitutes.iter().map(|(packed, _)| packed))
+                .chain(self.orders.get(ix).tagged.rare.late_substitutes.iter().map(|(packed, _)| packed))
                 .map(|item| self.final_id(item)),
         )
     }

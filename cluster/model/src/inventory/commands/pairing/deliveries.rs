@@ -21,6 +21,9 @@ use crate::{Reference, RowKey, Seq, TransferStatus, UtcMillis};
 /// its end falls between the deliveries of two mornings.
 pub const SAME_ARRIVAL_MS: u64 = 84 * 60 * 60_000;
 
+/// After this time, a paired receipt may as well be of the next delivery with its reference.
+pub const NEXT_DELIVERY_MS: u64 = 36 * 60 * 60_000;
+
 /// The deliveries to one row that share a reference, oldest first.
 pub type DeliveryFiles = Vec<(TransferSlot, OpenFile)>;
 
@@ -85,7 +88,12 @@ impl Inventory {
         }
         let wanted = shares_of(file, &tallies, &mut |row, qty| capacity.take(row, qty));
         self.rebook_reports(step, file, Act::Receipt, wanted);
-        let is_open = self.transfers.get(ix).in_transit() > 0;
+        let transfer = self.transfers.get(ix);
+        let others =
+            || transfer.tagged.reference.iter().flat_map(|it| self.transfers.with_reference(transfer.to, it));
+        let may_be_next = tallies.values().any(|tally| tally.apart_ms > NEXT_DELIVERY_MS);
+        let is_open = transfer.in_transit() > 0
+            || (may_be_next && others().any(|other| self.transfers.get(other).in_transit() > 0));
         let lines = tallies.iter().map(|(row, tally)| TalliedLine { act: Act::Receipt, row, tally, is_open });
         self.review_agreement(
             step,

@@ -23,8 +23,8 @@ impl Inventory {
         let lost = before.less(&after);
         let gained = after.less(before);
         let tags = &self.orders.get(ix).tagged;
-        let mut moved_out = self.units_in(&tags.moved_out);
-        let mut moved_in = self.units_in(&tags.moved_in);
+        let mut moved_out = self.units_in(&tags.rare.moved_out);
+        let mut moved_in = self.units_in(&tags.rare.moved_in);
         let mut arrivals = self.by_item(&gained);
         for (row, qty) in lost.iter() {
             moved_out.add(row, arrivals.take(self.final_id(&row.item), qty));
@@ -37,23 +37,23 @@ impl Inventory {
             moved_out.take(row, moved);
         }
         self.change_order_tags(ix, |tags| {
-            tags.moved_out = moved_out.lines();
-            tags.moved_in = moved_in.lines();
-            tags.reclaimed.clear();
+            tags.rare.moved_out = moved_out.lines();
+            tags.rare.moved_in = moved_in.lines();
+            tags.rare.reclaimed.clear();
         });
     }
 
     /// The moves back that give each row as many of its `needed` open units as it once had.
     pub(crate) fn moves_back(&self, ix: OrderSlot, needed: &Units) -> Vec<Move> {
         let order = self.orders.get(ix);
-        if order.tagged.moved_out.is_empty() || !order.awaits_fulfillment() {
+        if order.tagged.rare.moved_out.is_empty() || !order.awaits_fulfillment() {
             return Vec::new();
         }
         let open = self.order_units(ix, |line| line.reserved);
-        let moved_out = self.units_in(&order.tagged.moved_out);
+        let moved_out = self.units_in(&order.tagged.rare.moved_out);
         let spare = open.less(needed);
         let mut donors: BTreeMap<ItemId, Vec<(RowKey, u64)>> = BTreeMap::new();
-        for (row, qty) in self.units_in(&order.tagged.moved_in).iter() {
+        for (row, qty) in self.units_in(&order.tagged.rare.moved_in).iter() {
             donors
                 .entry(self.final_id(&row.item).clone())
                 .or_default()
@@ -74,15 +74,15 @@ impl Inventory {
 
     pub(super) fn reclaim_for_hand_over(&mut self, step: &mut Step, ix: OrderSlot, needed: &Units) {
         let moves = self.moves_back(ix, needed);
-        let earlier = self.orders.get(ix).tagged.reclaimed.clone();
+        let earlier = self.orders.get(ix).tagged.rare.reclaimed.clone();
         if self.move_units(step, ix, &moves, "handed over by the earlier store") {
-            self.change_order_tags(ix, |tags| tags.reclaimed = [earlier, moves].concat());
+            self.change_order_tags(ix, |tags| tags.rare.reclaimed = [earlier, moves].concat());
         }
     }
 
     /// Moves reclaimed units away again if their hand-over no longer stands. Returns whether any have moved.
     pub(super) fn give_back_reclaimed(&mut self, step: &mut Step, ix: OrderSlot) -> bool {
-        let reclaimed = &self.orders.get(ix).tagged.reclaimed;
+        let reclaimed = &self.orders.get(ix).tagged.rare.reclaimed;
         if reclaimed.is_empty() {
             return false;
         }
@@ -98,7 +98,7 @@ impl Inventory {
         }
         let has_moved = self.move_units(step, ix, &moves, "the earlier store's hand-over was taken back");
         if has_moved {
-            self.change_order_tags(ix, |tags| tags.reclaimed = kept);
+            self.change_order_tags(ix, |tags| tags.rare.reclaimed = kept);
         }
         has_moved
     }

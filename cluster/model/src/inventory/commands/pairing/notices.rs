@@ -180,7 +180,7 @@ impl Inventory {
         let ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
         let everywhere = self.by_item(&ordered);
         let substitutions =
-            self.orders.get(ix).tagged.substitutions.iter().filter_map(|it| it.items.as_ref());
+            self.orders.get(ix).tagged.rare.substitutions.iter().filter_map(|it| it.items.as_ref());
         let replaced = set_of(
             substitutions.filter(|(packed, paid)| packed != paid).map(|(_, paid)| self.final_id(paid)),
         );

@@ -123,21 +123,29 @@ impl Inventory {
 
     /// Records the goods that have left without the order taking them, which decide whether its refunds are held.
     fn record_uncovered(&mut self, step: &mut Step, ix: OrderSlot, file: &OpenFile, uncovered: &Units) {
-        if uncovered.is_empty() && self.orders.get(ix).tagged.uncovered.is_empty() {
+        if uncovered.is_empty() && self.orders.get(ix).tagged.rare.uncovered.is_empty() {
             return;
         }
         // A receipt with the order's number also lists whatever else the customer has bought.
         let ordered = self.items_of_order(ix);
         let told = [Reporter::Staff, Reporter::System].map(|it| file.reported_by(it, Act::HandOver));
+        // But if a till that names itself has nothing else, those goods may be a substitute.
+        let handed_over = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
+        let may_be_substitute = self.order_units(ix, |line| line.confirmed).is_empty()
+            && handed_over.clone().all(|it| it.is_stated)
+            && handed_over.flat_map(|it| &it.goods).all(|line| !ordered.contains(self.final_id(&line.item)));
         let mut goods = Units::default();
         for (row, qty) in uncovered.iter() {
-            if ordered.contains(self.final_id(&row.item)) || told.iter().any(|units| units.of(row) > 0) {
+            if may_be_substitute
+                || ordered.contains(self.final_id(&row.item))
+                || told.iter().any(|units| units.of(row) > 0)
+            {
                 goods.add(row, qty);
             }
         }
         let lines = goods.lines();
-        if lines != self.orders.get(ix).tagged.uncovered {
-            self.change_order_tags(ix, |tags| tags.uncovered = lines);
+        if lines != self.orders.get(ix).tagged.rare.uncovered {
+            self.change_order_tags(ix, |tags| tags.rare.uncovered = lines);
             self.review_paid_refunds(step, ix);
         }
         self.review_held_refunds(step, ix);

@@ -116,12 +116,12 @@ impl Inventory {
         }
         let reporter = if let Sender::Stated(reporter) = report.reporter { reporter } else { Reporter::Till };
         let mut untold = self.order_units(ix, |line| line.reserved + line.confirmed);
-        for told in tags.reported.iter().filter(|it| it.reporter == reporter) {
+        for told in tags.rare.reported.iter().filter(|it| it.reporter == reporter) {
             untold.take(&told.row, told.qty);
         }
         let mut once_had = self.order_units(ix, |line| line.granted);
         let removed = self.orders.get(ix).progress().edits.iter().flat_map(|edit| &edit.removed);
-        for line in tags.moved_out.iter().chain(removed) {
+        for line in tags.rare.moved_out.iter().chain(removed) {
             once_had.add(&self.current_row(&row_of(line)), line.qty.get());
         }
         let rows = Vec::from_iter(report.lines().iter().map(row_of));

@@ -114,7 +114,7 @@ impl Inventory {
             self.order_units(ix, |line| line.reserved + line.confirmed)
         };
         if lines.is_some() && (report.is_dated || order.awaits_fulfillment()) {
-            for (row, qty) in self.units_in(&order.tagged.moved_out).iter() {
+            for (row, qty) in self.units_in(&order.tagged.rare.moved_out).iter() {
                 ordered.add(row, qty);
             }
         }
@@ -362,7 +362,7 @@ impl Inventory {
             let detail = order.detail.get_or_insert_default();
             match part.clone() {
                 OrderPart::Fulfillment(id) => {
-                    detail.fulfillments.push(Fulfillment { id, lines: Vec::new(), seq, content })
+                    detail.fulfillments.push(Fulfillment { id, lines: Vec::new(), seq, content });
                 }
                 OrderPart::Return(id) => {
                     detail.returns.push(Return {

@@ -141,8 +141,14 @@ impl Round {
     fn differs(&self) -> bool {
         let booked = self.booked();
         let is_paired = self.totals.into_iter().fold(self.unfiled, u64::saturating_add) > booked;
-        let agrees =
-            |total: u64| total == 0 || total == booked || total.saturating_add(self.unfiled) == booked;
+        // A customer may buy more of the item on the same receipt.
+        let has_extra = self.act == Act::HandOver && self.totals[TILL] == booked;
+        let agrees = |total: u64| {
+            total == 0
+                || (has_extra && total == self.qty)
+                || total == booked
+                || total.saturating_add(self.unfiled) == booked
+        };
         is_paired && !self.totals.into_iter().all(agrees)
     }
 }

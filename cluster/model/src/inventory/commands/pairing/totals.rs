@@ -70,12 +70,14 @@ impl Inventory {
             reported.retain(|total| ordered.of(&total.row) > 0);
         }
         let order = self.orders.get(ix);
-        let is_announced = reported == order.tagged.reported
+        let is_announced = reported == order.tagged.rare.reported
             || records_since(step, file)
                 .any(|it| matches!(it, Record::Order(event) if event.order == order.id));
         self.change_order_tags(ix, |tags| {
             tags.reports = packed;
-            tags.reported = reported;
+            if tags.rare.reported != reported {
+                tags.rare.reported = reported;
+            }
         });
         let order = self.orders.get(ix);
         if is_announced {

@@ -1,7 +1,7 @@
 //! Goods that nobody has announced have no document to keep their reports. Their receipts wait under their reference, and are
 //! tallied there if several reporters have named themselves.
 
-use super::deliveries::SAME_ARRIVAL_MS;
+use super::deliveries::{NEXT_DELIVERY_MS, SAME_ARRIVAL_MS};
 use super::notices::TalliedLine;
 use super::tally::{Claim, DocumentLine, tally};
 use super::units::line_of;
@@ -77,7 +77,12 @@ impl Inventory {
                 self.rebook_unannounced(step, id, row, allotment.units, allotment.claim.qty);
             }
         }
-        let line = TalliedLine { act: Act::Receipt, row: &self.row_key(row), tally: &tally, is_open: false };
+        let line = TalliedLine {
+            act: Act::Receipt,
+            row: &self.row_key(row),
+            tally: &tally,
+            is_open: tally.apart_ms > NEXT_DELIVERY_MS,
+        };
         // Nothing stores the earlier finding, so this one replaces any.
         self.review_agreement(step, ArchiveId::Event(topic), &mut Some(0), &[line]);
     }

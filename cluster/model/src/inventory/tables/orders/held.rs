@@ -18,18 +18,22 @@ pub enum RefundHold {
 
 impl Order {
     pub fn hold_of(&self, owed: &Owed) -> Option<RefundHold> {
-        self.tagged.holds.iter().find(|(known, _)| known == owed).map(|(_, hold)| *hold)
+        self.tagged.rare.holds.iter().find(|(known, _)| known == owed).map(|(_, hold)| *hold)
     }
 
     pub fn hold_of_refund(&self, refund: &Refund) -> Option<RefundHold> {
-        let found =
-            self.tagged.holds.iter().find(|(known, _)| matches!(known, Owed::Refund(id) if *id == refund.id));
+        let found = self
+            .tagged
+            .rare
+            .holds
+            .iter()
+            .find(|(known, _)| matches!(known, Owed::Refund(id) if *id == refund.id));
         found.map(|(_, hold)| *hold)
     }
 
     pub fn set_hold(&mut self, owed: &Owed, hold: Option<RefundHold>) {
-        self.tagged.holds.retain(|(known, _)| known != owed);
-        self.tagged.holds.extend(hold.map(|hold| (owed.clone(), hold)));
+        self.tagged.rare.holds.retain(|(known, _)| known != owed);
+        self.tagged.rare.holds.extend(hold.map(|hold| (owed.clone(), hold)));
     }
 
     /// Whether a hold or a person's decision keeps a refund from being due.
@@ -44,11 +48,12 @@ impl Order {
             (_, RefundHold::Released) | (Owed::Payment(_), RefundHold::Replaced(_)) => false,
             _ => !self.tagged.withdrawn.contains(owed),
         };
-        self.tagged.holds.iter().filter(counts).count()
+        self.tagged.rare.holds.iter().filter(counts).count()
     }
 
     pub fn has_held_refund(&self) -> bool {
         self.tagged
+            .rare
             .holds
             .iter()
             .any(|(owed, hold)| matches!(hold, RefundHold::Held(_)) && !self.tagged.withdrawn.contains(owed))
@@ -66,12 +71,17 @@ impl Order {
 
     /// The lines of a refund as its recipient must price them.
     pub fn paid_for<'a>(&'a self, refund: &'a Refund) -> &'a [Line] {
-        self.tagged.paid_for.iter().find(|(id, _)| *id == refund.id).map_or(&refund.lines, |(_, lines)| lines)
+        self.tagged
+            .rare
+            .paid_for
+            .iter()
+            .find(|(id, _)| *id == refund.id)
+            .map_or(&refund.lines, |(_, lines)| lines)
     }
 
     /// Completes a view. A suspended refund leaves the lists that released programs read, or they would pay it.
     pub(super) fn show_holds(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
-        if self.tagged.holds.is_empty() && self.tagged.paid_for.is_empty() {
+        if self.tagged.rare.holds.is_empty() && self.tagged.rare.paid_for.is_empty() {
             return;
         }
         for mut refund in std::mem::take(&mut shown.refunds) {
@@ -79,7 +89,7 @@ impl Order {
             match self.hold_of_refund(&refund) {
                 None | Some(RefundHold::Released) => shown.refunds.push(refund),
                 Some(RefundHold::Dismissed | RefundHold::Replaced(_)) => {
-                    shown.tagged.withdrawn_refunds.push(refund)
+                    shown.tagged.withdrawn_refunds.push(refund);
                 }
                 Some(RefundHold::Held(cause)) => {
                     let Refund { id, payment, lines, amount, .. } = refund;

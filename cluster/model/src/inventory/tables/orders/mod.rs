@@ -5,6 +5,7 @@
 pub mod accounts;
 pub mod claims;
 pub mod held;
+pub mod rare;
 
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -14,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use self::held::RefundHold;
+use self::rare::Rare;
 use super::digest::{self, DigestInput, DigestKind};
 use super::list_index::ListIndex;
 use crate::codec::tagged::tagged;
@@ -27,7 +28,7 @@ use crate::version::Rules;
 use crate::{
     ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
     OrderProgress, OrderStatus, Owed, Payment, PaymentId, PaymentState, Reference, Refund, RefundId,
-    RefundKey, Refusal, Reported, Return, RowKey, Seq, UtcMillis, codec,
+    RefundKey, Refusal, Return, Seq, UtcMillis, codec,
 };
 
 /// A payment and the sequence number of its most recent event.
@@ -102,36 +103,9 @@ tagged! {
         7 => pub records_all_kits: bool,
         /// What stores have packed in place of ordered units, if the order may be rerouted. Those goods stay even without a pick.
         8 => pub substitutes: Vec<Line>,
-        /// The reports of its hand-overs and returns, and the totals that its view shows.
+        /// The reports of its hand-overs and returns.
         9 => pub reports: PackedReports,
-        10 => pub reported: Vec<Reported>,
-        /// The goods that have left for the order although it could not take them, for example because it was cancelled.
-        11 => pub uncovered: Vec<Line>,
-        /// The open units that have moved away from each row to another store, and those that have come from one.
-        12 => pub moved_out: Vec<Line>,
-        13 => pub moved_in: Vec<Line>,
-        /// The units that have moved back because their earlier store handed them over, each with the row of that store.
-        14 => pub reclaimed: Vec<(Line, RowKey)>,
-        /// The refunds that are held, or on which a person has decided.
-        15 => pub holds: Vec<(Owed, RefundHold)>,
-        /// The substitutes that have not been cancelled, oldest first.
-        16 => pub substitutions: Vec<Substitution>,
-        /// For each refund of cancelled substitutes, the goods that were paid for.
-        17 => pub paid_for: Vec<(RefundId, Vec<Line>)>,
-        /// The payments that have come back after a chargeback.
-        18 => pub disputes_won: Vec<PaymentId>,
-        /// The items that were packed in place of others which the order no longer had, each with that other.
-        19 => pub late_substitutes: Vec<(ItemId, ItemId)>,
-    }
-}
-
-tagged! {
-    /// Units that a store has packed in place of others.
-    pub struct Substitution {
-        /// The packed item, and the one that was paid for.
-        1 => pub items: Option<(ItemId, ItemId)>,
-        2 => pub packed: u64,
-        3 => pub paid: u64,
+        10 => pub rare: Rare,
     }
 }
 
@@ -193,7 +167,7 @@ impl Order {
         if rules.order_versions {
             let shown = detail.get_or_insert_default();
             shown.tagged.version = Some(self.version());
-            shown.tagged.reported.clone_from(&self.tagged.reported);
+            shown.tagged.reported.clone_from(&self.tagged.rare.reported);
             self.show_accounts(&mut payments, shown);
         }
         crate::OrderView {
@@ -340,7 +314,7 @@ impl Order {
             144 + 32 * it.replacements.len() + 96 * it.refund_keys.len() + 24 * it.row_places.len() + progress
         });
         let kits: usize = self.tagged.kits.iter().map(|(_, parts)| 48 + 32 * parts.len()).sum();
-        let lines = self.recorded_lines() + self.tagged.substitutes.len() + self.tagged.reported.len();
+        let lines = self.recorded_lines() + self.tagged.substitutes.len() + self.tagged.rare.reported.len();
         (384 + kits + 256 * parts + 48 * lines + extension + self.tagged.reports.bytes()) as u64
     }
 

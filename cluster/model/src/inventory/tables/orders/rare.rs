@@ -1,0 +1,69 @@
+//! The fields that most orders lack. They are boxed, because every order is copied and hashed several times.
+
+use std::ops::{Deref, DerefMut};
+use std::sync::LazyLock;
+
+use serde::{Deserialize, Serialize};
+
+use super::held::RefundHold;
+use crate::codec::tagged::tagged;
+use crate::{ItemId, Line, Owed, PaymentId, RefundId, Reported, RowKey};
+
+tagged! {
+    pub struct RareFields {
+        /// The totals of its reporters that its view shows.
+        1 => pub reported: Vec<Reported>,
+        /// The goods that have left for the order although it could not take them, for example because it was cancelled.
+        2 => pub uncovered: Vec<Line>,
+        /// The open units that have moved away from each row to another store, and those that have come from one.
+        3 => pub moved_out: Vec<Line>,
+        4 => pub moved_in: Vec<Line>,
+        /// The units that have moved back because their earlier store handed them over, each with the row of that store.
+        5 => pub reclaimed: Vec<(Line, RowKey)>,
+        /// The refunds that are held, or on which a person has decided.
+        6 => pub holds: Vec<(Owed, RefundHold)>,
+        /// The substitutes that have not been cancelled, oldest first.
+        7 => pub substitutions: Vec<Substitution>,
+        /// For each refund of cancelled substitutes, the goods that were paid for.
+        8 => pub paid_for: Vec<(RefundId, Vec<Line>)>,
+        /// The payments that have come back after a chargeback.
+        9 => pub disputes_won: Vec<PaymentId>,
+        /// The items that were packed in place of others which the order no longer had, each with that other.
+        10 => pub late_substitutes: Vec<(ItemId, ItemId)>,
+    }
+}
+
+tagged! {
+    /// Units that a store has packed in place of others.
+    pub struct Substitution {
+        /// The packed item, and the one that was paid for.
+        1 => pub items: Option<(ItemId, ItemId)>,
+        2 => pub packed: u64,
+        3 => pub paid: u64,
+    }
+}
+
+/// [`RareFields`] that are allocated when they are first changed. Empty ones equal none, and so are not encoded.
+#[derive(Debug, Clone, Default, Eq, Serialize, Deserialize)]
+pub struct Rare(Option<Box<RareFields>>);
+
+impl PartialEq for Rare {
+    fn eq(&self, other: &Self) -> bool {
+        (self.0.is_none() && other.0.is_none()) || **self == **other
+    }
+}
+
+impl Deref for Rare {
+    type Target = RareFields;
+
+    fn deref(&self) -> &RareFields {
+        static NONE: LazyLock<RareFields> = LazyLock::new(RareFields::default);
+        self.0.as_deref().unwrap_or_else(|| &NONE)
+    }
+}
+
+impl DerefMut for Rare {
+    fn deref_mut(&mut self) -> &mut RareFields {
+        self.0.get_or_insert_default()
+    }
+}
