@@ -19,7 +19,8 @@
 //!
 //! The shop avoids what no reader of the reports could decide:
 //!
-//! - Without `reporter`, staff and the system telling of the same part of a line, or each of other parts of an order that loses units.
+//! - Without `reporter`, staff and the system telling of the same part of a line, or each of other parts of an order that loses units,
+//!   or of a delivery with an excess.
 //! - Two returns of one item, each of which has another reporter.
 //! - A ring-up of open units within an hour of a return, which looks like an exchange.
 

@@ -119,7 +119,7 @@ fn tagged_options(command: &Command) -> Value {
 #[test]
 fn many_seeds_reroute_partly_picked_orders_and_remove_letters() {
     let (mut moves, mut removals) = (0, 0);
-    for seed in 0..100 {
+    for seed in 0..150 {
         let mut run = Run::new(seed, Rules::at(MODEL_VERSION));
         assert_eq!(run.play(), Ok(()), "seed {seed}");
         moves += run.checker.partly_picked_moves();

@@ -209,7 +209,11 @@ impl Traffic {
         let delivery = &self.shop.deliveries[&id];
         let Shipment { from, to, reference, reporting, .. } = delivery.shipment;
         if reporting == Reporting::Once && self.prefers_request() && self.can_decide_on(delivery) {
-            let allows_excess = from.is_none() && self.dice.one_in(3);
+            // Without `reporter`, the parts of two reporters add up to no more than the line.
+            let has_events = self.shop.reports.values().any(|it| {
+                it.channel != Channel::Command && matches!(it.act, Act::OnDelivery(other, _) if other == id)
+            });
+            let allows_excess = from.is_none() && !has_events && self.dice.one_in(3);
             let qty = if allows_excess {
                 Some(delivery.in_transit + self.dice.between(1, 2))
             } else {

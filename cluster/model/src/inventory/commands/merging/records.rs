@@ -46,6 +46,10 @@ impl Inventory {
         result
     }
 
+    pub(crate) fn follow_merges(&mut self, id: ArchiveId) {
+        self.repoint_record(id);
+    }
+
     fn copy_record(&self, id: ArchiveId) -> Option<RecordCopy> {
         let ix = match id {
             ArchiveId::Hold(hold) => self.holds.find(hold)?,

@@ -9,7 +9,7 @@ use crate::inventory::tables::reports::{Act, FiledReport, ReportFile};
 use crate::inventory::tables::slots::{OrderSlot, TransferSlot};
 use crate::types::commands::key::{filed_event_id, filed_record_id};
 use crate::types::stores::reporter::PackedReports;
-use crate::{ArchiveId, Reporter, Seq, StoreId, UtcMillis};
+use crate::{ArchiveId, OrderEventKind, Record, Reporter, Seq, StoreId, UtcMillis};
 
 /// The most reports of one document, and the most lines in them. Each new report reads them all.
 const MAX_REPORTS: usize = 256;
@@ -213,6 +213,10 @@ impl Inventory {
     pub(crate) fn review_reports(&mut self, step: &mut Step, document: DocumentSlot) {
         let mut file = self.open_file(document);
         if file.content.if_any().is_some() {
+            // A merge has not moved the lines that reserve nothing.
+            if self.catalog.has_aliases() {
+                self.follow_merges(self.document_id(document));
+            }
             self.reconcile(step, &mut file);
             self.close_file(step, file);
         }
@@ -233,7 +237,13 @@ impl Inventory {
             if report.event.is_some() {
                 self.mark_document(filed_event_id(id), document);
             }
-            if let Some(last) = last.filter(|_| report.booked.iter().all(|it| it.document.is_none())) {
+            // The ledger leads from a fulfillment's event to its movements, but not from the event that its store is ready.
+            let is_ready =
+                |it: &Record| matches!(it, Record::Order(event) if event.kind == OrderEventKind::Ready);
+            let ends_ready = step.records.iter().rfind(|it| Some(it.seq()) <= last).is_some_and(is_ready);
+            if let Some(last) =
+                last.filter(|_| ends_ready || report.booked.iter().all(|it| it.document.is_none()))
+            {
                 self.mark_document(filed_record_id(last), document);
             }
         }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::tally::{Claim, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, tally};
+use super::tally::{Claim, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, tally, untold_by};
 use super::units::{Units, row_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::reports::{Act, FiledReport};
@@ -58,7 +58,7 @@ impl Inventory {
         let mut tallies = Tallies::new();
         for (row, claims) in claims {
             let sales = sales.get(self.final_id(&row.item)).map_or(&[][..], Vec::as_slice);
-            let returns = &ends_of_exchanges(sales, &claims);
+            let returns = &visits_after_exchanges(sales, &claims);
             let mut tally =
                 tally(DocumentLine { act: Act::Return, returns, ..DocumentLine::default() }, claims);
             tally.allotments.retain(|it| it.claim.report != BOOKED_ELSEWHERE);
@@ -93,30 +93,18 @@ pub fn returned_to(returns: &Tallies, position: usize) -> Units {
     units
 }
 
-/// The units of a row that others have reported, and `reporter` has not.
-fn untold_by(claims: &[Claim], reporter: Reporter) -> u64 {
-    let mut totals = [0_u64; 3];
-    for claim in claims {
-        totals[claim.reporter as usize] = totals[claim.reporter as usize].saturating_add(claim.qty);
-    }
-    totals.into_iter().max().unwrap_or(0) - totals[reporter as usize]
-}
-
-/// When the customer had left with a replacement. A later return is of that one, and does not pair with the first.
-fn ends_of_exchanges(sales: &[Claim], returns: &[Claim]) -> Vec<Claim> {
-    let first_ms = returns
-        .iter()
-        .filter(|claim| claim.report != BOOKED_ELSEWHERE)
-        .map(|claim| claim.at_ms)
-        .min()
-        .unwrap_or(i64::MAX);
-    let replacements =
-        sales.iter().filter(|sale| sale.at_ms >= first_ms.saturating_sub_unsigned(EXCHANGE_LEAD_MS));
-    let mut ends = Vec::from_iter(replacements.map(|sale| Claim {
-        at_ms: sale.at_ms.saturating_add_unsigned(VISIT_MS),
-        qty: 0,
-        ..*sale
-    }));
-    ends.sort_by_key(|claim| (claim.at_ms, claim.report));
-    ends
+/// The start of each visit that follows an exchange. Its return is of the replacement, and does not pair with the first.
+fn visits_after_exchanges(sales: &[Claim], returns: &[Claim]) -> Vec<Claim> {
+    let mut returns = Vec::from_iter(
+        returns.iter().copied().filter(|it| it.report != BOOKED_ELSEWHERE && !sales.is_empty()),
+    );
+    returns.sort_by_key(|claim| (claim.at_ms, claim.report));
+    let since_ms = returns.first().map_or(0, |first| first.at_ms.saturating_sub_unsigned(EXCHANGE_LEAD_MS));
+    let Some(sold_ms) = sales.iter().map(|sale| sale.at_ms).filter(|at_ms| *at_ms >= since_ms).min() else {
+        return Vec::new();
+    };
+    let visits = returns
+        .windows(2)
+        .filter(|pair| pair[1].at_ms.saturating_sub_unsigned(VISIT_MS) > pair[0].at_ms.max(sold_ms));
+    visits.map(|pair| Claim { at_ms: pair[1].at_ms - 1, qty: 0, ..pair[1] }).collect()
 }

@@ -17,7 +17,7 @@ use crate::{Reporter, RowKey};
 /// How long a customer is in the store at most. A till's sale within this time of a return replaces the returned goods.
 pub const VISIT_MS: u64 = 60 * 60_000;
 
-/// How long before the return a cashier may ring up its replacement. Closer than this to the first hand-over, a sale is that one.
+/// How long before the return a cashier may ring up its replacement.
 pub const EXCHANGE_LEAD_MS: u64 = 15 * 60_000;
 
 const TILL: usize = Reporter::Till as usize;
@@ -240,7 +240,11 @@ fn rounds_of(line: DocumentLine<'_>, claims: &[Claim]) -> Vec<RoundClaims> {
     let mut rounds = vec![RoundClaims::default()];
     let mut returns = line.returns;
     for (position, &claim) in claims.iter().enumerate() {
-        let count = returns.iter().take_while(|returned| follows(claim, **returned, first_ms)).count();
+        let is_passed = |returned: &&Claim| {
+            follows(claim, **returned, first_ms)
+                || (line.act == Act::HandOver && leads_exchange(claims, position, **returned))
+        };
+        let count = returns.iter().take_while(is_passed).count();
         let (passed, rest) = returns.split_at(count);
         returns = rest;
         let is_new_visit =
@@ -261,17 +265,31 @@ fn rounds_of(line: DocumentLine<'_>, claims: &[Claim]) -> Vec<RoundClaims> {
     rounds
 }
 
-/// Whether a hand-over occurred after a return. The two lines of an exchange can be rung up in either order, or at one time.
+/// Whether a hand-over occurred after a return. The two lines of an exchange may have the time of their receipt.
 fn follows(claim: Claim, returned: Claim, first_ms: i64) -> bool {
-    if claim.at_ms > returned.at_ms {
-        return true;
-    }
-    if claim.reporter != Reporter::Till {
+    let is_same_receipt = claim.reporter == Reporter::Till && claim.at_ms == returned.at_ms;
+    claim.at_ms > returned.at_ms
+        || (is_same_receipt && (first_ms < claim.at_ms || claim.report > returned.report))
+}
+
+/// Whether a sale just before a return is its replacement. It would otherwise pair with a hand-over of an earlier visit.
+fn leads_exchange(claims: &[Claim], position: usize, returned: Claim) -> bool {
+    let sale = claims[position];
+    let is_near = |other: &Claim| other.at_ms.abs_diff(sale.at_ms) <= EXCHANGE_LEAD_MS;
+    if sale.reporter != Reporter::Till || !is_near(&returned) {
         return false;
     }
-    if claim.at_ms == returned.at_ms {
-        return first_ms < claim.at_ms || claim.report > returned.report;
+    let is_accompanied =
+        claims.iter().any(|other| other.reporter != Reporter::Till && other.is_dated && is_near(other));
+    let earlier = &claims[..claims[..position].partition_point(|other| !is_near(other))];
+    !is_accompanied && untold_by(earlier, Reporter::Till) > 0
+}
+
+/// The units of a row that others have reported, and `reporter` has not.
+pub fn untold_by(claims: &[Claim], reporter: Reporter) -> u64 {
+    let mut totals = [0_u64; 3];
+    for claim in claims {
+        totals[claim.reporter as usize] = totals[claim.reporter as usize].saturating_add(claim.qty);
     }
-    claim.at_ms.abs_diff(returned.at_ms) <= EXCHANGE_LEAD_MS
-        && claim.at_ms.abs_diff(first_ms) > EXCHANGE_LEAD_MS
+    totals.into_iter().max().unwrap_or(0) - totals[reporter as usize]
 }
