@@ -1,7 +1,8 @@
 //! Works out the balance that a row would have without a run, across the merges that have formed it.
 //!
 //! The cluster withdraws a count only on the row that it was booked on, and knows nothing of a balance that a merge has dropped. Where
-//! that is not enough, an undo *restates* the surviving row with a book entry.
+//! that is not enough, an undo *restates* the surviving row with a book entry. An added balance is *corrected* by the
+//! difference instead, because a count at the time of the merge would absorb every late report.
 
 use std::collections::HashSet;
 
@@ -9,7 +10,7 @@ use holdfast_sdk::api::Movement;
 use holdfast_sdk::model::{RunId, UtcMillis};
 
 use super::plan::{RowOutcome, RowUndo, Step, supersedes};
-use super::send::restated_run;
+use super::send::{is_correction, restated_run};
 use crate::output::row_name::RowId;
 use crate::runs::{OPENING_TIME, is_count, occurred, run_of, undo_id};
 
@@ -115,9 +116,11 @@ impl Lineage {
             return undo.unchanged(RowOutcome::Refused(reason.to_owned()));
         };
         undo.after = Some(on_hand);
-        let needs_restatement = self
-            .rests_on(&|it| is_pending(it) && it.item_id != undo.row.1.as_str(), &without)
-            || self.movements.iter().any(|it| restated_run(it).is_some())
+        let is_renamed = |movement: &Movement| {
+            movement.item_id != undo.row.1.as_str() && self.movements.iter().any(|it| it.seq == movement.seq)
+        };
+        let needs_restatement = self.rests_on(&|it| is_pending(it) && is_renamed(it), &without)
+            || self.movements.iter().any(|it| is_count(it) && restated_run(it).is_some())
             || self
                 .sources
                 .iter()
@@ -126,22 +129,50 @@ impl Lineage {
             undo.steps.retain(|step| matches!(step, Step::Withdraw(_)));
             undo.steps.extend(self.restatement(run, on_hand, &without));
             undo.outcome = RowOutcome::Undone;
+        } else if let Some((delta, at)) =
+            self.correction(self.latest_count(&without).and_then(occurred), &without)
+        {
+            undo.steps.push(Step::Correct { delta, at, is_last: true });
+            undo.outcome = RowOutcome::Undone;
         }
         undo
     }
 
+    /// The change that the balances added after `counted_at` still need, and the time of the latest such merge.
+    fn correction(&self, counted_at: Option<UtcMillis>, without: &Exclusions) -> Option<(i64, UtcMillis)> {
+        let stands = |it: &Movement| occurred(it) > counted_at && !without.reversed.contains(&it.seq);
+        let booked = self.movements.iter().filter(|it| is_correction(it) && stands(it));
+        let mut delta = -booked.map(Movement::goods_moved).sum::<i64>();
+        let mut merged_at: Option<UtcMillis> = None;
+        for source in self.sources.iter().filter(|it| it.was_added() == Some(true) && stands(&it.arrival)) {
+            delta += source.lineage.balance(without)? - source.arrival.qty;
+            merged_at = merged_at.max(occurred(&source.arrival));
+        }
+        merged_at.filter(|_| delta != 0).map(|at| (delta, at))
+    }
+
+    /// The earliest time at which a count takes effect and all later changes are known.
+    fn restatement_time(&self, run: RunId, without: &Exclusions) -> UtcMillis {
+        // A renamed row inherits the time of a count that cannot be withdrawn.
+        let item = self.movements.first().map(|it| &it.item_id);
+        let is_whole = self.movements.iter().any(|it| it.kind == "CREATED" && Some(&it.item_id) == item);
+        let counts = self.movements.iter().filter(|it| is_count(it)).filter(|it| {
+            if run_of(it) == Some(run) { !is_whole } else { !without.reversed.contains(&it.seq) }
+        });
+        counts.filter_map(occurred).max().unwrap_or(OPENING_TIME)
+    }
+
     /// The steps that leave `on_hand`. The count is dated as early as it can be, so that late sales and a corrected import still apply.
     fn restatement(&self, run: RunId, on_hand: i64, without: &Exclusions) -> Vec<Step> {
-        let counts = self
-            .movements
-            .iter()
-            .filter(|it| is_count(it) && (run_of(it) == Some(run) || !without.reversed.contains(&it.seq)));
-        let additions = self.sources.iter().filter(|it| it.was_added() == Some(true)).map(|it| &it.arrival);
-        let at = counts.chain(additions).filter_map(occurred).max().unwrap_or(OPENING_TIME);
+        let at = self.restatement_time(run, without);
         let mut steps = Vec::new();
         let mut counted = on_hand;
+        if let Some((delta, merged_at)) = self.correction(Some(at), without) {
+            steps.push(Step::Correct { delta, at: merged_at, is_last: false });
+            counted = counted.saturating_sub(delta);
+        }
         for change in self.movements.iter().filter(|it| it.goods_moved() != 0 && occurred(it) > Some(at)) {
-            if without.drops(change) && run_of(change) != Some(undo_id(run)) {
+            if without.drops(change) && !is_correction(change) && run_of(change) != Some(undo_id(run)) {
                 steps.push(Step::Reverse(change.seq));
             } else {
                 counted = counted.saturating_sub(change.goods_moved());

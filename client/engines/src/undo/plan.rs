@@ -19,6 +19,8 @@ pub enum Step {
     ClearOpening,
     /// Books the part of a restated balance that is below 0, which no count can state.
     Deduct { units: u64, at: UtcMillis },
+    /// Changes the units that a merge has added. The last step of a row marks it as undone.
+    Correct { delta: i64, at: UtcMillis, is_last: bool },
     /// Sets the stock of a merge's target as of a time.
     Restate { counted: u64, at: UtcMillis },
     /// Removes the empty row.

@@ -17,7 +17,7 @@ use crate::runs::{BATCH, NEGATIVE_BALANCE, SHRINK_FACTOR, opening_count, run_of,
 /// Precedes the run's ID in the reason of an undo's movements. The cluster recognises a retried reversal by its reason.
 const REASON_PREFIX: &str = "undo of ";
 
-/// The reference of a [`Step::Restate`], by which later undos recognise it.
+/// The reference of a [`Step::Restate`] or a last [`Step::Correct`], by which later undos recognise it.
 const RESTATEMENT: &str = "restated after a merge";
 
 /// How long a batch should take. The cost of a withdrawal depends on its row's history, so batches start small, and double or halve
@@ -36,6 +36,11 @@ pub fn undone_by(movement: &Movement) -> Option<RunId> {
 /// The run whose undo has restated a row with this movement.
 pub fn restated_run(movement: &Movement) -> Option<RunId> {
     undone_by(movement).filter(|_| movement.reference.as_deref() == Some(RESTATEMENT))
+}
+
+/// Whether a [`Step::Correct`] has booked this movement.
+pub fn is_correction(movement: &Movement) -> bool {
+    movement.kind == "ADJUSTED" && undone_by(movement).is_some()
 }
 
 /// The writing side of one undo.
@@ -100,7 +105,7 @@ impl<'a> Sender<'a> {
         Ok(replies)
     }
 
-    /// Only a deduction is not safe to repeat, and takes an idempotency key.
+    /// Only deductions and corrections are not safe to repeat, and take an idempotency key.
     fn command(&self, (store, item): &RowId, step: Step) -> BatchCommand {
         let mut options = CommandOptions::default();
         options.tagged.run = Some(self.undo_id);
@@ -121,6 +126,21 @@ impl<'a> Sender<'a> {
                 let mut sale = Fact::new(store.clone(), item.clone(), FactKind::Sale(qty), Occurred::At(at));
                 sale.reason = Reason::new(NEGATIVE_BALANCE).ok();
                 sale.into_command()
+            }
+            Step::Correct { delta, at, is_last } => {
+                let hash = Sha256::digest(format!("{}\n{store}\n{item}\n{delta}\n{}", self.undo_id, at.0));
+                idempotency_key = Some(format!("undo-{hash:x}"));
+                let reason = self.reason.clone();
+                let reference = Reference::new(RESTATEMENT).ok().filter(|_| is_last);
+                options.occurred_at = Some(at);
+                Command::Adjust {
+                    store: store.clone(),
+                    item: item.clone(),
+                    delta,
+                    reason,
+                    reference,
+                    expected_version: None,
+                }
             }
             Step::Restate { counted, at } => {
                 let kind = FactKind::Count { counted, as_of_seq: None };

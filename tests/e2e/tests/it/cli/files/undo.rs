@@ -98,6 +98,27 @@ async fn an_undo_follows_renames_and_merges() {
 }
 
 #[tokio::test]
+async fn late_reports_apply_after_an_undo_across_merges() {
+    let shop = Fixture::start().await;
+    shop.write("opening.csv", &format!("{HEADER}S1,A,20\nS1,B,10\nS1,C,20\nS1,D,20\n"));
+    shop.run("import opening.csv", 0).await;
+    shop.write("wrong.csv", &format!("{HEADER}S1,A,5\nS1,C2,5\nS1,D,5\n"));
+    let import = format!("import wrong.csv --mode set --as-of {} --yes", minutes_ago(60));
+    let undo = undo_of(&shop.json(&import, 0).await);
+    for merge in ["A --into B --balances add", "C --into C2 --balances keep", "D --into D2"] {
+        shop.run(&format!("catalog merge {merge}"), 0).await;
+    }
+    shop.run(&undo, 0).await;
+    for (report, minutes) in
+        [("receive S1/B 24", 15), ("sale S1/B 1", 90), ("sale S1/C2 2", 90), ("sale S1/D2 3", 15)]
+    {
+        shop.run(&format!("sku {report} --occurred-at {}", minutes_ago(minutes)), 0).await;
+    }
+    assert_eq!(totals(&shop.json(&undo, 0).await, ["undone", "alreadyUndone"]), [0, 3]);
+    assert_eq!(balances(&shop).await, [53, 18, 17]);
+}
+
+#[tokio::test]
 async fn a_tally_that_an_import_superseded_stands_once_the_import_is_undone() {
     let shop = Fixture::start().await;
     shop.run("sku create S1/A 20", 0).await;
