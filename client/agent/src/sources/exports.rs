@@ -20,6 +20,7 @@ pub enum Doubt {
     LeftOut,
     RepeatedId,
     NoReference,
+    IgnoredOrder,
 }
 
 /// The rows of a file that have one content.
@@ -70,6 +71,9 @@ impl<'a> Export<'a> {
             Row::Skipped(_) | Row::Invalid { .. } => {}
             Row::Event(event) => {
                 self.groups.entry(self.content(event)).or_default().rows += 1;
+                if let Some(warning) = line.mapping.ignored_order_column(line.fields) {
+                    self.doubts.insert(Doubt::IgnoredOrder, warning);
+                }
                 if !self.ids.insert(xxh3_64(event.id.as_bytes())) {
                     self.doubts.entry(Doubt::RepeatedId).or_insert_with(|| repeated_id(&event.id));
                 }

@@ -124,7 +124,7 @@ impl Reader {
     fn list_doubts(&mut self, app: &App) {
         self.doubts.retain(|_, (_, since)| since.elapsed() < DOUBT_LIFETIME);
         let source = &self.source.name;
-        for kind in [Doubt::LeftOut, Doubt::RepeatedId, Doubt::NoReference] {
+        for kind in [Doubt::LeftOut, Doubt::RepeatedId, Doubt::NoReference, Doubt::IgnoredOrder] {
             let latest = self
                 .doubts
                 .iter()

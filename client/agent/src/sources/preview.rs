@@ -113,6 +113,8 @@ impl Preview<'_> {
             for (doubt, text) in export.into_doubts() {
                 match doubt {
                     Doubt::RepeatedId => report.repeated_id = Some(in_file(text)),
+                    Doubt::IgnoredOrder if report.warnings.contains(&text) => {}
+                    Doubt::IgnoredOrder => report.warnings.insert(0, text),
                     Doubt::LeftOut | Doubt::NoReference => report.warnings.push(in_file(text)),
                 }
             }

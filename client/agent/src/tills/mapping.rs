@@ -178,6 +178,18 @@ impl Mapping {
         ))
     }
 
+    /// A warning if the row has a column `orderReference` that the settings do not use.
+    pub fn ignored_order_column(&self, fields: &Fields) -> Option<String> {
+        let is_order = |name: &String| is_same_name(name, "orderReference");
+        if !self.columns["orderReference"].is_empty() || self.named.iter().any(is_order) {
+            return None;
+        }
+        let column = fields.keys().find(|name| is_order(name))?;
+        Some(format!(
+            "the column {column:?} is ignored, so an order can be booked twice; add orderReference = {column:?} to the source's columns"
+        ))
+    }
+
     /// The row's own event id, if it has one.
     pub fn event_id(&self, fields: &Fields) -> Option<String> {
         self.text(fields, "eventId", "-").map(|id| format!("{}{id}", self.event_id_prefix))
@@ -420,6 +432,18 @@ mod tests {
         assert_eq!((before.content_hash(), before.to_json()), (after.content_hash(), after.to_json()));
         let sent = after.to_full_json();
         assert_eq!([&sent["orderReference"], &sent["qtyCounts"]], ["W-1", "UNITS"]);
+    }
+
+    #[test]
+    fn an_order_column_causes_a_warning_until_it_is_mapped() {
+        let row = json!({"order_reference": null});
+        let fields = row.as_object().unwrap();
+        let mut mapping = mapping();
+        assert_eq!(mapping.ignored_order_column(&Fields::new()), None);
+        let warning = mapping.ignored_order_column(fields).unwrap();
+        assert!(warning.contains(r#"add orderReference = "order_reference""#), "{warning}");
+        mapping.columns.insert("orderReference", vec!["order_reference".to_owned()]);
+        assert_eq!(mapping.ignored_order_column(fields), None);
     }
 
     #[test]

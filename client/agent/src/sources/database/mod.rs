@@ -22,7 +22,7 @@ pub use self::reader::Reader;
 use crate::tills::config::{Database, Source};
 use crate::tills::row::Row;
 
-/// Visits every row after `start_after`. Returns warnings about the query plan and the permissions.
+/// Visits every row after `start_after`. Returns warnings about the columns, the query plan and the permissions.
 pub async fn preview(
     source: &Source,
     database: &Database,
@@ -31,6 +31,7 @@ pub async fn preview(
     let dir = tempfile::tempdir().map_err(|error| format!("cannot create a temporary directory: {error}"))?;
     let (mut query, mut warnings) = (Query::new(source, database, dir.path()), Vec::new());
     if query.choose_cursor().await? {
+        warnings.extend(query.column_warning.take());
         let mut after = query.start().map(Value::from);
         loop {
             let page = query.page(Direction::Forward, after.as_ref(), PAGE_ROWS).await?;

@@ -62,12 +62,21 @@ pub struct Query<'a> {
     /// The cursor column as the database spells it, once [`Self::choose_cursor`] has found it.
     cursor: String,
     has_whole_ids: bool,
+    /// About a column that [`Self::choose_cursor`] has found to be ignored.
+    pub column_warning: Option<String>,
 }
 
 impl<'a> Query<'a> {
     pub fn new(source: &'a Source, database: &'a Database, dir: &Path) -> Self {
         let connection = Connection::new(&database.server, dir);
-        Self { source, database, connection, cursor: String::new(), has_whole_ids: false }
+        Self {
+            source,
+            database,
+            connection,
+            cursor: String::new(),
+            has_whole_ids: false,
+            column_warning: None,
+        }
     }
 
     /// Checks the columns and chooses the cursor column. Returns false while there is no row to tell them by.
@@ -92,6 +101,10 @@ impl<'a> Query<'a> {
         let found = found.or_else(|| columns.iter().find(|name| is_same_name(name, wanted)));
         self.cursor =
             found.ok_or_else(|| format!("cursor: there is no column {wanted:?} among {columns:?}"))?.clone();
+        self.column_warning = self.source.mapping.ignored_order_column(first);
+        if let Some(warning) = &self.column_warning {
+            tracing::warn!(source = %self.source.name, "{warning}");
+        }
         Ok(true)
     }
 
