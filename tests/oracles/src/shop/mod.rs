@@ -22,7 +22,7 @@
 //! - Without `reporter`, staff and the system telling of the same part of a line, or each of other parts of an order that loses units,
 //!   or of a delivery with an excess.
 //! - Two returns of one item, each of which has another reporter.
-//! - A ring-up of open units within an hour of a return, which looks like an exchange.
+//! - A hand-over of open units within an hour of a return or of its replacement, which looks like an exchange.
 
 pub mod harness;
 pub mod situations;

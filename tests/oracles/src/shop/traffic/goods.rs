@@ -166,6 +166,7 @@ impl Traffic {
             && self.dice.one_in(2)
         {
             self.shop.now_ms += 1;
+            self.shop.order_mut(id).returned_at_ms = Some(self.shop.now_ms);
             let act = Act::Move { flow: Flow::Replacement { order: id }, shelf: to, qty };
             self.perform(&act);
             self.file(self.report_by(reporting, Reporter::Till, act, to));

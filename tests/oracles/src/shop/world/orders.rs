@@ -1,6 +1,8 @@
 //! Carts and orders: which goods are set aside for a customer, and which the customer has at home.
 
-use super::act::{Cancellation, OrderAct, Purchase, PurchaseKind, RefundTerms, Reporting, Supply, Tender};
+use super::act::{
+    Act, Cancellation, OrderAct, Purchase, PurchaseKind, RefundTerms, Reporting, Supply, Tender,
+};
 use super::books::{Announced, ShownOrder};
 use super::money::{Account, PRICE};
 use super::units::{ITEMS, Product, SHELVES, STORES, Units};
@@ -43,6 +45,8 @@ pub struct Order {
     pub has_reports: bool,
     pub has_substitute: bool,
     pub is_edited: bool,
+    /// Whether `moved` has only the last of several moves.
+    pub has_moved_twice: bool,
     /// Whether the goods do not tell which store's line a report belongs to, so that only a person can reconcile the order.
     pub is_disputed: bool,
     /// The turn at which the order joined the queue of each shelf, and at which it was placed.
@@ -95,6 +99,7 @@ impl Order {
         let own = qty.min(self.open[shelf]);
         self.open[shelf] -= own;
         let mut rest = qty - own;
+        self.is_disputed |= rest > 0 && self.has_moved_twice;
         if rest > 0 && self.moved[shelf] > 0 {
             let elsewhere = self.open.of_item(shelf % ITEMS).lines();
             self.is_disputed |= elsewhere.len() != 1 || !self.cancelled.is_empty();
@@ -226,7 +231,9 @@ impl Shop {
             OrderAct::Pay(tender) => self.pay(id, tender)?,
             OrderAct::Cancel(cancellation) => self.cancel(id, cancellation, reserved),
             OrderAct::Edit { open, forced, accept_until_ms, refund } => {
-                order.hold = number;
+                if open != order.open {
+                    order.hold = number;
+                }
                 order.account.promise(refund.unwrap_or(0));
                 let more = order.unforced_growth(open, forced);
                 self.check_promise(more, accept_until_ms)?;
@@ -236,6 +243,8 @@ impl Shop {
             OrderAct::Substitute { ordered, packed } => {
                 order.open = order.open - Units::on(ordered.0, ordered.1) + Units::on(packed.0, packed.1);
                 order.has_substitute = true;
+                // If its hand-over arrives first, that takes the units which have moved away from the same shelf.
+                order.is_disputed |= order.moved[packed.0] > 0;
                 self.situations
                     .note(if ordered.0 == packed.0 { "weight stated" } else { "substitute packed" }, true);
             }
@@ -308,6 +317,9 @@ impl Shop {
         for (shelf, _) in (booked + granted).lines() {
             self.shelves[shelf].has_mixed_queue = true;
         }
+        // Until its return is reported, a replacement looks like an open unit, which then stays behind.
+        let has_return = self.orders[&id].reporting.has_till()
+            && self.has_outstanding(id, &|it| matches!(it.act, Act::OnOrder(_, OrderAct::Return { .. })));
         let has_mistake = self.has_mistake(id);
         let is_agreed = self.is_agreed(id);
         let order = self.order_mut(id);
@@ -317,6 +329,8 @@ impl Shop {
             return Ok(());
         }
         order.is_disputed |= has_mistake || !(is_agreed || (order.moved.is_empty() && order.overtaken == 0));
+        order.has_moved_twice |= !order.moved.is_empty();
+        order.is_disputed |= has_return;
         order.moved = booked - granted;
         for (shelf, qty) in unreported.lines() {
             order.take(shelf, qty);
