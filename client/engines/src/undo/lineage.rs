@@ -127,7 +127,8 @@ impl Lineage {
                 .any(|it| it.was_added() != Some(true) && self.loses_baseline(it, &without));
         if needs_restatement {
             undo.steps.retain(|step| matches!(step, Step::Withdraw(_)));
-            undo.steps.extend(self.restatement(run, on_hand, &without));
+            let at = self.restatement_time(undo.row.1.as_str(), run, &without);
+            undo.steps.extend(self.restatement(run, on_hand, at, &without));
             undo.outcome = RowOutcome::Undone;
         } else if let Some((delta, at)) =
             self.correction(self.latest_count(&without).and_then(occurred), &without)
@@ -152,19 +153,17 @@ impl Lineage {
     }
 
     /// The earliest time at which a count takes effect and all later changes are known.
-    fn restatement_time(&self, run: RunId, without: &Exclusions) -> UtcMillis {
+    fn restatement_time(&self, item: &str, run: RunId, without: &Exclusions) -> UtcMillis {
         // A renamed row inherits the time of a count that cannot be withdrawn.
-        let item = self.movements.first().map(|it| &it.item_id);
-        let is_whole = self.movements.iter().any(|it| it.kind == "CREATED" && Some(&it.item_id) == item);
+        let is_whole = self.movements.iter().any(|it| it.kind == "CREATED" && it.item_id == item);
         let counts = self.movements.iter().filter(|it| is_count(it)).filter(|it| {
             if run_of(it) == Some(run) { !is_whole } else { !without.reversed.contains(&it.seq) }
         });
         counts.filter_map(occurred).max().unwrap_or(OPENING_TIME)
     }
 
-    /// The steps that leave `on_hand`. The count is dated as early as it can be, so that late sales and a corrected import still apply.
-    fn restatement(&self, run: RunId, on_hand: i64, without: &Exclusions) -> Vec<Step> {
-        let at = self.restatement_time(run, without);
+    /// The steps that leave `on_hand`. The count is dated `at`, so that later sales and a corrected import still apply.
+    fn restatement(&self, run: RunId, on_hand: i64, at: UtcMillis, without: &Exclusions) -> Vec<Step> {
         let mut steps = Vec::new();
         let mut counted = on_hand;
         if let Some((delta, merged_at)) = self.correction(Some(at), without) {
