@@ -108,7 +108,7 @@ fn a_rollback_across_pages_and_a_full_window_of_changes_restores_every_byte() {
 }
 
 #[test]
-fn the_number_of_groups_is_limited_and_that_refusal_is_not_stored() {
+fn the_number_of_groups_is_limited_and_a_retry_gets_the_same_refusal() {
     let set = |number: u64, store: u64| Command::SetGroup {
         group: format!("G{number}").parse().unwrap(),
         stores: vec![line(store, 0, 1).store],
@@ -117,7 +117,8 @@ fn the_number_of_groups_is_limited_and_that_refusal_is_not_stored() {
     apply_all(&mut inventory, (0..MAX_GROUPS).map(|number| set(number, 0)));
     assert_eq!(apply_with_key(&mut inventory, &set(MAX_GROUPS, 0), 1).result, Err(Refusal::GroupsFull));
     apply_all(&mut inventory, [set(0, 1), Command::DeleteGroup { group: "G1".parse().unwrap() }]);
-    assert!(apply_with_key(&mut inventory, &set(MAX_GROUPS, 0), 1).result.is_ok());
+    assert_eq!(apply_with_key(&mut inventory, &set(MAX_GROUPS, 0), 1).result, Err(Refusal::GroupsFull));
+    assert!(apply_with_key(&mut inventory, &set(MAX_GROUPS, 0), 2).result.is_ok());
 }
 
 #[test]

@@ -201,11 +201,12 @@ impl<'a> Run<'a> {
         assert_eq!((bounds.covered, tail), (covered, bounds.last.0 - covered.0));
         assert!(tail <= MAX_INDEX_LAG + (MAX_IN_FLIGHT as u64 + 2) * MAX_EVICTED_PER_ENTRY, "{bounds:?}");
         if is_idle {
-            // An order with a refund due stays in memory, and so does its hold.
-            let most = self.limit_bytes.max(stats.refunds_due * MAX_HOLD_BYTES);
+            // An order with a refund due or held stays in memory, and so does its hold.
+            let refunds = stats.refunds_due + self.live.held_refund_count();
+            let most = self.limit_bytes.max(refunds * MAX_HOLD_BYTES);
             assert!(self.live.recent_history_bytes() <= most, "{stats:?}");
             assert!(stats.keys <= 4 && stats.events <= 4, "{stats:?}");
-            assert!(stats.holds_ended <= stats.refunds_due + self.limit_bytes / 160, "{stats:?}");
+            assert!(stats.holds_ended <= refunds + self.limit_bytes / 160, "{stats:?}");
         }
     }
 

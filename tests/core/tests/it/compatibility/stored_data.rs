@@ -58,7 +58,7 @@ async fn data_directory(commit: &str) {
     check_model_version(&node, expected).await;
 
     raise_model_version(&fixture, &cluster).await;
-    check_retries(&node, expected).await;
+    check_stored_retries(&node, expected).await;
     check_state(&node, &retried).await;
 
     // A snapshot that this build writes of the old state must load as the same state.
@@ -75,8 +75,27 @@ async fn retries_after_raise(commit: &str) {
     let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
     raise_model_version(&fixture, &cluster).await;
     check_state(&node, &fixture.expected).await;
-    check_retries(&node, &fixture.expected).await;
+    check_stored_retries(&node, &fixture.expected).await;
     check_state(&node, &fixture.state_after_retries()).await;
+    for recorded in recorded_retries(&fixture.expected).filter(|it| is_dropped_refusal(it)) {
+        check_retry(&node, recorded).await;
+        assert_eq!(retry(&node, &recorded["request"]).await["replayed"], true);
+    }
+}
+
+fn recorded_retries(expected: &Value) -> impl Iterator<Item = &Value> {
+    expected["retries"].as_array().expect("a list of retries").iter()
+}
+
+/// Whether the release did not store a refusal under its key. Model version 9 stores that of the retry, which changes the digest.
+fn is_dropped_refusal(recorded: &Value) -> bool {
+    recorded["response"]["body"]["code"] == "store_silent"
+}
+
+async fn check_stored_retries(node: &Http, expected: &Value) {
+    for recorded in recorded_retries(expected).filter(|it| !is_dropped_refusal(it)) {
+        check_retry(node, recorded).await;
+    }
 }
 
 async fn backups(commit: &str) {
@@ -138,7 +157,7 @@ async fn check_archive(node: &Http, expected: &Value) {
 }
 
 pub async fn check_retries(node: &Http, expected: &Value) {
-    for recorded in expected["retries"].as_array().expect("a list of retries") {
+    for recorded in recorded_retries(expected) {
         check_retry(node, recorded).await;
     }
 }
