@@ -84,7 +84,8 @@ impl OneEffect {
         }));
         let mut retried = Vec::new();
         for (request, reply) in entry.requests.iter().zip(&applied.replies) {
-            let has_effect = reply.result.is_ok() && !reply.replayed && reply.seq.0 > 0;
+            let is_applied = reply.result.is_ok() && !reply.replayed;
+            let has_effect = is_applied && reply.seq.0 > 0;
             let ids = ids_of(request);
             for id in &ids {
                 let Some(first) = self.first_request(id, now) else { continue };
@@ -97,6 +98,10 @@ impl OneEffect {
                     }
                     retried.push(id.kind());
                 }
+            }
+            // A won dispute emits a record only if it makes a refund due again.
+            if let Some(chargeback) = reversed_chargeback(request).filter(|_| is_applied) {
+                self.effects.remove(&chargeback);
             }
             if has_effect && !ids.is_empty() {
                 for id in ids {
@@ -160,6 +165,13 @@ fn ids_of(request: &Request) -> Vec<Id> {
         _ => command.event().map(|(store, event)| Id::Event(store.clone(), event.id.clone())),
     };
     own.into_iter().chain(request.key.map(|key| Id::Key(key.id))).collect()
+}
+
+/// The chargeback that a won dispute ends. Its payment can then be disputed again.
+fn reversed_chargeback(request: &Request) -> Option<Id> {
+    let Command::Action(action) = request.command.plain() else { return None };
+    let Action::ReverseChargeback { order, payment } = &**action else { return None };
+    Some(Id::Chargeback(*order, payment.to_string()))
 }
 
 fn id_within(order: OrderId, action: &OrderAction) -> Option<Id> {
