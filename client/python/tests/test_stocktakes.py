@@ -22,7 +22,8 @@ def test_tallies_add_up_are_corrected_and_are_posted_as_one_count_per_item(conne
     client.add_tallies(stocktake_id, iter([shelf, back, {"tallyId": "cases", "code": code, "qty": 2}]))
     corrected = client.add_tallies(stocktake_id, [{**shelf, "qty": 4, "revision": 1}])
     assert (corrected["tallies"], corrected["countedItems"]) == (3, 2)
-    assert client.get_stocktake(stocktake_id) == corrected
+    read = client.get_stocktake(stocktake_id)
+    assert read == {**corrected, "version": read["version"]}
     with pytest.raises(holdfast.RefusedError, match="invalid_tally") as caught:
         client.add_tallies(stocktake_id, [{"tallyId": "stray", "code": uuid.uuid4().hex, "qty": 1}])
     assert caught.value.problem["tallyId"] == "stray"
@@ -49,7 +50,8 @@ def test_stocktakes_are_listed_and_cancelled(connect: Any, store: str) -> None:
     other = client.open_stocktake({"storeId": store, "prefix": "A"})
     assert client.cancel_stocktake(stocktake_id)["status"] == "CANCELLED"
     assert [it["storeId"] for it in client.stocktakes(store_id=store, page_size=1)] == [store, store]
-    assert list(client.stocktakes(store_id=store, status="OPEN")) == [other]
+    version = client.get_stocktake(other["stocktakeId"])["version"]
+    assert list(client.stocktakes(store_id=store, status="OPEN")) == [{**other, "version": version}]
 
 
 def test_a_retry_neither_opens_a_second_stocktake_nor_undoes_a_correction(

@@ -26,7 +26,8 @@ test("tallies add up, are corrected, and are posted as one count per item", asyn
   ]);
   const corrected = await client.addTallies(stocktakeId, [{ tallyId: "shelf", itemId: "A", qty: 4, revision: 1 }]);
   assert.deepEqual([corrected.tallies, corrected.countedItems], [3, 2]);
-  assert.deepEqual(await client.getStocktake(stocktakeId), corrected);
+  const { version, ...read } = await client.getStocktake(stocktakeId);
+  assert.deepEqual([read, typeof version], [corrected, "number"]);
   const unknown = [{ tallyId: "stray", code: randomUUID(), qty: 1 }];
   const refused = await failure(client.addTallies(stocktakeId, unknown), RefusedError);
   assert.deepEqual([refused.code, refused.problem.tallyId], ["invalid_tally", "stray"]);
@@ -57,7 +58,8 @@ test("stocktakes are listed and cancelled", async (t) => {
   const other = await client.openStocktake({ storeId, prefix: "A" });
   assert.equal((await client.cancelStocktake(stocktakeId)).status, "CANCELLED");
   assert.equal((await client.stocktakes({ storeId, limit: 1 }).toArray()).length, 2);
-  assert.deepEqual(await client.stocktakes({ storeId, status: "OPEN" }).toArray(), [other]);
+  const { version } = await client.getStocktake(other.stocktakeId);
+  assert.deepEqual(await client.stocktakes({ storeId, status: "OPEN" }).toArray(), [{ ...other, version }]);
 });
 
 test("a retry neither opens a second stocktake nor undoes a correction", async (t) => {
