@@ -4,33 +4,54 @@
 //! The encoding is a bilrost message. Each field that differs from its default is a byte string in this crate's usual encoding, so
 //! it can have any of the model's types. A reader skips the tags that it does not know.
 
+use bilrost::OwnedMessage;
 use bilrost::encoding::opaque::{OpaqueMessage, OpaqueValue};
-use bilrost::{Message, OwnedMessage};
+use bilrost::encoding::{TagWriter, WireType, encode_varint};
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-#[derive(Default)]
-pub struct Fields(OpaqueMessage<'static>);
+/// Encodes fields in the order of their tags, without an allocation for each.
+pub struct FieldWriter {
+    tags: TagWriter,
+    message: Vec<u8>,
+    value: Vec<u8>,
+}
 
-impl Fields {
+impl FieldWriter {
+    pub fn new() -> Self {
+        Self { tags: TagWriter::new(), message: Vec::with_capacity(256), value: Vec::with_capacity(256) }
+    }
+
     pub fn put<T: Serialize + Default + PartialEq>(&mut self, tag: u32, value: &T) {
         if *value != T::default() {
-            self.0.insert(tag, OpaqueValue::bytes(super::encode(value)));
+            super::encode_into(value, &mut self.value);
+            self.end_field(tag);
         }
     }
 
+    fn end_field(&mut self, tag: u32) {
+        self.tags.encode_key(tag, WireType::LengthDelimited, &mut self.message);
+        encode_varint(self.value.len() as u64, &mut self.message);
+        self.message.append(&mut self.value);
+    }
+}
+
+impl Serialize for FieldWriter {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(&self.message)
+    }
+}
+
+/// The fields of a decoded message.
+pub struct Fields(OpaqueMessage<'static>);
+
+impl Fields {
     pub fn get<T: DeserializeOwned + Default, E: Error>(&self, tag: u32) -> Result<T, E> {
         match self.0.iter().find(|(known, _)| **known == tag) {
             None => Ok(T::default()),
             Some((_, OpaqueValue::LengthDelimited(bytes))) => super::decode(bytes).map_err(E::custom),
             Some(_) => Err(E::custom("a tagged field is not a byte string")),
         }
-    }
-}
-
-impl Serialize for Fields {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_bytes(&self.0.encode_to_vec())
     }
 }
 
@@ -50,6 +71,11 @@ macro_rules! tagged {
             $($(#[$field_doc])* $vis $field: $type,)*
         }
 
+        const _: () = {
+            let mut previous = 0;
+            $(assert!(std::mem::replace(&mut previous, $tag) < $tag, "tags must ascend");)*
+        };
+
         impl $name {
             /// The fields, unless each has its default.
             #[must_use]
@@ -61,7 +87,7 @@ macro_rules! tagged {
 
         impl serde::Serialize for $name {
             fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                let mut fields = $crate::codec::tagged::Fields::default();
+                let mut fields = $crate::codec::tagged::FieldWriter::new();
                 $(fields.put($tag, &self.$field);)*
                 serde::Serialize::serialize(&fields, serializer)
             }
@@ -82,7 +108,7 @@ mod tests {
     use crate::codec::{decode, encode};
 
     tagged! { pub struct Older { 1 => units: u64, } }
-    tagged! { pub struct Newer { 2 => note: Option<String>, 1 => units: u64, } }
+    tagged! { pub struct Newer { 1 => units: u64, 2 => note: Option<String>, } }
 
     /// Digests and fingerprints cover these bytes, so an update of bilrost must not change them.
     #[test]
