@@ -57,6 +57,7 @@ pub struct Mapping {
     columns: BTreeMap<&'static str, Vec<String>>,
     /// The columns that the settings name, and that must therefore exist.
     named: Vec<String>,
+    has_order_setting: bool,
     types: BTreeMap<String, String>,
     only: BTreeMap<String, String>,
     times: TimeReader,
@@ -72,6 +73,19 @@ pub fn is_same_name(one: &str, other: &str) -> bool {
         name.chars().filter(|letter| !matches!(letter, ' ' | '_' | '-')).flat_map(char::to_lowercase)
     }
     letters(one).eq(letters(other))
+}
+
+/// Whether a column has a usual name for an order's number, such as `Web Order` or `Nº de pedido`.
+fn is_order_column(name: &str) -> bool {
+    const NOUNS: [&str; 7] = ["order", "pedido", "orden", "encomenda", "commande", "bestellung", "bestell"];
+    const QUALIFIERS: [&str; 13] =
+        ["", "web", "online", "id", "n", "no", "nr", "num", "number", "numero", "nummer", "ref", "reference"];
+    let mut letters = name.to_lowercase().replace('ú', "u").replace('é', "e");
+    letters.retain(|letter| letter.is_ascii_alphabetic());
+    NOUNS.iter().filter_map(|noun| letters.split_once(noun)).any(|(before, after)| {
+        let before = before.trim_end_matches("de").trim_end_matches("do");
+        QUALIFIERS.contains(&before) && QUALIFIERS.contains(&after)
+    })
 }
 
 /// The value of a column, unless it is null.
@@ -92,6 +106,7 @@ impl Mapping {
         // It needs model version 9, so a till that happens to have such a column must not start to use it.
         columns.insert("orderReference", Vec::new());
         let named = settings.columns.values().flatten().chain(settings.only.keys()).cloned().collect();
+        let has_order_setting = settings.columns.keys().any(|name| is_same_name(name, "orderReference"));
         for (name, chosen) in settings.columns {
             let member = MEMBERS.into_iter().find(|member| is_same_name(member, &name));
             columns.insert(
@@ -120,6 +135,7 @@ impl Mapping {
         Ok(Self {
             columns,
             named,
+            has_order_setting,
             types: settings.types,
             only: settings.only,
             times: TimeReader::new(zone, settings.time_format, settings.time_of_day.as_deref())?,
@@ -178,15 +194,20 @@ impl Mapping {
         ))
     }
 
-    /// A warning if the row has a column `orderReference` that the settings do not use.
+    /// A warning if the row has a column for an order number that the settings do not use.
     pub fn ignored_order_column(&self, fields: &Fields) -> Option<String> {
-        let is_order = |name: &String| is_same_name(name, "orderReference");
-        if !self.columns["orderReference"].is_empty() || self.named.iter().any(is_order) {
+        if self.has_order_setting {
             return None;
         }
-        let column = fields.keys().find(|name| is_order(name))?;
+        let is_used = |name: &str| {
+            let has_order_id = || text_of(fields, name).is_none_or(|id| id.starts_with("O-"));
+            self.named.iter().any(|named| is_same_name(name, named))
+                || (is_same_name(name, "orderId") && has_order_id())
+        };
+        let column = fields.keys().find(|name| is_order_column(name) && !is_used(name))?;
         Some(format!(
-            "the column {column:?} is ignored, so an order can be booked twice; add orderReference = {column:?} to the source's columns"
+            "the column {column:?} is ignored, so an order can be booked twice; add orderReference = {column:?} to the source's columns, \
+             or orderReference = [] if it has no web orders"
         ))
     }
 
@@ -442,7 +463,25 @@ mod tests {
         assert_eq!(mapping.ignored_order_column(&Fields::new()), None);
         let warning = mapping.ignored_order_column(fields).unwrap();
         assert!(warning.contains(r#"add orderReference = "order_reference""#), "{warning}");
-        mapping.columns.insert("orderReference", vec!["order_reference".to_owned()]);
+        let warns = |name: &str, value: &str| {
+            mapping.ignored_order_column(json!({name: value}).as_object().unwrap()).is_some()
+        };
+        for name in [
+            "Order No",
+            "Web Order",
+            "Order #",
+            "order_id",
+            "Bestellnummer",
+            "Nº de pedido",
+            "Número do pedido",
+        ] {
+            assert!(warns(name, "W1"), "{name}");
+        }
+        for (name, value) in [("Order Date", "today"), ("Reorder", "5"), ("orderId", "O-1"), ("orderId", "")]
+        {
+            assert!(!warns(name, value), "{name}");
+        }
+        mapping.has_order_setting = true;
         assert_eq!(mapping.ignored_order_column(fields), None);
     }
 
