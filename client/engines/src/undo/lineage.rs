@@ -136,6 +136,7 @@ impl Lineage {
             undo.steps.push(Step::Correct { delta, at, is_last: true });
             undo.outcome = RowOutcome::Undone;
         }
+        undo.is_across_merge = matches!(undo.steps.last(), Some(Step::Restate { .. } | Step::Correct { .. }));
         undo
     }
 

@@ -52,13 +52,24 @@ pub struct RowUndo {
     pub is_created: bool,
     /// Whether the run changed the row's policy.
     pub has_policy: bool,
+    /// Whether the undo restates or corrects a merged balance, which may miss late reports from before the run.
+    pub is_across_merge: bool,
 }
 
 impl RowUndo {
     /// For a row that no longer exists.
     pub fn of_removed(row: RowId, was_created: bool) -> Self {
         let outcome = if was_created { RowOutcome::AlreadyUndone } else { RowOutcome::RemovedSince };
-        Self { row, steps: Vec::new(), outcome, before: 0, after: None, is_created: false, has_policy: false }
+        Self {
+            row,
+            steps: Vec::new(),
+            outcome,
+            before: 0,
+            after: None,
+            is_created: false,
+            has_policy: false,
+            is_across_merge: false,
+        }
     }
 
     /// Leaves the row as it is.
@@ -113,7 +124,16 @@ impl RowUndo {
             (false, false) => RowOutcome::Undone,
         };
         let (is_created, has_policy) = (creation.is_some(), own.iter().any(|it| it.kind == "POLICY"));
-        Self { row, steps, outcome, before, after: (!is_removed).then_some(after), is_created, has_policy }
+        Self {
+            row,
+            steps,
+            outcome,
+            before,
+            after: (!is_removed).then_some(after),
+            is_created,
+            has_policy,
+            is_across_merge: false,
+        }
     }
 }
 

@@ -37,10 +37,12 @@ pub struct Report {
     created_removed: u64,
     created_kept: u64,
     policies_kept: u64,
+    merged: u64,
     stock_change: StockChange,
     changes: Vec<ListedRow>,
     skipped_rows: Vec<ListedRow>,
     refused_rows: Vec<ListedRow>,
+    merged_rows: Vec<ListedRow>,
     #[serde(skip)]
     max_listed: usize,
 }
@@ -58,10 +60,12 @@ impl Report {
             created_removed: 0,
             created_kept: 0,
             policies_kept: 0,
+            merged: 0,
             stock_change: StockChange::default(),
             changes: Vec::new(),
             skipped_rows: Vec::new(),
             refused_rows: Vec::new(),
+            merged_rows: Vec::new(),
             max_listed,
         }
     }
@@ -89,6 +93,10 @@ impl Report {
                 self.refused += 1;
                 list(&mut self.refused_rows, Some(reason));
             }
+        }
+        if undo.is_across_merge && undo.outcome == RowOutcome::Undone {
+            self.merged += 1;
+            list(&mut self.merged_rows, None);
         }
         if after.unwrap_or(0) != before {
             list(&mut self.changes, None);
@@ -122,6 +130,8 @@ impl Report {
         print_rows(out, &format!("{changed} {}", self.stock_change), self.stock_change.rows, &self.changes)?;
         print_rows(out, &format!("{skipped} {}", rows(self.skipped)), self.skipped, &self.skipped_rows)?;
         print_rows(out, &format!("could not undo {}", rows(self.refused)), self.refused, &self.refused_rows)?;
+        let advice = "after a merge, late reports and voids from before the run may be missed";
+        print_rows(out, &format!("count {}: {advice}", rows(self.merged)), self.merged, &self.merged_rows)?;
         if self.skipped > 0 {
             out.note("a skipped row keeps the run's movements; if its later count is withdrawn, run this command again");
         }

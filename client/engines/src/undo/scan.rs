@@ -44,7 +44,7 @@ impl RowHeads {
     }
 }
 
-/// What a window finds out about one of its rows.
+/// The scan result for one row of a window.
 enum ScannedRow {
     Planned(RowUndo),
     /// This row has its goods after a merge.

@@ -269,6 +269,11 @@ export const text = messages({
   nothingToUndo: { en: "There is nothing to undo.", es: "No hay nada que deshacer.", pt: "Não há nada a desfazer." },
   undoWouldChange: { en: "What an undo would change", es: "Qué cambiaría al deshacer", pt: "O que mudaria ao desfazer" },
   undoLeaves: { en: "What an undo leaves", es: "Qué queda igual al deshacer", pt: "O que fica igual ao desfazer" },
+  undoMerged: {
+    en: "Merged items to count afterwards: late sales may be missed",
+    es: "Artículos fusionados para contar después: pueden faltar ventas tardías",
+    pt: "Itens mesclados para contar depois: podem faltar vendas atrasadas",
+  },
   rowsToUndo: { en: "Rows to undo", es: "Filas por deshacer", pt: "Linhas a desfazer" },
   rowsUndone: { en: "Rows undone", es: "Filas deshechas", pt: "Linhas desfeitas" },
   rowsLeft: { en: "Rows left as they are", es: "Filas que quedan igual", pt: "Linhas que ficam iguais" },

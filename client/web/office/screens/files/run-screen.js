@@ -21,7 +21,7 @@ import { running, uploads } from "./uploads.js";
 /**
  * @typedef {{ storeId: string, itemId: string, before: number, after: number | null, reason?: string }} ListedRow
  * @typedef {{ undone: number, alreadyUndone: number, skipped: number, refused: number, changes: ListedRow[], skippedRows: ListedRow[],
- *   refusedRows: ListedRow[], failure?: string }} UndoReport
+ *   refusedRows: ListedRow[], mergedRows: ListedRow[], failure?: string }} UndoReport
  */
 
 /** @param {string | undefined} reason */
@@ -90,6 +90,7 @@ async function previewUndo(runId, element, signal) {
     if (report.failure && report.refused === 0) throw new Error(text.runIsGrowing());
     const lists = await Promise.all([
       rowList("undo-changes", text.undoWouldChange(), report.changes),
+      rowList("undo-merged", text.undoMerged(), report.mergedRows),
       rowList("undo-skipped", text.undoLeaves(), [...report.skippedRows, ...report.refusedRows]),
     ]);
     const top =

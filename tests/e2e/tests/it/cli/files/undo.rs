@@ -108,7 +108,7 @@ async fn late_reports_apply_after_an_undo_across_merges() {
     for merge in ["A --into B --balances add", "C --into C2 --balances keep", "D --into D2"] {
         shop.run(&format!("catalog merge {merge}"), 0).await;
     }
-    shop.run(&undo, 0).await;
+    assert!(shop.run(&undo, 0).await.0.contains("count 3 rows: after a merge"));
     for (report, minutes) in
         [("receive S1/B 24", 15), ("sale S1/B 1", 90), ("sale S1/C2 2", 90), ("sale S1/D2 3", 15)]
     {
