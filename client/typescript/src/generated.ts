@@ -985,7 +985,7 @@ export interface components {
       /** The stores that have a row of the merged item, ordered by id. */
       stores: MergePreviewStore[];
     };
-    /** What a merge would do in one store. */
+    /** The effect of a merge in one store. */
     MergePreviewStore: {
       /** The target's units on hand after `ADD`. */
       afterAdd: number;
@@ -1189,7 +1189,7 @@ export interface components {
       lines?: LineBody[] | null;
       /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. */
       occurredAt?: string | null;
-      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
       reporter?: Reporter | null;
     };
     /** Reserves stock in a new hold. Each line names a store or a group of stores. */
@@ -1249,7 +1249,7 @@ export interface components {
       occurredAt?: string | null;
       /** A free-text reason, which is also the reason of the block. */
       reason?: Reason | null;
-      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
       reporter?: Reporter | null;
       /** The caller's id for the return, which makes retries idempotent. */
       returnId: ReturnId;
@@ -1793,7 +1793,7 @@ export interface components {
       reason?: Reason | null;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
-      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
       reporter?: Reporter | null;
       /** The import that this request belongs to. A retry may name another. */
       runId?: RunId | null;
@@ -1810,7 +1810,7 @@ export interface components {
       occurredAt?: string | null;
       /** The quantity received. Defaults to everything still in transit. */
       qty?: Quantity | null;
-      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
       reporter?: Reporter | null;
     };
     /** Redeems an enrolment. A retry with the same secret succeeds. */
@@ -2824,7 +2824,7 @@ export interface components {
       reason?: Reason | null;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
-      /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
       reporter?: Reporter | null;
     };
     /** The layout of the scale labels that start with one prefix. */

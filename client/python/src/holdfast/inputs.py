@@ -195,7 +195,7 @@ class BatchCommandSale(TypedDict):
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     storeId: ReadOnly[StoreId | UUID]
 
 
@@ -220,7 +220,7 @@ class BatchCommandReceive(TypedDict):
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
@@ -512,7 +512,7 @@ class BatchCommandReceiveTransfer(TypedDict):
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The quantity received. Defaults to everything still in transit."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     transferId: ReadOnly[TransferId | UUID]
 
 
@@ -937,7 +937,7 @@ class NewFulfillment(TypedDict):
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
 class NewRefund(TypedDict):
@@ -971,7 +971,7 @@ class NewReturn(TypedDict):
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason, which is also the reason of the block."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     returnId: ReadOnly[ReturnId | UUID]
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
@@ -1135,7 +1135,7 @@ class Receive(TypedDict):
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. A retry may name another."""
 
@@ -1157,7 +1157,7 @@ class ReceiveTransfer(TypedDict):
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The quantity received. Defaults to everything still in transit."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
 class RefundDismissal(TypedDict):
@@ -1269,7 +1269,7 @@ class Sale(TypedDict):
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
 class SourcedLineBody(TypedDict):
@@ -1554,7 +1554,7 @@ class BatchCommandFulfilOrder(TypedDict):
     op: ReadOnly[Literal["fulfilOrder"]]
     orderId: ReadOnly[OrderId | UUID]
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
 class BatchCommandReturnOrder(TypedDict):
@@ -1574,7 +1574,7 @@ class BatchCommandReturnOrder(TypedDict):
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason, which is also the reason of the block."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     returnId: ReadOnly[ReturnId | UUID]
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]

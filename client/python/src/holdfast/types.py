@@ -1270,7 +1270,7 @@ class Sale(TypedDict):
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
 Secret: TypeAlias = str
@@ -1911,7 +1911,7 @@ class BatchCommandSale(TypedDict):
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     storeId: StoreId
 
 
@@ -1937,7 +1937,7 @@ class BatchCommandReceive(TypedDict):
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
@@ -2247,7 +2247,7 @@ class BatchCommandReceiveTransfer(TypedDict):
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     transferId: TransferId
 
 
@@ -2963,7 +2963,7 @@ class LineBody(TypedDict):
 
 @final
 class MergePreviewStore(TypedDict):
-    """What a merge would do in one store."""
+    """The effect of a merge in one store."""
 
     afterAdd: int
     """The target's units on hand after `ADD`."""
@@ -3080,7 +3080,7 @@ class NewFulfillment(TypedDict):
     occurredAt: NotRequired[str | None]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
 @final
@@ -3116,7 +3116,7 @@ class NewReturn(TypedDict):
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: NotRequired[StoreId | None]
@@ -3553,7 +3553,7 @@ class Receive(TypedDict):
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. A retry may name another."""
 
@@ -3576,7 +3576,7 @@ class ReceiveTransfer(TypedDict):
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
 Record: TypeAlias = Movement | OrderEvent
@@ -4166,7 +4166,7 @@ class BatchCommandFulfilOrder(TypedDict):
     op: Literal["fulfilOrder"]
     orderId: OrderId
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
 @final
@@ -4187,7 +4187,7 @@ class BatchCommandReturnOrder(TypedDict):
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
     reporter: NotRequired[Reporter | None]
-    """Who reports it. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once. Needs model version 9."""
     returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: NotRequired[StoreId | None]

@@ -35,7 +35,7 @@ open_responses! {
         stores: Vec<MergePreviewStore>,
     }
 
-    /// What a merge would do in one store.
+    /// The effect of a merge in one store.
     MergePreviewStore {
         /// The store.
         store_id: StoreId,

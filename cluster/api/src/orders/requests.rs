@@ -237,7 +237,7 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
-        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once. Needs model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
     }
@@ -265,7 +265,7 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
-        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once. Needs model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
     }

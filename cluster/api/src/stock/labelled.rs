@@ -79,7 +79,7 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
-        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once. Needs model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
         /// The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9.
@@ -116,7 +116,7 @@ open_requests! {
         /// The import that this request belongs to. A retry may name another.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         run_id: Option<RunId>,
-        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once. Needs model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
         /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9.

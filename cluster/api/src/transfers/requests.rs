@@ -70,7 +70,7 @@ open_requests! {
         /// Whether `qty` may exceed what is in transit. All of it is booked.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_excess: bool,
-        /// Who reports it. Goods that several reporters tell of are booked once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once. Needs model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
         /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.

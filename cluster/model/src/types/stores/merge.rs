@@ -42,7 +42,7 @@ pub enum MergeBalances {
     Keep,
 }
 
-/// What a merge would do to one store's units on hand.
+/// The effect of a merge on one store's units on hand.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MergePreview {

@@ -48,7 +48,7 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
 
   public String orderId() { return read("orderId", JsonNode::asText); }
 
-  /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   public enum Reporter { TILL, STAFF, SYSTEM }
@@ -94,7 +94,7 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
 
-    /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public FulfilOrderCommand build() { return new FulfilOrderCommand(finish("FulfilOrderCommand", "fulfillmentId", "op", "orderId")); }

@@ -7,7 +7,7 @@ import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** What a merge would do in one store. */
+/** The effect of a merge in one store. */
 public final class MergePreviewStore extends JsonModel {
   public MergePreviewStore(JsonNode json) { super(json); }
 

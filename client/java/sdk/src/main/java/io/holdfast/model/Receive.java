@@ -39,7 +39,7 @@ public final class Receive extends JsonModel {
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
-  /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   /** The import that this request belongs to. A retry may name another. May be null. */
@@ -79,7 +79,7 @@ public final class Receive extends JsonModel {
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
 
-    /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     /** The import that this request belongs to. A retry may name another. */

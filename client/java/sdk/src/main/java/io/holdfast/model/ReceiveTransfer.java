@@ -33,7 +33,7 @@ public final class ReceiveTransfer extends JsonModel {
   /** The quantity received. Defaults to everything still in transit. May be null. */
   public Long qty() { return read("qty", JsonNode::asLong); }
 
-  /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   public enum Reporter { TILL, STAFF, SYSTEM }
@@ -69,7 +69,7 @@ public final class ReceiveTransfer extends JsonModel {
     /** The quantity received. Defaults to everything still in transit. */
     public Builder qty(Long value) { set("qty", value, true); return this; }
 
-    /** Who reports it. Goods that several reporters tell of are booked once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public ReceiveTransfer build() { return new ReceiveTransfer(finish("ReceiveTransfer")); }
