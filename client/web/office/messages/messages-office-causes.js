@@ -61,6 +61,16 @@ export const causes = messages({
     es: "Reembolsado aunque la mercadería salió",
     pt: "Reembolsado embora a mercadoria tenha saído",
   },
+  possible_substitute: {
+    en: "The till may have rung up a substitute",
+    es: "La caja puede haber cobrado un sustituto",
+    pt: "O caixa pode ter registrado um substituto",
+  },
+  deposit_unsettled: {
+    en: "Part of a deposit may be owed",
+    es: "Puede deberse parte de un anticipo",
+    pt: "Parte de um sinal pode ser devida",
+  },
   dispute_won: {
     en: "A refund may be owed after a won dispute",
     es: "Puede deberse un reembolso tras una disputa ganada",
@@ -251,6 +261,16 @@ export const remedies = messages({
     en: "The customer may have both the goods and the money. Check the order, and ask for one of them back.",
     es: "El cliente puede tener la mercadería y el dinero. Revise el pedido y reclame una de las dos cosas.",
     pt: "O cliente pode estar com a mercadoria e o dinheiro. Confira o pedido e peça um dos dois de volta.",
+  },
+  possible_substitute: {
+    en: "Ask the store whether this item replaced an ordered one. If so, have the ordered item counted, and check its refund.",
+    es: "Pregunte a la tienda si este artículo reemplazó a uno del pedido. Si es así, pida contar el artículo pedido y revise su reembolso.",
+    pt: "Pergunte à loja se este item substituiu um do pedido. Se sim, peça para contar o item pedido e confira o reembolso.",
+  },
+  deposit_unsettled: {
+    en: "Units were cancelled. If the deposit exceeds the price of the rest, refund the difference.",
+    es: "Se cancelaron unidades. Si el anticipo supera el precio del resto, reembolse la diferencia.",
+    pt: "Unidades foram canceladas. Se o sinal exceder o preço do restante, reembolse a diferença.",
   },
   dispute_won: {
     en: "Units were cancelled without a refund during the dispute. Refund them if the customer is owed their price.",

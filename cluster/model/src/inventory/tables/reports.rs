@@ -131,12 +131,35 @@ impl PackedReports {
 }
 
 tagged! {
-    /// A notice that is raised after a day, unless the reports agree by then. Their document may be archived meanwhile.
+    /// A notice that is raised after a day, unless its cause is gone by then. Its document may be archived meanwhile.
     pub struct Review {
         1 => pub subject: Option<(ArchiveId, StoreId, ItemId)>,
         /// By [`Reporter`], its total.
         2 => pub totals: [u64; 3],
         3 => pub booked: u64,
         4 => pub act: Act,
+        5 => pub doubt: Doubt,
+    }
+}
+
+/// The cause of a [`Review`].
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Doubt {
+    #[default]
+    ReportsDiffer,
+    PossibleSubstitute,
+    DepositUnsettled,
+}
+
+impl Doubt {
+    pub const ALL: [Self; 3] = [Self::ReportsDiffer, Self::PossibleSubstitute, Self::DepositUnsettled];
+
+    /// The code of its notice.
+    pub const fn code(self) -> &'static str {
+        match self {
+            Self::ReportsDiffer => "reports_differ",
+            Self::PossibleSubstitute => "possible_substitute",
+            Self::DepositUnsettled => "deposit_unsettled",
+        }
     }
 }

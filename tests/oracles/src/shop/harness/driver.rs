@@ -234,7 +234,13 @@ impl Driver {
         }
         self.judge.check(&self.leader.history(), requests, replies, records)?;
         if self.judge.traffic.day.discipline == Discipline::Orderly
-            && let Some(notice) = self.leader.inventory.dead_letters(None, None, None, 1).items.first()
+            && let Some(notice) = self
+                .leader
+                .inventory
+                .dead_letters(None, None, None, 100)
+                .items
+                .iter()
+                .find(|it| !self.judge.is_of_unsettled_deposit(it.letter))
         {
             return Err(format!("an ordinary day raised a notice: {}", notice.reason));
         }

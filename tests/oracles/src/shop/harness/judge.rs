@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::slice::from_ref;
 
 use holdfast_model::{
-    Cause, Command, History, Inventory, MODEL_VERSION, MovementKind, OrderEvent, OrderEventKind, Outcome,
-    Record, Refusal, Reply, Request, RowView, Signal, UtcMillis, fingerprint, notice_id,
+    Cause, Command, DeadLetterId, History, Inventory, MODEL_VERSION, MovementKind, OrderEvent,
+    OrderEventKind, Outcome, Record, Refusal, Reply, Request, RowView, Signal, UtcMillis, fingerprint,
+    notice_id,
 };
 
 use super::{names, requests, views};
@@ -258,6 +259,17 @@ impl Judge {
             }
         }
         Ok(())
+    }
+
+    /// Whether a notice is about an order whose buyer has left a deposit, has taken some of the goods and has never paid the rest.
+    pub(super) fn is_of_unsettled_deposit(&self, letter: DeadLetterId) -> bool {
+        self.traffic.shop.orders.iter().any(|(&id, order)| {
+            letter == notice_id("deposit_unsettled", &names::order(id).to_string())
+                && order.has_ended()
+                && !order.collected.is_empty()
+                && !order.account.is_paid
+                && order.account.taken() > 0
+        })
     }
 
     /// Checks every document, shelf and account once the day is over.

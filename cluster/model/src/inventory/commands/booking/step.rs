@@ -163,6 +163,8 @@ pub struct Attribution<'a> {
     pub order_reference: Option<&'a Reference>,
     /// What the sender says that the quantities beside its codes count.
     pub qty_counts: Option<QtyCounts>,
+    /// Whether the caller is restricted to [`Step::scope_of`].
+    pub is_scoped: bool,
 }
 
 /// A borrowed row key.

@@ -12,14 +12,13 @@ use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::Report;
 use crate::inventory::tables::recent::{Class, Memo, REVIEW_DELAY_MS, Topic};
-use crate::inventory::tables::reports::{Act, FiledReport, Review};
+use crate::inventory::tables::reports::{Act, Doubt, FiledReport, Review};
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{
     ArchiveId, ClusterTime, DeadLetterId, ItemId, LetterCause, OrderId, Reason, Reporter, RowKey, StoreId,
     notice_id,
 };
 
-const REPORTS_DIFFER: &str = "reports_differ";
 const HANDED_OVER_ELSEWHERE: &str = "handed_over_elsewhere";
 
 /// Paired reports further apart than this may be of two acts, if their line has units left.
@@ -36,6 +35,28 @@ pub struct TalliedLine<'a> {
     pub row: &'a RowKey,
     pub tally: &'a Tally,
     pub is_open: bool,
+}
+
+/// Something that a person should check.
+pub struct Finding {
+    pub review: Review,
+    /// The time of the latest report. Unless the finding is urgent, missing ones have a day from then to arrive.
+    pub since_ms: i64,
+    pub is_urgent: bool,
+}
+
+pub fn disagreement_in(document: ArchiveId, lines: &[TalliedLine<'_>]) -> Option<Finding> {
+    let apart = lines.iter().find(|it| it.tally.apart_ms > if it.is_open { APART_MS } else { FAR_APART_MS });
+    let line =
+        apart.or_else(|| lines.iter().filter(|it| it.tally.differs).min_by_key(|it| it.tally.latest_ms))?;
+    let review = Review {
+        subject: Some((document, line.row.store.clone(), line.row.item.clone())),
+        totals: line.tally.totals,
+        booked: line.tally.units(),
+        act: line.act,
+        doubt: Doubt::ReportsDiffer,
+    };
+    Some(Finding { review, since_ms: line.tally.latest_ms, is_urgent: apart.is_some() })
 }
 
 /// The name of a document's kind, and its id.
@@ -103,17 +124,18 @@ impl Inventory {
         known: &mut Option<u64>,
         lines: &[TalliedLine<'_>],
     ) {
-        let apart =
-            lines.iter().find(|it| it.tally.apart_ms > if it.is_open { APART_MS } else { FAR_APART_MS });
-        let found =
-            apart.or_else(|| lines.iter().filter(|it| it.tally.differs).min_by_key(|it| it.tally.latest_ms));
-        let review = found.map(|line| Review {
-            subject: Some((document, line.row.store.clone(), line.row.item.clone())),
-            totals: line.tally.totals,
-            booked: line.tally.units(),
-            act: line.act,
-        });
-        let disagreement = review.as_ref().map(|review| hash_of(&(review, apart.is_some())));
+        self.schedule_review(step, document, known, disagreement_in(document, lines));
+    }
+
+    /// Replaces a document's `known` finding, and its notice.
+    pub(super) fn schedule_review(
+        &mut self,
+        step: &mut Step,
+        document: ArchiveId,
+        known: &mut Option<u64>,
+        finding: Option<Finding>,
+    ) {
+        let disagreement = finding.as_ref().map(|it| hash_of(&(&it.review, it.is_urgent)));
         let earlier = std::mem::replace(known, disagreement);
         if earlier == disagreement {
             return;
@@ -121,11 +143,11 @@ impl Inventory {
         let memo = Topic::Review(document).id();
         if earlier.is_some() {
             self.set_memo(memo, None);
-            step.notices.push(Notice::Close(letter_of(REPORTS_DIFFER, document)));
+            step.notices.extend(Doubt::ALL.map(|doubt| Notice::Close(letter_of(doubt.code(), document))));
         }
-        let Some((line, review)) = found.zip(review) else { return };
-        let age_ms = self.clock.utc().0.0.saturating_sub(line.tally.latest_ms).max(0).unsigned_abs();
-        if apart.is_some() || age_ms >= REVIEW_DELAY_MS {
+        let Some(Finding { review, since_ms, is_urgent }) = finding else { return };
+        let age_ms = self.clock.utc().0.0.saturating_sub(since_ms).max(0).unsigned_abs();
+        if is_urgent || age_ms >= REVIEW_DELAY_MS {
             self.notify_of_disagreement(step, &review);
         } else {
             let since = ClusterTime(self.clock.now.0.saturating_sub(age_ms));
@@ -150,8 +172,13 @@ impl Inventory {
     }
 
     fn notify_of_disagreement(&self, step: &mut Step, review: &Review) {
-        let Review { subject: Some((document, store, item)), totals: [till, staff, system], booked, act } =
-            review
+        let Review {
+            subject: Some((document, store, item)),
+            totals: [till, staff, system],
+            booked,
+            act,
+            doubt,
+        } = review
         else {
             return;
         };
@@ -160,10 +187,18 @@ impl Inventory {
             Act::Return => "returned",
             Act::Receipt => "received",
         };
-        let text = format!(
-            "has {booked} {act}, of the till's {till}, staff's {staff} and the system's {system}. Check the goods"
-        );
-        self.notify_about(step, REPORTS_DIFFER, *document, (store, item), &text);
+        let text = match doubt {
+            Doubt::ReportsDiffer => &format!(
+                "has {booked} {act}, of the till's {till}, staff's {staff} and the system's {system}. Check the goods"
+            ),
+            Doubt::PossibleSubstitute => {
+                "was rung up with other goods, and without some of its own. Check for a substitute"
+            }
+            Doubt::DepositUnsettled => {
+                "has a deposit, cancelled units and no final payment. Refund any surplus"
+            }
+        };
+        self.notify_about(step, doubt.code(), *document, (store, item), text);
     }
 
     /// Tells of goods that have left one store while the order has them in another, which may ship them too, or has their substitute.

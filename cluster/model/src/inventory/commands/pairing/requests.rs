@@ -17,8 +17,8 @@ use crate::inventory::tables::reports::{Act, FiledReport, Share};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, TransferSlot};
 use crate::{
-    Fulfillment, ItemId, Line, MovementKind, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus,
-    Quantity, Refusal, Reporter, Return, StoreId, TransferStatus,
+    Fulfillment, ItemId, Line, MovementKind, OrderEventDetail, OrderEventKind, OrderPart, Quantity, Refusal,
+    Reporter, Return, StoreId, TransferStatus,
 };
 
 /// A receipt on a transfer. Without `qty`, it is for all that is in transit.
@@ -52,7 +52,8 @@ impl Inventory {
         {
             conditions.open_qty = None;
         }
-        let needs_tally = self.plan_fulfillment(ix, &mut file, &mut report, request.lines)?
+        let scope = by.is_scoped.then(|| step.scope_of(by.actor));
+        let needs_tally = self.plan_fulfillment(ix, &mut file, &mut report, request.lines, scope)?
             && self.check_conditions(conditions, self.hold_of(ix), request.lines).is_ok();
         if needs_tally {
             self.check_goods(&report.goods, MovementKind::Sold)?;
@@ -90,6 +91,7 @@ impl Inventory {
         file: &mut OpenFile,
         report: &mut FiledReport,
         lines: Option<&[Line]>,
+        scope: Option<&[StoreId]>,
     ) -> Result<bool, Refusal> {
         let order = self.orders.get(ix);
         let is_report = report.is_stated || report.is_dated;
@@ -105,14 +107,13 @@ impl Inventory {
         if (is_open && is_first) || !(is_open || is_report) || !self.has_room(file, report.goods.len()) {
             return Ok(false);
         }
+        // The scope check covers only open units.
+        let is_in_scope = |store: &StoreId| scope.is_none_or(|stores| stores.contains(store));
+        let mut ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
         // Goods that left before a cancellation are gone all the same.
-        let includes_cancelled =
-            report.is_dated && (lines.is_some() || order.status == OrderStatus::Cancelled);
-        let mut ordered = if includes_cancelled {
-            self.order_units(ix, |line| line.granted)
-        } else {
-            self.order_units(ix, |line| line.reserved + line.confirmed)
-        };
+        if report.is_dated && (lines.is_some() || !ordered.iter().any(|(row, _)| is_in_scope(&row.store))) {
+            ordered = self.order_units(ix, |line| line.granted);
+        }
         if lines.is_some() && (report.is_dated || order.awaits_fulfillment()) {
             for (row, qty) in self.units_in(&order.tagged.rare.moved_out).iter() {
                 ordered.add(row, qty);
@@ -127,7 +128,8 @@ impl Inventory {
         }
         let limit_of = |line: &Line| untold.of(&row_of(line)).max(open.of(&row_of(line)));
         if lines.is_none() {
-            let rows = if is_open { open.lines() } else { untold.lines() };
+            let mut rows = if is_open { open.lines() } else { untold.lines() };
+            rows.retain(|line| is_in_scope(&line.store));
             report.goods = rows.iter().filter_map(|line| line_of(&row_of(line), limit_of(line))).collect();
         }
         Ok(!report.goods.is_empty() && report.goods.iter().all(|line| line.qty.get() <= limit_of(line)))
@@ -332,9 +334,13 @@ impl Inventory {
 
     /// Most orders have a single report, which leaves nothing to decide.
     fn reconcile_if_shared(&mut self, step: &mut Step, file: &mut OpenFile) {
-        let has_early_returns =
-            matches!(file.document, DocumentSlot::Order(ix) if self.orders.get(ix).tagged.has_early_returns);
-        if file.content.reports.len() > 1 || !file.adopted.is_empty() || has_early_returns {
+        let needs_review = match file.document {
+            DocumentSlot::Order(ix) => {
+                self.orders.get(ix).tagged.has_early_returns || self.may_owe_deposit(ix)
+            }
+            DocumentSlot::Transfer(_) => false,
+        };
+        if file.content.reports.len() > 1 || !file.adopted.is_empty() || needs_review {
             self.reconcile(step, file);
         }
     }

@@ -1,9 +1,11 @@
 //! Brings an order in line with its reports. Goods that have left win over the order's state: a hand-over takes its own store's
 //! units, then units that were moved away from that store, and any excess is a plain sale.
 
+mod doubts;
+
 use super::booking::{Unbooking, shares_of};
 use super::file::OpenFile;
-use super::notices::TalliedLine;
+use super::notices::{TalliedLine, disagreement_in};
 use super::tally::{DocumentLine, Tallies, claims_of, tallied_units, tally};
 use super::units::Units;
 use crate::inventory::commands::booking::step::Step;
@@ -36,7 +38,13 @@ impl Inventory {
         let back = self.by_item(&tallied_units(&returns).less(&file.covered(Act::Return)));
         file.explains_returns = back.less(&sold).is_empty();
 
-        let open = self.open_to_hand_over(ix, file);
+        let mut open = self.open_to_hand_over(ix, file);
+        if file.content.disagreement.is_some() {
+            // Cancelling the rest does not settle a doubt.
+            for (row, qty) in self.order_units(ix, |line| line.released).iter() {
+                open.add(row, qty);
+            }
+        }
         let returnable = self.by_item(&self.returnable_units(ix));
         let returned = self.booked_returns(&returns);
         let mut lines = Vec::new();
@@ -49,7 +57,13 @@ impl Inventory {
             let is_open = returnable.of(self.final_id(&row.item)) > 0;
             lines.push(TalliedLine { act: Act::Return, row, tally, is_open });
         }
-        self.review_agreement(step, self.document_id(file.document), &mut file.content.disagreement, &lines);
+        let document = self.document_id(file.document);
+        let finding = self
+            .possible_substitute(ix, file, &uncovered)
+            .or_else(|| disagreement_in(document, &lines))
+            .or_else(|| self.short_hand_over(ix, file))
+            .or_else(|| self.unsettled_deposit(ix, file));
+        self.schedule_review(step, document, &mut file.content.disagreement, finding);
         self.settle_early_returns(step, self.orders.get(ix).id);
     }
 

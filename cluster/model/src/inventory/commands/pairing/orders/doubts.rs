@@ -1,0 +1,107 @@
+//! Finds the completed orders whose stock or money may be wrong, although their reports agree.
+
+use crate::collections::btree::set_of;
+use crate::inventory::commands::pairing::file::OpenFile;
+use crate::inventory::commands::pairing::notices::Finding;
+use crate::inventory::commands::pairing::units::{Units, row_of};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::reports::{Act, Doubt, Review};
+use crate::inventory::tables::slots::OrderSlot;
+use crate::{OrderStatus, Reporter, RowKey};
+
+/// By row, the larger of the till's and the staff's hand-overs.
+fn reported_in_store(file: &OpenFile) -> Units {
+    let mut units = file.reported_by(Reporter::Till, Act::HandOver);
+    for (row, qty) in file.reported_by(Reporter::Staff, Act::HandOver).less(&units).iter() {
+        units.add(row, qty);
+    }
+    units
+}
+
+fn is_in_store(units: &Units, row: &RowKey) -> bool {
+    units.iter().any(|(other, _)| other.store == row.store)
+}
+
+impl Inventory {
+    /// Whether an order is complete, and has no return or stray goods that would explain a difference from its store's reports.
+    fn is_comparable(&self, ix: OrderSlot, file: &OpenFile) -> bool {
+        let order = self.orders.get(ix);
+        matches!(order.status, OrderStatus::Paid | OrderStatus::Fulfilled)
+            && !order.awaits_fulfillment()
+            && file.content.stray_goods.is_none()
+            && file.content.reports.iter().all(|it| it.act != Act::Return)
+    }
+
+    /// A store has reported only part of what the shop's fulfillment, or the payment of an immediate order, has booked.
+    pub(super) fn short_hand_over(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
+        let reports = &file.content.reports;
+        if reports.iter().any(|it| !it.is_stated) || !self.is_comparable(ix, file) {
+            return None;
+        }
+        let booked = self.order_units(ix, |line| line.confirmed);
+        let missing = booked.less(&reported_in_store(file));
+        let confirmed = booked.less(&missing);
+        // A fulfillment that names only other lines may be a separate parcel.
+        let paired = reports
+            .iter()
+            .filter(|it| it.is_whole || it.goods.iter().any(|line| confirmed.of(&row_of(line)) > 0));
+        let paired_rows = set_of(paired.flat_map(|it| &it.goods).map(row_of));
+        let is_immediate = !self.orders.get(ix).is_deferred();
+        let (row, _) = missing
+            .iter()
+            .find(|(row, _)| (is_immediate || paired_rows.contains(row)) && is_in_store(&confirmed, row))?;
+        let mut finding = self.finding_on(file, row, Doubt::ReportsDiffer, false)?;
+        finding.review.totals = [Reporter::Till, Reporter::Staff, Reporter::System]
+            .map(|it| file.reported_by(it, Act::HandOver).of(row));
+        finding.review.booked = booked.of(row);
+        Some(finding)
+    }
+
+    /// A till that names itself has rung up other goods under the order's number, and the store has not reported all of the order's
+    /// own. They are a substitute or a further purchase, and only a person can tell which.
+    pub(super) fn possible_substitute(
+        &self,
+        ix: OrderSlot,
+        file: &OpenFile,
+        uncovered: &Units,
+    ) -> Option<Finding> {
+        let has_named_till =
+            file.content.reports.iter().any(|it| it.reporter == Reporter::Till && it.is_stated);
+        if !has_named_till || !self.is_comparable(ix, file) {
+            return None;
+        }
+        let ordered = self.order_units(ix, |line| line.granted);
+        let rung_up = file.reported_by(Reporter::Till, Act::HandOver);
+        let confirmed = reported_in_store(file);
+        let missing = ordered.less(&confirmed);
+
+        // A small excess on a line is usually its real weight.
+        let is_other = |row: &RowKey| rung_up.of(row) > 0 && rung_up.of(row) / 2 >= ordered.of(row);
+        let (row, _) = uncovered.iter().find(|(row, _)| is_other(row) && is_in_store(&missing, row))?;
+        // If the missing units were all cancelled, no report is outstanding, and their refund is about to be paid.
+        let is_urgent = !is_in_store(&self.order_units(ix, |line| line.confirmed).less(&confirmed), row);
+        self.finding_on(file, row, Doubt::PossibleSubstitute, is_urgent)
+    }
+
+    pub(super) fn unsettled_deposit(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
+        let line = self.orders.get(ix).progress().cancellations.first()?.lines.first()?;
+        self.finding_on(file, &row_of(line), Doubt::DepositUnsettled, false)
+            .filter(|_| self.may_owe_deposit(ix))
+    }
+
+    /// Whether a deposit may exceed the price of the goods that have left, which the cluster does not know.
+    pub(crate) fn may_owe_deposit(&self, ix: OrderSlot) -> bool {
+        let order = self.orders.get(ix);
+        !order.progress().cancellations.is_empty()
+            && order.status == OrderStatus::Fulfilled
+            && !order.is_paid()
+            && order.refundable().next().is_some()
+            && order.refunds().is_empty()
+    }
+
+    fn finding_on(&self, file: &OpenFile, row: &RowKey, doubt: Doubt, is_urgent: bool) -> Option<Finding> {
+        let subject = Some((self.document_id(file.document), row.store.clone(), row.item.clone()));
+        let since_ms = file.content.reports.iter().map(|report| report.occurred_at_ms).max()?;
+        Some(Finding { review: Review { subject, doubt, ..Review::default() }, since_ms, is_urgent })
+    }
+}
