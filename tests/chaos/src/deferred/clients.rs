@@ -54,6 +54,8 @@ struct Shared {
     api: Arc<ApiClient>,
     history: Arc<History>,
     keys: StoreKeys,
+    /// Whether the nodes are of this build. Those of a release may refuse the hand-over of a cancelled order.
+    books_late_hand_overs: bool,
     attempts: Mutex<Vec<Attempt>>,
     next_id: AtomicU64,
     stop: AtomicBool,
@@ -68,6 +70,7 @@ impl DeferredClients {
             api: api.clone(),
             history: history.clone(),
             keys,
+            books_late_hand_overs: plan.nodes_from.is_none(),
             attempts: Mutex::default(),
             next_id,
             stop,
@@ -235,10 +238,11 @@ impl Client {
         for _ in 0..MAX_STEPS {
             open = self.shared.open_units(order).await.unwrap_or(open);
             let Some((row, _)) = fastrand::choice(lines_of(open).collect::<Vec<_>>()) else { return };
-            match fastrand::u32(..10) {
+            match fastrand::u32(..11) {
                 0..=2 => self.race_move(order, open, store_of(row)).await,
                 3..=5 => self.settle_lines(order, open, row).await,
                 6..=8 => self.block_and_fulfil(order, open, row).await,
+                9 => self.race_cancellation(order, open, row).await,
                 _ => self.retry_empty_move(order, open).await,
             }
         }
@@ -246,13 +250,27 @@ impl Client {
         self.step(&[cancel]).await;
     }
 
+    /// A fulfillment by a client that has seen the `open` units.
+    fn fulfillment(&self, order: u64, open: Units, lines: Option<Units>, is_dated: bool) -> Action {
+        let is_conditional = is_dated && (lines.is_some() || !self.shared.books_late_hand_overs);
+        let seen = lines_of(lines.unwrap_or(open)).map(|(row, _)| open[row]).sum();
+        Action::Fulfil { order, lines, is_dated, if_open: is_conditional.then_some(seen) }
+    }
+
+    /// Races the cancellation of an order with the report of its earlier hand-over, which the administrator then reports too.
+    async fn race_cancellation(&mut self, order: u64, open: Units, row: usize) {
+        let hand_over = self.fulfillment(order, open, None, true);
+        let cancel = self.request(Caller::HeadOffice, cancel_all(order));
+        let first = self.request(caller_for(row), hand_over);
+        self.step(&[cancel, first]).await;
+        let second = self.request(Caller::HeadOffice, hand_over);
+        self.step(&[second]).await;
+    }
+
     /// Races a store's request to fulfil or cancel the whole order with the administrator's request to move it to the other store.
     async fn race_move(&mut self, order: u64, open: Units, store: usize) {
-        let action = if fastrand::bool() {
-            Action::Fulfil { order, lines: None, is_dated: one_in(5) }
-        } else {
-            cancel_all(order)
-        };
+        let action =
+            if fastrand::bool() { self.fulfillment(order, open, None, one_in(5)) } else { cancel_all(order) };
         let by_store = self.request(Caller::Store(store), action);
         let by_head_office = self.request(Caller::HeadOffice, Action::Move { order, lines: moved(open) });
         self.step(&[by_store, by_head_office]).await;
@@ -268,8 +286,7 @@ impl Client {
             })
         };
         let caller = caller_for(row);
-        let fulfil =
-            self.request(caller, Action::Fulfil { order, lines: Some(part(caller)), is_dated: false });
+        let fulfil = self.request(caller, self.fulfillment(order, open, Some(part(caller)), false));
         let caller = caller_for(row);
         let lines = part(caller);
         let refund = match caller {
@@ -292,7 +309,7 @@ impl Client {
         self.step(&[block]).await;
         let unblock = |qty, is_write_off| Action::Unblock { block: block.id, row, qty, is_write_off };
         let lines = (!one_in(3)).then(|| on_row(row, fastrand::u64(1..=open[row])));
-        let fulfil = self.request(caller_for(row), Action::Fulfil { order, lines, is_dated: one_in(4) });
+        let fulfil = self.request(caller_for(row), self.fulfillment(order, open, lines, one_in(4)));
         let caller = if one_in(8) { Caller::Store(1 - store_of(row)) } else { caller_for(row) };
         let shrink = self.request(caller, unblock(Some(fastrand::u64(1..=qty.min(3))), fastrand::bool()));
         self.step(&[fulfil, shrink]).await;

@@ -42,6 +42,13 @@ impl Row {
     }
 }
 
+#[derive(Debug, Clone, Copy)]
+struct Refund {
+    amount: Option<u64>,
+    units: Units,
+    is_held: bool,
+}
+
 #[derive(Debug, Clone, Default)]
 struct Order {
     id: u64,
@@ -49,11 +56,12 @@ struct Order {
     open: Units,
     /// The fulfilled and the cancelled units.
     settled: Units,
-    has_fulfillment: bool,
+    fulfilled: Units,
     /// The amount of the accepted payment.
     paid: Option<u64>,
-    /// The amount of each refund that has one.
-    refunds: Vec<Option<u64>>,
+    refunds: Vec<Refund>,
+    /// The cancelled units that had already left.
+    left: Units,
     is_ended_by_cancellation: bool,
 }
 
@@ -63,7 +71,7 @@ impl Order {
     }
 
     fn status(&self) -> &'static str {
-        match (self.is_open(), self.paid, self.has_fulfillment) {
+        match (self.is_open(), self.paid, self.fulfilled != Units::default()) {
             (true, None, _) => "PLACED",
             (true, Some(_), _) => "PAID",
             (false, _, true) => "FULFILLED",
@@ -97,9 +105,9 @@ impl Order {
     /// Returns the refund amount for units that were just cancelled. A refund without an amount may take all that is left of the
     /// payment, so no amount can be promised after it.
     fn refund_amount(&self, terms: RefundTerms) -> Result<Option<u64>, &'static str> {
-        let refunded: u64 = self.refunds.iter().flatten().sum();
+        let refunded: u64 = self.refunds.iter().filter_map(|refund| refund.amount).sum();
         let remaining = self.paid.unwrap_or_default() - refunded;
-        let has_unpriced = self.refunds.contains(&None);
+        let has_unpriced = self.refunds.iter().any(|refund| refund.amount.is_none());
         match terms {
             RefundTerms::Priced(amount) if amount <= remaining && !has_unpriced => Ok(Some(amount)),
             RefundTerms::Priced(_) => Err("refund_exceeds_payment"),
@@ -131,6 +139,10 @@ fn require(condition: bool, code: &'static str) -> Result<(), &'static str> {
     if condition { Ok(()) } else { Err(code) }
 }
 
+const fn by_item(units: Units) -> [u64; 2] {
+    [units[0] + units[2], units[1] + units[3]]
+}
+
 fn with(mut record: Value, field: &str, value: impl Into<Value>) -> Value {
     record[field] = value.into();
     record
@@ -146,7 +158,10 @@ impl Group {
             Ok(records) if records.is_empty() => (Decision::Replayed, next),
             Ok(records) => {
                 next.applied.insert(request.id);
-                let with_actor = |record| with(record, "actor", request.caller.actor());
+                let with_actor = |record: Value| {
+                    let is_callers = record["kind"] != "ORDER_REFUND_WITHDRAWN";
+                    with(record, "actor", is_callers.then(|| request.caller.actor()))
+                };
                 (Decision::Applied(records.into_iter().map(with_actor).collect()), next)
             }
         }
@@ -192,8 +207,8 @@ impl Group {
             Action::Pay { order, amount } => {
                 self.on_order(order, |group, order| Ok(group.pay(request, order, amount)))
             }
-            Action::Fulfil { order, lines, is_dated } => {
-                self.on_order(order, |group, order| group.fulfil(request, order, lines, is_dated))
+            Action::Fulfil { order, lines, is_dated, if_open } => {
+                self.on_order(order, |group, order| group.fulfil(request, order, lines, is_dated, if_open))
             }
             Action::Cancel { order, lines, refund } => {
                 self.on_order(order, |group, order| group.cancel(request, order, lines, refund))
@@ -295,10 +310,21 @@ impl Group {
         order: &mut Order,
         lines: Option<Units>,
         is_dated: bool,
+        if_open: Option<u64>,
     ) -> Records {
         order.check_scope(request.caller, lines)?;
+        let is_cancelled_for_caller =
+            !order.is_open() && !lines_of(order.fulfilled).any(|(row, _)| request.caller.has_row(row));
+        if is_dated && if_open.is_none() && order.paid.is_some() && is_cancelled_for_caller {
+            return self.sell_cancelled(request, order);
+        }
+        require(order.status() == "PAID", "order_conflict")?;
+        let open = lines_of(lines.unwrap_or(order.open)).map(|(row, _)| order.open[row]).sum::<u64>();
+        require(if_open.is_none_or(|qty| qty == open), "record_changed")?;
         let units = order.settle(lines)?;
-        order.has_fulfillment = true;
+        for (row, qty) in lines_of(units) {
+            order.fulfilled[row] += qty;
+        }
         let takes_blocked = lines_of(units).any(|(row, qty)| {
             let Row { on_hand, blocked, .. } = self.rows[row];
             blocked > 0 && on_hand - blocked < qty.cast_signed()
@@ -313,6 +339,29 @@ impl Group {
         Ok(dated
             .chain([with(order.event("ORDER_FULFILLED"), "fulfillmentId", request.id.to_string())])
             .collect())
+    }
+
+    /// Books a hand-over that occurred before its order's cancellation as a sale, and holds the refunds of its items.
+    fn sell_cancelled(&mut self, request: &Request, order: &mut Order) -> Records {
+        let mut units = Units::default();
+        for row in (0..4).filter(|&row| request.caller.has_row(row)) {
+            units[row] = order.settled[row] - order.left[row];
+            order.left[row] = order.settled[row];
+        }
+        require(units != Units::default(), "order_conflict")?;
+        let sales = self.book(request, "SOLD", units, |row, qty| row.on_hand -= qty);
+        let mut records: Vec<Value> =
+            sales.into_iter().map(|sale| with(sale, "occurredAt", OCCURRED_AT)).collect();
+        let withdrawal = order.event("ORDER_REFUND_WITHDRAWN");
+        for refund in &mut order.refunds {
+            let has_left = lines_of(refund.units).any(|(row, _)| by_item(units)[row % 2] > 0);
+            if has_left && !refund.is_held && refund.amount != Some(0) {
+                refund.is_held = true;
+                records.push(with(withdrawal.clone(), "amountMinor", refund.amount));
+            }
+        }
+        records.push(with(order.event("ORDER_FULFILLED"), "fulfillmentId", request.id.to_string()));
+        Ok(records)
     }
 
     fn cancel(
@@ -343,7 +392,7 @@ impl Group {
         }
         if !is_unpaid {
             let amount = order.refund_amount(terms)?;
-            order.refunds.push(amount);
+            order.refunds.push(Refund { amount, units, is_held: false });
             let mut refund = with(event(order, "ORDER_LINES_CANCELLED"), "amountMinor", amount);
             if terms != RefundTerms::Unstated {
                 refund["refundId"] = request.id.to_string().into();
@@ -355,8 +404,7 @@ impl Group {
 
     fn replace(&mut self, request: &Request, order: &mut Order, lines: Units) -> Records {
         require(order.is_open(), "order_conflict")?;
-        let totals = |units: Units| [units[0] + units[2], units[1] + units[3]];
-        require(order.paid.is_none() || totals(lines) == totals(order.open), "totals_changed")?;
+        require(order.paid.is_none() || by_item(lines) == by_item(order.open), "totals_changed")?;
         if lines == order.open {
             return Ok(Vec::new());
         }

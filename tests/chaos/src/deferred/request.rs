@@ -96,8 +96,11 @@ pub enum Action {
         order: u64,
         /// The units, or `None` for all open ones.
         lines: Option<Units>,
-        /// Whether the request has an `occurredAt` timestamp, which allows it to take blocked units.
+        /// Whether the request has an `occurredAt` timestamp, which allows it to take blocked or cancelled units.
         is_dated: bool,
+        /// The condition `ifOpenQty`. A dated request with `lines` must have it: the model does not predict how a late part
+        /// displaces other fulfillments, which the simulated shop checks.
+        if_open: Option<u64>,
     },
     /// Cancels units of an order.
     Cancel {

@@ -84,9 +84,9 @@ pub fn encode(request: &Request) -> wire::Request {
             order_path(order, "payment"),
             json!({"paymentId": name, "outcome": "SUCCEEDED", "amountMinor": amount, "currency": CURRENCY}),
         ),
-        Action::Fulfil { order, lines, is_dated } => {
+        Action::Fulfil { order, lines, is_dated, if_open } => {
             let (lines, occurred_at) = (lines.map(encode_lines), is_dated.then_some(OCCURRED_AT));
-            let body = json!({"fulfillmentId": name, "lines": lines, "occurredAt": occurred_at});
+            let body = json!({"fulfillmentId": name, "lines": lines, "occurredAt": occurred_at, "ifOpenQty": if_open});
             (order_path(order, "fulfillments"), body)
         }
         Action::Cancel { order, lines, refund } => {

@@ -66,8 +66,11 @@ pub fn check(attempts: &Attempts<'_>, ledger: &[Value], report: &mut Report) -> 
 }
 
 /// Whether two adjacent ledger records come from the same request. A request on an order writes stock movements and then an order
-/// event, or two events if it cancels a paid order.
+/// event, or two events if it cancels a paid order. The event of a late hand-over follows its sales and the refunds that it holds.
 fn same_request(record: &Value, next: &Value) -> bool {
+    if record["kind"] == "SOLD" || record["kind"] == "ORDER_REFUND_WITHDRAWN" {
+        return wire::owns(record);
+    }
     let precedes_refund = record["kind"] == "ORDER_CANCELLED" && next["kind"] == "ORDER_LINES_CANCELLED";
     record["orderId"].is_string()
         && record["orderId"] == next["orderId"]

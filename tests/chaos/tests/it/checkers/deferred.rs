@@ -19,8 +19,8 @@ const IN_EAST: Units = [4, 0, 0, 0];
 const IN_WEST: Units = [0, 0, 4, 0];
 
 const ONE_UNIT: Option<Units> = Some([1, 0, 0, 0]);
-const FULFIL_ALL: Action = Action::Fulfil { order: ORDER, lines: None, is_dated: false };
-const FULFIL_ONE: Action = Action::Fulfil { order: ORDER, lines: ONE_UNIT, is_dated: false };
+const FULFIL_ALL: Action = Action::Fulfil { order: ORDER, lines: None, is_dated: false, if_open: None };
+const FULFIL_ONE: Action = Action::Fulfil { order: ORDER, lines: ONE_UNIT, is_dated: false, if_open: None };
 const MOVE_WEST: Action = Action::Move { order: ORDER, lines: IN_WEST };
 
 const fn cancel_one(refund: RefundTerms) -> Action {
@@ -131,7 +131,7 @@ fn a_correct_history_passes_and_reports_its_coverage() {
     let block = scenario.send(EAST, Action::Block { row: 0, qty: 20 }).id;
     let unblock = |qty, is_write_off| Action::Unblock { block, row: 0, qty, is_write_off };
     scenario.send(EAST, FULFIL_ONE);
-    scenario.send(EAST, Action::Fulfil { order: ORDER, lines: ONE_UNIT, is_dated: true });
+    scenario.send(EAST, Action::Fulfil { order: ORDER, lines: ONE_UNIT, is_dated: true, if_open: Some(4) });
     scenario.send(EAST, unblock(None, true));
     scenario.send(EAST, unblock(Some(2), true));
     scenario.send(OFFICE, unblock(None, false));
@@ -286,11 +286,25 @@ fn committed_and_blocked_balances_must_add_up() {
 fn only_a_dated_fulfillment_may_take_blocked_units() {
     let mut scenario = Scenario::paid();
     scenario.send(EAST, Action::Block { row: 0, qty: 7 });
-    scenario.send(EAST, Action::Fulfil { order: ORDER, lines: None, is_dated: true });
+    scenario.send(EAST, Action::Fulfil { order: ORDER, lines: None, is_dated: true, if_open: None });
     scenario.assert_passes();
     scenario.last_attempt().request.action = FULFIL_ALL;
     scenario.last_record("CONFIRMED")["occurredAt"] = Value::Null;
     scenario.assert_violates("blocked stock");
+    scenario.assert_violates("replay");
+}
+
+#[test]
+fn a_hand_over_after_a_cancellation_must_sell_the_stores_units_and_hold_the_refund() {
+    let mut scenario = Scenario::paid();
+    scenario.send(OFFICE, Action::Move { order: ORDER, lines: [3, 0, 1, 0] });
+    scenario.send(OFFICE, Action::Cancel { order: ORDER, lines: None, refund: RefundTerms::Named });
+    scenario.send(EAST, Action::Fulfil { order: ORDER, lines: None, is_dated: true, if_open: None });
+    scenario.assert_passes();
+    assert_eq!(scenario.last_record("SOLD")["qty"], 3);
+    let event = scenario.ledger.pop().unwrap();
+    assert_eq!(scenario.ledger.pop().unwrap()["kind"], "ORDER_REFUND_WITHDRAWN");
+    scenario.append(vec![event]);
     scenario.assert_violates("replay");
 }
 
