@@ -179,8 +179,8 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         for claim in claims {
             let reporter = claim.reporter as usize;
             let before = round.booked();
-            // An undated report may be a late one of goods that left before the return. The shop records returns late, too.
-            let is_on_time = claim.is_dated && (line.act, claim.reporter) != (Act::Return, Reporter::System);
+            // An undated report may be a late one of goods that left before the return. The shop often states the time of its own entry.
+            let is_on_time = claim.is_dated && claim.reporter != Reporter::System;
             let late = match (is_on_time, claim.is_stated || tally.totals[TILL] > 0) {
                 (true, _) => 0,
                 (false, true) => claim.qty,
@@ -209,6 +209,10 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         if line.act == Act::HandOver && untold[TILL] > 0 && round.totals[TILL] > may_be_new {
             tally.apart_ms = u64::MAX;
         }
+        // A return that only one reporter tells of may be its late entry of an earlier one.
+        let is_sole = round.totals.iter().filter(|total| **total > 0).count() == 1;
+        let has_gap = round.totals.iter().zip(untold).any(|(total, untold)| *total > 0 && untold > 0);
+        tally.differs |= line.act == Act::Return && is_sole && has_gap;
         tally.differs |= round.differs() && ordered == booked;
         for (untold, total) in untold.iter_mut().zip(round.totals) {
             *untold = untold.saturating_add(ordered.saturating_sub(total).saturating_sub(round.unfiled));

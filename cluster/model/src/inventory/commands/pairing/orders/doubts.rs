@@ -1,21 +1,34 @@
 //! Finds the completed orders whose stock or money may be wrong, although their reports agree.
 
+use std::collections::BTreeSet;
+
 use crate::collections::btree::set_of;
 use crate::inventory::commands::pairing::file::OpenFile;
 use crate::inventory::commands::pairing::notices::Finding;
+use crate::inventory::commands::pairing::tally::EXCHANGE_LEAD_MS;
 use crate::inventory::commands::pairing::units::{Units, row_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::reports::{Act, Doubt, Review};
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{OrderStatus, Reporter, RowKey};
 
-/// By row, the larger of the till's and the staff's hand-overs.
-fn reported_in_store(file: &OpenFile) -> Units {
-    let mut units = file.reported_by(Reporter::Till, Act::HandOver);
-    for (row, qty) in file.reported_by(Reporter::Staff, Act::HandOver).less(&units).iter() {
+/// By row, the larger of the till's and the staff's totals.
+fn reported_in_store(file: &OpenFile, act: Act) -> Units {
+    let mut units = file.reported_by(Reporter::Till, act);
+    for (row, qty) in file.reported_by(Reporter::Staff, act).less(&units).iter() {
         units.add(row, qty);
     }
     units
+}
+
+/// The rows that a store has handed over before any return. Later goods may be of an exchange.
+fn collected_rows(file: &OpenFile) -> BTreeSet<RowKey> {
+    let reports = file.content.reports.iter();
+    let first_return_ms =
+        reports.clone().filter(|it| it.act == Act::Return).map(|it| it.occurred_at_ms).min();
+    let until_ms = first_return_ms.unwrap_or(i64::MAX).saturating_sub_unsigned(EXCHANGE_LEAD_MS);
+    let collections = reports.filter(|it| it.reporter != Reporter::System && it.occurred_at_ms < until_ms);
+    set_of(collections.flat_map(|it| &it.goods).map(row_of))
 }
 
 fn is_in_store(units: &Units, row: &RowKey) -> bool {
@@ -23,28 +36,32 @@ fn is_in_store(units: &Units, row: &RowKey) -> bool {
 }
 
 impl Inventory {
-    /// Whether an order is complete, and has no return or stray goods that would explain a difference from its store's reports.
+    /// Whether an order is complete, and has no stray goods that would explain a difference from its store's reports.
     fn is_comparable(&self, ix: OrderSlot, file: &OpenFile) -> bool {
         let order = self.orders.get(ix);
         matches!(order.status, OrderStatus::Paid | OrderStatus::Fulfilled)
             && !order.awaits_fulfillment()
             && file.content.stray_goods.is_none()
-            && file.content.reports.iter().all(|it| it.act != Act::Return)
     }
 
     /// A store has reported only part of what the shop's fulfillment, or the payment of an immediate order, has booked.
     pub(super) fn short_hand_over(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
-        let reports = &file.content.reports;
-        if reports.iter().any(|it| !it.is_stated) || !self.is_comparable(ix, file) {
+        let reports = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
+        if reports.clone().any(|it| !it.is_stated) || !self.is_comparable(ix, file) {
             return None;
         }
         let booked = self.order_units(ix, |line| line.confirmed);
-        let missing = booked.less(&reported_in_store(file));
-        let confirmed = booked.less(&missing);
+        // The shop corrects a short hand-over with a return that no store has seen.
+        let corrected =
+            file.reported_by(Reporter::System, Act::Return).less(&reported_in_store(file, Act::Return));
+        let missing = booked.less(&reported_in_store(file, Act::HandOver)).less(&corrected);
+        let mut confirmed = Units::default();
+        for row in collected_rows(file) {
+            confirmed.add(&row, booked.of(&row));
+        }
         // A fulfillment that names only other lines may be a separate parcel.
-        let paired = reports
-            .iter()
-            .filter(|it| it.is_whole || it.goods.iter().any(|line| confirmed.of(&row_of(line)) > 0));
+        let paired =
+            reports.filter(|it| it.is_whole || it.goods.iter().any(|line| confirmed.of(&row_of(line)) > 0));
         let paired_rows = set_of(paired.flat_map(|it| &it.goods).map(row_of));
         let is_immediate = !self.orders.get(ix).is_deferred();
         let (row, _) = missing
@@ -72,11 +89,14 @@ impl Inventory {
         }
         let ordered = self.order_units(ix, |line| line.granted);
         let rung_up = file.reported_by(Reporter::Till, Act::HandOver);
-        let confirmed = reported_in_store(file);
+        let confirmed = reported_in_store(file, Act::HandOver);
+        let collected = collected_rows(file);
         let missing = ordered.less(&confirmed);
 
         // A small excess on a line is usually its real weight.
-        let is_other = |row: &RowKey| rung_up.of(row) > 0 && rung_up.of(row) / 2 >= ordered.of(row);
+        let is_other = |row: &RowKey| {
+            collected.contains(row) && rung_up.of(row) > 0 && rung_up.of(row) / 2 >= ordered.of(row)
+        };
         let (row, _) = uncovered.iter().find(|(row, _)| is_other(row) && is_in_store(&missing, row))?;
         // If the missing units were all cancelled, no report is outstanding, and their refund is about to be paid.
         let is_urgent = !is_in_store(&self.order_units(ix, |line| line.confirmed).less(&confirmed), row);
