@@ -58,17 +58,17 @@ fn expected(bug: Bug) -> &'static [&'static str] {
 /// The seed that caught a bug last, as the test prints it. A change to the simulation can outdate it, which only costs time.
 fn last_catching_seed(bug: Bug) -> u64 {
     match bug {
-        Bug::ReadWithoutIndex
-        | Bug::FeedBeyondCommitted
+        Bug::OwnClockTrusted | Bug::FeedBeyondCommitted | Bug::DeferredSoldAtPayment | Bug::ReturnedTwice => {
+            3
+        }
+        Bug::PurgedBeyondOlderSnapshot
         | Bug::WallClockInStamp
-        | Bug::DeferredSoldAtPayment
-        | Bug::ReturnedTwice => 3,
+        | Bug::LateSaleSubtractedAfterCount
+        | Bug::ArchiveGapIgnored => 5,
         Bug::ElectionOutrunsDisk => 6,
-        Bug::VoteNotDurable => 8,
-        Bug::RefusedForAHoldThatIsOver | Bug::PurgedBeyondOlderSnapshot => 9,
-        Bug::ArchiveGapIgnored => 10,
-        Bug::DamageTakenForTorn => 11,
-        Bug::LeaseForgotten => 35,
+        Bug::RefusedForAHoldThatIsOver => 9,
+        Bug::DamageTakenForTorn => 16,
+        Bug::LeaseForgotten => 37,
         Bug::ConfirmedAfterExpiry => 41,
         _ => 1,
     }
