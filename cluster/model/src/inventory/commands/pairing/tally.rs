@@ -180,7 +180,10 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
             let reporter = claim.reporter as usize;
             let before = round.booked();
             // An undated report may be a late one of goods that left before the return. The shop often states the time of its own entry.
-            let is_on_time = claim.is_dated && claim.reporter != Reporter::System;
+            // Staff may confirm a hand-over after the till has corrected its sale with a return.
+            let may_confirm =
+                claim.is_stated && (line.act, claim.reporter) == (Act::HandOver, Reporter::Staff);
+            let is_on_time = claim.is_dated && claim.reporter != Reporter::System && !may_confirm;
             let late = match (is_on_time, claim.is_stated || tally.totals[TILL] > 0) {
                 (true, _) => 0,
                 (false, true) => claim.qty,
@@ -188,6 +191,8 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
             };
             let late = late.min(untold[reporter]);
             untold[reporter] -= late;
+            // Only a person can tell that from the hand-over of a replacement.
+            tally.differs |= may_confirm && claim.is_dated && late > 0;
             round.totals[reporter] = round.totals[reporter].saturating_add(claim.qty - late);
             let units = round.booked() - before;
             if units < claim.qty - late {

@@ -6,7 +6,7 @@ mod doubts;
 use super::booking::{Unbooking, shares_of};
 use super::file::OpenFile;
 use super::notices::{TalliedLine, disagreement_in};
-use super::tally::{DocumentLine, Tallies, claims_of, tallied_units, tally};
+use super::tally::{DocumentLine, Tallies, VISIT_MS, claims_of, tallied_units, tally};
 use super::units::Units;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
@@ -49,8 +49,13 @@ impl Inventory {
         let returned = self.booked_returns(&returns);
         let mut lines = Vec::new();
         for (row, tally) in &hand_overs {
-            // Beside a return, a much later report may be an exchange.
-            let is_open = open.of(row) > 0 || returned.contains_key(self.final_id(&row.item));
+            // Beside a return, a store's much later report may be an exchange.
+            let has_later_store_report = tally.allotments.iter().any(|it| {
+                it.claim.reporter != Reporter::System
+                    && it.claim.at_ms.abs_diff(tally.allotments[0].claim.at_ms) > VISIT_MS
+            });
+            let is_open = open.of(row) > 0
+                || (has_later_store_report && returned.contains_key(self.final_id(&row.item)));
             lines.push(TalliedLine { act: Act::HandOver, row, tally, is_open });
         }
         for (row, tally) in &returns {
