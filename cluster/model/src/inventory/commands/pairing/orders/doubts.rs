@@ -1,13 +1,14 @@
-//! Finds the completed orders whose stock or money may be wrong, although their reports agree.
+//! Finds the orders whose stock or money may be wrong, although their reports agree.
 
 use std::collections::BTreeSet;
 
-use crate::collections::btree::set_of;
+use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::pairing::file::OpenFile;
-use crate::inventory::commands::pairing::notices::Finding;
-use crate::inventory::commands::pairing::tally::EXCHANGE_LEAD_MS;
+use crate::inventory::commands::pairing::notices::{Finding, TalliedLine};
+use crate::inventory::commands::pairing::tally::{Allotment, EXCHANGE_LEAD_MS};
 use crate::inventory::commands::pairing::units::{Units, row_of};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::recent::REVIEW_DELAY_MS;
 use crate::inventory::tables::reports::{Act, Doubt, Review};
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{OrderStatus, Reporter, RowKey};
@@ -101,6 +102,34 @@ impl Inventory {
         // If the missing units were all cancelled, no report is outstanding, and their refund is about to be paid.
         let is_urgent = !is_in_store(&self.order_units(ix, |line| line.confirmed).less(&confirmed), row);
         self.finding_on(file, row, Doubt::PossibleSubstitute, is_urgent)
+    }
+
+    /// A return within minutes of its sale usually corrects a scan. Such lines moved no goods, so a report of another day that has
+    /// paired with one may be of a further act.
+    pub(super) fn paired_correction(&self, file: &OpenFile, lines: &[TalliedLine<'_>]) -> Option<Finding> {
+        let till_times = |line: &TalliedLine<'_>| {
+            let claims = line.tally.allotments.iter().map(|it| it.claim);
+            Vec::from_iter(
+                claims.filter(|it| it.reporter == Reporter::Till && it.is_dated).map(|it| it.at_ms),
+            )
+        };
+        let sales = map_of(lines.iter().filter(|it| it.act == Act::HandOver).map(|it| (it.row, it)));
+        let line = lines.iter().filter(|it| it.act == Act::Return).find_map(|returned| {
+            let sold = *sales.get(returned.row)?;
+            let first_ms = sold.tally.allotments.first()?.claim.at_ms;
+            let last_ms = till_times(returned).pop()?.max(till_times(sold).pop()?);
+            let is_late_pair = |it: &Allotment| {
+                it.units < it.claim.qty && it.claim.at_ms.abs_diff(last_ms) > REVIEW_DELAY_MS
+            };
+            let late =
+                [returned, sold].into_iter().find(|line| line.tally.allotments.iter().any(is_late_pair));
+            late.filter(|_| last_ms.abs_diff(first_ms) <= EXCHANGE_LEAD_MS)
+        })?;
+        let mut finding = self.finding_on(file, line.row, Doubt::ReportsDiffer, true)?;
+        finding.review.totals = line.tally.totals;
+        finding.review.booked = line.tally.units();
+        finding.review.act = line.act;
+        Some(finding)
     }
 
     pub(super) fn unsettled_deposit(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {

@@ -67,6 +67,7 @@ impl Inventory {
             .possible_substitute(ix, file, &uncovered)
             .or_else(|| disagreement_in(document, &lines))
             .or_else(|| self.short_hand_over(ix, file))
+            .or_else(|| self.paired_correction(file, &lines))
             .or_else(|| self.unsettled_deposit(ix, file));
         self.schedule_review(step, document, &mut file.content.disagreement, finding);
         self.settle_early_returns(step, self.orders.get(ix).id);
