@@ -24,6 +24,10 @@ const CLOSE_AFTER_STALLS: u32 = 3;
 /// after a clean shutdown.
 const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// How long after the signal a stopping node waits for the snapshot that shortens its next start. It leaves time for the rest within
+/// the 15 s of the shortest of our units, that of Compose.
+const STOP_SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(12);
+
 /// Runs a node until it is asked to stop or its replica stops.
 ///
 /// The future is boxed, because an optimised binary would otherwise compile a second copy of everything that it awaits or spawns.
@@ -77,9 +81,12 @@ async fn run_until_stopped(config: Config) -> Outcome {
     );
     let timeout = Duration::from_millis(config.request_timeout_ms);
     let connections = connections_within_reach(config.max_connections);
+    let summary = Arc::new(crate::report::LedgerSummary::new(&config.replica.dir));
+    holdfast_task::spawn(replica.clone().follow_ledger(summary.clone()));
     let service =
         App::new(replica.clone(), timeout, config.feed, config.address_overrides, tls.clone(), auth)
             .with_sync(config.sync_address)
+            .with_ledger_summary(summary.clone())
             .with_last_backup(LastBackup::open(&config.replica.dir))
             .with_load_limits(LoadLimits { connections, queued_commands: config.replica.max_queue })
             .with_tracer(tracer.clone());
@@ -118,6 +125,7 @@ async fn run_until_stopped(config: Config) -> Outcome {
     tracing::info!("stopping: transferring leadership, then draining in-flight requests");
     service.drain("this node is shutting down: reconnect to another node");
     let drain = Duration::from_millis(config.drain_timeout_ms);
+    let snapshot_deadline = std::time::Instant::now() + STOP_SNAPSHOT_TIMEOUT;
     replica.begin_shutdown();
     if replica.leads()
         && let Err(error) = replica.transfer_leadership(None, drain).await
@@ -129,6 +137,16 @@ async fn run_until_stopped(config: Config) -> Outcome {
         tracing::warn!("the drain timeout expired with requests still in flight");
     }
     tracer.flush(FINAL_FLUSH_TIMEOUT).await;
+    let left = snapshot_deadline.saturating_duration_since(std::time::Instant::now());
+    let ledger = replica.clone();
+    let save = tokio::time::timeout(left, crate::blocking::blocking(move || summary.save(&ledger)));
+    let (snapshot, saved) = tokio::join!(replica.snapshot_for_restart(left), save);
+    if let Err(error) = snapshot {
+        tracing::warn!(%error, "no snapshot was finished before stopping; the next start replays the log");
+    }
+    if let Ok(Ok(Err(error))) = saved {
+        tracing::warn!(%error, "cannot save the summaries; the next start reads the ledger again");
+    }
     replica.shutdown(drain).await;
     tracing::info!("stopped");
     Outcome::ShutDown

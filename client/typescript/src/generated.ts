@@ -31,6 +31,54 @@ export interface components {
       /** The import that this request belongs to. A retry may name another. */
       runId?: RunId | null;
     };
+    /** A row that has agreed with a run. */
+    AgreedRow: {
+      /** Whether the row has a later count, so that the entry cannot be withdrawn. */
+      countedSince: boolean;
+      /** The item. */
+      itemId: ItemId;
+      /** The units on hand now. */
+      onHand: number;
+    };
+    /** One page of the rows that have agreed with a run. It can be short or empty and still have a `next`. */
+    AgreedRowPage: {
+      /** The `after` of the next page, or null on the last. */
+      next: number | null;
+      /** The rows. */
+      rows: AgreedRow[];
+    };
+    /** The book entries of one run, in one store, that have agreed with the records. */
+    Agreement: {
+      /** When the run's quantities were true. */
+      occurredAt: string;
+      /** When the first of the entries was committed. */
+      recordedAt: string;
+      /** The entries that stand and have no movement. */
+      rows: number;
+      /** The run. */
+      runId: RunId;
+      /** The store. */
+      storeId: StoreId;
+      /** The entries that have been withdrawn. */
+      withdrawnRows: number;
+    };
+    /** The agreements that were asked for. */
+    AgreementList: {
+      /** Each store's oldest comes first. */
+      agreements: Agreement[];
+    };
+    /** The result of recording or withdrawing agreeing book entries. */
+    AgreementResult: {
+      /** The items that were left as they are. An entry that was not recorded must be sent as a count. One that was not withdrawn has a later count. */
+      skippedItemIds: ItemId[];
+    };
+    /** The rows whose agreeing book entries are withdrawn. */
+    AgreementWithdrawal: {
+      /** At most 5,000 items. */
+      itemIds: ItemId[];
+      /** The store. */
+      storeId: StoreId;
+    };
     AnyEvents: AnyStoreEvent | AnyStoreEvent[] | { events: AnyStoreEvent[]; };
     /** An event reported by a store. */
     AnyStoreEvent: {
@@ -183,6 +231,22 @@ export interface components {
     BatchResult: {
       /** One outcome for each command, in order. */
       outcomes: BatchOutcome[];
+    };
+    /** The quantities that another system's books had in one store. */
+    BookEntries: {
+      /** At most 5,000 entries, each of another item. */
+      entries: BookEntry[];
+      /** When the quantities were true, in RFC 3339. */
+      occurredAt: string;
+      /** The store. */
+      storeId: StoreId;
+    };
+    /** The quantity that another system's books had of one item. */
+    BookEntry: {
+      /** The units on hand. */
+      counted: number;
+      /** The item. */
+      itemId: ItemId;
     };
     /** Cancels a transfer. */
     Cancel: {
@@ -2120,6 +2184,10 @@ export interface components {
     RoleName: "read" | "sell" | "stock" | "admin" | "browse" | "till" | "floor";
     Routes: {
       "POST /admin/newSKU": { body: NewSku; response: Row; };
+      "GET /agreements": {
+        query?: { runId?: RunId; storeId?: StoreId; itemId?: ItemId; consistency?: Consistency; };
+        response: AgreementList;
+      };
       "GET /archive": { response: ArchiveStatus; };
       "POST /archive/accept-loss": { response: ArchiveRange; };
       "GET /audit": {
@@ -2399,7 +2467,7 @@ export interface components {
       "POST /ledger/trim": { body: TrimLedger; response: LedgerStart; };
       "GET /livez": { response: Live; };
       "GET /movements": {
-        query?: { after?: number; before?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; runId?: RunId; actor?: Actor; staff?: Description; limit?: number; consistency?: Consistency; };
+        query?: { after?: number; before?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; runId?: RunId; orderEvents?: boolean; actor?: Actor; staff?: Description; limit?: number; consistency?: Consistency; };
         response: MovementPage;
       };
       "POST /movements/{seq}/reverse": {
@@ -2513,6 +2581,21 @@ export interface components {
         path: { runId: RunId; };
         query?: { consistency?: Consistency; };
         response: Run;
+      };
+      "GET /runs/{runId}/agreements": {
+        path: { runId: RunId; };
+        query: { storeId: string; after?: number; limit?: number; consistency?: Consistency; };
+        response: AgreedRowPage;
+      };
+      "POST /runs/{runId}/agreements": {
+        path: { runId: RunId; };
+        body: BookEntries;
+        response: AgreementResult;
+      };
+      "POST /runs/{runId}/agreements/withdraw": {
+        path: { runId: RunId; };
+        body: AgreementWithdrawal;
+        response: AgreementResult;
       };
       "GET /scale-labels": {
         query?: { consistency?: Consistency; };
@@ -3505,6 +3588,12 @@ export interface components {
 export type Actor = components['schemas']['Actor'];
 export type AddMember = components['schemas']['AddMember'];
 export type Adjust = components['schemas']['Adjust'];
+export type AgreedRow = components['schemas']['AgreedRow'];
+export type AgreedRowPage = components['schemas']['AgreedRowPage'];
+export type Agreement = components['schemas']['Agreement'];
+export type AgreementList = components['schemas']['AgreementList'];
+export type AgreementResult = components['schemas']['AgreementResult'];
+export type AgreementWithdrawal = components['schemas']['AgreementWithdrawal'];
 export type AnyEvents = components['schemas']['AnyEvents'];
 export type AnyStoreEvent = components['schemas']['AnyStoreEvent'];
 export type ApiKey = components['schemas']['ApiKey'];
@@ -3518,6 +3607,8 @@ export type BatchBody = components['schemas']['BatchBody'];
 export type BatchCommand = components['schemas']['BatchCommand'];
 export type BatchOutcome = components['schemas']['BatchOutcome'];
 export type BatchResult = components['schemas']['BatchResult'];
+export type BookEntries = components['schemas']['BookEntries'];
+export type BookEntry = components['schemas']['BookEntry'];
 export type Cancel = components['schemas']['Cancel'];
 export type CancelOrder = components['schemas']['CancelOrder'];
 export type CatalogCode = components['schemas']['CatalogCode'];

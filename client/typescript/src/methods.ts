@@ -459,6 +459,26 @@ export class Methods extends BaseClient {
     return this.write("POST /movements/{seq}/reverse", { path: { seq }, body }, "key", options);
   }
 
+  /** Records the book entries that agree with the records, without a movement. Send the others as counts. */
+  recordAgreement(runId: string, body: api.BookEntries, options?: WriteOptions): Promise<api.AgreementResult> {
+    return this.write("POST /runs/{runId}/agreements", { path: { runId }, body }, "inherent", options);
+  }
+
+  /** Withdraws book entries that have agreed, unless their rows have been counted since. */
+  withdrawAgreement(runId: string, body: api.AgreementWithdrawal, options?: WriteOptions): Promise<api.AgreementResult> {
+    return this.write("POST /runs/{runId}/agreements/withdraw", { path: { runId }, body }, "inherent", options);
+  }
+
+  /** Returns the agreements of a run or a store. */
+  agreements(query: { runId?: string; storeId?: string; itemId?: string } = {}, options?: ReadOptions): Promise<api.AgreementList> {
+    return this.read("GET /agreements", { query }, options);
+  }
+
+  /** Iterates over a store's rows that have agreed with a run. */
+  agreedRows(runId: string, query: ListQuery<"GET /runs/{runId}/agreements">, options?: ReadOptions): Paginated<api.AgreedRow, api.AgreedRowPage> {
+    return this.list("GET /runs/{runId}/agreements", { path: { runId }, query }, (page) => page.rows, options);
+  }
+
   /** Returns the first and the last `seq` of an import or a posted stocktake. */
   getRun(runId: string, options?: ReadOptions): Promise<api.Run> {
     return this.read("GET /runs/{runId}", { path: { runId } }, options);

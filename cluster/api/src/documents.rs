@@ -39,6 +39,7 @@ pub fn node() -> Document {
     describe_registry(&mut document);
     batch::routes::openapi::describe_batch(&mut document);
     describe_ledger(&mut document);
+    ledger::agreement::describe_agreements(&mut document);
     describe_settings(&mut document);
     describe_cluster(&mut document);
     cluster::routes::openapi::describe_archive(&mut document);

@@ -13,6 +13,7 @@ pub use crate::cluster::routes::{
     KeyRoute, OverviewRoute, SettingsRoute,
 };
 pub use crate::holds::routes::{BlockRoute, HoldRoute, RowHoldRoute};
+pub use crate::ledger::agreement::AgreementRoute;
 pub use crate::ledger::routes::{
     FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute,
 };
@@ -50,6 +51,7 @@ pub const NODE: &[Access] = routes_of![
     RegistryRoute,
     BatchRoute,
     MovementRoute,
+    AgreementRoute,
     ReversalRoute,
     ReportRoute,
     FeedRoute,

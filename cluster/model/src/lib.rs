@@ -19,12 +19,12 @@ mod types;
 mod version;
 
 pub use inventory::{
-    Admission, Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Footprint, Frozen, FrozenCatalog,
-    FrozenStore, History, HoldCursor, HoldFilter, Inventory, LetterGroupQuery, LetterGroupView, LineQuery,
-    LineScan, ListValidator, MAX_CLOCK_STEP_MS, MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS, OrderQuery,
-    OrderSelection, OutOfScope, Page, PairAvailability, Piece, PieceReader, Replay, RerouteSearches,
-    RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan, ScopeCheck, Stats,
-    TransferFilter, Verdict, Violation,
+    Admission, AgreementQuery, Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Footprint, Frozen,
+    FrozenCatalog, FrozenStore, History, HoldCursor, HoldFilter, Inventory, LetterGroupQuery,
+    LetterGroupView, LineQuery, LineScan, ListValidator, MAX_CLOCK_STEP_MS, MAX_ENTRY_WORK,
+    MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, Piece, PieceReader,
+    Replay, RerouteSearches, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan,
+    ScopeCheck, Stats, TransferFilter, Verdict, Violation,
 };
 pub use types::commands::action::Action;
 pub use types::commands::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
@@ -63,6 +63,10 @@ pub use types::replies::view::{
 };
 pub use types::scans::identify::{CodeIndex, Identified, PerScan, QtyCounts, QtyRule, identify};
 pub use types::scans::scale_label::{MAX_SCALE_LABELS, ScaleLabel};
+pub use types::stores::agreement::{
+    AGREEMENT_RETENTION_MS, AgreedRowView, AgreedRows, AgreementView, MAX_AGREEMENT_ROWS,
+    MAX_STORE_AGREEMENTS,
+};
 pub use types::stores::catalog::{
     CatalogItem, CatalogRefusal, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
     TaggedItem,

@@ -73,6 +73,8 @@ pub enum Bug {
     ReportsAddedUp,
     /// Planted bug: a refund stays due although its goods have left.
     RefundNotHeld,
+    /// Planted bug: a book entry that has agreed never gets the movement that a late fact needs.
+    AgreedCountStaysUnbooked,
 }
 
 impl Bug {

@@ -10,19 +10,29 @@ use holdfast_model::{ClusterTime, Inventory, Movement, Record, Request, Seq, Utc
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, ServerState};
 
-use crate::backup::{Backup, BackupError};
+use crate::backup::{Backup, BackupError, BackupKind};
 use crate::host::disk::Disk as _;
 use crate::host::{Host, ProductionHost};
 use crate::membership::change;
 use crate::membership::versions::{SupportedVersions, supported_versions};
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::storage::ledger::Reader;
-use crate::storage::ledger::store_index::{Author, LedgerScan};
+use crate::storage::ledger::index::LedgerScan;
 use crate::storage::meters::Meters;
 use crate::types::{
     AdminError, ClockVerdict, LedgerError, Member, MemberStatus, NodeId, PeerHealth, ReadError, Role, Status,
     SubmitError, Submitted,
 };
+
+/// A byte of the log takes about five times as long to replay as a byte of a snapshot to load. A log of less than this share of the
+/// snapshot therefore adds at most a quarter to a start.
+const REPLAYED_SHARE: u64 = 20;
+
+/// A shorter log is replayed in some milliseconds.
+const MIN_REPLAYED_BYTES: u64 = 256 << 10;
+
+/// The archived records that a follower indexes in about a second.
+const MAX_READY_ARCHIVE_LAG: u64 = 1 << 18;
 
 /// A handle to this member's replica of the store. Cheap to clone.
 pub struct Replica<H: Host = ProductionHost>(pub(crate) Arc<RaftNode<H>>);
@@ -80,20 +90,7 @@ impl<H: Host> Replica<H> {
     /// See [`Self::movements`].
     pub fn scan_ledger(&self, scan: &mut LedgerScan<'_>, limit: usize) -> Result<Vec<Record>, LedgerError> {
         self.check_kept(Seq(scan.remaining.start))?;
-        self.0.state.store_index.scan(&self.0.state.ledger, scan, limit)
-    }
-
-    /// Like [`Self::scan_ledger`], for the records of a caller or a person.
-    ///
-    /// # Errors
-    /// See [`Self::movements`].
-    pub fn scan_authors(
-        &self,
-        scan: &mut LedgerScan<'_, Author>,
-        limit: usize,
-    ) -> Result<Vec<Record>, LedgerError> {
-        self.check_kept(Seq(scan.remaining.start))?;
-        self.0.state.author_index.scan(&self.0.state.ledger, scan, limit)
+        self.0.state.index.scan(&self.0.state.ledger, scan, limit)
     }
 
     /// Returns the ledger record `seq`, or `None` if it does not exist yet.
@@ -375,6 +372,29 @@ impl<H: Host> Replica<H> {
         self.within(timeout, take).await
     }
 
+    /// Takes a snapshot if the next start would otherwise spend a noticeable share of its time on replaying the log. Call it after
+    /// [`Self::begin_shutdown`], from when on the log is not compacted.
+    ///
+    /// # Errors
+    /// See [`AdminError`].
+    pub async fn snapshot_for_restart(&self, timeout: Duration) -> Result<(), AdminError> {
+        let snapshot_bytes = self.0.files.snapshots.newest().map_or(0, |file| file.size_bytes);
+        let worthwhile_bytes = (snapshot_bytes / REPLAYED_SHARE).max(MIN_REPLAYED_BYTES);
+        if self.0.state.log_bytes_since_snapshot() < worthwhile_bytes {
+            return Ok(());
+        }
+
+        self.snapshot(timeout).await.map(drop)
+    }
+
+    /// Whether a write that needs a look-up in the archive would wait for this member's index, or fail. A follower forwards such
+    /// writes, and its index normally trails the leader's, so it counts only if it is far behind.
+    pub fn lacks_archive(&self) -> bool {
+        let state = &self.0.state;
+        let behind = state.archive_bounds().covered.0.saturating_sub(state.archive.indexed().0);
+        if self.leads() { !state.is_archive_ready() } else { behind > MAX_READY_ARCHIVE_LAG }
+    }
+
     /// Whether the last snapshot that this member wrote failed its check, so that the log is not being compacted.
     pub fn has_snapshot_check_failed(&self) -> bool {
         self.0.files.snapshots.failed_check().is_some()
@@ -386,7 +406,15 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// Fails if the backup cannot continue from `since`, or this member lacks part of the ledger.
     pub fn backup(&self, since: Option<&str>) -> Result<Backup<H>, BackupError> {
-        Backup::begin(&self.0, since)
+        self.backup_of_kind(BackupKind::Plain, since)
+    }
+
+    /// Like [`Self::backup`], for any kind of file.
+    ///
+    /// # Errors
+    /// See [`Self::backup`].
+    pub fn backup_of_kind(&self, kind: BackupKind, since: Option<&str>) -> Result<Backup<H>, BackupError> {
+        Backup::begin(&self.0, kind, since)
     }
 
     /// Transfers leadership if this member has it, stops Raft and flushes the ledger and the archive.

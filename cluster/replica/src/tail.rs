@@ -5,7 +5,7 @@ use holdfast_model::{Record, Seq, StoreId};
 
 use crate::host::Host;
 use crate::replica::Replica;
-use crate::storage::ledger::store_index::{LedgerScan, ScanOrder};
+use crate::storage::ledger::index::{LedgerKey, LedgerScan, ScanOrder};
 use crate::types::{ClusterId, LedgerError};
 
 /// The most steps of a scan in one read. One store of a large chain has few records per step, and each read costs its caller a thread
@@ -73,8 +73,23 @@ impl<H: Host> Replica<H> {
             let upto = records.last().map_or(after, Record::seq);
             return Ok((records, upto));
         }
-        let mut scan =
-            LedgerScan::new(stores, after.next().0..self.applied_seq().next().0, ScanOrder::OldestFirst);
+        let keys = Vec::from_iter(stores.iter().cloned().map(LedgerKey::Store));
+        self.records_with(&keys, after, self.applied_seq(), limit)
+    }
+
+    /// Returns at most `limit` of the applied records after `after` and up to `upto` that have one of `keys`, and the last sequence
+    /// number passed. Does a bounded amount of blocking I/O.
+    ///
+    /// # Errors
+    /// See [`Self::tail`].
+    pub fn records_with(
+        &self,
+        keys: &[LedgerKey],
+        after: Seq,
+        upto: Seq,
+        limit: usize,
+    ) -> Result<(Vec<Record>, Seq), LedgerError> {
+        let mut scan = LedgerScan::new(keys, after.next().0..upto.next().0, ScanOrder::OldestFirst);
         let mut records = self.scan_ledger(&mut scan, limit)?;
         for _ in 1..MAX_SCAN_STEPS {
             if scan.remaining.is_empty() || scan.indexed > 0 || records.len() > limit / 2 {

@@ -65,6 +65,7 @@ impl CountLog {
         // Before model version 8, a count does not say whether it is superseded.
         let is_superseded = movement.superseded
             || (movement.counted.is_none()
+                && !movement.has_agreed()
                 && movement.qty == 0
                 && self.0.last().is_some_and(|last| at < last.at));
         let count = Count {
@@ -80,6 +81,8 @@ impl CountLog {
         }
         let position = if is_superseded {
             self.0.partition_point(|other| other.at <= at).min(self.0.len().saturating_sub(1))
+        } else if movement.has_agreed() {
+            self.0.partition_point(|other| other.at <= at)
         } else {
             self.0.len()
         };

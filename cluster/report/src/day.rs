@@ -7,7 +7,7 @@ use holdfast_model::{Movement, UtcMillis};
 
 const DAY_MS: i64 = 86_400_000;
 const QUARTER_MS: i64 = 900_000;
-const QUARTERS_PER_DAY: usize = (DAY_MS / QUARTER_MS) as usize;
+pub const QUARTERS_PER_DAY: usize = (DAY_MS / QUARTER_MS) as usize;
 
 /// A date, counted from 1 January 1970.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -21,7 +21,10 @@ use holdfast_model::{Movement, Record, Seq, StoreId};
 pub use crate::count_log::{Count, CountLog};
 pub use crate::day::Day;
 use crate::losses::Losses;
+pub use crate::promises::PromisedLines;
 use crate::promises::Promises;
+pub use crate::store_day::StoreDay;
+pub use crate::totals::ReportBuilder;
 use crate::totals::Totals;
 pub use crate::zone::Zone;
 
@@ -31,9 +34,22 @@ pub trait Lookup {
     fn movement(&self, seq: Seq) -> Option<Movement>;
     /// The current backorder limit of a movement's row. It stands in where the record that set the limit is out of reach.
     fn backorder_limit(&self, movement: &Movement) -> u64;
+
+    /// An order as [`Summary::take_changes`] has last returned it.
+    fn saved_order(&self, _order: holdfast_model::OrderId) -> Option<PromisedLines> {
+        None
+    }
 }
 
-/// The figures of the records that have been added so far.
+/// What a summary has learned since it was last saved.
+pub struct Changes {
+    /// The figures to add to those of each store and day.
+    pub days: Vec<(StoreId, Day, StoreDay)>,
+    /// The orders to replace, with `None` for those to delete.
+    pub orders: Vec<(holdfast_model::OrderId, Option<PromisedLines>)>,
+}
+
+/// The figures of the records that have been added since the last [`Self::take_changes`].
 #[derive(Default)]
 pub struct Summary {
     totals: Totals,
@@ -49,8 +65,33 @@ impl Summary {
                 self.promises.note(movement, lookup);
                 self.losses.add(movement, lookup, &mut self.totals);
             }
-            Record::Order(event) => self.promises.settle(event, &mut self.totals),
+            Record::Order(event) => self.promises.settle(event, lookup, &mut self.totals),
         }
+    }
+
+    /// Takes the figures and the orders out of the summary, for the caller to save.
+    pub fn take_changes(&mut self) -> Changes {
+        Changes {
+            days: std::mem::take(&mut self.totals).into_days().collect(),
+            orders: self.promises.take_orders(),
+        }
+    }
+
+    /// What must be saved besides the changes, because the last record may be in the middle of a command.
+    #[must_use]
+    pub fn pending(&self) -> Vec<u8> {
+        self.promises.pending()
+    }
+
+    /// Continues a summary that was saved. Returns `None` unless `pending` comes from [`Self::pending`].
+    #[must_use]
+    pub fn resume(pending: &[u8]) -> Option<Self> {
+        Some(Self { promises: Promises::resume(pending)?, ..Self::default() })
+    }
+
+    /// Adds the figures of `stores`, or of all stores, to a report.
+    pub fn add_to(&self, builder: &mut ReportBuilder, stores: Option<&[StoreId]>) {
+        self.totals.add_to(builder, stores);
     }
 
     /// Reports on `stores`, or on all stores, by the days of UTC.

@@ -1,60 +1,58 @@
 //! Counts, and the units that left a store without being sold.
 
 use std::collections::HashMap;
-use std::hash::{BuildHasher, RandomState};
 
-use holdfast_model::{Cause, Movement, MovementKind, Reason, ReasonCode, Seq, StoreId, UtcMillis};
+use holdfast_model::{Cause, ItemId, Movement, MovementKind, Reason, ReasonCode, StoreId, UtcMillis};
 
 use crate::day::occurred;
 use crate::store_day::Figure;
 use crate::totals::Totals;
 use crate::{Count, CountLog, Lookup, row_chain};
 
-/// Enough for a row that is counted daily and a store that reports two weeks late. Older counts are read again when they are needed.
-const KEPT_COUNTS: usize = 16;
+/// How far a commit time can be behind the time at which its count was taken: twice the error of the cluster's clock.
+const CLOCK_SLACK_MS: i64 = 2000;
 
+/// The counts of one row that were taken from `since` on.
 struct RowCounts {
     log: CountLog,
-    /// The log may lack counts that were taken up to this time.
-    lacks_until: Option<UtcMillis>,
-    /// A row is read again only once, and keeps all its counts from then on.
-    is_reloaded: bool,
+    since: UtcMillis,
 }
 
 impl RowCounts {
-    /// Rebuilds the log from the row's movements before `movement`.
-    fn reload(&mut self, movement: &Movement, lookup: &impl Lookup) {
-        let earlier = Vec::from_iter(row_chain::before(movement, lookup).filter(concerns_count));
-        if earlier
-            .last()
-            .is_some_and(|oldest| self.log.counts().iter().all(|count| oldest.seq.0 <= count.seq))
-        {
-            self.log = CountLog::default();
-            for movement in earlier.iter().rev() {
-                self.log.add(&log_entry(movement, lookup), changed_at(movement, lookup), |_, _| {});
+    /// Reads the row's counts from `since` on from its movements before `movement`, and the earlier ones that those have changed.
+    fn load(movement: &Movement, since: UtcMillis, lookup: &impl Lookup) -> Self {
+        let (mut earlier, mut horizon) = (Vec::new(), since);
+        for found in row_chain::before(movement, lookup) {
+            if found.at_utc.0.saturating_add(CLOCK_SLACK_MS) < horizon.0 {
+                break;
+            }
+            if concerns_count(&found) {
+                let changed_at = changed_at(&found, lookup);
+                horizon = reaches_back_to(&found, changed_at).map_or(horizon, |at| at.min(horizon));
+                earlier.push((found, changed_at));
             }
         }
-        (self.lacks_until, self.is_reloaded) = (None, true);
+        let mut log = CountLog::default();
+        for (found, changed_at) in earlier.iter().rev() {
+            log.add(&log_entry(found, lookup), *changed_at, |_, _| {});
+        }
+        Self { log, since: horizon }
     }
 }
 
+/// A count needs no other, so only the rows whose counts have been changed lately are in memory.
 #[derive(Default)]
 pub struct Losses {
-    /// The key is a hash of the row's ids, which would take more memory than the rest.
-    counts: HashMap<u64, RowCounts>,
-    hasher: RandomState,
-    /// The first movement that was added, and its commit time.
-    first: Option<(Seq, UtcMillis)>,
+    counts: HashMap<(StoreId, ItemId), RowCounts>,
 }
 
 impl Losses {
     pub fn add(&mut self, movement: &Movement, lookup: &impl Lookup, totals: &mut Totals) {
-        self.first.get_or_insert((movement.seq, movement.at_utc));
         if concerns_count(movement) {
             return self.count(movement, lookup, totals);
         }
-        if movement.kind == MovementKind::Created {
-            self.counts.remove(&self.key(movement));
+        if movement.kind == MovementKind::Created && !self.counts.is_empty() {
+            self.counts.remove(&(movement.store.clone(), movement.item.clone()));
         }
         match movement.reversal() {
             None => book_loss(movement, totals, 1),
@@ -67,28 +65,37 @@ impl Losses {
         }
     }
 
-    fn key(&self, movement: &Movement) -> u64 {
-        self.hasher.hash_one((&movement.store, &movement.item))
-    }
-
     fn count(&mut self, movement: &Movement, lookup: &impl Lookup, totals: &mut Totals) {
-        let row = self.counts.entry(self.key(movement)).or_insert_with(|| RowCounts {
-            log: CountLog::default(),
-            lacks_until: self.first.filter(|(seq, _)| seq.0 > 1).map(|(_, at)| at),
-            is_reloaded: false,
-        });
-        let changed_at = changed_at(movement, lookup);
-        let reaches_back_to = changed_at.or_else(|| Some(movement.reversal()?.occurred_at));
-        if reaches_back_to.is_some() && reaches_back_to <= row.lacks_until {
-            row.reload(movement, lookup);
+        let (row, changed_at) =
+            ((movement.store.clone(), movement.item.clone()), changed_at(movement, lookup));
+        if let Some(since) = reaches_back_to(movement, changed_at)
+            && self.counts.get(&row).is_none_or(|known| known.since > since)
+        {
+            if self.counts.len() >= row_chain::MAX_CACHED_ROWS {
+                self.counts.clear();
+            }
+            self.counts.insert(row.clone(), RowCounts::load(movement, since, lookup));
         }
-        row.log.add(&log_entry(movement, lookup), changed_at, |count, sign| {
+        let mut alone = CountLog::default();
+        let log = match self.counts.get_mut(&row) {
+            Some(known) => &mut known.log,
+            None if movement.tagged().is_some_and(|tagged| tagged.book_entry) => return,
+            None => &mut alone,
+        };
+        log.add(&log_entry(movement, lookup), changed_at, |count, sign| {
             book_count(count, totals, &movement.store, sign);
         });
-        if row.log.counts().len() > KEPT_COUNTS && !row.is_reloaded {
-            row.lacks_until = row.lacks_until.max(Some(row.log.forget(0).at));
-        }
     }
+}
+
+/// The time from which on a movement depends on the row's other counts, if it does. `changed_at` is that of [`changed_at`].
+fn reaches_back_to(movement: &Movement, changed_at: Option<UtcMillis>) -> Option<UtcMillis> {
+    let may_be_superseded = match movement.tagged().and_then(|tagged| tagged.count) {
+        Some(count) => count.is_superseded,
+        // Before model version 8, only a later count shows that.
+        None => movement.qty == 0 && !movement.has_agreed(),
+    };
+    changed_at.or_else(|| (movement.withdraws_count() || may_be_superseded).then(|| occurred(movement)))
 }
 
 fn concerns_count(movement: &Movement) -> bool {

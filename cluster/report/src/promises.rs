@@ -2,7 +2,9 @@
 //!
 //! An order event follows the movements of its command, so those are collected and then judged together.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use serde::{Deserialize, Serialize};
 
 use holdfast_model::{
     Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, OrderStatus, ReasonCode,
@@ -17,7 +19,11 @@ use crate::totals::Totals;
 
 type Row = (StoreId, ItemId);
 
-#[derive(Default)]
+/// What the summary remembers of one order.
+#[derive(Serialize, Deserialize)]
+pub struct PromisedLines(Vec<(Row, Line)>);
+
+#[derive(Default, Serialize, Deserialize)]
 struct Line {
     open: i64,
     fulfilled: i64,
@@ -35,7 +41,7 @@ impl Line {
 }
 
 /// The net effect of one command on a line.
-#[derive(Default)]
+#[derive(Default, Serialize, Deserialize)]
 struct Change {
     /// The units that were committed, less those that were released.
     promised: i64,
@@ -52,12 +58,43 @@ struct Change {
 pub struct Promises {
     /// The open lines, and the broken and moved ones, so that reversing their fulfillment does not take back a kept promise.
     orders: HashMap<OrderId, Vec<(Row, Line)>>,
+    /// The saved orders that have been read into `orders`. One that is no longer there has ended.
+    loaded: HashSet<OrderId>,
     changed_order: Option<OrderId>,
     changes: BTreeMap<Row, Change>,
     shortages: Shortages,
 }
 
 impl Promises {
+    /// Takes the orders that have changed since the last call, with `None` for those that have ended.
+    pub fn take_orders(&mut self) -> Vec<(OrderId, Option<PromisedLines>)> {
+        let (orders, loaded) = (std::mem::take(&mut self.orders), std::mem::take(&mut self.loaded));
+        let ended = Vec::from_iter(loaded.into_iter().filter(|order| !orders.contains_key(order)));
+        let open = orders.into_iter().map(|(order, lines)| (order, Some(PromisedLines(lines))));
+        open.chain(ended.into_iter().map(|order| (order, None))).collect()
+    }
+
+    /// Encodes the movements that await their order event.
+    pub fn pending(&self) -> Vec<u8> {
+        holdfast_model::codec::encode(&(self.changed_order, Vec::from_iter(&self.changes)))
+    }
+
+    pub fn resume(pending: &[u8]) -> Option<Self> {
+        let (changed_order, changes): (_, Vec<(Row, Change)>) =
+            holdfast_model::codec::decode(pending).ok()?;
+        Some(Self { changed_order, changes: changes.into_iter().collect(), ..Self::default() })
+    }
+
+    fn load(&mut self, order: OrderId, lookup: &impl Lookup) {
+        if !self.orders.contains_key(&order)
+            && !self.loaded.contains(&order)
+            && let Some(PromisedLines(lines)) = lookup.saved_order(order)
+        {
+            self.orders.insert(order, lines);
+            self.loaded.insert(order);
+        }
+    }
+
     pub fn note(&mut self, movement: &Movement, lookup: &impl Lookup) {
         self.shortages.note(movement);
         let Cause::Hold { order: Some(order), .. } = movement.cause else { return };
@@ -95,7 +132,7 @@ impl Promises {
         lines.extend(merged.map(|line| (target.clone(), line)));
     }
 
-    pub fn settle(&mut self, event: &OrderEvent, totals: &mut Totals) {
+    pub fn settle(&mut self, event: &OrderEvent, lookup: &impl Lookup, totals: &mut Totals) {
         // If committed units were cancelled, `LinesCancelled` follows.
         let is_preliminary = matches!(
             event.kind,
@@ -104,6 +141,7 @@ impl Promises {
         if self.changed_order != Some(event.order) || is_preliminary {
             return;
         }
+        self.load(event.order, lookup);
         let mut changes = std::mem::take(&mut self.changes);
         // A hand-over before payment releases units without an order event. They had not been promised.
         if matches!(event.kind, OrderEventKind::Paid | OrderEventKind::Committed) {

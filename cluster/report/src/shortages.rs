@@ -8,19 +8,16 @@ use crate::{Lookup, row_chain};
 
 #[derive(Default)]
 pub struct Shortages {
-    /// The limits of the rows that have had one, or for which it has been looked up.
+    /// The limits of the rows for which they have been looked up.
     limits: HashMap<(StoreId, ItemId), u64>,
-    /// Whether the summary began with the ledger, so that every other row has no limit.
-    has_every_limit: bool,
 }
 
 impl Shortages {
     pub fn note(&mut self, movement: &Movement) {
-        self.has_every_limit |= movement.seq.0 == 1;
-        let Some(limit) = limit_set_by(movement) else { return };
-        let row = (movement.store.clone(), movement.item.clone());
-        if limit > 0 || self.limits.contains_key(&row) {
-            self.limits.insert(row, limit);
+        if let Some(limit) = limit_set_by(movement).filter(|_| !self.limits.is_empty())
+            && let Some(known) = self.limits.get_mut(&(movement.store.clone(), movement.item.clone()))
+        {
+            *known = limit;
         }
     }
 
@@ -35,10 +32,10 @@ impl Shortages {
     }
 
     fn limit_at(&mut self, movement: &Movement, lookup: &impl Lookup) -> u64 {
+        if self.limits.len() >= row_chain::MAX_CACHED_ROWS {
+            self.limits.clear();
+        }
         *self.limits.entry((movement.store.clone(), movement.item.clone())).or_insert_with(|| {
-            if self.has_every_limit {
-                return 0;
-            }
             let set = row_chain::before(movement, lookup).find_map(|earlier| limit_set_by(&earlier));
             set.unwrap_or_else(|| lookup.backorder_limit(movement))
         })

@@ -4,14 +4,18 @@
 //! A year of 1,000 stores has 35 million quarters. Only the figures that occur are stored, in four bytes each.
 
 use holdfast_api::ReportFigures;
+use serde::{Deserialize, Serialize};
 
 /// Reasons are free text, so a store's day and a report keep only this many apart.
 pub const MAX_REASONS: usize = 30;
+/// The reason of the losses that have none, or whose reason did not fit.
+pub const OTHER: &str = "other";
+
 /// The cells by which a list grows. Doubling would leave a quarter of the summary's memory unused.
 const GROWTH_CELLS: usize = 8;
 
 /// A field of [`ReportFigures`], or the lost units of one of the day's reasons.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Figure(u8);
 
 impl Figure {
@@ -47,7 +51,8 @@ impl Figure {
 /// Amounts, sorted by quarter and figure.
 type Cells<T> = Vec<((u8, Figure), T)>;
 
-#[derive(Default)]
+/// The figures of one store on one day of UTC.
+#[derive(Default, Serialize, Deserialize)]
 pub struct StoreDay {
     cells: Cells<i16>,
     /// The amounts that did not fit into `cells`, as with goods in grams.
@@ -56,7 +61,17 @@ pub struct StoreDay {
 }
 
 impl StoreDay {
-    pub fn add(&mut self, quarter: u8, figure: Figure, amount: i64) {
+    /// Adds the figures of `other`.
+    pub fn merge(&mut self, other: &Self) {
+        for ((quarter, figure), amount) in other.amounts().filter(|&(_, amount)| amount != 0) {
+            match figure.reason() {
+                Some(reason) => self.lose(quarter, other.reasons.get(reason).map_or(OTHER, |it| it), amount),
+                None => self.add(quarter, figure, amount),
+            }
+        }
+    }
+
+    pub(crate) fn add(&mut self, quarter: u8, figure: Figure, amount: i64) {
         let small = cell(&mut self.cells, (quarter, figure));
         if let Ok(sum) = i16::try_from(amount.saturating_add(i64::from(*small))) {
             *small = sum;
@@ -66,7 +81,7 @@ impl StoreDay {
         }
     }
 
-    pub fn lose(&mut self, quarter: u8, reason: &str, units: i64) {
+    pub(crate) fn lose(&mut self, quarter: u8, reason: &str, units: i64) {
         let position = self.reasons.iter().position(|known| **known == *reason).unwrap_or(self.reasons.len());
         if position == self.reasons.len() && position < MAX_REASONS {
             self.reasons.push(reason.into());
@@ -74,12 +89,12 @@ impl StoreDay {
         self.add(quarter, Figure(Figure::FIRST_REASON + position as u8), units);
     }
 
-    pub fn reasons(&self) -> &[Box<str>] {
+    pub(crate) fn reasons(&self) -> &[Box<str>] {
         &self.reasons
     }
 
     /// The amounts by quarter and figure. A pair may occur twice.
-    pub fn amounts(&self) -> impl Iterator<Item = ((u8, Figure), i64)> {
+    pub(crate) fn amounts(&self) -> impl Iterator<Item = ((u8, Figure), i64)> {
         self.cells.iter().map(|&(key, amount)| (key, i64::from(amount))).chain(self.overflow.iter().copied())
     }
 }

@@ -26,6 +26,9 @@ pub struct VerifyBackup {
     /// Only check the integrity of each file, without replaying the log
     #[arg(long)]
     each: bool,
+    /// Read only the newest of the history files that a scheduled backup is based on
+    #[arg(long, conflicts_with = "each")]
+    recent: bool,
     /// Print JSON
     #[arg(long, conflicts_with = "each")]
     json: bool,
@@ -66,7 +69,8 @@ impl VerifyBackup {
             let lines = heads.iter().map(|head| format!("intact, up to record {}", head.end.seq));
             return Ok((lines.collect::<Vec<_>>().join("\n"), true));
         }
-        let chain = Chain::open(&self.files).map_err(|error| error.to_string())?;
+        let chain = if self.recent { Chain::open_recent(&self.files) } else { Chain::open(&self.files) };
+        let chain = chain.map_err(|error| error.to_string())?;
         let checked = chain.verify().map_err(|error| error.to_string())?;
         let is_well = checked.violations.is_empty();
         let text = if self.json { checked_json(&checked).to_string() } else { checked_text(&checked) };

@@ -3,8 +3,8 @@
 
 use fastrand::Rng;
 use holdfast_model::{
-    ClusterTime, Command, ConfigChange, Entry, Fetched, History, Inventory, Record, Replay, Reply, Request,
-    Seq, Setting, UtcMillis, codec,
+    Action, ClusterTime, Command, ConfigChange, Entry, Fetched, History, Inventory, ItemId, Record, Replay,
+    Reply, Request, RunId, Seq, Setting, StoreId, UtcMillis, codec,
 };
 
 use crate::commands::{Archive, keyless};
@@ -76,6 +76,25 @@ impl Leader {
         }
         self.archive.index_up_to(self.archive.last());
         applied.replies
+    }
+
+    /// Offers a row's quantity at `at` as a book entry of `run`, as an import does. Returns whether it has agreed with the records.
+    pub fn agree(
+        &mut self,
+        run: RunId,
+        (store, item): (&StoreId, &ItemId),
+        counted: u64,
+        at: UtcMillis,
+        now_ms: i64,
+    ) -> bool {
+        let query = self.inventory.agreement_query(run, store, at, [(item, counted)].into_iter());
+        let found = query.run(|seq| self.ledger.get(seq.0 as usize - 1).cloned().ok_or(seq));
+        let found = found.expect("only committed records are read");
+        if self.inventory.items_of(&found).is_empty() {
+            return false;
+        }
+        self.commit_all(self.look_up(vec![keyless(Action::Agree(found).into())], now_ms), now_ms);
+        self.inventory.has_agreed(run, store, item, Some(at))
     }
 
     /// Applies one entry, and asserts that no request is refused.

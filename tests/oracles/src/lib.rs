@@ -9,7 +9,7 @@
 
 pub mod commands;
 pub mod invariants;
-mod leader;
+pub mod leader;
 pub mod mixed;
 pub mod naive;
 pub mod sequence;

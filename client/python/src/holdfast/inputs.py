@@ -77,6 +77,15 @@ class Adjust(TypedDict):
     """The import that this request belongs to. A retry may name another."""
 
 
+class AgreementWithdrawal(TypedDict):
+    """The rows whose agreeing book entries are withdrawn."""
+
+    itemIds: ReadOnly[list[ItemId] | list[UUID]]
+    """At most 5,000 items."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store."""
+
+
 class AvailabilityQuery(TypedDict):
     """
     Asks for the availability of every listed item in every listed store, up to 125,000 pairs and 10,000 ids in a list. Exactly one
@@ -680,6 +689,15 @@ class BatchCommandNotice(TypedDict):
     reason: ReadOnly[Reason]
     """An error code, a colon and a space, and then what to check."""
     storeId: ReadOnly[StoreId | UUID]
+
+
+class BookEntry(TypedDict):
+    """The quantity that another system's books had of one item."""
+
+    counted: ReadOnly[int]
+    """The units on hand."""
+    itemId: ReadOnly[ItemId | UUID]
+    """The item."""
 
 
 class Cancel(TypedDict):
@@ -1727,6 +1745,17 @@ BatchCommand: TypeAlias = (
     | BatchCommandStoreEvent
     | BatchCommandNotice
 )
+
+
+class BookEntries(TypedDict):
+    """The quantities that another system's books had in one store."""
+
+    entries: ReadOnly[Sequence[BookEntry]]
+    """At most 5,000 entries, each of another item."""
+    occurredAt: ReadOnly[str | datetime]
+    """When the quantities were true, in RFC 3339."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store."""
 
 
 class CancelOrder(TypedDict):

@@ -1728,6 +1728,75 @@ class Adjust(TypedDict):
 
 
 @final
+class AgreedRow(TypedDict):
+    """A row that has agreed with a run."""
+
+    countedSince: bool
+    """Whether the row has a later count, so that the entry cannot be withdrawn."""
+    itemId: ItemId
+    """The item."""
+    onHand: int
+    """The units on hand now."""
+
+
+@final
+class AgreedRowPage(TypedDict):
+    """One page of the rows that have agreed with a run. It can be short or empty and still have a `next`."""
+
+    next: int | None
+    """The `after` of the next page, or null on the last."""
+    rows: list[AgreedRow]
+    """The rows."""
+
+
+@final
+class Agreement(TypedDict):
+    """The book entries of one run, in one store, that have agreed with the records."""
+
+    occurredAt: str
+    """When the run's quantities were true."""
+    recordedAt: str
+    """When the first of the entries was committed."""
+    rows: int
+    """The entries that stand and have no movement."""
+    runId: RunId
+    """The run."""
+    storeId: StoreId
+    """The store."""
+    withdrawnRows: int
+    """The entries that have been withdrawn."""
+
+
+@final
+class AgreementList(TypedDict):
+    """The agreements that were asked for."""
+
+    agreements: list[Agreement]
+    """Each store's oldest comes first."""
+
+
+@final
+class AgreementResult(TypedDict):
+    """The result of recording or withdrawing agreeing book entries."""
+
+    skippedItemIds: list[ItemId]
+    """
+    The items that were left as they are. An entry that was not recorded must be sent as a count. One that was not withdrawn
+    has a later count.
+    """
+
+
+@final
+class AgreementWithdrawal(TypedDict):
+    """The rows whose agreeing book entries are withdrawn."""
+
+    itemIds: list[ItemId]
+    """At most 5,000 items."""
+    storeId: StoreId
+    """The store."""
+
+
+@final
 class ApiKey(TypedDict):
     """An API key's name and permissions, without its secret."""
 
@@ -2438,6 +2507,16 @@ class BatchCommandNotice(TypedDict):
     reason: Reason
     """An error code, a colon and a space, and then what to check."""
     storeId: StoreId
+
+
+@final
+class BookEntry(TypedDict):
+    """The quantity that another system's books had of one item."""
+
+    counted: int
+    """The units on hand."""
+    itemId: ItemId
+    """The item."""
 
 
 @final
@@ -4341,6 +4420,18 @@ BatchCommand: TypeAlias = (
     | BatchCommandStoreEvent
     | BatchCommandNotice
 )
+
+
+@final
+class BookEntries(TypedDict):
+    """The quantities that another system's books had in one store."""
+
+    entries: list[BookEntry]
+    """At most 5,000 entries, each of another item."""
+    occurredAt: str
+    """When the quantities were true, in RFC 3339."""
+    storeId: StoreId
+    """The store."""
 
 
 @final

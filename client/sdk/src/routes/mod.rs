@@ -1,6 +1,7 @@
 //! The typed methods of `Client`, one file for each resource. `write` sends their writes.
 
 pub mod admin;
+pub mod agreements;
 pub mod availability;
 pub mod batch;
 pub mod catalog;

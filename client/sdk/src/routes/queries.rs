@@ -113,6 +113,10 @@ pub struct MovementQuery {
     pub actor: Option<Actor>,
     /// The person whom that caller named.
     pub staff: Option<Description>,
+    /// The import or the stocktake that booked the movement.
+    pub run_id: Option<holdfast_model::RunId>,
+    /// With `store_id`, whether the events of the store's orders are selected too. Releases before 0.5 refuse it.
+    pub order_events: bool,
     /// The sequence number to start after, such as the `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
@@ -196,6 +200,8 @@ impl Client {
             .with("reference", query.reference.as_ref())
             .with("actor", query.actor.as_ref())
             .with("staff", query.staff.as_ref())
+            .with("runId", query.run_id)
+            .with("orderEvents", query.order_events.then_some(true))
             .with("after", query.after)
             .with("limit", query.limit);
         self.get(&url.0).await

@@ -16,7 +16,7 @@ const SUMMARIES: [&str; MODEL_VERSION as usize - 1] = [
     "Adds limited roles, merges, requested refunds and chargebacks. Store events are matched with their orders and deliveries. \
      The raise restores stranded units, and withdraws the refunds of payments that were charged back.",
     "An API key can be rotated, with an expiry for its old secrets. A count or sale that a wrong clock dated in the future no \
-     longer hides later sales and counts.",
+     longer hides later sales and counts. An import writes no movement for a row that agrees with the records.",
 ];
 
 families! {

@@ -190,6 +190,11 @@ pub(crate) mod openapi {
                         "since",
                         "The first line of the backup to continue from. Omit it for a full backup.",
                     )
+                    .query_of(
+                        "kind",
+                        &["history", "checkpoint"],
+                        "For a schedule: only the ledger and the archive, or a snapshot on top of them. `since` then names a history file.",
+                    )
                     .looks()
                     .answers_any(200, "The backup.", OCTET_STREAM)
                     .refuses(&[Code::BackupBase, Code::BackupFailed, Code::Overloaded, Code::Stopped])

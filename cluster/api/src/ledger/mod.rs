@@ -1,5 +1,6 @@
 //! The ledger: its records, reversals and the change feed.
 
+pub(crate) mod agreement;
 mod cursor;
 mod feed;
 mod movement;
@@ -11,6 +12,10 @@ mod run;
 mod store_copy;
 pub mod ticket;
 
+pub use agreement::{
+    AgreedRow, AgreedRowPage, Agreement, AgreementList, AgreementResult, AgreementWithdrawal, BookEntries,
+    BookEntry,
+};
 pub use cursor::*;
 pub use feed::*;
 pub use movement::*;

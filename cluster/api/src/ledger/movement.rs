@@ -224,6 +224,13 @@ impl From<&model::Movement> for Movement {
 }
 
 impl Movement {
+    /// Whether this is a book entry that agreed with the records, and got its movement only when a late fact or an undo needed it.
+    /// It may follow later counts in the ledger.
+    #[must_use]
+    pub fn has_agreed(&self) -> bool {
+        self.kind == "COUNTED" && self.book_entry && self.run_id.is_some() && self.counted.is_none()
+    }
+
     /// Whether this is the reversal of a count.
     #[must_use]
     pub fn withdraws_count(&self) -> bool {

@@ -72,6 +72,10 @@ pub(crate) mod openapi {
                     .query::<ItemId>("itemId", "Filter by item.")
                     .query::<Reference>("reference", "Only records with exactly this reference.")
                     .query::<RunId>("runId", "Only the movements of this import or stocktake.")
+                    .query::<bool>(
+                        "orderEvents",
+                        "With `storeId`: also the events of its orders. It needs access to all stores.",
+                    )
                     .query::<Actor>("actor", "Only the records of this API key or token subject.")
                     .query::<Description>("staff", "Only the movements with exactly this staff name.")
                     .refuses(&[Code::UnknownRun])

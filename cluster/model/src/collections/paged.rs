@@ -76,6 +76,25 @@ impl<T: Clone, const PAGE: usize, S: Slot> Paged<T, PAGE, S> {
         ix.into()
     }
 
+    /// Appends defaults up to `len` elements. Whole groups share one blank page until they are written, so a large step is cheap.
+    pub fn grow_to(&mut self, len: usize)
+    where
+        T: Default,
+    {
+        let mut blank: Option<Arc<[Page<T, PAGE>; GROUP]>> = None;
+        while self.len() < len {
+            if self.pages.is_empty() && self.rest.is_empty() && len - self.len() >= GROUP * PAGE {
+                let group = blank.get_or_insert_with(|| {
+                    let page: Page<T, PAGE> = Arc::new(std::array::from_fn(|_| T::default()));
+                    Arc::new(std::array::from_fn(|_| page.clone()))
+                });
+                self.groups.push(group.clone());
+            } else {
+                self.push(T::default());
+            }
+        }
+    }
+
     /// Removes the last element. Snapshots that share its page keep it.
     pub fn pop(&mut self) -> Option<T> {
         if self.rest.is_empty() {
@@ -85,6 +104,12 @@ impl<T: Clone, const PAGE: usize, S: Slot> Paged<T, PAGE, S> {
             self.rest.extend_from_slice(&*self.pages.pop()?);
         }
         self.rest.pop()
+    }
+
+    /// The elements. Each group of pages is released once it has been passed, so that the state need not copy them any more.
+    pub fn drain(self) -> impl Iterator<Item = T> {
+        let pages = self.groups.into_iter().flat_map(|group| group.to_vec()).chain(self.pages);
+        pages.flat_map(|page| page.to_vec()).chain(self.rest)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &T> {

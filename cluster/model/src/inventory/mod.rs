@@ -30,10 +30,10 @@ pub use audit::compact::RowSlot;
 pub use audit::{Audit, CompactReplay, Replay, STRANDED_UNITS, Violation};
 pub use snapshot::{Frozen, FrozenStore, Piece, PieceReader, RestoreError};
 pub use state::{
-    CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter, Inventory,
-    LetterGroupQuery, LetterGroupView, LineQuery, LineScan, ListValidator, MAX_LOOKUP_MOVEMENTS, OrderQuery,
-    OrderSelection, OutOfScope, Page, PairAvailability, RerouteSearches, ReversalQuery, RowFilter, RowHead,
-    Scan, ScopeCheck, Stats, TransferFilter,
+    AgreementQuery, CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter,
+    Inventory, LetterGroupQuery, LetterGroupView, LineQuery, LineScan, ListValidator, MAX_LOOKUP_MOVEMENTS,
+    OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, RerouteSearches, ReversalQuery,
+    RowFilter, RowHead, Scan, ScopeCheck, Stats, TransferFilter,
 };
 pub use tables::clock::MAX_CLOCK_STEP_MS;
 

@@ -164,6 +164,7 @@ impl Inventory {
             Undo::TransferAdded(ix) => _ = self.transfers.evict(ix),
             Undo::ItemSums(item, old) => self.transfers.set_sums(item, old),
             Undo::Timeline(mark) => self.timeline.roll_back(&mark),
+            Undo::AgreedRow(place, ordinal) => self.agreements.set_rows(&mut 0, place, &[ordinal], true),
             Undo::Recent(id, old) => _ = self.recent.set(id, old),
             Undo::KeyAdded => self.keys.pop(),
             Undo::EventAdded => self.events.pop(),

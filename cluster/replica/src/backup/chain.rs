@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 
 use holdfast_model::Seq;
 
-use super::head::{Head, Point};
+use super::head::{BackupKind, Head, Point};
+use super::history_files;
 use super::invalid_backup;
 use super::record::{self, Counts, Item, StateHead};
 use crate::storage::archive::block::{self, BlockHeader};
@@ -48,17 +49,39 @@ pub struct RestorableRange {
 }
 
 impl Chain {
-    /// Reads backup files, given in any order, and checks that each is intact and that together they form one chain.
+    /// Reads backup files, given in any order, and checks that each is intact and that together they form one chain. A checkpoint's
+    /// history files are looked for beside it.
     ///
     /// # Errors
     /// Fails with a one-line message if a file is unreadable, corrupt or truncated, or is not based on the previous one.
     pub fn open(paths: &[PathBuf]) -> io::Result<Self> {
+        Self::open_with(paths, usize::MAX)
+    }
+
+    /// Like [`Self::open`], with only the newest history file. The chain can be verified as if its ledger were trimmed before that,
+    /// at a cost that does not grow with the cluster's age.
+    ///
+    /// # Errors
+    /// See [`Self::open`].
+    pub fn open_recent(paths: &[PathBuf]) -> io::Result<Self> {
+        Self::open_with(paths, 1)
+    }
+
+    fn open_with(paths: &[PathBuf], max_history_files: usize) -> io::Result<Self> {
         let mut files: Vec<BackupFile> = paths.iter().map(|path| scan(path)).collect::<io::Result<_>>()?;
-        files.sort_by_key(|file| (file.head.end.index, file.head.base.map_or(0, |base| base.index + 1)));
+        let given_history =
+            Vec::from_iter(files.extract_if(.., |file| file.head.kind == BackupKind::History));
+        let is_continuation =
+            |file: &BackupFile| file.head.kind == BackupKind::Plain && file.head.base.is_some();
+        files.sort_by_key(|file| {
+            (file.head.end.index, is_continuation(file), file.head.base.map_or(0, |base| base.index + 1))
+        });
         let Some(first) = files.first() else {
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, "no backup is given"));
+            let text =
+                if given_history.is_empty() { "no backup is given" } else { "only history files are given" };
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         };
-        if first.head.base.is_some() {
+        if is_continuation(first) {
             return Err(invalid_backup(
                 &first.name(),
                 "it is incremental, and the backup that it is based on was not given",
@@ -66,7 +89,7 @@ impl Chain {
         }
         for pair in files.windows(2) {
             let (one, next) = (&pair[0], &pair[1]);
-            if next.head.base.is_none() {
+            if !is_continuation(next) {
                 return Err(invalid_backup(
                     &next.name(),
                     format!("it is a full backup, and so is {}: give only one of them", one.name()),
@@ -76,7 +99,19 @@ impl Chain {
                 return Err(invalid_backup(&next.name(), format!("it is not based on {}", one.name())));
             }
         }
-        Ok(Self { files })
+        let given = given_history.into_iter().map(|file| file.path);
+        let history = history_files::find(first, given, max_history_files)?;
+        let mut all = history.iter().map(|path| scan(path)).collect::<io::Result<Vec<_>>>()?;
+        all.append(&mut files);
+        Ok(Self { files: all })
+    }
+
+    /// The greater of a bound in the full backup or checkpoint, and of where the oldest file's records begin.
+    fn start(&self, bound: impl Fn(&Head) -> Seq, after: impl Fn(Point) -> Seq) -> Seq {
+        let full =
+            self.files.iter().find(|file| file.head.kind != BackupKind::History).unwrap_or(self.last());
+        let oldest = &self.files[0].head;
+        bound(&full.head).max(oldest.base.map_or(bound(oldest), |base| after(base).next()))
     }
 
     /// Returns the position at which the last backup ends.
@@ -92,12 +127,12 @@ impl Chain {
 
     /// Returns the sequence number of the first ledger record in the chain.
     pub(super) fn ledger_start(&self) -> Seq {
-        self.files[0].head.ledger_start
+        self.start(|head| head.ledger_start, |base| base.seq)
     }
 
     /// Returns the position of the first archived record in the chain.
     pub(super) fn archive_start(&self) -> Seq {
-        self.files[0].head.archive_start
+        self.start(|head| head.archive_start, |base| base.archived)
     }
 
     /// Returns the ranges of ledger sequence numbers to which the backup chain can be restored. There are several if the Raft log
@@ -105,7 +140,7 @@ impl Chain {
     #[must_use]
     pub fn reach(&self) -> Vec<RestorableRange> {
         let mut runs: Vec<RestorableRange> = Vec::new();
-        for file in &self.files {
+        for file in self.files.iter().filter(|file| file.head.kind != BackupKind::History) {
             match (&file.state, runs.last_mut()) {
                 (None, Some(run)) => run.upto = file.head.end.seq,
                 (state, _) => {
@@ -276,9 +311,9 @@ impl FileValidator {
         Ok(())
     }
 
-    /// Checks that the records read cover exactly the range that the header declares.
-    fn check(&self, head: &Head) -> Result<(), String> {
-        if self.state.is_some() != head.has_state || (head.base.is_none() && self.state.is_none()) {
+    fn check_log(&self, head: &Head) -> Result<(), String> {
+        let needs_state = head.base.is_none() || head.kind == BackupKind::Checkpoint;
+        if self.state.is_some() != head.has_state || (needs_state && self.state.is_none()) {
             return Err("its snapshot is missing".to_owned());
         }
         let before = match (&self.state, head.base) {
@@ -288,6 +323,16 @@ impl FileValidator {
         let reaches = self.next_entry.max(before) == head.end.index + 1 || head.end == Point::default();
         if self.first_entry.is_some_and(|first| first != before) || !reaches {
             return Err("log entries are missing".to_owned());
+        }
+        Ok(())
+    }
+
+    /// Checks that the records read cover exactly the range that the header declares.
+    fn check(&self, head: &Head) -> Result<(), String> {
+        if head.kind != BackupKind::History {
+            self.check_log(head)?;
+        } else if self.state.is_some() || self.first_entry.is_some() {
+            return Err("a history file has neither a snapshot nor log entries".to_owned());
         }
         if self.reached != head.end.seq && head.end.seq >= head.ledger_start {
             return Err("the end of its ledger is missing".to_owned());

@@ -32,6 +32,7 @@ pub(super) fn backup(base: Option<u64>, ledger_start: Seq, end: u64) -> Vec<u8> 
         Point { index, seq: state.last_seq(), digest: state.digest().total(), archived: Seq(0) }
     };
     let head = Head {
+        kind: super::BackupKind::Plain,
         cluster: ClusterId(5),
         member: 1,
         at: UtcMillis(0),

@@ -18,6 +18,9 @@ const VERSION_WITHOUT_ARCHIVE: &str = "1";
 /// The format with archive blocks. A release that would ignore them must refuse it.
 const VERSION: &str = "2";
 
+/// The format of history files and checkpoints.
+const VERSION_WITH_KIND: &str = "3";
+
 /// The maximum length of the header line in bytes. A typical one has about 400.
 pub const MAX_LINE_BYTES: usize = 2048;
 
@@ -34,9 +37,27 @@ pub struct Point {
     pub archived: Seq,
 }
 
+/// The role of a file in a chain. The files of a chain are in this order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum BackupKind {
+    /// It has only ledger and archive blocks, and serves every later chain.
+    History,
+    /// It continues history files, and has a snapshot.
+    Checkpoint,
+    /// A full or an incremental backup.
+    Plain,
+}
+
+impl BackupKind {
+    /// The kinds that a header or a request names.
+    pub const NAMED: [(&str, Self); 2] = [("history", Self::History), ("checkpoint", Self::Checkpoint)];
+}
+
 /// The header line of a backup file, which says where the backup came from and what range of history it covers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Head {
+    /// The file's role in a chain.
+    pub kind: BackupKind,
     /// The cluster that was backed up.
     pub cluster: ClusterId,
     /// The member that produced the backup.
@@ -74,9 +95,14 @@ impl Head {
     }
 
     fn text(&self) -> String {
-        let Self { cluster, member, at, base, has_state, ledger_start, archive_start, end } = self;
-        let has_archive = end.archived > Seq(0);
-        let version = if has_archive { VERSION } else { VERSION_WITHOUT_ARCHIVE };
+        let Self { kind, cluster, member, at, base, has_state, ledger_start, archive_start, end } = self;
+        let kind = BackupKind::NAMED.into_iter().find(|(_, named)| named == kind);
+        let has_archive = end.archived > Seq(0) || kind.is_some();
+        let version = match kind {
+            Some((name, _)) => &format!("{VERSION_WITH_KIND} kind={name}"),
+            None if has_archive => VERSION,
+            None => VERSION_WITHOUT_ARCHIVE,
+        };
         let mut text = format!("{MAGIC} {version} cluster={cluster} member={member} at-ms={}", at.0);
         if let Some(base) = base {
             text.push_str(&point("after-", base));
@@ -102,9 +128,9 @@ impl Head {
         let rest = line.strip_prefix(MAGIC).and_then(|rest| rest.strip_prefix(' '));
         let rest = rest.ok_or_else(|| wrong("this is not a backup header"))?;
         let (version, _) = rest.split_once(' ').unwrap_or((rest, ""));
-        if version != VERSION && version != VERSION_WITHOUT_ARCHIVE {
+        if ![VERSION_WITHOUT_ARCHIVE, VERSION, VERSION_WITH_KIND].contains(&version) {
             let text = format!(
-                "format {version:?} is not known to this release, which reads formats up to {VERSION}"
+                "format {version:?} is not known to this release, which reads formats up to {VERSION_WITH_KIND}"
             );
             return Err(HeadError(text));
         }
@@ -113,10 +139,11 @@ impl Head {
             return Err(wrong("the header's checksum is wrong"));
         }
         let fields: BTreeMap<&str, &str> = text.split(' ').filter_map(|part| part.split_once('=')).collect();
-        Self::of(&fields, version == VERSION).ok_or_else(|| wrong("a header field is missing or invalid"))
+        Self::of(&fields, version).ok_or_else(|| wrong("a header field is missing or invalid"))
     }
 
-    fn of(fields: &BTreeMap<&str, &str>, has_archive: bool) -> Option<Self> {
+    fn of(fields: &BTreeMap<&str, &str>, version: &str) -> Option<Self> {
+        let has_archive = version != VERSION_WITHOUT_ARCHIVE;
         let text = |name: &str| fields.get(name).copied();
         let number = |name: &str| text(name)?.parse::<u64>().ok();
         let position =
@@ -129,7 +156,9 @@ impl Head {
                 archived: position(&format!("{prefix}archived"), 0)?,
             })
         };
+        let named = || BackupKind::NAMED.into_iter().find(|(name, _)| Some(*name) == text("kind"));
         Some(Self {
+            kind: if version == VERSION_WITH_KIND { named()?.1 } else { BackupKind::Plain },
             cluster: ClusterId(uuid::Uuid::parse_str(text("cluster")?).ok()?.as_u128()),
             member: number("member")?,
             at: UtcMillis(text("at-ms")?.parse().ok()?),
@@ -155,6 +184,7 @@ mod tests {
         let end = Point { index: 70, seq: Seq(1234), digest: 0xabc, archived: Seq(90) };
         let (cluster, at) = (ClusterId(7 << 64), UtcMillis(-5));
         Head {
+            kind: BackupKind::Plain,
             cluster,
             member: 3,
             at,
@@ -192,7 +222,7 @@ mod tests {
 
     #[test]
     fn a_newer_format_is_reported_as_unknown_rather_than_corrupt() {
-        let error = Head::parse("holdfast-backup 3 cluster=x").unwrap_err();
+        let error = Head::parse("holdfast-backup 4 cluster=x").unwrap_err();
         assert!(error.to_string().contains("not known to this release"), "{error}");
         assert!(Head::parse("").is_err());
     }

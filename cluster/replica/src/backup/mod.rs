@@ -10,6 +10,10 @@
 //! Snapshot chunks, blocks and log entries are copied as members store them, so nothing is encoded only for backups. The CLI
 //! compresses what follows the header line; see `compression`.
 //!
+//! A schedule copies the ledger and the archive only once. It appends them to a series of *history files*, which have no log and no
+//! snapshot. In place of a full backup it takes a *checkpoint*: an incremental backup that is based on the newest history file, and
+//! always has a snapshot.
+//!
 //! `source` streams a backup from a running member. `chain`, `state` and `restore` read backups offline.
 
 mod archive_check;
@@ -18,6 +22,7 @@ mod compression;
 #[cfg(test)]
 mod fuzz;
 mod head;
+mod history_files;
 mod partial_entry;
 mod record;
 mod restore;
@@ -29,7 +34,7 @@ mod time_search;
 use std::io;
 
 pub use self::chain::{Chain, RestorableRange, check_file};
-pub use self::head::{Head, Point};
+pub use self::head::{BackupKind, Head, Point};
 pub use self::restore::{Restored, restore};
 pub use self::source::{Backup, BackupError};
 pub use self::state::{Checked, Target};

@@ -2,7 +2,10 @@
 //! therefore a new feed epoch, so consumers of the old feed notice the change and restart from a snapshot.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
 use std::io;
+
+use crate::storage::ARCHIVE_INDEX_DIR;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
@@ -79,13 +82,18 @@ pub fn restore(
     check_restorable(&frozen).map_err(io::Error::other)?;
     let head = SnapshotHead { last: Some(last), membership, seq: frozen.last_seq(), digest: frozen.digest() };
     let (mut staging, mut trimmed_archived_records) = (Staging::lock(into)?, 0);
+    let mut first_index: Option<PathBuf> = None;
     for peer in peers.values() {
         trimmed_archived_records = staging.build(&place(&peer.member), |dir| {
             fill_ledger(chain, &frozen, &dir.join(LEDGER_DIR))?;
             let trimmed = fill_archive(chain, frozen.archive_bounds(), dir)?;
             let disk = FileDisk::open(dir)?;
             Identity::open_or_create(disk.clone(), peer.member.id, peer.incarnation)?.found(cluster)?;
-            Snapshots::open(disk)?.write(head.clone(), &frozen)?;
+            Snapshots::open(disk)?.write(head.clone(), frozen.clone())?;
+            match &first_index {
+                Some(built) => copy_dir(built, &dir.join(ARCHIVE_INDEX_DIR))?,
+                None => first_index = Some(index_archive(dir, frozen.archive_bounds())?),
+            }
             Ok(trimmed)
         })?;
     }
@@ -125,7 +133,7 @@ fn fill_ledger(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
     batch.finish("records")
 }
 
-/// Creates the archive with these `bounds` in a data directory. The member builds its index when it starts. Returns how many of its
+/// Creates the archive with these `bounds` in a data directory. Returns how many of its
 /// records the chain lacks because they were trimmed after the restore target.
 fn fill_archive(chain: &Chain, bounds: ArchiveBounds, data_dir: &Path) -> io::Result<u64> {
     let (archive, _) = Archive::open(data_dir).map_err(io::Error::other)?;
@@ -161,6 +169,33 @@ fn fill_archive(chain: &Chain, bounds: ArchiveBounds, data_dir: &Path) -> io::Re
     let trimmed = trimmed.map_or_else(|| skip_trimmed(chain.archive_start()), Ok)?;
     batch.finish("archived records")?;
     Ok(trimmed)
+}
+
+/// Builds the archive's index in a data directory, and returns its path. Without one, the member could take no sale until it had
+/// read every archived id.
+fn index_archive(data_dir: &Path, bounds: ArchiveBounds) -> io::Result<PathBuf> {
+    let (archive, _) = Archive::open(data_dir).map_err(io::Error::other)?;
+    while archive.index_more(bounds.last).map_err(io::Error::other)? {}
+    Ok(data_dir.join(ARCHIVE_INDEX_DIR))
+}
+
+/// Copies a directory durably, if it exists.
+fn copy_dir(from: &Path, to: &Path) -> io::Result<()> {
+    if !from.try_exists()? {
+        return Ok(());
+    }
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let copy = to.join(entry.file_name());
+        if entry.file_type()?.is_dir() {
+            copy_dir(&entry.path(), &copy)?;
+        } else {
+            fs::copy(entry.path(), &copy)?;
+            File::open(copy)?.sync_all()?;
+        }
+    }
+    File::open(to)?.sync_all()
 }
 
 /// Collects blocks to write to a ledger or an archive in one batch.

@@ -13,7 +13,7 @@ use std::io;
 use holdfast_model::Seq;
 use openraft::EntryPayload;
 
-use super::head::{Head, Point};
+use super::head::{BackupKind, Head, Point};
 use super::record::{Counts, Item, StateHead};
 use crate::host::{Host, ProductionHost};
 use crate::raft::RaftNode;
@@ -88,7 +88,11 @@ enum Stage {
 
 impl<H: Host> Backup<H> {
     /// Starts a backup of `node` and fixes the position at which it will end.
-    pub(crate) fn begin(node: &RaftNode<H>, since: Option<&str>) -> Result<Self, BackupError> {
+    pub(crate) fn begin(
+        node: &RaftNode<H>,
+        kind: BackupKind,
+        since: Option<&str>,
+    ) -> Result<Self, BackupError> {
         let cluster = node.files.identity.cluster().ok_or(BackupError::NoCluster)?;
         let (end, at, archive_start) = node.state.look(|at| {
             let inventory = &at.inventory;
@@ -107,6 +111,18 @@ impl<H: Host> Backup<H> {
             let text =
                 format!("the base backup is of cluster {}, but this is cluster {cluster}", base.cluster);
             return Err(BackupError::Base(text));
+        }
+        let is_based_on_history = base.as_ref().map(|base| base.kind == BackupKind::History);
+        match (kind, is_based_on_history) {
+            (BackupKind::Plain, Some(true)) => {
+                return Err(BackupError::Base(
+                    "only a checkpoint or a history file can continue a history file".to_owned(),
+                ));
+            }
+            (BackupKind::History, Some(false)) | (BackupKind::Checkpoint, None | Some(false)) => {
+                return Err(BackupError::Base("the base must be a history file".to_owned()));
+            }
+            _ => {}
         }
         let base = base.map(|base| base.end);
         if let Some(base) = base.filter(|base| base.index > end.index) {
@@ -128,8 +144,13 @@ impl<H: Host> Backup<H> {
             );
             return Err(BackupError::Base(text));
         }
-        let (first_entry, state) = Self::state_for(node, base)?;
+        let (first_entry, state) = match kind {
+            BackupKind::History => (end.index + 1, None),
+            BackupKind::Checkpoint => Self::state_for(node, None)?,
+            BackupKind::Plain => Self::state_for(node, base)?,
+        };
         let head = Head {
+            kind,
             cluster,
             member: node.peers.me().member.id,
             at,

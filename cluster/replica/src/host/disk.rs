@@ -6,6 +6,10 @@
 use std::future::Future;
 use std::io;
 
+/// The most bytes that background work leaves unsynced. The log's fsync waits for the data that the device is writing, so a large
+/// file must not reach it all at once.
+pub(crate) const PACED_WRITE_BYTES: usize = 2 << 20;
+
 /// A blocking closure that runs off the async executor, in order with the other jobs in its serial queue ([`Lane`]).
 pub type Job = Box<dyn FnOnce() + Send>;
 
@@ -76,7 +80,7 @@ pub trait Disk: Clone + Send + Sync + 'static {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> impl Future<Output = T> + Send;
 
-    /// Like `run`, but at idle priority where the platform allows it. Use it only for long work that holds no lock.
+    /// Like `run`, for long work that holds no lock, and that an exit may cut short.
     fn run_in_background<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,

@@ -5,19 +5,13 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::mpsc::{Sender, channel};
-use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 
 use tokio::sync::oneshot;
 
 use crate::host::disk::{Disk, DiskFile, Job, Lane};
-
-/// Freeing a file's blocks can take 1.5 ms per megabyte. From this size on, the caller of `remove` does not wait for it.
-const LARGE_FILE_BYTES: u64 = 8 << 20;
-
-/// Closes removed files, which frees their blocks.
-static RECLAIMER: OnceLock<FileLane> = OnceLock::new();
 
 /// A directory in the real file system.
 #[derive(Debug, Clone)]
@@ -58,6 +52,8 @@ impl FileDisk {
     fn open_with(&self, name: &str, options: &OpenOptions) -> io::Result<OpenFile> {
         let path = self.dir.join(name);
         let file = options.open(&path).map_err(with_context("open", &path))?;
+        // It keeps a removal from truncating the file. Without it, as on some network file systems, nothing is truncated anyway.
+        let _ = file.try_lock_shared();
         Ok(OpenFile { file, path })
     }
 }
@@ -96,13 +92,7 @@ impl Disk for FileDisk {
 
     fn remove(&self, name: &str) -> io::Result<()> {
         let path = self.dir.join(name);
-        let is_large = path.metadata().is_ok_and(|metadata| metadata.len() >= LARGE_FILE_BYTES);
-        let handle = is_large.then(|| File::open(&path));
-        std::fs::remove_file(&path).map_err(with_context("remove", &path))?;
-        if let Some(Ok(file)) = handle {
-            RECLAIMER.get_or_init(|| self.lane()).push(Box::new(move || drop(file)));
-        }
-        Ok(())
+        super::reclaim::remove_file(&path).map_err(with_context("remove", &path))
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
@@ -125,15 +115,7 @@ impl Disk for FileDisk {
     }
 
     fn lane(&self) -> FileLane {
-        let (jobs, queue) = channel::<Job>();
-        let work = move || {
-            for job in queue {
-                job();
-            }
-        };
-        let builder = std::thread::Builder::new().name("holdfast-disk".to_owned());
-        let thread = builder.spawn(work).expect("the operating system gives a thread at start");
-        FileLane { jobs: Some(jobs), thread: Some(thread) }
+        FileLane::spawn()
     }
 
     async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
@@ -147,18 +129,12 @@ impl Disk for FileDisk {
         }
     }
 
-    /// Runs `work` at idle priority on a new thread. A pooled thread is not used, because an unprivileged process cannot raise a
-    /// thread's priority again after lowering it.
+    /// Runs `work` on a thread of its own, which the process does not wait for when it exits. The thread has normal priority: one
+    /// at idle priority starves under load, and a snapshot that it writes meanwhile keeps every changed page in memory twice.
     async fn run_in_background<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         let (jobs, handed) = channel::<Job>();
-        let aside = move || {
-            let Ok(job) = handed.recv() else { return };
-            set_idle_priority();
-            job();
-        };
         let builder = std::thread::Builder::new().name("holdfast-aside".to_owned());
-        let Ok(thread) = builder.spawn(aside) else {
-            // No thread could be spawned, so run the work at normal priority.
+        let Ok(thread) = builder.spawn(move || handed.recv().map(|job| job())) else {
             return self.run(work).await;
         };
         let (sender, receiver) = oneshot::channel();
@@ -167,22 +143,23 @@ impl Disk for FileDisk {
             Ok(done) => done,
             Err(_) => match thread.join() {
                 Err(panic) => std::panic::resume_unwind(panic),
-                Ok(()) => unreachable!("work that has ended has sent what it made"),
+                Ok(_) => unreachable!("work that has ended has sent what it made"),
             },
         }
     }
 }
 
-/// Gives the current thread idle scheduling priority. This is best effort: if it fails, the work runs at normal priority.
-fn set_idle_priority() {
-    #[cfg(target_os = "linux")]
-    {
-        use thread_priority::{
-            NormalThreadSchedulePolicy::Idle, ThreadPriority, ThreadSchedulePolicy,
-            set_thread_priority_and_policy, thread_native_id,
+impl FileLane {
+    pub(super) fn spawn() -> Self {
+        let (jobs, queue) = channel::<Job>();
+        let work = move || {
+            for job in queue {
+                job();
+            }
         };
-        let policy = ThreadSchedulePolicy::Normal(Idle);
-        let _ = set_thread_priority_and_policy(thread_native_id(), ThreadPriority::Min, policy);
+        let builder = std::thread::Builder::new().name("holdfast-disk".to_owned());
+        let thread = builder.spawn(work).expect("the operating system gives a thread at start");
+        Self { jobs: Some(jobs), thread: Some(thread) }
     }
 }
 
@@ -231,31 +208,5 @@ impl DiskFile for OpenFile {
 
     fn size(&self) -> io::Result<u64> {
         self.file.metadata().map(|metadata| metadata.len()).map_err(with_context("stat", &self.path))
-    }
-}
-
-#[cfg(all(test, target_os = "linux"))]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_large_file_loses_its_name_at_once_and_its_blocks_on_another_thread() {
-        let dir = tempfile::tempdir().unwrap();
-        let disk = FileDisk::open(dir.path()).unwrap();
-        File::create(dir.path().join("large")).unwrap().set_len(LARGE_FILE_BYTES).unwrap();
-        let is_open = || {
-            let (descriptors, dir) =
-                (std::fs::read_dir("/proc/self/fd").unwrap(), dir.path().canonicalize().unwrap());
-            descriptors.flatten().any(|fd| fd.path().read_link().is_ok_and(|file| file.starts_with(&dir)))
-        };
-        let (reclaimer, (resume, paused)) = (RECLAIMER.get_or_init(|| disk.lane()), channel());
-        reclaimer.push(Box::new(move || paused.recv().unwrap()));
-        disk.remove("large").unwrap();
-        assert!(disk.list().unwrap().is_empty() && is_open());
-        let (finish, finished) = channel();
-        reclaimer.push(Box::new(move || finish.send(()).unwrap()));
-        resume.send(()).unwrap();
-        finished.recv().unwrap();
-        assert!(!is_open());
     }
 }

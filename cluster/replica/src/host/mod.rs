@@ -7,6 +7,7 @@ pub mod file_disk;
 mod moment;
 pub mod network;
 mod production;
+pub(crate) mod reclaim;
 pub(crate) mod tcp;
 
 use std::fmt;

@@ -123,7 +123,7 @@ pub fn force_single_member<H: Host>(
     // The cluster id changes first. A crash between these steps then leaves a member that can be recovered again, never one that
     // leads alone under the old id.
     identity.refound(ClusterId(new_id)).map_err(fail)?;
-    snapshots.write(head, &frozen).map_err(fail)?;
+    snapshots.write(head, frozen.clone()).map_err(fail)?;
     // An older snapshot is no fallback without the log, and has the old membership.
     snapshots.retain_newest(1).map_err(fail)?;
     log.forget_entries().map_err(fail)?;

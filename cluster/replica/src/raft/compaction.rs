@@ -17,11 +17,17 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// The pause after a failed deletion or migration, which most likely lacked disk space.
 const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 
+/// A member that is restarted before every regular snapshot still compacts its log once that is this many times the usual growth.
+const MAX_DEFERRED_LOGS: u64 = 4;
+
 /// Runs log compaction. Takes a snapshot when the log written since the last one is larger than both that snapshot and
 /// `min_log_bytes`, and purges the log up to the older of the two retained snapshots.
 pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64) {
     while node.stop.reason().is_none() {
         H::Runtime::sleep(POLL_INTERVAL).await;
+        if node.state.is_shutting_down.load(std::sync::atomic::Ordering::Relaxed) {
+            continue;
+        }
         node.service.drop_stale_incoming().await;
         let newest = node.files.snapshots.newest();
         // A snapshot that failed its check is repeated no sooner than one that passed.
@@ -30,7 +36,10 @@ pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64
         if node.state.log_bytes_since_snapshot() > outgrown && node.raft.trigger().snapshot().await.is_err() {
             return;
         }
-        let floor = node.files.snapshots.purge_floor();
+        let floor = node.files.snapshots.purge_floor().filter(|_| {
+            !node.files.snapshots.is_purge_deferred()
+                || node.files.log.size_bytes() / MAX_DEFERRED_LOGS > outgrown
+        });
         if let Some(floor) = floor.filter(|floor| Some(*floor) > node.files.log.last_purged())
             && node.raft.trigger().purge_log(floor.index).await.is_err()
         {

@@ -193,10 +193,6 @@ pub struct Builder<H: Host> {
     log: Log<H>,
 }
 
-/// A state that has had fewer ledger records than this is written at normal priority. That takes milliseconds, whereas at idle priority
-/// a busy machine delays it beyond a request's timeout.
-const SMALL_STATE_RECORDS: u64 = 50_000;
-
 impl<H: Host> RaftSnapshotBuilder<Types<H>> for Builder<H> {
     type SnapshotData = SnapshotFile;
 
@@ -209,11 +205,7 @@ impl<H: Host> RaftSnapshotBuilder<Types<H>> for Builder<H> {
         self.disk.run(move || state.flush()).await.map_err(io::Error::other)?;
         self.log.flush().await?;
         let nothing = SnapshotHead { last: None, ..head.clone() };
-        let is_small = head.seq.0 < SMALL_STATE_RECORDS;
-        let write = move || snapshots.write(head, &frozen);
-        let written =
-            if is_small { self.disk.run(write).await } else { self.disk.run_in_background(write).await };
-        match written {
+        match self.disk.run_in_background(move || snapshots.write(head, frozen)).await {
             Err(error) if FailedCheck::is_cause_of(&error) => {
                 tracing::error!(%error, "a snapshot failed its check; the log is not compacted until one passes");
                 // An error would stop the member. openraft ignores a result that is not newer than its current snapshot.

@@ -13,7 +13,7 @@ use crate::storage::archive::Archive;
 use crate::storage::digest_history::DigestHistory;
 use crate::storage::history_log::HistoryMark;
 use crate::storage::ledger::Ledger;
-use crate::storage::ledger::store_index::{Author, LedgerIndex};
+use crate::storage::ledger::index::LedgerIndex;
 use crate::storage::meters::Meters;
 use crate::storage::tail_cache::TailCache;
 use crate::types::{Impediment, LedgerError, LogIdRecord, MembershipRecord};
@@ -37,9 +37,8 @@ pub struct State {
     observer: Option<Arc<dyn ApplyObserver>>,
     /// The ledger records of all applied entries.
     pub ledger: Ledger,
-    /// The ledger's records by store, as far as they have been read.
-    pub store_index: LedgerIndex<holdfast_model::StoreId>,
-    pub author_index: LedgerIndex<Author>,
+    /// The ledger's records by store, reference, author and run.
+    pub index: LedgerIndex,
     /// The records that applied entries have evicted.
     pub archive: Archive,
     /// This member's counters and latency histograms.
@@ -126,8 +125,7 @@ impl State {
             digests: Mutex::default(),
             observer,
             ledger,
-            store_index: LedgerIndex::default(),
-            author_index: LedgerIndex::default(),
+            index: LedgerIndex::default(),
             archive,
             meters: Meters::default(),
             is_low_on_space: AtomicBool::new(false),

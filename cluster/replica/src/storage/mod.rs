@@ -24,6 +24,8 @@ use crate::host::Host;
 /// The ledger's subdirectory of the data directory.
 pub(crate) const LEDGER_DIR: &str = "ledger";
 
+/// The subdirectory of the ledger's index. It can be deleted while the member is stopped.
+pub(crate) const LEDGER_INDEX_DIR: &str = "ledger-index";
 /// The file in the data directory that gets one line for each run of `recover`.
 pub const RECOVERIES_FILE: &str = "recoveries.log";
 

@@ -20,7 +20,7 @@ fn write(snapshots: &Snapshots<FileDisk>, rows: u64) -> String {
     let last = Some(LogIdRecord { term: 1, index: rows });
     let membership = MembershipRecord::default();
     let head = SnapshotHead { last, membership, seq: frozen.last_seq(), digest: frozen.digest() };
-    snapshots.write(head, &frozen).unwrap().name
+    snapshots.write(head, frozen).unwrap().name
 }
 
 #[test]

@@ -211,7 +211,7 @@ fn snapshot() -> (TempDir, String, Vec<u8>) {
     let head =
         SnapshotHead { last: ID, membership: membership(), seq: frozen.last_seq(), digest: frozen.digest() };
     let name =
-        Snapshots::open(FileDisk::open(dir.path()).unwrap()).unwrap().write(head, &frozen).unwrap().name;
+        Snapshots::open(FileDisk::open(dir.path()).unwrap()).unwrap().write(head, frozen).unwrap().name;
     let bytes = std::fs::read(dir.path().join(&name)).unwrap();
     (dir, name, bytes)
 }

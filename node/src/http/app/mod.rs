@@ -50,7 +50,8 @@ struct Inner {
     scan_turn: tokio::sync::Mutex<()>,
     page_encoding_turn: Arc<tokio::sync::Mutex<()>>,
     background_turn: Arc<tokio::sync::Mutex<()>>,
-    ledger_summary: Arc<tokio::sync::Mutex<Option<LedgerSummary>>>,
+    ledger_summary: Option<Arc<LedgerSummary>>,
+    report_turn: Arc<tokio::sync::Mutex<()>>,
     references: ReferenceCache,
     lists: ListCache,
     last_backup: LastBackup,
@@ -98,7 +99,8 @@ impl App {
             scan_turn: tokio::sync::Mutex::default(),
             page_encoding_turn: Arc::default(),
             background_turn: Arc::default(),
-            ledger_summary: Arc::default(),
+            ledger_summary: None,
+            report_turn: Arc::default(),
             references: ReferenceCache::default(),
             lists: ListCache::default(),
             last_backup: LastBackup::default(),
@@ -129,6 +131,13 @@ impl App {
     #[must_use]
     pub(crate) fn with_last_backup(mut self, last_backup: LastBackup) -> Self {
         Arc::get_mut(&mut self.0).expect("nobody has another handle yet").last_backup = last_backup;
+        self
+    }
+
+    /// Sets the summary from which reports are served. Panics if the `App` has already been cloned.
+    #[must_use]
+    pub(crate) fn with_ledger_summary(mut self, summary: Arc<LedgerSummary>) -> Self {
+        Arc::get_mut(&mut self.0).expect("nobody has another handle yet").ledger_summary = Some(summary);
         self
     }
 
@@ -234,8 +243,13 @@ impl App {
     }
 
     /// The summary from which reports are served. Its lock lets only one request read the ledger at a time.
-    pub(crate) fn ledger_summary(&self) -> Arc<tokio::sync::Mutex<Option<LedgerSummary>>> {
-        Arc::clone(&self.0.ledger_summary)
+    pub(crate) fn ledger_summary(&self) -> Option<Arc<LedgerSummary>> {
+        self.0.ledger_summary.clone()
+    }
+
+    /// Reports take turns, so that they occupy one blocking thread.
+    pub(crate) fn report_turn(&self) -> Arc<tokio::sync::Mutex<()>> {
+        Arc::clone(&self.0.report_turn)
     }
 
     /// The lock that lets only one background batch run at a time.

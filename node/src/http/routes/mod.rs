@@ -1,6 +1,7 @@
 //! The route handlers, one file per family of routes, and the HTTP service that `run` serves.
 
 mod access;
+mod agreements;
 mod availability;
 mod batch;
 mod blocks;
@@ -59,6 +60,7 @@ fn all() -> Routes<App> {
         .merge(registry::routes())
         .merge(batch::routes())
         .merge(movements::routes())
+        .merge(agreements::routes())
         .merge(report::routes())
         .merge(feed::routes())
         .merge(operations::routes())

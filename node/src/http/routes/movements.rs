@@ -13,7 +13,7 @@ use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     Actor, Description, ItemId, Reference, Refusal, RowView, RunId, Seq, StoreId, VERSION_8,
 };
-use holdfast_replica::{Author, LedgerError, LedgerScan, Replica, ScanOrder};
+use holdfast_replica::{LedgerError, LedgerKey, LedgerScan, Replica, ScanOrder};
 use tokio::sync::Semaphore;
 
 use super::inventory::{names, unknown_item};
@@ -27,7 +27,7 @@ use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 /// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
 const MAX_SCANNED_RECORDS: usize = 100_000;
 
-/// A page of one store or author also ends early once it has added this many records to its index, which takes under a second.
+/// A page that uses the index also ends early once it has added this many records to it, which takes under a second.
 const MAX_INDEXED_RECORDS: usize = 500_000;
 
 /// The records that a list reads before other lists get a turn.
@@ -73,10 +73,21 @@ fn find_run(app: &App, run: RunId) -> Result<Run, Problem> {
     Ok(Run::new(run, first, last))
 }
 
-async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
+async fn movements(State(app): State<App>, principal: crate::auth::Principal, uri: Uri) -> HandlerResult {
     let params = parse_query(
         &uri,
-        &["after", "before", "limit", "storeId", "itemId", "reference", "runId", "actor", "staff"],
+        &[
+            "after",
+            "before",
+            "limit",
+            "storeId",
+            "itemId",
+            "reference",
+            "runId",
+            "actor",
+            "staff",
+            "orderEvents",
+        ],
     )?;
     let run = params.id::<RunId>("runId")?;
     let reference = params.id::<Reference>("reference")?;
@@ -84,6 +95,11 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
     let before = params.number("before")?;
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
     let (actor, staff) = (params.id::<Actor>("actor")?, params.id::<Description>("staff")?);
+    let has_order_events = params.boolean("orderEvents")?;
+    if has_order_events && principal.stores().is_some() {
+        let detail = "orderEvents needs access to all stores, because an order can have lines in several";
+        return Err(Problem::new(ErrorCode::Forbidden, detail).into());
+    }
     await_consistency(&app, &params).await?;
     let mut last = app.replica().applied_seq();
     if after > last {
@@ -95,7 +111,7 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
         (after, last) = (after.max(Seq(run.first_seq - 1)), Seq(run.last_seq));
     }
     let mut page = PageScan {
-        filter: RecordFilter { store, item, reference, run, actor, staff },
+        filter: RecordFilter { store, has_order_events, item, reference, run, actor, staff },
         order: if before.is_some() { ScanOrder::NewestFirst } else { ScanOrder::OldestFirst },
         limit,
         remaining: after.next().0..last.next().0.min(before.unwrap_or(u64::MAX)),
@@ -122,6 +138,8 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
 
 struct RecordFilter {
     store: Option<StoreId>,
+    /// Whether `store` also selects the events of the orders that have a line there.
+    has_order_events: bool,
     item: Option<ItemId>,
     reference: Option<Reference>,
     run: Option<RunId>,
@@ -131,7 +149,11 @@ struct RecordFilter {
 
 impl RecordFilter {
     fn matches(&self, record: &holdfast_model::Record) -> bool {
-        self.store.as_ref().is_none_or(|store| Some(store) == record.store())
+        let is_of_store = |store| match record.store() {
+            Some(own) => own == store,
+            None => self.has_order_events && record.concerned_stores().any(|other| other == store),
+        };
+        self.store.as_ref().is_none_or(is_of_store)
             && self.item.as_ref().is_none_or(|item| Some(item) == record.item())
             && self.reference.as_ref().is_none_or(|reference| Some(reference) == reference_of(record))
             && (self.run.is_none() || self.run == run_of(record))
@@ -139,10 +161,16 @@ impl RecordFilter {
             && self.staff.as_ref().is_none_or(|staff| Some(staff) == record.staff())
     }
 
-    /// The author to look up, unless the store's index serves. Devices keep that one in memory.
-    fn indexed_author(&self) -> Option<Author> {
-        let author = self.staff.clone().map(Author::Staff).or_else(|| self.actor.clone().map(Author::Actor));
-        author.filter(|_| self.store.is_none())
+    /// The key that is likely to have the fewest records.
+    fn key(&self) -> Option<LedgerKey> {
+        let keys = [
+            self.reference.clone().map(LedgerKey::Reference),
+            self.staff.clone().map(LedgerKey::Staff),
+            self.store.clone().map(LedgerKey::Store),
+            self.run.map(LedgerKey::Run),
+            self.actor.clone().map(LedgerKey::Actor),
+        ];
+        keys.into_iter().flatten().next()
     }
 }
 
@@ -198,16 +226,11 @@ impl PageScan {
         replica: &Replica,
         count: usize,
     ) -> Result<(Vec<holdfast_model::Record>, Range<u64>), LedgerError> {
-        let seqs = self.remaining.clone();
-        let (records, remaining, indexed) = if let Some(author) = self.filter.indexed_author() {
-            let mut scan = LedgerScan::new(std::slice::from_ref(&author), seqs, self.order);
-            (replica.scan_authors(&mut scan, count)?, scan.remaining, scan.indexed)
-        } else {
-            let mut scan = LedgerScan::new(self.filter.store.as_slice(), seqs, self.order);
-            (replica.scan_ledger(&mut scan, count)?, scan.remaining, scan.indexed)
-        };
-        self.indexed += indexed;
-        Ok((records, remaining))
+        let key = self.filter.key();
+        let mut scan = LedgerScan::new(key.as_slice(), self.remaining.clone(), self.order);
+        let records = replica.scan_ledger(&mut scan, count)?;
+        self.indexed += scan.indexed;
+        Ok((records, scan.remaining))
     }
 
     /// The `after` or `before` of the next page, if there is one.

@@ -5,18 +5,19 @@ use std::time::Instant;
 use axum::extract::State;
 use axum::http::Uri;
 use holdfast_api::routes::ReportRoute;
-use holdfast_api::time::rfc3339;
+
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::StoreId;
 use holdfast_report::{Day, Zone};
 
-use super::movements::read_ledger;
 use crate::auth::Principal;
+use crate::blocking::blocking;
+use crate::errors::of_ledger_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::report::{LedgerSummary, MAX_AGE_DAYS, now};
+use crate::report::{LedgerSource, MAX_AGE_DAYS, ReportQuery, SummaryError};
 
 const DEFAULT_DAYS: i64 = 28;
 
@@ -32,23 +33,27 @@ async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> Handl
     let stores = principal.listed_stores(store.as_ref())?.map(<[StoreId]>::to_vec);
     await_consistency(&app, &params).await?;
     let (from, to) =
-        range(params.text("from"), params.text("to"), zone.day_of(now(app.replica()))).map_err(malformed)?;
+        range(params.text("from"), params.text("to"), zone.day_of(app.replica().now())).map_err(malformed)?;
     let (last, began) = (app.replica().applied_seq(), Instant::now());
-    let turn = tokio::time::timeout(app.request_timeout(), app.ledger_summary().lock_owned()).await;
-    let mut slot =
+    let turn = tokio::time::timeout(app.request_timeout(), app.report_turn().lock_owned()).await;
+    let turn =
         turn.map_err(|_| Problem::new(ErrorCode::Overloaded, "this node is busy with other reports; retry"))?;
-    let report = read_ledger(&app, move |replica| {
-        let known = slot.take().filter(|known| known.serves(replica, from));
-        let known = slot.insert(known.map_or_else(|| LedgerSummary::start(replica, from), Ok)?);
-        known.catch_up(replica, last, began)?;
-        let mut report = known.summary.report_in(&zone, from..=to, stores.as_deref());
-        report.time_zone = zone_name;
-        (report.complete, report.unread_records) =
-            (known.through >= last, last.0.saturating_sub(known.through.0));
-        report.ledger_starts_at = known.trimmed_until.filter(|&at| zone.day_of(at) >= from).map(rfc3339);
-        Ok(report)
+    let summary = app
+        .ledger_summary()
+        .ok_or_else(|| Problem::new(ErrorCode::Stopped, "this node keeps no summaries"))?;
+    let (replica, query) = (app.replica().clone(), ReportQuery { zone, days: from..=to, stores });
+    let read = blocking(move || {
+        let _turn = turn;
+        summary.report(&replica, &query, (last, began))
     });
-    Ok(json(200, &report.await?))
+    let mut report = read.await?.map_err(|error| match error {
+        SummaryError::Ledger(error) => of_ledger_error(&error),
+        SummaryError::Storage(_) => {
+            Problem::new(ErrorCode::Overloaded, format!("this node cannot report now; try another: {error}"))
+        }
+    })?;
+    report.time_zone = zone_name;
+    Ok(json(200, &report))
 }
 
 fn range(from: Option<&str>, to: Option<&str>, today: Day) -> Result<(Day, Day), String> {

@@ -130,7 +130,7 @@ fn write_snapshot() -> impl Part {
     Work(move || {
         let SnapshotFixture { snapshots, inventory, head, dir } = &fixture;
         let _keep_dir = dir;
-        black_box(snapshots.write(head.clone(), &inventory.freeze()).expect("the write succeeds"));
+        black_box(snapshots.write(head.clone(), inventory.freeze()).expect("the write succeeds"));
     })
 }
 
@@ -138,7 +138,7 @@ fn load_snapshot() -> impl Part {
     let fixture = SnapshotFixture::new();
     let file = fixture
         .snapshots
-        .write(fixture.head.clone(), &fixture.inventory.freeze())
+        .write(fixture.head.clone(), fixture.inventory.freeze())
         .expect("the write succeeds");
     let (snapshots, dir) = (Arc::new(fixture.snapshots), fixture.dir);
     Work(move || {

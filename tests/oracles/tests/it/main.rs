@@ -1,6 +1,7 @@
 //! Tests the state machine against oracles that simulate the physical goods on store shelves.
 
 mod admission;
+mod agreements;
 mod commands;
 mod mixed;
 #[cfg(feature = "planted-bugs")]

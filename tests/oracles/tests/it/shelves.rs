@@ -41,6 +41,16 @@ fn on_hand_equals_the_shelf_once_every_report_has_arrived() {
 }
 
 #[test]
+fn on_hand_equals_the_shelf_when_book_entries_that_agree_have_no_movement() {
+    for day in [Day::TILLS, Day::MISTAKES] {
+        let days = share(2);
+        if let Some(situations) = check(Day { has_nightly_files: true, required: &[], ..day }, days) {
+            assert!(situations.times("agreeing book entry") > days, "nightly files must agree with rows");
+        }
+    }
+}
+
+#[test]
 fn no_unit_is_promised_twice_and_returns_never_exceed_fulfillments() {
     check(Day::ONLINE, share(10));
 }

@@ -39,6 +39,7 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         | Bug::RefundNotWithdrawn
         | Bug::ReportsAddedUp
         | Bug::RefundNotHeld
+        | Bug::AgreedCountStaysUnbooked
         | Bug::UnpricedRefundIgnored
         | Bug::RefundAfterChargeback => &["shelf"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],

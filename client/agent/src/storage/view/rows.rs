@@ -179,7 +179,7 @@ impl View {
                 {
                     view.remove_pending(&item, event)?;
                 }
-                if movement.kind == "COUNTED" && movement.book_entry {
+                if movement.kind == "COUNTED" && movement.book_entry && !movement.has_agreed() {
                     view.state.imported_at_ms = time::parse(&movement.at).map(|at| at.0);
                 }
                 if movement.kind == "COUNTED" || movement.withdraws_count() {

@@ -771,6 +771,47 @@ class AsyncMethods(AsyncBase):
         call = write("POST", route("/movements/{}/reverse", str(seq)), body, idempotency_key)
         return await self._send(types.Row, call)
 
+    async def record_agreement(self, run_id: Id, body: inputs.BookEntries) -> types.AgreementResult:
+        """Records the book entries that agree with the records, without a movement.
+
+        Send the others as counts.
+        """
+        call = Call(
+            "POST", route("/runs/{}/agreements", run_id), encode(body), is_write=True, is_repeatable=True
+        )
+        return await self._send(types.AgreementResult, call)
+
+    async def withdraw_agreement(self, run_id: Id, body: inputs.AgreementWithdrawal) -> types.AgreementResult:
+        """Withdraws book entries that have agreed, unless their rows have been counted since."""
+        call = Call(
+            "POST",
+            route("/runs/{}/agreements/withdraw", run_id),
+            encode(body),
+            is_write=True,
+            is_repeatable=True,
+        )
+        return await self._send(types.AgreementResult, call)
+
+    async def agreements(
+        self, *, run_id: Id | None = None, store_id: Id | None = None, item_id: Id | None = None
+    ) -> types.AgreementList:
+        """Returns the agreements of a run or a store."""
+        call = self._read("/agreements", {"runId": run_id, "storeId": store_id, "itemId": item_id})
+        return await self._send(types.AgreementList, call)
+
+    def agreed_rows(
+        self, run_id: Id, *, store_id: str, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> AsyncPages[types.AgreedRow]:
+        """Iterates over a store's rows that have agreed with a run."""
+        return self._pages(
+            types.AgreedRow,
+            route("/runs/{}/agreements", run_id),
+            "rows",
+            {"storeId": store_id},
+            page_size,
+            cursor,
+        )
+
     async def get_run(self, run_id: Id) -> types.Run:
         """Returns the first and the last `seq` of an import or a posted stocktake."""
         call = self._read(route("/runs/{}", run_id))

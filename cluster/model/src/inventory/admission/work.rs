@@ -442,6 +442,8 @@ fn has_applied(order: &Order, action: &Action) -> bool {
         | Action::Merge(_)
         | Action::RotateKey { .. }
         | Action::ExpireSecrets { .. }
+        | Action::Agree(_)
+        | Action::WithdrawAgreement { .. }
         | Action::SetScaleLabels { .. } => false,
     }
 }

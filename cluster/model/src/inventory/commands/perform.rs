@@ -252,6 +252,10 @@ impl Inventory {
                     }
                     Action::Merge(ref merge) => self.merge_item(step, by, merge, conditions.version),
                     Action::SetScaleLabels { ref rules } => self.set_scale_labels(rules),
+                    Action::Agree(ref rows) => Ok(self.record_agreement(by, rows)),
+                    Action::WithdrawAgreement { run, ref store, ref items } => {
+                        Ok(self.withdraw_agreement(run, store, items))
+                    }
                     Action::RotateKey { ref name, secret, overlap_ms } => {
                         self.rotate_key(name, secret, overlap_ms)
                     }

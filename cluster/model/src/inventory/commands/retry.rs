@@ -191,6 +191,8 @@ impl Inventory {
             Action::Merge(_)
             | Action::RotateKey { .. }
             | Action::ExpireSecrets { .. }
+            | Action::Agree(_)
+            | Action::WithdrawAgreement { .. }
             | Action::SetScaleLabels { .. } => return None,
             Action::AmendDelivery { qty, expected_at, .. } => {
                 let ix = subject.transfer()?;

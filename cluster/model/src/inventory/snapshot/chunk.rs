@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::inventory::dedup::DedupRecord;
+use crate::inventory::tables::agreements::Agreement;
 use crate::inventory::tables::api_keys::{ApiKey, TaggedKey};
 use crate::inventory::tables::archive_tail::ArchiveMarks;
 use crate::inventory::tables::clock::Clock;
@@ -83,6 +84,7 @@ pub(super) enum Chunk {
     GroupStrategies(Vec<(GroupId, Strategy)>),
     TaggedKeys(Vec<(Actor, TaggedKey)>),
     LetterCauses(Vec<(DeadLetterId, Box<LetterCause>)>),
+    Agreements(Vec<Agreement>),
 }
 
 #[derive(Serialize, Deserialize)]

@@ -12,6 +12,7 @@ use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
 use crate::inventory::dedup::DedupTable;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::agreements::{Agreement, Agreements};
 use crate::inventory::tables::api_keys::{ApiKey, ApiKeyMap};
 use crate::inventory::tables::archive_tail::{self, ArchiveMarks};
 use crate::inventory::tables::catalog::revisions::{self, RevisionPages};
@@ -57,6 +58,7 @@ pub struct Frozen {
     pub(crate) keys: DedupTable,
     pub(crate) events: DedupTable,
     pub(crate) timeline: Timeline,
+    agreements: Agreements,
     pub(crate) extras: RowExtras,
     pub(crate) blocks: Paged<Option<BlockReason>>,
     pub(crate) groups: Groups,
@@ -103,6 +105,7 @@ impl Inventory {
             keys: self.keys.frozen(),
             events: self.events.frozen(),
             timeline: self.timeline.frozen(),
+            agreements: self.agreements.clone(),
             extras: self.extras.clone(),
             blocks: self.blocks.slots(),
             groups: self.groups.clone(),
@@ -124,7 +127,25 @@ impl Inventory {
 impl Frozen {
     /// Encodes the state as chunks of bounded size. Each chunk starts with the format byte.
     pub fn chunks(&self) -> impl Iterator<Item = Vec<u8>> + Send + '_ {
-        let header = Chunk::Header(Box::new(self.header()));
+        self.chunks_with(self.header(), batches(self.rows.iter().cloned(), size_of_val, Chunk::Rows))
+    }
+
+    /// Like [`Self::chunks`], but it gives up the rows as it encodes them, because the live state copies each shared page that it
+    /// changes. What remains serves only [`Self::check_snapshot`].
+    pub fn draining_chunks(&mut self) -> impl Iterator<Item = Vec<u8>> + Send + '_ {
+        let header = self.header();
+        // The check recognises stranded units by their rows.
+        let may_have_stranded_units = self.model_version() == crate::SHOP_FLOOR_VERSION;
+        let rows = if may_have_stranded_units { self.rows.clone() } else { std::mem::take(&mut self.rows) };
+        self.chunks_with(header, batches(rows.drain(), size_of_val, Chunk::Rows))
+    }
+
+    fn chunks_with<'a>(
+        &'a self,
+        header: Header,
+        rows: Chunks<'a>,
+    ) -> impl Iterator<Item = Vec<u8>> + Send + 'a {
+        let header = Chunk::Header(Box::new(header));
         let hold_bytes = |hold: &Hold| size_of::<Hold>() + hold.lines.len() * size_of::<HoldLine>();
         let order_bytes = |order: &Order| size_of::<Order>() + size_of_val(&order.payments[..]);
         let subscription_bytes =
@@ -134,7 +155,7 @@ impl Frozen {
             Box::new(std::iter::once(header)),
             batches(self.stores.iter().cloned(), |name| name.as_str().len() + 1, Chunk::Stores),
             batches(self.items.iter().cloned(), |name| name.as_str().len() + 1, Chunk::Items),
-            batches(self.rows.iter().cloned(), size_of_val, Chunk::Rows),
+            rows,
             batches(self.holds().cloned(), hold_bytes, Chunk::Holds),
             batches(self.transfers().cloned(), size_of_val, Chunk::Transfers),
             batches(self.item_sums(), size_of_val, Chunk::ItemSums),
@@ -185,6 +206,7 @@ impl Frozen {
                 encoded_bytes,
                 Chunk::LetterCauses,
             ),
+            batches(self.agreements.iter().cloned(), Agreement::size_bytes, Chunk::Agreements),
         ])
     }
 
@@ -458,6 +480,9 @@ impl Frozen {
             add(&mut sums.keys, event.digest(DigestKind::Event));
         }
         add(&mut sums.keys, self.timeline.digest(names));
+        for agreement in self.agreements.iter() {
+            add(&mut sums.keys, agreement.digest());
+        }
         for (row, extra) in self.extras.iter() {
             add(&mut sums.stock, extra.digest(names(row)));
         }

@@ -237,6 +237,11 @@ impl<T: LargeTables> Restorer<T> {
                 letters.change(ix, |letter| letter.cause = Some(cause));
                 Ok(())
             }),
+            Chunk::Agreements(agreements) => agreements.into_iter().try_for_each(|agreement| {
+                let store = self.inventory.stores.find(agreement.store.as_str());
+                self.inventory.agreements.restore(store.ok_or_else(|| invalid("an agreement"))?, agreement);
+                Ok(())
+            }),
             Chunk::ApiKeyTimes(times) => times.into_iter().try_for_each(|(name, at_utc)| {
                 let key =
                     self.inventory.api_keys.remove(&name).ok_or_else(|| invalid("an API key's time"))?;

@@ -70,7 +70,7 @@ impl Inventory {
     /// The latest count that has seen the goods which are on row `ix` and were `named` so. Before their balance was added to that
     /// row, its counts saw other goods.
     pub(crate) fn latest_count_of(&self, ix: RowSlot, named: &ItemId) -> Option<CountTime> {
-        let own = self.timeline.of_row(ix).latest_count;
+        let own = self.latest_count(ix);
         let store = self.stores.text(self.rows.get(ix).store);
         self.added_after(store, named, own).map_or(own, |merge| merge.latest_count)
     }

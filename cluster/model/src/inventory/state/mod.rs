@@ -2,6 +2,7 @@
 //!
 //! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
 
+mod agreements;
 mod aliases;
 mod api_keys;
 mod archived;
@@ -29,6 +30,7 @@ pub use lists::{
     HoldCursor, HoldFilter, LetterGroupQuery, LetterGroupView, ListValidator, OrderQuery, OrderSelection,
     RowFilter, Scan, TransferFilter,
 };
+pub use lookup::agreement::AgreementQuery;
 pub use lookup::count::{CountQuery, MAX_LOOKUP_MOVEMENTS};
 pub use lookup::reversal::{ReversalQuery, RowHead};
 pub use orders::rerouting::RerouteSearches;
@@ -38,6 +40,7 @@ pub use scope::{OutOfScope, ScopeCheck};
 pub use stocktakes::{LineQuery, LineScan, PlannedCount};
 
 use super::dedup::DedupTable;
+use super::tables::agreements::Agreements;
 use super::tables::api_keys::ApiKeys;
 use super::tables::archive_tail::ArchiveTail;
 use super::tables::clock::Clock;
@@ -90,6 +93,7 @@ pub struct Inventory {
     pub(super) keys: DedupTable,
     pub(super) events: DedupTable,
     pub(super) timeline: Timeline,
+    pub(super) agreements: Agreements,
     pub(super) archive: ArchiveTail,
     pub(super) sums: Sums,
     pub(super) undo: UndoLog,
@@ -131,6 +135,7 @@ impl Inventory {
             keys: DedupTable::default(),
             events: DedupTable::default(),
             timeline: Timeline::default(),
+            agreements: Agreements::default(),
             archive: ArchiveTail::default(),
             sums: Sums::default(),
             extras: RowExtras::default(),

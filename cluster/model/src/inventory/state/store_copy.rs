@@ -14,6 +14,25 @@ impl Inventory {
         self.stores.find(store.as_str()).map_or(0, |store| self.rows.of_store(store).len())
     }
 
+    /// The items whose rows have moved or been removed after the record `since`, among `limit` of the store's rows from the position
+    /// `from` on. Each comes with whether orders are committed on it. Also returns the position at which to continue, if any.
+    #[must_use]
+    pub fn rows_changed_since(
+        &self,
+        store: &StoreId,
+        since: crate::Seq,
+        from: usize,
+        limit: usize,
+    ) -> (Vec<(ItemId, bool)>, Option<usize>) {
+        let roster =
+            self.stores.find(store.as_str()).map(|store| self.rows.roster(store)).unwrap_or_default();
+        let changed =
+            roster.iter().skip(from).take(limit).filter(|&&ix| self.rows.get(ix).last_seq > since.0);
+        let items = changed
+            .map(|&ix| (self.items.text(self.rows.get(ix).item).clone(), self.extras.get(ix).committed > 0));
+        (items.collect(), Some(from + limit).filter(|&next| next < roster.len()))
+    }
+
     /// An order, if it has committed units in `store`.
     #[must_use]
     pub fn order_to_fulfil(&self, store: &StoreId, id: OrderId) -> Option<OrderView> {

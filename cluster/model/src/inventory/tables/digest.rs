@@ -56,6 +56,8 @@ pub enum DigestKind {
     CatalogRevision,
     ScaleLabels,
     RankingBuffer,
+    Agreement,
+    AgreedRows,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

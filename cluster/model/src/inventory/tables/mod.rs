@@ -3,6 +3,7 @@
 //! `state` owns the tables and `commands` decides how they change. The large tables keep their records in pages that are shared
 //! with snapshots. Indexes are not part of a snapshot and are rebuilt on restore.
 
+pub mod agreements;
 pub mod api_keys;
 pub mod archive_tail;
 pub mod catalog;
@@ -17,6 +18,7 @@ pub mod orders;
 pub mod recent;
 pub mod registry;
 pub mod reports;
+mod row_times;
 pub mod rows;
 pub mod slots;
 pub mod stocktakes;

@@ -11,13 +11,12 @@
 use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
-use xxhash_rust::xxh3::xxh3_64;
 
 use super::digest::{self, DigestKind};
+use super::row_times::RowTimesTable;
 use super::rows::RowNames;
 use super::slots::RowSlot;
-use crate::collections::index::Index;
-use crate::collections::paged::Paged;
+
 use crate::{CountTime, Original, Seq, UtcMillis, codec};
 
 /// The number of recent sales and receipts with a store-reported time that the timeline keeps: more than three full batches, in 1
@@ -27,15 +26,15 @@ pub const WINDOW_CHANGES: usize = 1 << 15;
 /// A buffer size, in bytes, that fits the encoding of any record in this module.
 const RECORD_BYTES: usize = 128;
 
-/// The times of a row's latest stock count and of its latest sale or receipt with a store-reported time. Only rows that have had
-/// either get a record.
+/// The times of a row's latest stock count and of its latest sale or receipt with a store-reported time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowTimes {
+    /// It leaves out the entries of agreements, which `Inventory::latest_count` includes.
     pub latest_count: Option<CountTime>,
     /// The latest time that a store reported for any sale or receipt on this row.
     pub newest_stated: Option<UtcMillis>,
     /// The number of the row's last [`StatedChange`], counted from 1 in commit order over all rows, or 0 if the row has none.
-    last_stated: u64,
+    pub(super) last_stated: u64,
 }
 
 impl RowTimes {
@@ -43,9 +42,6 @@ impl RowTimes {
         digest_unless_default(DigestKind::RowTimes, self, (names.store, names.item))
     }
 }
-
-// The sizing page gives this figure.
-const _: () = assert!(size_of::<(RowSlot, RowTimes)>() == 64);
 
 /// A sale or receipt for which the store reported when it occurred. These changes are numbered from 1 in commit order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,35 +98,19 @@ pub struct BeyondWindow;
 
 #[derive(Clone, Default)]
 pub struct Timeline {
-    /// The recorded times of each row, paired with the row's slot.
-    rows: Paged<(RowSlot, RowTimes)>,
-    index: Index,
+    rows: RowTimesTable,
     window: VecDeque<StatedChange>,
     horizon: Horizon,
 }
 
-fn hash_of(row: RowSlot) -> u64 {
-    xxh3_64(&u32::from(row).to_le_bytes())
-}
-
 impl Timeline {
-    fn slot(&self, row: RowSlot) -> Option<u32> {
-        self.index.find(hash_of(row), |slot| self.rows.get(slot).0 == row)
-    }
-
     pub fn of_row(&self, row: RowSlot) -> RowTimes {
-        self.slot(row).map(|slot| self.rows.get(slot).1).unwrap_or_default()
+        self.rows.get(row)
     }
 
     fn set_row(&mut self, sum: &mut u128, (row, names): (RowSlot, RowNames), times: RowTimes) {
-        match self.slot(row) {
-            Some(slot) => {
-                let old = std::mem::replace(&mut self.rows.get_mut(slot).1, times);
-                replace(sum, old.digest(names), times.digest(names));
-            }
-            None if self.restore_row(row, times) => replace(sum, 0, times.digest(names)),
-            None => {}
-        }
+        replace(sum, self.rows.get(row).digest(names), times.digest(names));
+        self.rows.set(row, times);
     }
 
     pub fn set_latest_count(
@@ -248,22 +228,19 @@ impl Timeline {
         }
         self.window.truncate(mark.window_len);
         self.horizon = mark.horizon;
-        if let Some(slot) = self.slot(mark.row) {
-            self.rows.get_mut(slot).1 = mark.times;
-        }
+        self.rows.set(mark.row, mark.times);
     }
 }
 
 /// Freezing, digesting and restoring the timeline for snapshots.
 impl Timeline {
-    /// A copy of the timeline without its row index, for a snapshot of the state.
+    /// A copy of the timeline that can only be read, for a snapshot of the state.
     pub fn frozen(&self) -> Self {
-        let (rows, window) = (self.rows.clone(), self.window.clone());
-        Self { rows, index: Index::default(), window, horizon: self.horizon }
+        Self { rows: self.rows.frozen(), window: self.window.clone(), horizon: self.horizon }
     }
 
     pub fn rows(&self) -> impl Iterator<Item = (RowSlot, RowTimes)> + Send {
-        self.rows.iter().copied().filter(|(_, times)| *times != RowTimes::default())
+        self.rows.iter()
     }
 
     pub fn changes(&self) -> impl Iterator<Item = StatedChange> + Send {
@@ -284,10 +261,9 @@ impl Timeline {
 
     /// Adds the recorded times of a row. Returns false if `times` is empty or the row already has a record.
     pub fn restore_row(&mut self, row: RowSlot, times: RowTimes) -> bool {
-        let is_new = times != RowTimes::default() && self.slot(row).is_none();
+        let is_new = times != RowTimes::default() && self.rows.get(row) == RowTimes::default();
         if is_new {
-            let slot = self.rows.push((row, times));
-            self.index.insert(hash_of(row), slot);
+            self.rows.set(row, times);
         }
         is_new
     }

@@ -26,6 +26,8 @@ pub enum Undo {
     TransferAdded(TransferSlot),
     ItemSums(u32, ItemSums),
     Timeline(TimelineMark),
+    /// The row with this ordinal left an agreement.
+    AgreedRow(super::agreements::AgreementPlace, usize),
     KeyAdded,
     EventAdded,
     Recent(u128, Option<Recent>),

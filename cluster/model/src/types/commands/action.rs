@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Actor, Amount, Command, Effect, Merge, OrderId, Owed, PaymentId, Properties, Quantity, Reason, RefundId,
-    Role, ScaleLabel, SecretHash, Target, TransferId, UtcMillis,
+    Actor, AgreedRows, Amount, Command, Effect, ItemId, Merge, OrderId, Owed, PaymentId, Properties,
+    Quantity, Reason, RefundId, Role, RunId, ScaleLabel, SecretHash, StoreId, Target, TransferId, UtcMillis,
 };
 
 /// A command of model version 8 or later. It converts into a [`Command`].
@@ -87,6 +87,17 @@ pub enum Action {
         /// The payment.
         payment: PaymentId,
     },
+    /// Records book entries that agree with the records, without a movement. Only the leader's look-up can say which do.
+    Agree(AgreedRows),
+    /// Withdraws the entries with which rows have agreed with a run, where they are the latest counts.
+    WithdrawAgreement {
+        /// The run.
+        run: RunId,
+        /// The store.
+        store: StoreId,
+        /// The rows' items. Only the first [`crate::MAX_AGREEMENT_ROWS`] are looked at.
+        items: Vec<ItemId>,
+    },
 }
 
 impl From<Action> for Command {
@@ -111,6 +122,12 @@ impl Action {
                 batchable: false,
                 ..Properties::new(Role::Stock, Target::Cluster, Effect::Grows, false, 8)
             },
+            Self::Agree(AgreedRows { ref store, .. }) | Self::WithdrawAgreement { ref store, .. } => {
+                Properties {
+                    batchable: false,
+                    ..Properties::new(Role::Stock, Target::Store(store), Effect::Updates, true, 9)
+                }
+            }
             Self::SetScaleLabels { .. } => {
                 Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 8)
             }
@@ -139,6 +156,8 @@ impl Action {
             | Self::Merge(_)
             | Self::RotateKey { .. }
             | Self::ExpireSecrets { .. }
+            | Self::Agree(_)
+            | Self::WithdrawAgreement { .. }
             | Self::SetScaleLabels { .. } => (None, None),
         }
     }
@@ -151,6 +170,9 @@ impl Action {
             Self::SetScaleLabels { .. } => crate::MAX_SCALE_LABELS as u64,
             // The digest covers the key's stores.
             Self::RotateKey { .. } | Self::ExpireSecrets { .. } => crate::MAX_KEY_STORES as u64 / 10,
+            // It may also have to forget as many rows of an old agreement.
+            Self::Agree(rows) => (rows.slot_gaps.len() + crate::MAX_AGREEMENT_ROWS) as u64,
+            Self::WithdrawAgreement { items, .. } => items.len() as u64,
             // No entry has room for two steps.
             Self::Merge(_) => crate::MAX_MERGED_RECORDS as u64 * 3,
         }

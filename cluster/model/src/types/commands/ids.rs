@@ -139,6 +139,13 @@ impl Command {
                     visit(merge.item.as_str());
                     visit(merge.into.as_str());
                 }
+                if let Action::Agree(rows) = &**action {
+                    visit(rows.store.as_str());
+                }
+                if let Action::WithdrawAgreement { store, items, .. } = &**action {
+                    visit(store.as_str());
+                    items.iter().map(crate::ItemId::as_str).for_each(&mut visit);
+                }
                 let (payment, refund) = action.ids();
                 payment
                     .map(PaymentId::as_str)

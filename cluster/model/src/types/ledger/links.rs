@@ -30,6 +30,8 @@ tagged! {
         10 => pub corrects_merged_row: bool,
         /// The row's ranking buffer after the movement.
         11 => pub ranking_buffer: u64,
+        /// For a book entry that agreed with the records and got its movement only later, when it occurred. It has no `count`.
+        12 => pub agreed: Option<CountTime>,
         /// The name that the person at the actor's device gave.
         20 => pub staff: Option<Description>,
     }
@@ -167,6 +169,12 @@ impl Movement {
     #[must_use]
     pub fn reason_code(&self) -> Option<ReasonCode> {
         self.tagged()?.reason_code
+    }
+
+    /// Whether this is a book entry that agreed with the records. It is no part of the command among whose movements it stands.
+    #[must_use]
+    pub fn has_agreed(&self) -> bool {
+        self.tagged().is_some_and(|tagged| tagged.agreed.is_some())
     }
 
     /// The store that the movement's transfer is bound for.

@@ -134,6 +134,11 @@ impl Original {
         Self { tagged, ..self }
     }
 
+    /// When the movement occurred.
+    pub(crate) fn time(&self) -> UtcMillis {
+        self.occurred_at.unwrap_or(self.committed_at)
+    }
+
     /// The record that the reversal changes, which may be archived.
     pub(crate) fn archive_id(&self) -> Option<ArchiveId> {
         Some(match self.document? {

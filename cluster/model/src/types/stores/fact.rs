@@ -265,6 +265,10 @@ impl Command {
     pub fn occurred_at(&self) -> Option<UtcMillis> {
         match self.plain() {
             Self::StoreEvent(reported) => Some(reported.event.occurred_at),
+            Self::Action(action) => match &**action {
+                crate::Action::Agree(rows) => Some(rows.occurred_at),
+                _ => self.options().occurred_at,
+            },
             _ => self.options().occurred_at.or_else(|| self.fact()?.occurred_at),
         }
     }

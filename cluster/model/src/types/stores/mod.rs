@@ -1,5 +1,6 @@
 //! What stores report, and the catalog by which they name goods.
 
+pub mod agreement;
 pub mod catalog;
 pub mod fact;
 pub mod heartbeat;

@@ -23,8 +23,7 @@ use parking_lot::Mutex;
 pub use self::location::DirLocation;
 use self::missing::MissingRanges;
 pub use self::sled_store::SledLocation;
-pub(crate) use self::store::is_corrupt;
-pub use self::store::{Blocks, Store, StoreLocation};
+pub use self::store::{Blocks, Store, StoreLocation, is_corrupt};
 use crate::types::LedgerError;
 
 /// How to read the extent of a block.

@@ -113,6 +113,7 @@ pub trait StoreLocation: Send + Sync {
 
 /// Returns whether `error` means that the database is corrupt and should be rebuilt. Other errors, such as a full disk or
 /// denied access, may leave it intact.
+#[must_use]
 pub fn is_corrupt(error: &io::Error) -> bool {
     use io::ErrorKind::{InvalidData, InvalidInput, IsADirectory, NotADirectory, NotFound, UnexpectedEof};
     matches!(

@@ -10,7 +10,7 @@ fn end_of(first: Seq, bytes: &[u8]) -> Option<Seq> {
 
 #[cfg(test)]
 mod fuzz;
-pub mod store_index;
+pub mod index;
 
 use std::ops::Deref;
 use std::path::Path;

@@ -16,7 +16,7 @@ mod starting_point;
 
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use holdfast_model::{Digest, Frozen, Inventory, RestoreError, Seq, codec};
 use parking_lot::Mutex;
@@ -74,6 +74,8 @@ pub struct Snapshots<D: Disk> {
     /// Counts the transfers started, so that each gets its own temporary file name.
     received: AtomicU64,
     failed_check: Mutex<Option<Arc<FailedCheck>>>,
+    /// See [`Self::defer_purge`].
+    is_purge_deferred: AtomicBool,
 }
 
 /// Builds the error for an intact snapshot that an incompatible release wrote. Such a file is not quarantined.
@@ -106,7 +108,14 @@ impl<D: Disk> Snapshots<D> {
             disk.remove(name)?;
         }
         let (files, loaded) = (Mutex::default(), Mutex::default());
-        Ok(Self { disk, files, loaded, received: AtomicU64::new(0), failed_check: Mutex::default() })
+        Ok(Self {
+            disk,
+            files,
+            loaded,
+            received: AtomicU64::new(0),
+            failed_check: Mutex::default(),
+            is_purge_deferred: AtomicBool::new(false),
+        })
     }
 
     /// Loads the newest intact snapshot, if there is one. Corrupt snapshots are quarantined under a `damaged-` name.
@@ -237,17 +246,28 @@ impl<D: Disk> Snapshots<D> {
         }
     }
 
+    /// Keeps the log as it is until the next snapshot. One that was taken for a restart may follow its predecessor closely, so
+    /// compacting up to that would leave too little for lagging followers and for incremental backups.
+    pub fn defer_purge(&self) {
+        self.is_purge_deferred.store(true, Ordering::Relaxed);
+    }
+
+    /// Whether [`Self::defer_purge`] is in effect.
+    pub fn is_purge_deferred(&self) -> bool {
+        self.is_purge_deferred.load(Ordering::Relaxed)
+    }
+
     /// Writes a snapshot durably, checks that it would load, and deletes all but the newest two.
     ///
     /// # Errors
     /// Returns any I/O error, or a [`FailedCheck`], after which the retained snapshots are unchanged.
-    pub fn write(&self, head: SnapshotHead, state: &Frozen) -> io::Result<SnapshotFile> {
+    pub fn write(&self, head: SnapshotHead, mut state: Frozen) -> io::Result<SnapshotFile> {
         let name = name_of(&head);
         let mut partial = PartialFile::create(&self.disk, &name)?;
         let mut buffer = Vec::with_capacity(2 * WRITE_BYTES);
         put(&codec::encode(&(MAGIC, &head)), &mut buffer);
         let mut count = 0_u64;
-        for chunk in state.chunks() {
+        for chunk in state.draining_chunks() {
             put(&chunk, &mut buffer);
             count += 1;
             // When all cores are busy, this thread would hold one for milliseconds at a time. That delays requests, each of
@@ -262,7 +282,7 @@ impl<D: Disk> Snapshots<D> {
         partial.append(&buffer)?;
         let size_bytes = partial.sync()?;
         let file = SnapshotFile { name, head, size_bytes };
-        self.read_back(partial.name(), &file, state)?;
+        self.read_back(partial.name(), &file, &state)?;
         self.publish(file, partial)
     }
 
@@ -270,6 +290,7 @@ impl<D: Disk> Snapshots<D> {
     fn publish(&self, file: SnapshotFile, partial: PartialFile<D>) -> io::Result<SnapshotFile> {
         partial.persist(&file.name)?;
         *self.failed_check.lock() = None;
+        self.is_purge_deferred.store(false, Ordering::Relaxed);
         self.note(file.clone());
         self.retain_newest(RETAINED_SNAPSHOTS)?;
         Ok(file)

@@ -7,9 +7,6 @@ use crate::host::disk::{Disk, DiskFile};
 /// The name suffix of temporary files. Any that a crash leaves behind are deleted at the next start.
 pub const SUFFIX: &str = ".partial";
 
-/// The log's fsync waits for the data that the device is writing, so a large file must not reach it all at once.
-const MAX_UNSYNCED_BYTES: usize = 4 << 20;
-
 /// A temporary file. It is deleted if it is dropped before `persist`, so that a failed attempt does not use up the disk space
 /// that the next one needs.
 pub struct PartialFile<D: Disk> {
@@ -43,7 +40,7 @@ impl<D: Disk> PartialFile<D> {
     pub fn append(&mut self, bytes: &[u8]) -> io::Result<()> {
         self.file.append(bytes)?;
         self.unsynced_bytes += bytes.len();
-        if self.unsynced_bytes >= MAX_UNSYNCED_BYTES {
+        if self.unsynced_bytes >= crate::host::disk::PACED_WRITE_BYTES {
             self.sync()?;
         }
         Ok(())

@@ -11,7 +11,7 @@ use axum::response::Response;
 use futures_util::stream;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
 use holdfast_http::response::{json, problem};
-use holdfast_replica::backup::{Backup, BackupError};
+use holdfast_replica::backup::{Backup, BackupError, BackupKind};
 use tokio::sync::OwnedSemaphorePermit;
 
 use crate::auth::Audited;
@@ -44,12 +44,14 @@ async fn record_completion(app: &App, is_full: bool) -> bool {
 }
 
 async fn begin(app: &App, parts: &Parts) -> Result<Response, Problem> {
-    let params = parse_query(&parts.uri, &["since"])?;
+    let params = parse_query(&parts.uri, &["since", "kind"])?;
+    let kind =
+        crate::http::read_path::choice(&params, "kind", BackupKind::NAMED)?.unwrap_or(BackupKind::Plain);
     let since = params.text("since").map(str::to_owned);
     let room = app.admit_backup()?;
     await_consistency(app, &params).await?;
     let replica = app.replica().clone();
-    let begun = blocking(move || replica.backup(since.as_deref())).await?;
+    let begun = blocking(move || replica.backup_of_kind(kind, since.as_deref())).await?;
     let backup = begun.map_err(|error| of_backup_error(&error))?;
     tracing::info!(
         seq = backup.head().end.seq.0,
@@ -90,8 +92,9 @@ impl BackupStream {
         }
         let part = blocking(move || backup.next_part().map(|part| (part, backup))).await.map_err(failed)?;
         let (part, backup) = part.map_err(std::io::Error::other)?;
-        if part.is_none() {
-            let is_full = backup.head().base.is_none();
+        // Nothing can be restored from a history file alone.
+        if part.is_none() && backup.head().kind != BackupKind::History {
+            let is_full = backup.head().base.is_none() || backup.head().kind == BackupKind::Checkpoint;
             if self.awaits_confirmation {
                 self.app.last_backup().await_confirmation(is_full);
             } else {

@@ -48,12 +48,14 @@ fn topology(app: &App) -> Option<HeaderValue> {
     serde_json::to_string(&topology).ok()?.try_into().ok()
 }
 
-/// A node is ready if it is running, is not draining, and can serve a linearizable read, which needs a leader and a quorum.
+/// A node is ready if it is running, is not draining, can serve a linearizable read, which needs a leader and a quorum, and has the
+/// index of its archive, without which a sale's event id cannot be checked.
 async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     let is_verbose = parse_query(&uri, &["verbose"])?.flag("verbose")?;
     let stopped = app.replica().status().stopped;
     let is_current = stopped.is_none() && app.replica().read_barrier(READY_TIMEOUT).await.is_ok();
-    let is_ready = is_current && !app.is_draining();
+    let has_archive = !app.replica().lacks_archive();
+    let is_ready = is_current && has_archive && !app.is_draining();
     let status = if is_ready { 200 } else { 503 };
     if !is_verbose {
         return Ok(json(status, &json!({"ready": is_ready})));
@@ -64,6 +66,7 @@ async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
             "running": stopped.is_none(),
             "notStopping": !app.is_draining(),
             "upToDateReads": is_current,
+            "archiveIndexed": has_archive,
         },
         "stopped": stopped,
     });

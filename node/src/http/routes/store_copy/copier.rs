@@ -75,6 +75,8 @@ pub struct Refresh {
     pub touched: Touched,
     /// Whether no further ledger records are waiting.
     pub is_current: bool,
+    /// The ledger records up to this one are being skipped, so a row cannot wait for one of them.
+    pub skipped_through: u64,
     /// The number of records and lines that have been read.
     pub work: usize,
     /// How many of the touched ids have been read.
@@ -203,7 +205,9 @@ impl Copier {
                 }
                 // A catch-up sends each row once, with its last movement.
                 let comes_later = !refresh.is_current
-                    && row.as_ref().is_some_and(|row| row.last_seq.0 > self.position.cursor.seq);
+                    && row.as_ref().is_some_and(|row| {
+                        row.last_seq.0 > self.position.cursor.seq.max(refresh.skipped_through)
+                    });
                 if has(CopyPart::Rows) && (row.is_none() || !has(CopyPart::Movements)) && !comes_later {
                     batch.rows.set(item, row);
                 }

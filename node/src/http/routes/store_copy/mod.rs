@@ -3,8 +3,10 @@
 //! The stream sends current records instead of their history. It notes the ledger's position, sends each list page by page, and then
 //! reads the ledger from that position to learn which records to send again. It keeps no snapshot, and everything that it needs to
 //! continue is in the token of each line. `copier` decides what to send, without I/O, `stream` decides when, and `body` sends it.
+//! A device that is far behind skips most of the ledger: see `catch_up`.
 
 mod body;
+mod catch_up;
 mod copier;
 mod position;
 mod stream;

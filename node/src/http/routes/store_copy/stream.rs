@@ -14,6 +14,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::body::{self, HEARTBEAT_INTERVAL, Line};
+use super::catch_up::CatchUp;
 use super::copier::{Batch, Copier, Refresh, STEP_RECORDS};
 use super::touched::Touched;
 use crate::auth::Principal;
@@ -50,6 +51,7 @@ pub struct CopyStream {
     /// The ledger's end when the stream was opened. The feed can lag behind it.
     opened_at: Seq,
     is_current: bool,
+    catch_up: CatchUp,
     /// Where the stream waits whenever it is behind, once it has loaded.
     lane: Lane,
     ticket: Option<Ticket>,
@@ -75,6 +77,7 @@ impl CopyStream {
             app,
             principal,
             headers,
+            catch_up: CatchUp::new(&copier.selection, lag),
             copier,
             is_current: false,
             lane: if lag > MAX_SHORT_LAG { Lane::LongCatchUp } else { Lane::ShortCatchUp },
@@ -152,7 +155,13 @@ impl CopyStream {
     /// Reads the next changes, and the movements to send with them.
     async fn read_changes(&mut self) -> Result<(Batch, Vec<Arc<Record>>), Problem> {
         let (mut batch, mut refresh) = (Batch::default(), Refresh::default());
-        let (mut records, is_current) = self.take_records(&mut refresh.touched).await?;
+        let (mut records, is_current) = if self.catch_up.is_finished() {
+            self.take_records(&mut refresh.touched).await?
+        } else {
+            refresh.skipped_through = self.catch_up.target().0;
+            refresh.touched = self.skip_ahead().await?;
+            (Vec::new(), false)
+        };
         refresh.is_current = is_current;
         let replica = self.app.replica();
         while !replica.read(|inventory| self.copier.refresh(inventory, &mut refresh, &mut batch)) {
@@ -168,6 +177,20 @@ impl CopyStream {
         }
         keep_newest(&mut records, self.movements_to_send(is_current));
         Ok((batch, records))
+    }
+
+    /// Takes the next step of a catch-up from the state, and returns what to send again.
+    async fn skip_ahead(&mut self) -> Result<Touched, Problem> {
+        let (replica, store) = (self.app.replica().clone(), self.copier.selection.store.clone());
+        let (catch_up, cursor) = (self.catch_up, Seq(self.copier.position.cursor.seq));
+        let step = blocking(move || catch_up.step(&replica, &store, cursor));
+        let step = step.await?.map_err(|error| of_ledger_error(&error))?;
+        self.catch_up = step.next;
+        if step.cursor > cursor {
+            self.copier.position.cursor.seq = step.cursor.0;
+            self.subscriber.move_to(step.cursor);
+        }
+        Ok(step.touched)
     }
 
     /// The most movements in a line, which depends on whether it reaches the present.

@@ -94,7 +94,8 @@ pub fn path_of(access: &Access, store_index: usize) -> String {
         .replace("{letterId}", "D-01981c50-0000-7000-8000-000000000001");
     // Without a `storeId` parameter, these lists are filtered to the caller's stores instead of returning 403.
     let is_list = access.method == "GET"
-        && ["/holds", "/orders", "/transfers", "/stocktakes", "/report"].contains(&access.path);
+        && ["/holds", "/orders", "/transfers", "/stocktakes", "/report", "/agreements"]
+            .contains(&access.path);
     let names_store = is_list || access.scope == Scope::Parameter;
     let of_store = if names_store { format!("storeId={store}") } else { String::new() };
     // An authorized feed request would stream forever, so it gets an invalid cursor, which is refused only after authorization.
@@ -133,6 +134,10 @@ pub fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/stocktakes/{stocktakeId}/tallies" => json!([{"tallyId": "t1", "itemId": "A", "qty": 100}]),
         "/stocktakes/{stocktakeId}/post" => json!({"uncounted": "KEEP"}),
         "/stocktakes/{stocktakeId}/counters" => json!({"counterId": "c1", "status": "FINISHED"}),
+        "/runs/{runId}/agreements" => {
+            json!({"storeId": store, "occurredAt": "2026-01-05T08:00:00Z", "entries": []})
+        }
+        "/runs/{runId}/agreements/withdraw" => json!({"storeId": store, "itemIds": []}),
         "/movements/{seq}/reverse" => json!({"reason": "mistake"}),
         "/batch" => json!({"commands": [{"op": "reserve", "lines": lines}]}),
         path if path.ends_with("/reserve") => json!({"qty": 1}),

@@ -83,6 +83,8 @@ impl Draw<'_> {
             Kind::RecordSale => self.fact(Self::sale).into_command(),
             Kind::Receive => self.fact(Self::receipt).into_command(),
             Kind::Fact => Command::Fact(Box::new(self.fact(Self::fact_kind))),
+            Kind::Agree => self.agree(),
+            Kind::WithdrawAgreement => self.withdraw_agreement(),
             Kind::SetPolicy => self.set_policy(false),
             Kind::SetLowStock => self.set_policy(true),
             Kind::RetireSku => self.retire_sku()?,

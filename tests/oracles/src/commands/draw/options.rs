@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use holdfast_model::{
     Action, Command, CommandOptions, HoldView, LetterCause, LetterKind, Line, MAX_METADATA_ENTRIES, Metadata,
-    OrderView, PaymentState, QtyCounts, Reporter, Rerouting, RowKey, RunId, SignalBasis, SourcedLine,
-    Strategy, Target, Unit, VERSION_8, VERSION_9,
+    OrderView, PaymentState, QtyCounts, Reporter, Rerouting, RowKey, SignalBasis, SourcedLine, Strategy,
+    Target, Unit, VERSION_8, VERSION_9,
 };
-use uuid::Uuid;
 
 use super::{Draw, Kind as K, parsed};
 
@@ -114,7 +113,7 @@ impl Draw<'_> {
                 version.or_else(|| self.entry_version(&command)).or_else(|| self.document_version(target));
             tagged.if_version = on(version.map(|_| kind).as_slice())
                 .then(|| version.filter(|_| !self.chance(6)).unwrap_or_else(|| self.number(3)));
-            tagged.run = on(IMPORTING).then(|| RunId::from_uuid(Uuid::from_u128(self.rng.u128(1..3))));
+            tagged.run = on(IMPORTING).then(|| self.run());
             tagged.book_entry = on(COUNTING);
             tagged.warning = on(&[K::Heartbeat]).then(|| self.text());
             tagged.checkpoint = on(&[K::Heartbeat]).then(|| self.text());

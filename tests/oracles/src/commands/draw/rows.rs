@@ -6,7 +6,7 @@ use holdfast_model::{
     Strategy, Unit, VERSION_8,
 };
 
-use super::{Draw, Drawn, ITEMS, Kind, parsed};
+use super::{Draw, Drawn, ITEMS, Kind, parsed, read};
 use crate::sequence::STORES;
 
 pub fn count_as_empty(RowKey { store, item }: RowKey) -> Command {
@@ -106,6 +106,28 @@ impl Draw<'_> {
         let mut fact = Fact::new(row.store, row.item, kind, occurred);
         (fact.reason, fact.reference) = (self.note(), self.note());
         fact
+    }
+
+    /// A store's part of a nightly file, most of which has today's balances.
+    pub fn agree(&mut self) -> Command {
+        let (run, store, at) = (self.run(), self.store(), self.past());
+        let entries = ITEMS.map(|item| {
+            let item: ItemId = parsed(item);
+            let on_hand = self.state.row(&store, &item).map_or(0, |row| row.on_hand().unsigned_abs());
+            (item, if self.chance(5) { self.number(12) } else { on_hand })
+        });
+        let query =
+            self.state.agreement_query(run, &store, at, entries.iter().map(|(item, qty)| (item, *qty)));
+        Action::Agree(query.run(|seq| read(self.ledger, seq)).unwrap_or_else(|_| query.without_rows())).into()
+    }
+
+    pub fn withdraw_agreement(&mut self) -> Command {
+        Action::WithdrawAgreement {
+            run: self.run(),
+            store: self.store(),
+            items: self.several(Self::any_item),
+        }
+        .into()
     }
 
     pub fn scan(&mut self) -> Drawn {

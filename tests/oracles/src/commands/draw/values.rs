@@ -4,8 +4,8 @@ use std::fmt::Debug;
 use std::str::FromStr;
 
 use holdfast_model::{
-    Amount, Command, Event, GroupId, ItemId, ItemRef, Line, MAX_ID_BYTES, MAX_TOTAL, Quantity, RowKey, Seq,
-    Source, SourcedLine, StoreEvent, StoreEventKind, StoreId, UtcMillis,
+    Amount, Command, Event, GroupId, ItemId, ItemRef, Line, MAX_ID_BYTES, MAX_TOTAL, Quantity, RowKey, RunId,
+    Seq, Source, SourcedLine, StoreEvent, StoreEventKind, StoreId, UtcMillis,
 };
 use uuid::{Builder, Uuid};
 
@@ -198,6 +198,10 @@ impl Draw<'_> {
         let units = if self.is_extreme() { MAX_TOTAL } else { self.one_of(&[0, 300, 1000]) };
         Amount::new(units, parsed(if self.is_careless() { "USD" } else { "EUR" }))
             .expect("the amount is in range")
+    }
+
+    pub fn run(&mut self) -> RunId {
+        RunId::from_uuid(Uuid::from_u128(self.rng.u128(1..3)))
     }
 
     pub fn past(&mut self) -> UtcMillis {

@@ -5,7 +5,9 @@ use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_model::{Command, MODEL_VERSION, Outcome, Record, Refusal, Reply, Request, SHOP_FLOOR_VERSION};
+use holdfast_model::{
+    Command, MODEL_VERSION, Outcome, Record, Refusal, Reply, Request, SHOP_FLOOR_VERSION, UtcMillis,
+};
 
 use super::events;
 use super::judge::Judge;
@@ -120,6 +122,9 @@ impl Driver {
             let Some(step) = self.judge.traffic.next_step()? else { return Ok(()) };
             self.now_ms = self.judge.traffic.shop.now_ms;
             match step {
+                Step::Deliver(reports) if self.judge.traffic.day.has_nightly_files => {
+                    self.deliver_with_files(reports)?
+                }
                 Step::Deliver(reports) => self.in_flight.push_back(self.propose(reports)),
                 Step::Request { operations, is_atomic } => self.request(operations, is_atomic)?,
                 Step::Wait => self.wait()?,
@@ -243,6 +248,32 @@ impl Driver {
                 .find(|it| !self.judge.is_of_unsettled_deposit(it.letter))
         {
             return Err(format!("an ordinary day raised a notice: {}", notice.reason));
+        }
+        Ok(())
+    }
+
+    /// Books some true counts as the entries of a nightly file, which leave no movement if they agree, and proposes the rest.
+    fn deliver_with_files(&mut self, reports: Vec<Report>) -> Checked {
+        let mut rest = Vec::new();
+        for report in reports {
+            let first = self.leader.ledger.len();
+            let has_agreed = events::book_entry(&report).is_some_and(|(run, row, counted)| {
+                self.leader.agree(run, (&row.store, &row.item), counted, UtcMillis(report.at_ms), self.now_ms)
+            });
+            if has_agreed {
+                let shop = &mut self.judge.traffic.shop;
+                shop.situations.note("agreeing book entry", true);
+                shop.acknowledge(&report, Response::Booked { seq: first as u64, has_conflict: false })?;
+            } else {
+                rest.push(report);
+            }
+            // Holds may have expired in the entry.
+            if has_agreed || self.leader.ledger.len() > first {
+                self.check(&[], &[], first)?;
+            }
+        }
+        if !rest.is_empty() {
+            self.in_flight.push_back(self.propose(rest));
         }
         Ok(())
     }

@@ -1,8 +1,8 @@
 //! Translates reports into store events and dated commands.
 
 use holdfast_model::{
-    Command, Event, Fact, FactKind, ItemRef, Occurred, ReceiptKind, Reporter, Request, Reverse, Seq,
-    StoreEvent, StoreEventKind, UtcMillis, VERSION_9,
+    Command, Event, Fact, FactKind, ItemRef, Occurred, ReceiptKind, Reporter, Request, Reverse, RowKey,
+    RunId, Seq, StoreEvent, StoreEventKind, UtcMillis, VERSION_9,
 };
 
 use super::names::{self, numbered, quantity};
@@ -40,6 +40,13 @@ pub fn request(shop: &Shop, report: &Report, version: u32) -> Request {
         return keyless(command);
     }
     keyed(&format!("{}/{}", report.id, report.attempt), command)
+}
+
+/// The run, the row and the quantity with which the ERP's nightly file tells of a count, if it does.
+pub fn book_entry(report: &Report) -> Option<(RunId, RowKey, u64)> {
+    let Act::Count { shelf, units, as_of_seq: None, is_dated: true } = report.act else { return None };
+    let run = RunId::from_uuid(uuid::Uuid::from_u128(report.id.into()));
+    (report.channel == Channel::Command && !report.is_mistake).then(|| (run, names::row(shelf), units))
 }
 
 fn event(report: &Report) -> Event {

@@ -100,6 +100,8 @@ pub struct Day {
     pub has_undated_counts: bool,
     /// Whether requests are drawn from an outdated state, and overtake each other.
     pub is_concurrent: bool,
+    /// Whether the ERP's nightly file tells of some counts, as book entries that may agree with the records.
+    pub has_nightly_files: bool,
     pub required: Required,
 }
 
@@ -121,7 +123,8 @@ impl Day {
         horizon_ms: None,
         has_undated_counts: true,
         is_concurrent: false,
-        required: situations::TILLS,
+        has_nightly_files: false,
+required: situations::TILLS,
     };
 
     /// An hour in which most of the trade is online.

@@ -111,7 +111,7 @@ impl ScriptedLeader {
         let membership = self.identity.membership.clone().unwrap();
         let head =
             SnapshotHead { last: Some(last), membership, seq: frozen.last_seq(), digest: frozen.digest() };
-        let name = Snapshots::open(disk.clone()).unwrap().write(head, &frozen).unwrap().name;
+        let name = Snapshots::open(disk.clone()).unwrap().write(head, frozen).unwrap().name;
         let bytes = Blob(disk.get(&name).into());
         PeerRequest::SnapshotPart { name, offset: 0, bytes, install: Some(self.vote) }
     }

@@ -25,7 +25,7 @@ fn diverge_snapshot(disk: &MemoryDisk, key: u128) {
     let applied = inventory.apply(&Entry { stamp, utc_offset_ms: None, requests: vec![request] });
     assert!(applied.records.is_empty());
     head.digest = inventory.digest();
-    snapshots.write(head, &inventory.freeze()).unwrap();
+    snapshots.write(head, inventory.freeze()).unwrap();
 }
 
 /// Returns the disks of three members that have snapshots of the same state.

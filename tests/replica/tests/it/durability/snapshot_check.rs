@@ -101,7 +101,7 @@ fn write_restored(disk: &MemoryDisk) -> String {
     let (frozen, membership) = (inventory(3).freeze(), MembershipRecord::default());
     let last = Some(LogIdRecord { term: 0, index: 90 });
     let head = SnapshotHead { last, membership, seq: frozen.last_seq(), digest: frozen.digest() };
-    Snapshots::open(disk.clone()).unwrap().write(head, &frozen).unwrap().name
+    Snapshots::open(disk.clone()).unwrap().write(head, frozen).unwrap().name
 }
 
 fn assert_never_starts(disk: &MemoryDisk, dir: &TempDir) {

@@ -21,7 +21,7 @@ fn write(snapshots: &Snapshots<MemoryDisk>, rows: u64) -> io::Result<SnapshotFil
     let last = Some(LogIdRecord { term: 1, index: rows });
     let membership = MembershipRecord::default();
     let head = SnapshotHead { last, membership, seq: frozen.last_seq(), digest: frozen.digest() };
-    snapshots.write(head, &frozen)
+    snapshots.write(head, frozen)
 }
 
 /// Returns the last log index of the newest intact snapshot.

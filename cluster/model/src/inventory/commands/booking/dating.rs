@@ -59,7 +59,7 @@ impl Inventory {
                     reference: reference.as_ref(),
                     ..Attribution::default()
                 };
-                self.cancel_counted_movement(step, by, (ix, seq), delta);
+                self.cancel_counted_movement(step, by, (ix, seq), delta, time);
             }
         }
     }
@@ -77,7 +77,7 @@ impl Inventory {
 
     /// Whether the row's latest count includes a change that occurred at `time`.
     pub(crate) fn is_counted(&self, ix: RowSlot, time: UtcMillis) -> bool {
-        self.timeline.of_row(ix).latest_count.is_some_and(|count| time <= count.utc(self.clock.utc()))
+        self.latest_count(ix).is_some_and(|count| time <= count.utc(self.clock.utc()))
     }
 
     /// Records that movement `seq` changed the goods of row `ix` at a stated time.
@@ -87,10 +87,17 @@ impl Inventory {
         self.timeline.push_change(&mut self.sums.keys, row, seq, time, delta);
     }
 
-    /// Books the correction for a change of `delta` that the row's latest count already includes. The change cannot be refused any
-    /// more, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is left to the next count.
-    pub(crate) fn cancel_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, delta: i64) {
-        self.cancel_counted_movement(step, by, (ix, Seq(self.rows.get(ix.slot()).last_seq)), delta);
+    /// Books the correction for a change of `delta` that occurred at `time`, and that the row's latest count already includes. The
+    /// change cannot be refused any more, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is left to the next count.
+    pub(crate) fn cancel_counted(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: LiveRow,
+        delta: i64,
+        time: UtcMillis,
+    ) {
+        self.cancel_counted_movement(step, by, (ix, Seq(self.rows.get(ix.slot()).last_seq)), delta, time);
     }
 
     /// Like [`Self::cancel_counted`], for movement `seq`, which need not be the row's latest.
@@ -100,7 +107,9 @@ impl Inventory {
         by: Attribution<'_>,
         (ix, seq): (LiveRow, Seq),
         delta: i64,
+        time: UtcMillis,
     ) {
+        self.materialise_for_late_fact(step, ix, time);
         if self
             .check_overflow(ix.slot(), -delta, (self.rows.get(ix.slot()).counted - delta).unsigned_abs())
             .is_ok()

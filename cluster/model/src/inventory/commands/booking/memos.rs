@@ -6,7 +6,7 @@ use super::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::{Class, Memo, Recent, Topic};
 use crate::inventory::tables::undo::Undo;
-use crate::{ClusterTime, Record, RunId};
+use crate::{ClusterTime, Record, RunId, Seq};
 
 /// The base limit on how many records of a class one entry forgets. Each request raises it by one.
 const FORGOTTEN_PER_ENTRY: usize = 256;
@@ -55,14 +55,21 @@ impl Inventory {
             return;
         }
         for record in &mut step.records[first..] {
-            if let Record::Movement(movement) = record {
+            if let Record::Movement(movement) = record
+                && !movement.has_agreed()
+            {
                 let tagged = movement.tagged_mut();
                 (tagged.run, tagged.book_entry) = (run, book_entry && tagged.count.is_some());
             }
         }
         if let Some((run, first)) = run.zip(step.records.get(first)) {
-            let first = self.run_records(run).map_or(first.seq(), |(first, _)| first);
-            self.set_memo(Topic::Run(run).id(), Some(Memo::Run(first, self.clock.last_seq)));
+            self.extend_run(run, first.seq());
         }
+    }
+
+    /// Notes that the records from `first` up to the last one may belong to `run`.
+    pub(crate) fn extend_run(&mut self, run: RunId, first: Seq) {
+        let first = self.run_records(run).map_or(first, |(known, _)| known.min(first));
+        self.set_memo(Topic::Run(run).id(), Some(Memo::Run(first, self.clock.last_seq)));
     }
 }

@@ -1,5 +1,6 @@
 //! What every rule uses to change the state and to report its result.
 
+mod agreed_counts;
 pub mod book;
 pub mod dating;
 mod list_upkeep;

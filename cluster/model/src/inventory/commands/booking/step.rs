@@ -105,15 +105,17 @@ impl Step {
         let movements =
             self.records[first..].iter().take_while(move |it| it.seq() <= last).filter_map(Record::movement);
         movements.filter(|it| {
-            it.goods_moved() != 0 || (it.kind == MovementKind::Counted && !it.is_already_counted_correction())
+            let is_count = it.kind == MovementKind::Counted && !it.is_already_counted_correction();
+            it.goods_moved() != 0 || (is_count && !it.has_agreed())
         })
     }
 
-    /// Links the movements from position `first` on to that record. Expiries that freed stock for the command are not part of it.
+    /// Links the movements from position `first` on to that record. Expiries that freed stock for the command are not part of it,
+    /// and neither is the earlier count that a late one has materialised.
     #[inline]
     pub(crate) fn link_movements(&mut self, first: usize) {
         let mut own = self.records[first..].iter_mut().skip_while(|record| match record {
-            Record::Movement(movement) => movement.kind == MovementKind::Expired,
+            Record::Movement(movement) => movement.kind == MovementKind::Expired || movement.has_agreed(),
             Record::Order(event) => event.kind == OrderEventKind::Expired,
         });
         let Some(first) = own.next() else { return };
@@ -133,6 +135,7 @@ impl Step {
             if let Record::Movement(movement) = record
                 && movement.actor.as_ref() == actor
                 && movement.kind != MovementKind::Expired
+                && !movement.has_agreed()
             {
                 movement.tagged_mut().staff = Some(staff.clone());
             }

@@ -46,9 +46,7 @@ impl Inventory {
                 is_dated: stated.is_some(),
                 sale: None,
             };
-            if is_early
-                || self.timeline.of_row(row).latest_count.is_some_and(|count| misses(count, report, &line))
-            {
+            if is_early || self.latest_count(row).is_some_and(|count| misses(count, report, &line)) {
                 line.sale = self.redate(step, report, &line);
             }
             handed_over.push(line);
@@ -135,8 +133,7 @@ impl Inventory {
                 && !self.is_reversed(step, sale)
             {
                 // An undated sale follows the count, as the payment did.
-                let is_unseen =
-                    self.timeline.of_row(line.row).latest_count.is_some_and(|count| subtracts(count, &line));
+                let is_unseen = self.latest_count(line.row).is_some_and(|count| subtracts(count, &line));
                 self.sell_at(step, report, row, line.qty, line.paid_at.filter(|_| !is_unseen));
                 self.take_back_sale(step, report, row, sale);
             }
@@ -172,7 +169,7 @@ impl Inventory {
     fn take_back_sale(&mut self, step: &mut Step, report: &Report, row: LiveRow, original: &Original) {
         let by = Attribution { code: Some(ReasonCode::Matched), ..report.by() };
         if self.book_reversal(step, by, &Planned { original, row, reopening: Reopening::Nothing }, None) {
-            self.cancel_counted(step, by, row, -original.delta);
+            self.cancel_counted(step, by, row, -original.delta, original.time());
         }
     }
 }

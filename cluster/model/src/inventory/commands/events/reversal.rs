@@ -97,6 +97,7 @@ impl Inventory {
     ) -> Result<RowSlot, Refusal> {
         let ix = self.row_of_original(count)?;
         let counted = self.rows.get(ix.slot()).counted;
+        let latest = self.latest_count(ix.slot());
         let idle_count = count.row_number.and_then(|row| self.recent.mark(&Topic::IdleCount(row)));
         // Late changes on both sides of the previous count can cancel out in the row's total of corrections.
         let has_earlier_change = self.rules().pending_matches
@@ -110,18 +111,23 @@ impl Inventory {
                     Ok(0)
                 )
             });
-        if has_earlier_change
-            || idle_count > Some(count.tagged.read_at)
-            || read_with != (counted, self.timeline.of_row(ix.slot()).latest_count)
-        {
+        if has_earlier_change || idle_count > Some(count.tagged.read_at) || read_with != (counted, latest) {
             return Err(Refusal::StaleLookup);
         }
         self.check_overflow(ix.slot(), correction, counted.saturating_add(correction).unsigned_abs())?;
+        // An entry that has agreed may now become the latest count, or inherit the withdrawn count's difference.
+        let is_idle = previous == latest;
+        if let Some(time) =
+            if is_idle { Some(count.time()) } else { previous.map(|it| it.utc(self.clock.utc())) }
+        {
+            self.materialise_from(step, ix, time);
+        }
+        let previous = if is_idle { self.timeline.of_row(ix.slot()).latest_count } else { previous };
         self.book_with(step, by, ix, (MovementKind::Reversed, correction, Cause::Row), |row, _| {
             row.available += correction;
             row.counted += correction;
         });
-        let occurred_at = count.occurred_at.unwrap_or(count.committed_at);
+        let occurred_at = count.time();
         let reversal = Reversal { of: count.seq, kind: MovementKind::Counted, occurred_at, reopened: None };
         step.change_last_movement(|movement| movement.set_reversal(reversal));
         self.tag_last(step, |tagged| tagged.corrects = Some(count.seq));
@@ -204,7 +210,7 @@ impl Inventory {
         self.reopen_orders(step, by, booked);
         for (one, reversal) in counted {
             let before = step.records.len();
-            self.cancel_counted(step, by, one.row, -one.original.delta);
+            self.cancel_counted(step, by, one.row, -one.original.delta, one.original.time());
             if step.records.len() > before {
                 self.tag_last(step, |tagged| tagged.corrects = Some(reversal));
             }
@@ -236,7 +242,7 @@ impl Inventory {
                 _ => {}
             }
         });
-        let occurred_at = original.occurred_at.unwrap_or(original.committed_at);
+        let occurred_at = original.time();
         let fact = self.fact_cause(ix.slot(), void, original.occurred_at);
         step.change_last_movement(|movement| {
             movement.set_reversal(Reversal { of: original.seq, kind: original.kind, occurred_at, reopened });

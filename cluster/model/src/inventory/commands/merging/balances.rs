@@ -48,8 +48,7 @@ impl Inventory {
         }
         let row = self.rows.get(target);
         // A row that a fact or a delivery has created opens with 0 too, but has a further movement.
-        let has_baseline =
-            self.timeline.of_row(target).latest_count.is_some() || row.opening.get() > 0 || is_untouched(row);
+        let has_baseline = self.latest_count(target).is_some() || row.opening.get() > 0 || is_untouched(row);
         if has_baseline {
             return self.baseline_includes(old, target).then_some(MergeBalances::Keep);
         }
@@ -65,7 +64,7 @@ impl Inventory {
     fn baseline_includes(&self, old: RowSlot, target: RowSlot) -> bool {
         let old_row = self.rows.get(old);
         let target_row = self.rows.get(target);
-        let count = self.timeline.of_row(target).latest_count;
+        let count = self.latest_count(target);
         let baseline_seq = match count {
             Some(
                 CountTime::Committed { seq, .. }

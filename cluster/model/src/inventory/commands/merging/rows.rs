@@ -21,6 +21,10 @@ impl Inventory {
         let RowKey { store, item } = self.row_key(old.slot());
         let reason = Reason::new(format!("{item} was merged into {}", target.item)).ok();
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Merged), ..by };
+        // An undo across the merge reads the rows' counts from the ledger.
+        for row in [Some(old), self.find_live_row(&store, &target.item)].into_iter().flatten() {
+            self.materialise_latest(step, row);
+        }
         let (on_hand, crossings) = (self.rows.get(old.slot()).on_hand(), step.crossings.len());
         let mut preordered = self.extras.get(old.slot()).preordered;
 

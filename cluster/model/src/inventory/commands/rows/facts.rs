@@ -191,8 +191,8 @@ impl Inventory {
         if let Some(time) = occurred_at {
             self.note_change(ix.slot(), self.clock.last_seq, time, delta);
         }
-        if is_counted {
-            self.cancel_counted(step, by, ix, delta);
+        if let Some(time) = occurred_at.filter(|_| is_counted) {
+            self.cancel_counted(step, by, ix, delta, time);
         }
         Ok(())
     }
@@ -255,17 +255,25 @@ impl Inventory {
         };
         let row = self.rows.get(ix.slot());
         let difference = i128::from(counted) - i128::from(row.on_hand());
-        let (correction, time) = match placement {
-            Placement::Now => {
-                let (seq, at, (at_utc, _)) = (self.clock.last_seq.next(), self.clock.now, self.clock.utc());
-                (difference, Some(CountTime::Committed { seq, at, at_utc }))
-            }
-            Placement::Latest { time, changed_after } => (difference + changed_after, Some(time)),
-            Placement::Superseded => (0, None),
+        let correction = match placement {
+            Placement::Now => difference,
+            Placement::Latest { changed_after, .. } => difference + changed_after,
+            Placement::Superseded => 0,
         };
         let correction = i64::try_from(correction).ok().filter(|_| counted <= MAX_TOTAL);
         let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix.slot())))?;
         self.check_overflow(ix.slot(), correction, row.counted.saturating_add(correction).unsigned_abs())?;
+        let clock = self.clock.utc();
+        self.materialise_for_late_count(step, ix, stated_time.map_or(clock.0, |time| time.utc(clock)));
+        let time = match placement {
+            Placement::Now => Some(CountTime::Committed {
+                seq: self.clock.last_seq.next(),
+                at: self.clock.now,
+                at_utc: clock.0,
+            }),
+            Placement::Latest { time, .. } => Some(time),
+            Placement::Superseded => None,
+        };
         let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, None);
         self.book(step, by, ix, (MovementKind::Counted, correction, cause));
         let is_superseded = time.is_none();
@@ -301,7 +309,7 @@ impl Inventory {
             }
             CountTime::Committed { .. } => RowHistory::CreatedLater,
         };
-        let latest = self.timeline.of_row(ix).latest_count;
+        let latest = self.latest_count(ix);
         let seen = match history {
             RowHistory::CreatedLater => {
                 return Err(Refusal::UnknownItem { rows: vec![self.row_key(ix)], omitted: 0 });

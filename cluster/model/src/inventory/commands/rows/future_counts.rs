@@ -36,6 +36,7 @@ impl Inventory {
     /// Moves the counts that are now in the future along with the clock. That reads every counted row once.
     #[cold]
     fn move_counts_back(&mut self, step_ms: i64) {
+        self.forget_agreements_after(UtcMillis(self.clock.utc().0.0.saturating_add(MAX_CLOCK_STEP_MS)));
         let earlier = self.standing_moves();
         for (position, (ix, count)) in (0..).zip(self.future_counts()) {
             let moved = self.redated(count, UtcMillis(count.recorded_utc().0.saturating_add(step_ms)));
@@ -105,13 +106,12 @@ impl Inventory {
         time.0.saturating_sub(self.clock.utc().0.0) > MAX_CLOCK_STEP_MS
     }
 
-    /// They are ordered by row, because the order of the timeline differs between members.
     fn future_counts(&self) -> BTreeMap<RowSlot, CountTime> {
         let latest = self.timeline.rows().filter_map(|(ix, times)| Some((ix, times.latest_count?)));
         latest.filter(|&(_, count)| self.is_in_future(count)).collect()
     }
 
-    fn replace_latest_count(&mut self, ix: RowSlot, count: CountTime) {
+    pub(super) fn replace_latest_count(&mut self, ix: RowSlot, count: CountTime) {
         let row = (ix, self.row_names(ix));
         self.timeline.set_latest_count(&mut self.sums.keys, row, count);
     }

@@ -102,6 +102,7 @@ impl Inventory {
         let (item, net_out) = (row.item, row.net_out());
         let names = self.row_names(ix.slot());
         self.timeline.clear_row(&mut self.sums.keys, (ix.slot(), names));
+        self.leave_agreements(ix.slot());
         self.rows.remove(ix.slot());
         self.change_sums(item, |sums| sums.net_out += net_out);
         view

@@ -1,5 +1,6 @@
 //! The rules for stock rows.
 
+mod agreements;
 pub mod facts;
 pub mod future_counts;
 pub mod lifecycle;

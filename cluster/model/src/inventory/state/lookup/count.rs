@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::clock::MAX_CLOCK_STEP_MS;
 use crate::inventory::tables::followed::Happening;
+use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::{
     ClusterTime, Command, CountLookup, CountTime, FactKind, ItemId, ItemRef, Movement, MovementKind,
@@ -92,7 +93,21 @@ impl Inventory {
         stated: Option<UtcMillis>,
         as_of_seq: Option<Seq>,
     ) -> CountQuery {
-        let row = self.find_row(store, item).map(|ix| {
+        let mut query = self.slot_query(self.find_row(store, item), stated, as_of_seq);
+        if let Some((row, ix)) = query.row.as_mut().zip(self.find_row(store, item)) {
+            row.times.latest_count = self.latest_count(ix);
+        }
+        query
+    }
+
+    /// Like [`Self::row_query`], but it leaves out the row's agreements, which only matter to whether the count is superseded.
+    pub(super) fn slot_query(
+        &self,
+        row: Option<RowSlot>,
+        stated: Option<UtcMillis>,
+        as_of_seq: Option<Seq>,
+    ) -> CountQuery {
+        let row = row.map(|ix| {
             let row = self.rows.get(ix);
             let (number, last_seq) = (row.number.get(), Seq(row.last_seq));
             RowState { number, last_seq, net_changes: row.net_changes(), times: self.timeline.of_row(ix) }
@@ -153,6 +168,11 @@ impl CountQuery {
     pub(in crate::inventory::state) fn is_superseded(&self) -> bool {
         let times = self.stated.zip(self.row.and_then(|row| row.times.latest_count));
         times.is_some_and(|(stated, latest)| CountTime::Stated(stated).is_before(latest, self.clock))
+    }
+
+    /// Whether nothing has changed the row after the stated time, given a record `settled` that was committed by then.
+    pub(super) fn is_idle_since(&self, settled: Seq) -> bool {
+        self.row.is_some_and(|row| row.last_seq <= settled && row.times.newest_stated <= self.stated)
     }
 
     /// The row's net stock change after the stated time, or `None` if the ledger does not reach back that far.

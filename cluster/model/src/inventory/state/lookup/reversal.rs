@@ -40,6 +40,8 @@ pub struct RowHead {
     version: u64,
     pub(in crate::inventory::state) last_seq: Seq,
     pub(in crate::inventory::state) counts: CountState,
+    /// The time of the row's newest entry in an agreement.
+    pub(in crate::inventory::state) agreed: Option<crate::CountTime>,
     pub(in crate::inventory::state) clock: (UtcMillis, i64),
     pub(in crate::inventory::state) query: CountQuery,
     pub(in crate::inventory::state) follows_renames: bool,
@@ -55,7 +57,11 @@ impl Inventory {
             number: row.number.get(),
             version: row.version.get(),
             last_seq: Seq(row.last_seq),
-            counts: (row.counted, self.timeline.of_row(ix).latest_count),
+            counts: (row.counted, self.latest_count(ix)),
+            agreed: self
+                .agreements_of_row(ix)
+                .next_back()
+                .map(|place| self.agreements.get(place).count_time()),
             clock: self.clock.utc(),
             query: self.row_query(&movement.store, &movement.item, None, None),
             follows_renames: self.rules().undo_follows_merges,

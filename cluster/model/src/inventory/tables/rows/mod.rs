@@ -4,6 +4,8 @@
 
 pub mod extras;
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -217,6 +219,8 @@ pub struct Rows {
     /// Live rows by store and by item, in creation order.
     by_store: Vec<Vec<RowSlot>>,
     by_item: Vec<Vec<RowSlot>>,
+    /// See [`Self::roster`]. A store that has never lost a row is left out, because its list in `by_store` is the same.
+    rosters: BTreeMap<u32, Vec<RowSlot>>,
     live: u64,
     next_number: Number,
 }
@@ -257,6 +261,9 @@ impl Rows {
             None => {
                 let ix = self.rows.push(row);
                 self.index.insert(hash, ix);
+                if let Some(roster) = self.rosters.get_mut(&store) {
+                    roster.push(ix);
+                }
                 self.add_to_indexes(ix);
                 ix
             }
@@ -280,6 +287,7 @@ impl Rows {
         let ix = RowSlot::from(u32::try_from(self.rows.len() - 1).expect("fewer than 2^32 rows"));
         self.remove(ix);
         let row = self.rows.pop().expect("the row was added");
+        self.rosters.get_mut(&row.store).and_then(Vec::pop);
         self.index.remove(spread(row.store, items.hash(row.item)), ix);
     }
 
@@ -297,6 +305,7 @@ impl Rows {
         let row = self.rows.get_mut(ix);
         row.removed = true;
         let (store, item, number) = (row.store, row.item, row.number);
+        self.rosters.entry(store).or_insert_with(|| list_of(&mut self.by_store, store).clone());
         let rows = &self.rows;
         for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
             if let Ok(at) = list.binary_search_by_key(&number, |&ix| rows.get(ix).number) {
@@ -316,6 +325,10 @@ impl Rows {
             let is_last = list.last().is_none_or(|&last| rows.get(last).number < number);
             let before = |&other: &RowSlot| rows.get(other).number < number;
             let at = if is_last { list.len() } else { list.partition_point(before) };
+            // Doubling would leave a quarter of the lists' memory unused.
+            if list.len() == list.capacity() {
+                list.reserve_exact(list.len() / 8 + 1);
+            }
             list.insert(at, ix);
         }
         self.live += 1;
@@ -333,6 +346,16 @@ impl Rows {
 
     pub fn of_store(&self, store: u32) -> &[RowSlot] {
         self.by_store.get(store as usize).map_or(&[], Vec::as_slice)
+    }
+
+    /// All slots of a store in ascending order, including those of removed rows. A slot's position in it never changes.
+    pub fn roster(&self, store: u32) -> &[RowSlot] {
+        self.rosters.get(&store).map_or_else(|| self.of_store(store), Vec::as_slice)
+    }
+
+    /// The position of a row in its store's roster.
+    pub fn ordinal(&self, ix: RowSlot) -> usize {
+        self.roster(self.rows.get(ix).store).partition_point(|&other| other < ix)
     }
 
     pub fn of_item(&self, item: u32) -> &[RowSlot] {
@@ -353,6 +376,8 @@ pub struct RowsBuilder {
     index: IndexBuilder<RowSlot>,
     by_store: Vec<ListBuilder>,
     by_item: Vec<ListBuilder>,
+    /// The slots of the removed rows, by store.
+    removed: BTreeMap<u32, Vec<RowSlot>>,
     live: u64,
     last_number: Option<Number>,
 }
@@ -376,6 +401,7 @@ impl RowsBuilder {
         // Later rows must get higher numbers than removed ones too.
         self.last_number = self.last_number.max(Some(number));
         if removed {
+            self.removed.entry(store).or_default().push(ix);
             return;
         }
         for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
@@ -391,7 +417,16 @@ impl RowsBuilder {
         let rows = self.rows;
         let key = |ix: RowSlot| (rows.get(ix).store, rows.get(ix).item);
         let index = self.index.finish(|one, other| key(one) == key(other))?;
+        let mut rosters = self.removed;
+        for (store, list) in (0..).zip(&self.by_store) {
+            if list.is_unsorted || rosters.contains_key(&store) {
+                let roster = rosters.entry(store).or_default();
+                roster.extend(&list.slots);
+                roster.sort_unstable();
+            }
+        }
         let sorted = |mut list: ListBuilder| {
+            list.slots.shrink_to_fit();
             if list.is_unsorted {
                 list.slots.sort_by_cached_key(|&ix| rows.get(ix).number.get());
             }
@@ -400,7 +435,7 @@ impl RowsBuilder {
         let [by_store, by_item] =
             [self.by_store, self.by_item].map(|lists| lists.into_iter().map(sorted).collect());
         let next_number = self.last_number.map(Number::next).unwrap_or_default();
-        Some(Rows { rows, index, by_store, by_item, live: self.live, next_number })
+        Some(Rows { rows, index, by_store, by_item, rosters, live: self.live, next_number })
     }
 }
 

@@ -200,7 +200,7 @@ impl Shared {
         }
         files.commit(&manifest)?;
         for (id, _) in freed {
-            unless_absent(fs::remove_file(self.path(*id, SEGMENT_EXTENSION)))?;
+            unless_absent(crate::host::reclaim::remove_file(&self.path(*id, SEGMENT_EXTENSION)))?;
             unless_absent(fs::remove_file(self.path(*id, INDEX_EXTENSION)))?;
             self.indexes.lock().remove(*id);
         }

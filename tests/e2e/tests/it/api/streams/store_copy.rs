@@ -76,6 +76,32 @@ async fn a_load_resumes_on_another_node_and_is_followed_only_by_changes() {
 }
 
 #[tokio::test]
+async fn a_device_that_is_far_behind_gets_each_changed_row_once_with_removals_and_incoming_stock() {
+    let mut cluster = Cluster::start(1).await;
+    let (http, node, mut start) = (cluster.leader_http().await, &cluster.endpoints()[0], CopyStart::Load);
+    create_rows(&http, 10).await;
+    read_copy(node, &mut start, |line| line.current).await;
+    let removal = [
+        json!({"op": "count", "storeId": "S1", "itemId": "I9", "counted": 0}),
+        json!({"op": "remove", "storeId": "S1", "itemId": "I9"}),
+    ];
+    http.post("/batch", json!({"commands": removal})).await.expect(200);
+
+    http.post("/transfers", json!({"itemId": "I0", "fromStoreId": "S2", "toStoreId": "S1", "qty": 4}))
+        .await
+        .expect(201);
+    let receipts = vec![json!({"op": "receive", "storeId": "S1", "itemId": "I1", "qty": 1}); 5000];
+    http.post("/batch", json!({"commands": receipts})).await.expect(200);
+
+    let lines = read_copy(node, &mut start, |line| line.current).await;
+    let rows = Vec::from_iter(lines.iter().flat_map(|line| &line.rows));
+    let last =
+        |item: &str| rows.iter().rfind(|row| row.item_id == item).map(|row| (row.on_hand, row.incoming));
+    assert_eq!([last("I0"), last("I1"), last("I2")], [Some((50, 4)), Some((5050, 0)), None]);
+    assert!(rows.len() <= 3 && lines.iter().any(|line| line.removed_rows == ["I9"]), "{lines:?}");
+}
+
+#[tokio::test]
 async fn a_copy_respects_the_store_scope_and_ends_when_its_key_is_revoked() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let admin = cluster.leader_http().await;

@@ -909,6 +909,31 @@ public abstract class BlockingMethods {
     return Caller.await(caller.send(() -> Call.write("POST", Call.path("/movements/{seq}/reverse", seq), body, idempotencyKey), Row::new));
   }
 
+  /** Record the book entries that agree with the records: <code>POST /runs/{runId}/agreements</code>. */
+  public AgreementResult recordAgreement(String runId, BookEntries body) {
+    return Caller.await(caller.send(() -> Call.unkeyed("POST", Call.path("/runs/{runId}/agreements", runId), body), AgreementResult::new));
+  }
+
+  /** Withdraw book entries that have agreed: <code>POST /runs/{runId}/agreements/withdraw</code>. */
+  public AgreementResult withdrawAgreement(String runId, AgreementWithdrawal body) {
+    return Caller.await(caller.send(() -> Call.unkeyed("POST", Call.path("/runs/{runId}/agreements/withdraw", runId), body), AgreementResult::new));
+  }
+
+  /** List the agreements of a run or a store: <code>GET /agreements</code>. */
+  public AgreementList agreements() {
+    return agreements(null);
+  }
+
+  /** List the agreements of a run or a store: <code>GET /agreements</code>. */
+  public AgreementList agreements(AgreementsQuery query) {
+    return Caller.await(caller.send(() -> caller.consistent(Call.read("/agreements").with(query)), AgreementList::new));
+  }
+
+  /** List a store's rows that have agreed with a run: <code>GET /runs/{runId}/agreements</code>. */
+  public Pages<AgreedRow> agreedRows(String runId, AgreedRowsQuery query) {
+    return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read(Call.path("/runs/{runId}/agreements", runId)).with(query)), "rows", "after", 1000, AgreedRow::new));
+  }
+
   /** Find the movements of an import or a posted stocktake: <code>GET /runs/{runId}</code>. */
   public Run getRun(String runId) {
     return Caller.await(caller.send(() -> caller.consistent(Call.read(Call.path("/runs/{runId}", runId))), Run::new));

@@ -33,6 +33,9 @@ public final class MovementsQuery extends JsonModel {
   /** Only the movements of this import or stocktake. May be null. */
   public String runId() { return read("runId", JsonNode::asText); }
 
+  /** With <code>storeId</code>: also the events of its orders. It needs access to all stores. */
+  public boolean orderEvents() { return at("orderEvents").asBoolean(false); }
+
   /** Only the records of this API key or token subject. May be null. */
   public String actor() { return read("actor", JsonNode::asText); }
 
@@ -64,6 +67,9 @@ public final class MovementsQuery extends JsonModel {
 
     /** Only the movements of this import or stocktake. */
     public Builder runId(String value) { set("runId", value, false); return this; }
+
+    /** With <code>storeId</code>: also the events of its orders. It needs access to all stores. */
+    public Builder orderEvents(boolean value) { set("orderEvents", value, false); return this; }
 
     /** Only the records of this API key or token subject. */
     public Builder actor(String value) { set("actor", value, false); return this; }

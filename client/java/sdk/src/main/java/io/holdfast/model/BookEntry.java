@@ -1,0 +1,37 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** The quantity that another system's books had of one item. */
+public final class BookEntry extends JsonModel {
+  public BookEntry(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static BookEntry fromPlain(Map<String, Object> fields) { return new BookEntry(Json.tree(fields)); }
+
+  /** The units on hand. */
+  public long counted() { return at("counted").asLong(); }
+
+  /** The item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The units on hand. */
+    public Builder counted(long value) { set("counted", value, false); return this; }
+
+    /** The item. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    public BookEntry build() { return new BookEntry(finish("BookEntry", "itemId", "counted")); }
+  }
+}
