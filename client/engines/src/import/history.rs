@@ -10,6 +10,7 @@ use holdfast_sdk::model::{MAX_LOOKUP_MOVEMENTS, Refusal, Seq, UtcMillis};
 use holdfast_sdk::{Client, Error};
 use serde_json::Value;
 
+use super::agreeing;
 use super::current::CurrentRows;
 use super::table::FileRow;
 use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE, NEGATIVE_BALANCE};
@@ -59,9 +60,9 @@ pub async fn read(
         return Ok(HashMap::new());
     }
     let ledger_start = ledger_start_after(client, as_of).await?;
-    positions
-        .retain(|&position| ledger_start.is_some() || current.get(position).is_some_and(|row| row.has_moved));
-    read_rows(client, rows, current, positions, as_of, ledger_start).await
+    let may_have_moved =
+        |position| ledger_start.is_some() || current.get(position).is_some_and(|row| row.has_moved);
+    read_rows(client, rows, current, (positions, may_have_moved), as_of, ledger_start).await
 }
 
 /// Like [`read`] for all of `rows`, which exist. It also reads those whose only movement is their creation.
@@ -72,18 +73,21 @@ pub async fn read_with_creations(
     as_of: UtcMillis,
 ) -> Result<HashMap<usize, Since>, Error> {
     let ledger_start = ledger_start_after(client, as_of).await?;
-    read_rows(client, rows, current, (0..rows.len()).collect(), as_of, ledger_start).await
+    read_rows(client, rows, current, ((0..rows.len()).collect(), |_| true), as_of, ledger_start).await
 }
 
 async fn read_rows(
     client: &Client,
     rows: &[FileRow],
     current: &CurrentRows,
-    mut positions: Vec<usize>,
+    (mut positions, may_have_moved): (Vec<usize>, impl Fn(usize) -> bool),
     as_of: UtcMillis,
     ledger_start: Option<u64>,
 ) -> Result<HashMap<usize, Since>, Error> {
-    let mut found = HashMap::new();
+    let agreed = agreeing::agreed_later(client, rows, &positions, as_of).await?;
+    positions.retain(|&position| may_have_moved(position) && !agreed.contains(&position));
+    let superseded = Since { is_superseded: true, ..Since::default() };
+    let mut found = HashMap::from_iter(agreed.into_iter().map(|position| (position, superseded)));
     // In this order, the first idle row proves that all further rows are idle.
     positions.sort_by_key(|&position| Reverse(current.get(position).map(|row| row.last_seq)));
     let mut reads = stream::iter(positions)
@@ -154,6 +158,9 @@ async fn read_row(
             since.negative_balance = since.negative_balance.saturating_add(movement.goods_moved());
         }
         reversed.extend(movement.reverses_seq);
+        if movement.kind == "COUNTED" && !reversed.contains(&movement.seq) && movement.has_agreed() {
+            return Ok(Since { is_superseded: true, ..Since::default() });
+        }
         if movement.kind == "COUNTED" && !reversed.contains(&movement.seq) {
             counted = Some(movement);
         }

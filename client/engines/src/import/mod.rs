@@ -2,6 +2,7 @@
 //! the cluster already has, and then writes in batches. Names, barcodes and kits go to the catalog.
 
 mod absent;
+mod agreeing;
 mod as_of;
 mod catalog;
 mod commands;
@@ -25,7 +26,7 @@ use std::path::PathBuf;
 use holdfast_files::columns::{ImportArgs, StockArgs, StockReader};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::model::{UtcMillis, VERSION_8};
+use holdfast_sdk::model::{UtcMillis, VERSION_8, VERSION_9};
 
 use self::absent::AbsentRows;
 pub use self::as_of::AsOf;
@@ -342,6 +343,7 @@ impl ImportOptions {
         } else if last_row.is_some() {
             out.note(&format!("holdfast undo {id} takes back this import's stock"));
         }
-        Ok(RunLabel { id: Some(id), book_entry: !self.physical_count })
+        let may_agree = !self.physical_count && model_version::is_reached(client, VERSION_9).await?;
+        Ok(RunLabel { id: Some(id), book_entry: !self.physical_count, may_agree })
     }
 }

@@ -10,6 +10,7 @@ use holdfast_sdk::{Client, Error};
 use sha2::{Digest, Sha256};
 
 use super::table::FileRow;
+use crate::runs::agreements;
 use crate::{clock, runs};
 
 /// How long after its start an unfinished run is continued under another `--as-of`. The next night's import is a run of its own, even
@@ -21,6 +22,8 @@ const RESUME_WINDOW_MS: i64 = 12 * 3600 * 1000;
 pub struct RunLabel {
     pub id: Option<RunId>,
     pub book_entry: bool,
+    /// Whether a row that agrees with the records needs no movement.
+    pub may_agree: bool,
 }
 
 impl RunLabel {
@@ -57,8 +60,11 @@ pub async fn choose(
         content.update(row.on_hand.to_le_bytes());
     }
     let id = |generation: u64| runs::id_from(content.clone().chain_update(generation.to_le_bytes()));
-    let unused =
-        first_unused(async |generation| Ok(runs::extent(client, id(generation)).await?.is_some())).await?;
+    let is_used = async |generation| {
+        Ok(runs::extent(client, id(generation)).await?.is_some()
+            || !agreements::of_run(client, id(generation)).await?.is_empty())
+    };
+    let unused = first_unused(is_used).await?;
     if let Some(latest) = unused.checked_sub(1).map(id) {
         match is_continued(client, latest, rows, counts).await {
             Ok(true) => return Ok((latest, true)),
@@ -95,17 +101,27 @@ async fn is_continued(
     rows: &[FileRow],
     counts: Option<Counts<'_>>,
 ) -> Result<bool, Error> {
-    let (Some(extent), Some(first_row)) = (runs::extent(client, run).await?, rows.first()) else {
-        return Ok(false);
-    };
-    if runs::extent(client, runs::undo_id(run)).await?.is_some() {
+    let Some(first_row) = rows.first() else { return Ok(false) };
+    let agreed = agreements::of_run(client, run).await?;
+    if agreed.iter().any(|it| it.withdrawn_rows > 0)
+        || runs::extent(client, runs::undo_id(run)).await?.is_some()
+    {
         return Ok(false);
     }
-    let first_seq = *extent.start();
-    let first =
-        client.movements(first_seq.saturating_sub(1), Some(&first_row.store), None).try_next().await?;
-    let Some(Counts { as_of, last_row }) = counts else { return Ok(true) };
+    let first_seq = runs::extent(client, run).await?.map(|extent| *extent.start());
+    let mut started = agreed.iter().map(|it| it.recorded_at.get()).min();
+    if let Some(first_seq) = first_seq {
+        let first =
+            client.movements(first_seq.saturating_sub(1), Some(&first_row.store), None).try_next().await?;
+        if let (None, Some(Record::Movement(first))) = (started, first) {
+            started = time::parse(&first.at);
+        }
+    }
+    let Some(Counts { as_of, last_row }) = counts else { return Ok(first_seq.is_some()) };
     let counted_at = async |row: &FileRow| {
+        let of_row = agreements::of_store(client, &row.store, Some(&row.item)).await?;
+        let agreed_at = of_row.iter().rfind(|it| it.run_id == run).map(|it| it.occurred_at.get());
+        let Some(first_seq) = first_seq.filter(|_| agreed_at.is_none()) else { return Ok(agreed_at) };
         let history = runs::history_from(client, (&row.store, &row.item), first_seq).await?;
         let count = history.iter().find(|it| runs::is_count(it) && runs::run_of(it) == Some(run));
         Ok::<_, Error>(count.and_then(runs::occurred))
@@ -113,7 +129,6 @@ async fn is_continued(
     if let Some(time) = counted_at(last_row).await? {
         return Ok(time == as_of);
     }
-    let started = if let Some(Record::Movement(first)) = first { time::parse(&first.at) } else { None };
     Ok(started.is_some_and(|at| clock::now().0 - at.0 < RESUME_WINDOW_MS)
         || counted_at(first_row).await? == Some(as_of))
 }

@@ -11,12 +11,12 @@ use holdfast_sdk::api::ErrorCode;
 use holdfast_sdk::model::{Occurred, Outcome, Reply, UtcMillis};
 use holdfast_sdk::{Client, Error};
 
-use super::commands;
 use super::current::CurrentRows;
 use super::history::{self, Since};
 use super::report::Tally;
 use super::run::RunLabel;
 use super::table::{FileRow, RowState};
+use super::{agreeing, commands};
 use crate::output::failure::CliResult;
 use crate::runs::{BATCH, SHRINK_FACTOR};
 
@@ -35,17 +35,11 @@ pub async fn apply(
     let negative = (0..rows.len()).filter(is_negative).collect();
     let history = history::read(client, rows, current, negative, as_of).await?;
     let run = SetRun { client, rows, current, history, as_of, label };
-    let (mut start, mut size) = (0, BATCH);
-    while start < rows.len() {
-        let end = rows.len().min(start + size);
-        match run.send_counts(start..end).await {
-            Ok(replies) => {
-                run.finish_rows(start, &replies, tally).await?;
-                start = end;
-            }
-            Err(error) if size > 1 && is_overloaded(&error) => size = size.div_ceil(SHRINK_FACTOR),
-            Err(error) => return Err(error.into()),
-        }
+    // The last row goes last, because the next import takes it for the sign that this one has finished.
+    let last = rows.len().saturating_sub(1);
+    for positions in [0..last, last..rows.len()] {
+        let differing = run.record_agreeing(positions, tally).await?;
+        run.count(&differing, tally).await?;
     }
     Ok(())
 }
@@ -88,22 +82,73 @@ struct SetRun<'a> {
 }
 
 impl SetRun<'_> {
+    /// Records those of the rows that agree with the records, and returns the positions of the others.
+    async fn record_agreeing(&self, positions: Range<usize>, tally: &mut Tally) -> Result<Vec<usize>, Error> {
+        let Some(run) = self.label.id.filter(|_| self.label.may_agree) else {
+            return Ok(positions.collect());
+        };
+        // A negative balance and a change of settings write movements anyway.
+        let is_plain = |&position: &usize| {
+            let row = &self.rows[position];
+            self.current.get(position).is_some_and(|existing| {
+                row.on_hand >= 0
+                    && existing.state.on_hand >= 0
+                    && commands::settings(row, existing.state).is_empty()
+            })
+        };
+        let mut has_agreed = vec![false; positions.len()];
+        let on_agreed = |position: usize| {
+            has_agreed[position - positions.start] = true;
+            if let Some(existing) = self.current.get(position) {
+                tally.record(&self.rows[position], Some(existing.state), existing.state);
+            }
+        };
+        agreeing::record(
+            self.client,
+            (run, self.as_of),
+            self.rows,
+            positions.clone().filter(is_plain),
+            on_agreed,
+        )
+        .await?;
+        Ok(positions
+            .zip(has_agreed)
+            .filter(|&(_, has_agreed)| !has_agreed)
+            .map(|(position, _)| position)
+            .collect())
+    }
+
+    async fn count(&self, mut positions: &[usize], tally: &mut Tally) -> CliResult {
+        let mut size = BATCH;
+        while let Some(batch) = positions.chunks(size).next() {
+            match self.send_counts(batch).await {
+                Ok(replies) => {
+                    self.finish_rows(batch, &replies, tally).await?;
+                    positions = &positions[batch.len()..];
+                }
+                Err(error) if size > 1 && is_overloaded(&error) => size = size.div_ceil(SHRINK_FACTOR),
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(())
+    }
+
     /// Creates the missing rows among `positions` and counts all of them. Returns the reply to each count.
-    async fn send_counts(&self, positions: Range<usize>) -> Result<Vec<Reply>, Error> {
-        let rows = &self.rows[positions.clone()];
-        let missing = positions.zip(rows).filter(|(position, _)| self.current.get(*position).is_none());
-        let mut batch: Vec<_> = missing.map(|(_, row)| commands::create(&row.store, &row.item, 0)).collect();
+    async fn send_counts(&self, positions: &[usize]) -> Result<Vec<Reply>, Error> {
+        let missing = positions.iter().filter(|&&position| self.current.get(position).is_none());
+        let missing = missing.map(|&position| &self.rows[position]);
+        let mut batch: Vec<_> = missing.map(|row| commands::create(&row.store, &row.item, 0)).collect();
         let creations = batch.len();
-        batch.extend(rows.iter().map(|row| commands::count(row, self.as_of)));
+        batch.extend(positions.iter().map(|&position| commands::count(&self.rows[position], self.as_of)));
         // A creation's reply adds nothing: either the row exists afterwards, or its count is refused too.
         Ok(self.client.batch_repeatable(&self.label.on(batch)).await?.split_off(creations))
     }
 
-    /// Books the negative balances and settings of the rows from `start` whose counts were accepted, and records the results.
-    async fn finish_rows(&self, start: usize, counts: &[Reply], tally: &mut Tally) -> CliResult {
+    /// Books the negative balances and settings of the rows whose counts were accepted, and records the results.
+    async fn finish_rows(&self, positions: &[usize], counts: &[Reply], tally: &mut Tally) -> CliResult {
         let occurred = Occurred::At(UtcMillis(self.as_of.0 + 1));
         let (mut batch, mut counted) = (Vec::new(), Vec::with_capacity(counts.len()));
-        for (position, reply) in (start..).zip(counts) {
+        for (&position, reply) in positions.iter().zip(counts) {
             let view = match &reply.result {
                 Ok(Outcome::Row(view)) => view,
                 Ok(_) => return Err(Error::Protocol("the reply to a count is not a row".to_owned()).into()),

@@ -1,5 +1,6 @@
 //! What `import` and `undo` share. A *run* is the movements of one import or posted stocktake, which all carry its ID.
 
+pub mod agreements;
 pub mod stock_change;
 
 use std::ops::RangeInclusive;

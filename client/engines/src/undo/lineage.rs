@@ -9,6 +9,7 @@ use std::collections::HashSet;
 use holdfast_sdk::api::Movement;
 use holdfast_sdk::model::{RunId, UtcMillis};
 
+use super::agreed::replaces;
 use super::plan::{RowOutcome, RowUndo, Step, supersedes};
 use super::send::{is_correction, restated_run};
 use crate::output::row_name::RowId;
@@ -86,8 +87,14 @@ impl Lineage {
     }
 
     /// Plans the undo of `run` on the surviving `row`, whose own movements since the run began are `history`.
-    pub fn plan(&self, row: RowId, run: RunId, history: &[Movement]) -> RowUndo {
-        let mut undo = RowUndo::plan(row, run, history);
+    pub fn plan(
+        &self,
+        row: RowId,
+        run: RunId,
+        history: &[Movement],
+        agreed_at: Option<UtcMillis>,
+    ) -> RowUndo {
+        let mut undo = RowUndo::plan(row, run, history, agreed_at);
         let all = self.all_movements();
         if all.iter().any(|it| restated_run(it) == Some(run)) {
             return undo.unchanged(RowOutcome::AlreadyUndone);
@@ -101,6 +108,11 @@ impl Lineage {
                 is_count(it) || it.goods_moved() != 0 || (it.kind == "CREATED" && !is_cleared(&it.item_id));
             sets_stock && run_of(it) == Some(run) && without.drops(it)
         };
+        let mut pending = all.iter().filter(|it| is_pending(it)).peekable();
+        if pending.peek().is_some() && agreed_at.is_some_and(|time| pending.all(|it| replaces(time, it))) {
+            undo.outcome = RowOutcome::CountedSince;
+            return undo;
+        }
         if !self.rests_on(&is_pending, &without) {
             let is_finished =
                 all.iter().any(|it| run_of(it) == Some(run)) && !all.iter().any(|it| is_pending(it));
@@ -245,6 +257,20 @@ impl Lineage {
         Some(on_hand)
     }
 
+    /// A sequence number at which the balance rested on `count`, and that balance. An entry that agreed gets its movement late, maybe
+    /// after later counts, or between a change and its correction.
+    fn resting_point(&self, count: &Movement) -> (u64, i64) {
+        if !count.has_agreed() {
+            return (count.seq, count.on_hand);
+        }
+        let later_counts = self.movements.iter().filter(|it| is_count(it) && occurred(it) > occurred(count));
+        let corrections = self.movements.iter().filter(|it| it.already_counted && it.seq > count.seq);
+        let seq = later_counts.map(|it| it.seq).chain(corrections.filter_map(|it| it.corrects)).min();
+        let first =
+            self.movements.iter().find(|it| Some(it.seq) == seq && it.seq < count.seq).unwrap_or(count);
+        (first.seq - 1, first.on_hand - if is_count(first) { first.qty } else { first.goods_moved() })
+    }
+
     /// The units on hand if `count` were the row's latest, or if it had none in this part of its history.
     fn balance_from(&self, count: Option<&Movement>, without: &Exclusions) -> i64 {
         let counted_at = count.and_then(occurred);
@@ -255,8 +281,8 @@ impl Lineage {
         let absorbed: HashSet<u64> =
             self.movements.iter().filter(|it| it.already_counted).filter_map(|it| it.corrects).collect();
         let oldest_seq = self.movements.last().map(|it| it.seq);
-        let mut on_hand = count.map_or(self.opening, |count| count.on_hand);
-        for movement in self.movements.iter().take_while(|it| count.is_none_or(|count| it.seq > count.seq)) {
+        let (after, mut on_hand) = count.map_or((0, self.opening), |count| self.resting_point(count));
+        for movement in self.movements.iter().take_while(|it| it.seq > after) {
             let at = occurred(movement);
             let withdraws_opening =
                 count.is_none() && movement.withdraws_count() && movement.reverses_seq < oldest_seq;

@@ -1,6 +1,7 @@
 //! `holdfast undo`: takes back an import or a posted stocktake. It streams the run from the ledger, and works out what is left to do
 //! from each row's history, so it keeps no state and can be run again at any point.
 
+mod agreed;
 mod lineage;
 mod lineage_reader;
 mod plan;
@@ -11,6 +12,7 @@ mod send;
 use holdfast_sdk::model::{RunId, VERSION_8};
 use holdfast_sdk::{Client, Error};
 
+use self::plan::{RowOutcome, RowUndo};
 use self::report::Report;
 use self::scan::RunScan;
 use self::send::Sender;
@@ -44,16 +46,32 @@ impl UndoOptions {
         if !model_version::is_reached(client, VERSION_8).await? {
             return Err(Failure::Check(model_version::needed_by("undo", VERSION_8)));
         }
-        let extent = runs::extent(client, run).await?.ok_or_else(|| {
-            Failure::Check(format!(
+        let extent = runs::extent(client, run).await?;
+        let agreements = runs::agreements::of_run(client, run).await?;
+        if extent.is_none() && agreements.is_empty() {
+            return Err(Failure::Check(format!(
                 "the cluster has no movements of {run}; check the ID, and that the import or stocktake booked anything"
-            ))
-        })?;
+            )));
+        }
         let stores = scope.as_ref().map_or_else(|| vec![None], |stores| stores.iter().map(Some).collect());
         let mut report = Report::new(run, self.dry_run, scope.clone(), self.max_listed);
         let mut sender = Sender::new(client, run);
+        let mut has_withdrawn = false;
+        report.already_undone = agreements.iter().map(|it| it.withdrawn_rows).sum();
         let undone: CliResult = async {
-            for store in stores {
+            // A run that was continued under a later time may have agreed with its own counts, which that must not keep in place.
+            let mut record_undone = |row: RowUndo| {
+                if row.outcome == RowOutcome::Undone {
+                    has_withdrawn = true;
+                    report.record(&row);
+                }
+            };
+            if !self.dry_run {
+                agreed::withdraw(client, run, &agreements, false, &mut record_undone).await?;
+            }
+            for (extent, store) in
+                extent.iter().flat_map(|extent| stores.iter().map(move |&store| (extent, store)))
+            {
                 let mut progress = Progress::new(out, extent.end() - extent.start() + 1, "undo");
                 let mut scan = RunScan::open(client, run, extent.clone(), store).await?;
                 while let Some(mut rows) = scan.next_rows().await? {
@@ -64,8 +82,10 @@ impl UndoOptions {
                     progress.set(scan.records_read());
                 }
             }
+            let left = runs::agreements::of_run(client, run).await?;
+            agreed::withdraw(client, run, &left, self.dry_run, |row| report.record(&row)).await?;
             report.print(out)?;
-            if runs::extent(client, run).await? != Some(extent) {
+            if runs::extent(client, run).await? != extent {
                 let text = "the run is still booking movements; run this command again once it has ended";
                 return Err(Failure::Check(text.to_owned()));
             }
@@ -74,7 +94,7 @@ impl UndoOptions {
         .await;
         match undone {
             // An unreachable cluster no longer means that nothing was changed.
-            Err(Failure::Sdk(error)) if error.may_pass() && sender.has_written() => {
+            Err(Failure::Sdk(error)) if error.may_pass() && (has_withdrawn || sender.has_written()) => {
                 let text = format!("the undo has begun, but {error}; run this command again to finish it");
                 Err(Error::OutcomeUnknown(text).into())
             }

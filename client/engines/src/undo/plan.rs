@@ -72,13 +72,19 @@ impl RowUndo {
         }
     }
 
+    /// For a row whose balance the undo cannot change.
+    pub fn without_steps(row: RowId, on_hand: i64, outcome: RowOutcome) -> Self {
+        Self { outcome, before: on_hand, after: Some(on_hand), ..Self::of_removed(row, false) }
+    }
+
     /// Leaves the row as it is.
     pub fn unchanged(self, outcome: RowOutcome) -> Self {
         Self { steps: Vec::new(), outcome, after: Some(self.before), ..self }
     }
 
-    /// `history` has the row's movements since the run began, newest first.
-    pub fn plan(row: RowId, run: RunId, history: &[Movement]) -> Self {
+    /// `history` has the row's movements since the run began, newest first. `agreed_at` is the time of its latest book entry of another
+    /// run that has no movement.
+    pub fn plan(row: RowId, run: RunId, history: &[Movement], agreed_at: Option<UtcMillis>) -> Self {
         let reversed: HashSet<u64> = history.iter().filter_map(|movement| movement.reverses_seq).collect();
         let stands = |movement: &&Movement| !reversed.contains(&movement.seq);
         let (own, others): (Vec<_>, Vec<_>) =
@@ -86,9 +92,10 @@ impl RowUndo {
         let creation = own.last().filter(|movement| movement.kind == "CREATED");
         let is_undo = |movement: &Movement| run_of(movement).is_some_and(|id| id == undo_id(run));
         // The counts of other runs that have been undone too are no reason to keep a row.
-        let is_used = others.iter().any(|it| {
-            !(it.kind == "RETIRED" || is_undo(it) || (it.kind == "REVERSED" && run_of(it).is_some()))
-        });
+        let is_used = agreed_at.is_some()
+            || others.iter().any(|it| {
+                !(it.kind == "RETIRED" || is_undo(it) || (it.kind == "REVERSED" && run_of(it).is_some()))
+            });
         let is_cleared = others.iter().any(|it| is_count(it) && is_undo(it));
         let counts = Vec::from_iter(others.iter().filter(|it| is_count(it) && !is_undo(it)));
 
@@ -104,7 +111,9 @@ impl RowUndo {
             // It would take effect once the later count is withdrawn.
             let is_superseded_tally =
                 movement.superseded && movement.reason_code.as_deref() == Some(ReasonCode::Stocktake.name());
-            if !is_superseded_tally && counts.iter().any(|count| supersedes(count, movement)) {
+            let is_replaced = counts.iter().any(|count| supersedes(count, movement))
+                || agreed_at.is_some_and(|time| super::agreed::replaces(time, movement));
+            if is_replaced && !is_superseded_tally {
                 is_counted_since = true;
                 break;
             }
@@ -171,7 +180,7 @@ mod tests {
             });
             history.insert(0, serde_json::from_value(movement).unwrap());
         }
-        let undo = RowUndo::plan(("S1".parse().unwrap(), "A".parse().unwrap()), run, &history);
+        let undo = RowUndo::plan(("S1".parse().unwrap(), "A".parse().unwrap()), run, &history, None);
         (undo.steps, undo.outcome, undo.after)
     }
 

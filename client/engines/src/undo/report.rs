@@ -31,7 +31,7 @@ pub struct Report {
     #[serde(skip_serializing_if = "Option::is_none")]
     only_stores: Option<Vec<StoreId>>,
     undone: u64,
-    already_undone: u64,
+    pub already_undone: u64,
     skipped: u64,
     pub refused: u64,
     created_removed: u64,

@@ -9,6 +9,7 @@ use holdfast_sdk::api::{ErrorCode, Movement, Record};
 use holdfast_sdk::model::{ItemId, RunId, StoreId};
 use holdfast_sdk::{Client, Error};
 
+use super::agreed::OtherAgreements;
 use super::lineage_reader;
 use super::plan::RowUndo;
 use crate::cluster::snapshot_retry;
@@ -61,6 +62,7 @@ pub struct RunScan<'a> {
     heads: RowHeads,
     /// The targets of merges. Several rows of the run can lead to one, so they are planned last.
     survivors: BTreeSet<RowId>,
+    others: OtherAgreements<'a>,
 }
 
 impl<'a> RunScan<'a> {
@@ -68,15 +70,24 @@ impl<'a> RunScan<'a> {
         client: &'a Client,
         run: RunId,
         extent: RangeInclusive<u64>,
-        store: Option<&StoreId>,
+        store: Option<&'a StoreId>,
     ) -> Result<Self, Error> {
         // A snapshot of all rows costs more than the histories of a small run.
         let is_small = extent.end() - extent.start() < WINDOW;
         let heads =
             if is_small { RowHeads::default() } else { RowHeads::read(client, store, &extent).await? };
         let read_through = extent.start().saturating_sub(1);
-        let records = client.movements(read_through, store, None).boxed_local();
-        Ok(Self { client, run, extent, records, read_through, heads, survivors: BTreeSet::new() })
+        // A late fact extends a run, so most records between its ends may belong to others.
+        let pages = stream::try_unfold(Some(read_through), move |after| {
+            let store = store.cloned();
+            async move {
+                let Some(after) = after else { return Ok::<_, Error>(None) };
+                let page = client.run_movements(run, store.as_ref(), after, runs::BATCH).await?;
+                Ok(Some((stream::iter(page.movements.into_iter().map(Ok)), page.next)))
+            }
+        });
+        let (records, others) = (pages.try_flatten().boxed_local(), OtherAgreements::new(client, run));
+        Ok(Self { client, run, extent, records, read_through, heads, survivors: BTreeSet::new(), others })
     }
 
     pub fn records_read(&self) -> u64 {
@@ -144,7 +155,8 @@ impl<'a> RunScan<'a> {
         seen.reverse();
         let is_chain = seen.windows(2).all(|pair| pair[0].prev_seq == pair[1].seq);
         if is_first && is_chain && self.heads.contains(seen[0].seq) {
-            return Ok(Some(ScannedRow::Planned(RowUndo::plan(row, self.run, &seen))));
+            let agreed_at = self.others.latest_after(&row, &seen).await?;
+            return Ok(Some(ScannedRow::Planned(RowUndo::plan(row, self.run, &seen, agreed_at))));
         }
         let history = runs::history_from(self.client, (&row.0, &row.1), first_seq).await?;
         let Some(first) = history.iter().rfind(|movement| runs::run_of(movement) == Some(self.run)) else {
@@ -160,7 +172,8 @@ impl<'a> RunScan<'a> {
         if history.iter().any(runs::is_of_merge) {
             return Ok(Some(ScannedRow::Merged(row)));
         }
-        let mut undo = RowUndo::plan(row, self.run, &history);
+        let agreed_at = self.others.latest_after(&row, &history).await?;
+        let mut undo = RowUndo::plan(row, self.run, &history, agreed_at);
         // A count that the run has superseded takes over, so the run's own correction does not predict the result.
         if undo.after.is_some() && !undo.steps.is_empty() && history.iter().any(|it| it.superseded) {
             undo.after = self.plan_lineage(undo.row.clone(), &history).await?.after;
@@ -185,6 +198,7 @@ impl<'a> RunScan<'a> {
 
     async fn plan_lineage(&self, row: RowId, history: &[Movement]) -> Result<RowUndo, Error> {
         let lineage = lineage_reader::read(self.client, &row.0, history, *self.extent.start()).await?;
-        Ok(lineage.plan(row, self.run, history))
+        let agreed_at = self.others.latest_after(&row, history).await?;
+        Ok(lineage.plan(row, self.run, history, agreed_at))
     }
 }

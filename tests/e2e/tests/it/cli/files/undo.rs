@@ -139,3 +139,32 @@ async fn a_tally_that_an_import_superseded_stands_once_the_import_is_undone() {
         assert_eq!(balances(&shop).await, [expected]);
     }
 }
+
+#[tokio::test]
+async fn rows_that_agree_with_the_nightly_file_get_no_movement_and_still_absorb_late_sales() {
+    let shop = Fixture::start().await;
+    shop.write("night.csv", &format!("{HEADER}S1,A,20\nS1,B,20\nS1,C,20\n"));
+    shop.run("import night.csv", 0).await;
+    let seq = async || shop.http.get("/cluster").await.expect(200).body["appliedSeq"].as_u64().unwrap();
+    let before = seq().await;
+    let mut nights = Vec::new();
+    for minutes in [120, 60] {
+        nights.push(undo_of(
+            &shop.json(&format!("import night.csv --mode set --as-of {}", minutes_ago(minutes)), 0).await,
+        ));
+        assert_eq!(seq().await, before);
+    }
+    for (item, minutes) in [("A", 150), ("B", 90), ("C", 30)] {
+        shop.run(&format!("sku sale S1/{item} 2 --occurred-at {}", minutes_ago(minutes)), 0).await;
+    }
+    assert_eq!(balances(&shop).await, [20, 20, 18]);
+    assert_eq!(
+        totals(&shop.json(&format!("{} --dry-run", nights[0]), 0).await, ["undone", "skipped"]),
+        [0, 3]
+    );
+    assert_eq!(totals(&shop.json(&nights[1], 0).await, ["undone", "skipped"]), [3, 0]);
+    assert_eq!(balances(&shop).await, [20, 18, 18]);
+    shop.run(&nights[0], 0).await;
+    assert_eq!(balances(&shop).await, [18, 18, 18]);
+    shop.run("audit", 0).await;
+}
