@@ -102,6 +102,10 @@ pub struct Schedule {
     /// Interval between full backups. The backups in between are incremental
     #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = duration::period)]
     full_every: Duration,
+    /// Put the whole ledger into every full backup, so that each can be restored alone. By default, the ledger is copied once,
+    /// into history files that the full backups share
+    #[arg(long)]
+    self_contained: bool,
     /// Retention period: any point in time within it can be restored. Backups that are no longer needed for that are deleted
     #[arg(long, value_name = "DURATION", default_value = "14d", value_parser = duration::period)]
     keep: Duration,
@@ -121,6 +125,7 @@ impl Schedule {
             to: self.to,
             every: self.every,
             full_every: self.full_every,
+            self_contained: self.self_contained,
             keep: self.keep,
             accept_data_loss: self.accept_data_loss,
             node: self.node,

@@ -5,6 +5,7 @@ mod bucket;
 mod compression;
 mod copies;
 mod header;
+mod history;
 mod names;
 mod program;
 mod recover;
@@ -14,6 +15,7 @@ mod retention;
 mod schedule;
 mod upload;
 mod verification;
+mod writer;
 mod writer_lock;
 
 use std::ffi::OsString;
@@ -32,7 +34,7 @@ pub use self::compression::Compression;
 use self::header::BackupHeader;
 use self::names::{BackupName, chains, orphans};
 pub use self::recover::RecoverOptions;
-use self::repository::Repository;
+use self::repository::{Reach, Repository};
 pub use self::restore::RestoreOptions;
 pub use self::schedule::ScheduleOptions;
 use crate::Task;
@@ -102,7 +104,7 @@ async fn verify_chains(files: Vec<PathBuf>, out: &Output) -> CliResult {
     for chain in &chains {
         let names: Vec<String> = chain.iter().map(ToString::to_string).collect();
         out.line(&names.join("\n"))?;
-        let files = place.files(chain).await?;
+        let files = place.chain_files(chain, Reach::Whole).await?;
         // A corrupt chain does not affect the others, so verification continues.
         done = run_node(verify_args(&files.paths, options)).await.and(done);
     }

@@ -29,7 +29,9 @@ impl BackupName {
     /// Builds the name of the backup with this header. Returns `None` if the header has no log index.
     pub fn new(number: u64, at: UtcMillis, head: &BackupHeader) -> Option<Self> {
         let at = UtcMillis(at.0 - at.0.rem_euclid(1000));
-        Some(Self { number, at, after: head.number("after-index"), upto: head.number("index")? })
+        // A checkpoint continues history files, and starts a chain.
+        let after = head.number("after-index").filter(|_| head.text("kind").is_none());
+        Some(Self { number, at, after, upto: head.number("index")? })
     }
 
     /// Returns whether this backup starts a chain.

@@ -2,6 +2,7 @@
 //! Each backup is one object that appears atomically.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::fs::File;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -17,6 +18,7 @@ use object_store::{ObjectStore, ObjectStoreExt};
 use super::bucket;
 use super::copies::TempCopies;
 use super::header::{BackupHeader, MAX_HEADER_BYTES};
+use super::history::{History, HistoryName};
 use super::names::{BackupName, Chain, chains, orphans};
 use super::upload::{WriteError, send_parts, write_file};
 use crate::files::atomic_file::dir_of;
@@ -35,6 +37,15 @@ pub struct Repository {
     /// Whether the repository was opened by `backup verify` or `restore`. Unlike the scheduler, these commands do not handle
     /// signals themselves, so they need a signal handler that removes the temporary copies of downloaded backups.
     is_for_once: bool,
+}
+
+/// Which of a chain's history files are read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Reach {
+    /// All that a restore needs.
+    Whole,
+    /// The newest, which is enough to replay the chain.
+    Recent,
 }
 
 /// Backups as local files: either the originals, or temporary copies that are deleted when this is dropped.
@@ -91,7 +102,7 @@ impl Repository {
     }
 
     /// Builds a usage error prefixed with the repository's location.
-    pub fn failed(&self, error: &dyn std::fmt::Display) -> Failure {
+    pub fn failed(&self, error: &dyn Display) -> Failure {
         Failure::Usage(format!("{}: {error}", self.text))
     }
 
@@ -123,8 +134,18 @@ impl Repository {
         Ok(backups)
     }
 
-    /// Reads a backup's header. Returns `None` if the object does not start with one.
-    pub async fn head(&self, name: &BackupName) -> Result<Option<BackupHeader>, Failure> {
+    /// Lists the history files.
+    pub async fn history(&self) -> Result<History, Failure> {
+        let listed = self.store.list_with_delimiter(None).await.map_err(|error| self.failed(&error))?;
+        Ok(listed
+            .objects
+            .iter()
+            .filter_map(|object| HistoryName::parse(object.location.filename()?))
+            .collect())
+    }
+
+    /// Reads a file's header. Returns `None` if the object does not start with one.
+    pub async fn head(&self, name: &impl Display) -> Result<Option<BackupHeader>, Failure> {
         match self.store.get_range(&key(name), 0..MAX_HEADER_BYTES).await {
             Ok(start) => Ok(BackupHeader::of(&start)),
             // An empty object has no range to read.
@@ -207,7 +228,7 @@ impl Repository {
     /// Writes a backup from a stream of chunks. It becomes visible only when it is complete. Returns its size in bytes.
     pub async fn write(
         &self,
-        name: &BackupName,
+        name: &impl Display,
         parts: impl Stream<Item = Result<Bytes, Failure>>,
     ) -> Result<u64, WriteError> {
         if let Some(dir) = &self.dir {
@@ -229,12 +250,28 @@ impl Repository {
     }
 
     /// Removes a backup.
-    pub async fn remove(&self, name: &BackupName) -> CliResult {
+    pub async fn remove(&self, name: &impl Display) -> CliResult {
         self.store.delete(&key(name)).await.map_err(|error| self.failed(&error))
     }
 
-    /// Makes backups available as local files for `holdfast-node`. Backups in a bucket are downloaded to a temporary directory.
-    pub async fn files(&self, names: &[BackupName]) -> Result<LocalFiles, Failure> {
+    /// Makes a chain available as local files, with its history files beside them.
+    pub async fn chain_files(&self, chain: &[BackupName], reach: Reach) -> Result<LocalFiles, Failure> {
+        let mut beside = Vec::new();
+        if self.dir.is_none()
+            && let Some(full) = chain.first()
+            && let Some(head) = self.head(full).await?
+        {
+            beside = self.history().await?.needed_by(&head).files;
+        }
+        if reach == Reach::Recent {
+            beside.truncate(1);
+        }
+        self.files(chain, &beside).await
+    }
+
+    /// Makes backups available as local files for `holdfast-node`. Those in a bucket are downloaded to a temporary directory, with
+    /// the files `beside` them.
+    pub async fn files(&self, names: &[impl Display], beside: &[HistoryName]) -> Result<LocalFiles, Failure> {
         if let Some(dir) = &self.dir {
             let paths = names.iter().map(|name| dir.join(name.to_string())).collect();
             return Ok(LocalFiles { paths, _copies: None });
@@ -244,13 +281,14 @@ impl Repository {
             copies.remove_on_signal()?;
         }
         let mut paths = Vec::new();
-        for name in names {
-            let path = copies.path().join(name.to_string());
+        for name in names.iter().map(ToString::to_string).chain(beside.iter().map(ToString::to_string)) {
+            let path = copies.path().join(&name);
             let file = File::create(&path).map_err(|error| Failure::file(&path, &error))?;
-            let found = self.store.get(&key(name)).await.map_err(|error| self.failed(&error))?;
+            let found = self.store.get(&key(&name)).await.map_err(|error| self.failed(&error))?;
             save(found.into_stream().map_err(|error| self.failed(&error)), &path, &file).await?;
             paths.push(path);
         }
+        paths.truncate(names.len());
         Ok(LocalFiles { paths, _copies: Some(copies) })
     }
 
@@ -301,7 +339,7 @@ pub fn now() -> UtcMillis {
     UtcMillis(i64::try_from(since.as_millis()).unwrap_or(i64::MAX))
 }
 
-fn key(name: &BackupName) -> Key {
+fn key(name: &impl Display) -> Key {
     name.to_string().into()
 }
 
@@ -337,7 +375,7 @@ mod tests {
         assert!(matches!(written, Err(WriteError::Other(failure)) if failure.text() == "it broke off"));
         assert_eq!(repository.names().await.ok().unwrap(), [name(1)], "a partial upload is not listed");
         assert_eq!(repository.head(&name(1)).await.ok().unwrap().unwrap().number("seq"), Some(9));
-        let files = repository.files(&[name(1)]).await.ok().unwrap();
+        let files = repository.files(&[name(1)], &[]).await.ok().unwrap();
         assert_eq!(std::fs::read_to_string(&files.paths[0]).unwrap(), HEAD.repeat(1000 * count));
         repository.remove(&name(1)).await.ok().unwrap();
         assert!(repository.chain(|_| true).await.err().unwrap().text().contains("no backups found"));
@@ -359,7 +397,7 @@ mod tests {
             [Repository::in_memory(), Repository::open(dir.path().to_str().unwrap()).ok().unwrap()]
         {
             repository.write(&name(1), stream::iter([Ok(HEAD.into())])).await.ok().unwrap();
-            let files = repository.files(&[name(1)]).await.ok().unwrap();
+            let files = repository.files(&[name(1)], &[]).await.ok().unwrap();
             let of_others = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o077;
             assert!(of_others(&files.paths[0]) == 0 || of_others(dir_of(&files.paths[0])) == 0);
         }

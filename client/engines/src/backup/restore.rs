@@ -8,7 +8,7 @@ use holdfast_sdk::api::time;
 use crate::Task;
 use crate::backup::header::BackupHeader;
 use crate::backup::program::run_node;
-use crate::backup::repository::{LocalFiles, Repository};
+use crate::backup::repository::{LocalFiles, Reach, Repository};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
@@ -60,6 +60,6 @@ impl RestoreOptions {
             self.seq.is_some_and(|seq| is_there("seq", seq))
                 || at.is_some_and(|at| is_there("at-ms", at.0.unsigned_abs()))
         };
-        place.files(&place.chain(reaches).await?).await
+        place.chain_files(&place.chain(reaches).await?, Reach::Whole).await
     }
 }

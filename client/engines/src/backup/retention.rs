@@ -2,7 +2,7 @@
 //! destination is full. The newest chain of each cluster that passes verification is never deleted.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use holdfast_sdk::api::time::rfc3339;
@@ -13,7 +13,7 @@ use serde_json::json;
 use super::names::{BackupName, Chain, chains, outdated};
 use super::report_event;
 use super::repository::{Repository, now};
-use super::verification::{Verdict, check};
+use super::verification::{Verdict, check_chain};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
@@ -62,7 +62,7 @@ impl<'a> Pruner<'a> {
         if let Some(verdict) = known {
             return Ok(verdict);
         }
-        let verdict = check(self.place, chain, &[], self.out).await?;
+        let verdict = check_chain(self.place, chain, self.out).await?;
         self.verdicts.borrow_mut().push((chain.to_vec(), verdict));
         Ok(verdict)
     }
@@ -110,6 +110,32 @@ impl<'a> Pruner<'a> {
             self.remove(&expired, "expired", &format!("they are older than --keep {keep}")).await?;
         }
         Ok(!expired.is_empty())
+    }
+
+    /// Deletes the history files that neither a backup nor the next history file is based on. Returns whether there were any.
+    pub async fn remove_unused_history(&self) -> Result<bool, Failure> {
+        let history = self.place.history().await?;
+        if history.all().is_empty() {
+            return Ok(false);
+        }
+        let mut needed: BTreeSet<String> = history.ends().map(ToString::to_string).collect();
+        let mut users = Vec::from_iter(needed.clone());
+        users.extend(self.place.names().await?.iter().filter(|name| name.is_full()).map(ToString::to_string));
+        for user in users {
+            // What a file with a corrupt header needs is unknown, and it may yet be repaired from a copy.
+            let Some(head) = self.place.head(&user).await? else { return Ok(false) };
+            needed.extend(history.needed_by(&head).files.iter().map(ToString::to_string));
+        }
+        let names = history.all().iter().map(ToString::to_string);
+        let unused: Vec<String> = names.filter(|name| !needed.contains(name)).collect();
+        if !unused.is_empty() {
+            let text = format!("removing {}: no backup is based on them", unused.join(", "));
+            report_event(self.out, &text, &json!({"removing": unused, "reason": "unused"}))?;
+        }
+        for name in &unused {
+            self.place.remove(name).await?;
+        }
+        Ok(!unused.is_empty())
     }
 
     /// Deletes the oldest chain that can be spared, because a backup of `needed_bytes` did not fit.

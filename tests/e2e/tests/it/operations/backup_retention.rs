@@ -11,9 +11,9 @@ use tokio::process::Command;
 
 use crate::operations::backup::Schedule;
 
-const ONLY_FULL: &[&str] = &["--full-every", "1ms"];
+const ONLY_FULL: &[&str] = &["--full-every", "1ms", "--self-contained"];
 
-fn is_full(event: &Value) -> bool {
+pub fn is_full(event: &Value) -> bool {
     event["made"].as_str().is_some_and(|name| name.contains("_full_"))
 }
 
