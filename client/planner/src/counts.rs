@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::Planner;
 use crate::estimates::Estimate;
@@ -13,7 +13,7 @@ const QUIET_CHANCE: f64 = 0.25;
 const REST_DAYS: f64 = 1.0;
 
 /// Why a row should be counted, most urgent first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum CountReason {
     /// The records have less than nothing, and backorders do not explain it.

@@ -1,5 +1,7 @@
 //! Reduces the ledger to a few sums for each row. Times are in days since the start of the history.
 
+use std::collections::BTreeSet;
+
 use holdfast_api::{Movement, OrderEvent, Record, Row, time};
 use holdfast_model::{ReasonCode, UtcMillis};
 
@@ -35,8 +37,8 @@ pub struct History {
     rebooking: Option<u64>,
     /// Whether an immediate order's sale has been booked at another time, and its reversal at the old time is next.
     is_redating: bool,
-    /// The sequence numbers of returns, ascending. The reversal of a receipt does not say whether it was one.
-    returns: Vec<u64>,
+    /// The sequence numbers of returns. The reversal of a receipt does not say whether it was one.
+    returns: BTreeSet<u64>,
 }
 
 impl History {
@@ -53,7 +55,7 @@ impl History {
             released: Default::default(),
             rebooking: None,
             is_redating: false,
-            returns: Vec::new(),
+            returns: BTreeSet::new(),
         }
     }
 
@@ -76,7 +78,7 @@ impl History {
         self.stores.resize_with(self.table.stores.len(), StoreHistory::default);
     }
 
-    /// Adds the next record of the ledger.
+    /// Adds the next record of the ledger, or of one store's part of it.
     pub fn add(&mut self, record: &Record) {
         match record {
             Record::Movement(movement) => self.add_movement(movement),
@@ -215,10 +217,10 @@ impl History {
     /// Whether a movement is a return or reverses one.
     fn follow_return(&mut self, movement: &Movement) -> bool {
         if movement.receipt_kind.as_deref() == Some("RETURN") {
-            self.returns.push(movement.seq);
+            self.returns.insert(movement.seq);
             return true;
         }
-        movement.reverses_seq.is_some_and(|seq| self.returns.binary_search(&seq).is_ok())
+        movement.reverses_seq.is_some_and(|seq| self.returns.contains(&seq))
     }
 
     /// Whether a movement is part of a match, which moves no goods, and whether it only changes the time of an immediate order's sale.

@@ -23,5 +23,5 @@ pub use counts::{CountReason, PlannedCount};
 pub use estimates::Planner;
 pub use history::{History, PastSale};
 pub use past_stock::{LateCounts, PastRow, PastStock};
-pub use replenishment::{Cover, Suggestion};
-pub use safety_stock::{Buffer, DEFAULT_MAX_WITHHELD, DEFAULT_RISK, RankedBuffers, RiskPolicy, Withheld};
+pub use replenishment::{Cover, Position, Suggestion, allocate};
+pub use safety_stock::{Buffer, DEFAULT_MAX_WITHHELD, DEFAULT_RISK, RiskPolicy, Withheld};

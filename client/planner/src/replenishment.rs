@@ -1,10 +1,11 @@
 //! Suggests transfers and deliveries for the rows whose stock covers too few days of demand.
 
-use serde::Serialize;
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
 
 use crate::Planner;
 use crate::estimates::Estimate;
-use crate::row_table::Key;
 
 /// A store gives away only what it has beyond this multiple of the target, so that it does not need the goods back next week.
 const SURPLUS_FACTOR: f64 = 2.0;
@@ -24,83 +25,117 @@ pub struct Cover {
     pub target_days: f64,
 }
 
-/// Units that a row should get from one source.
-#[derive(Debug, Serialize)]
+/// Units that a row should get from one source. `Id` is the type of the ids.
+#[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Suggestion<'a> {
+pub struct Suggestion<Id> {
     /// The store that needs them.
-    pub store_id: &'a str,
+    pub store_id: Id,
     /// The item.
-    pub item_id: &'a str,
+    pub item_id: Id,
     /// The units to bring.
     pub qty: u64,
     /// The store that can spare them, or `None` for a delivery from a supplier.
-    pub from_store_id: Option<&'a str>,
+    pub from_store_id: Option<Id>,
     /// The units that the row sells on a trading day with stock, net of returns.
     pub sold_per_day: f64,
     /// The days for which its available and incoming units last.
     pub days_of_cover: f64,
 }
 
-struct Position {
-    key: Key,
+/// What a row needs or can spare.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Position<Id> {
+    /// The row's store.
+    pub store_id: Id,
+    /// The row's item.
+    pub item_id: Id,
     sold_per_day: f64,
     days_of_cover: f64,
     need: u64,
     surplus: u64,
 }
 
+impl Position<&str> {
+    /// Copies the ids, so that the position outlives its history.
+    #[must_use]
+    pub fn into_owned(self) -> Position<String> {
+        let Self { store_id, item_id, sold_per_day, days_of_cover, need, surplus } = self;
+        Position {
+            store_id: store_id.to_owned(),
+            item_id: item_id.to_owned(),
+            sold_per_day,
+            days_of_cover,
+            need,
+            surplus,
+        }
+    }
+}
+
+/// Suggests where each short row should get its goods, the row with the least cover first. `may_transfer` says whether the first
+/// store can ship to the second. Items do not affect each other, so they can be passed one at a time.
+pub fn allocate<Id: AsRef<str> + Clone + Ord>(
+    positions: impl IntoIterator<Item = Position<Id>>,
+    may_transfer: impl Fn(&str, &str) -> bool,
+) -> Vec<Suggestion<Id>> {
+    let (mut short, mut donors) = (Vec::new(), BTreeMap::<Id, Vec<(u64, Id)>>::new());
+    for position in positions {
+        if position.need > 0 {
+            short.push(position);
+        } else {
+            donors.entry(position.item_id).or_default().push((position.surplus, position.store_id));
+        }
+    }
+    short.sort_by(|one, other| one.days_of_cover.total_cmp(&other.days_of_cover));
+    let mut suggestions = Vec::new();
+    for Position { store_id, item_id, sold_per_day, days_of_cover, mut need, .. } in short {
+        let [sold_per_day, days_of_cover] =
+            [sold_per_day, days_of_cover].map(|value| (value * 100.0).round() / 100.0);
+        while need > 0 {
+            let donors = donors.get_mut(&item_id).into_iter().flatten();
+            let donors = donors
+                .filter(|(surplus, store)| *surplus > 0 && may_transfer(store.as_ref(), store_id.as_ref()));
+            let (qty, from_store_id) = donors.max().map_or((need, None), |(surplus, store)| {
+                let qty = need.min(*surplus);
+                *surplus -= qty;
+                (qty, Some(store.clone()))
+            });
+            need -= qty;
+            let (store_id, item_id) = (store_id.clone(), item_id.clone());
+            suggestions.push(Suggestion {
+                store_id,
+                item_id,
+                qty,
+                from_store_id,
+                sold_per_day,
+                days_of_cover,
+            });
+        }
+    }
+    suggestions
+}
+
 impl<'a> Planner<'a> {
-    /// Suggests where each short row should get its goods, the row with the least cover first. `may_transfer` says whether the first
-    /// store can ship to the second.
+    /// Applies [`allocate`] to all [`Self::positions`].
     pub fn replenishment(
         &self,
         cover: Cover,
         may_transfer: impl Fn(&str, &str) -> bool,
-    ) -> Vec<Suggestion<'a>> {
-        let table = &self.history.table;
-        let (mut short, mut donors) = (Vec::new(), vec![Vec::new(); table.items.len()]);
+    ) -> Vec<Suggestion<&'a str>> {
+        allocate(self.positions(cover), may_transfer)
+    }
+
+    /// Returns the rows that are short or have a surplus.
+    pub fn positions(&self, cover: Cover) -> impl Iterator<Item = Position<&'a str>> {
         let mut selling_rows = vec![0; self.clocks.len()];
-        for (key, row) in table.rows() {
+        for (key, row) in self.history.table.rows() {
             selling_rows[key.store()] += usize::from(row.last_sale().is_some());
         }
-        for estimate in self.estimates() {
+        let positions = self.estimates().map(move |estimate| {
             let is_dead = self.unsold_days(&estimate, selling_rows[estimate.key.store()]) >= DEAD_DAYS;
-            let position =
-                self.position(&estimate, if is_dead { 0.0 } else { estimate.demand_per_day }, cover);
-            if position.need > 0 {
-                short.push(position);
-            } else if position.surplus > 0 {
-                donors[position.key.item()].push((position.surplus, table.ids(position.key).0));
-            }
-        }
-        short.sort_by(|one, other| one.days_of_cover.total_cmp(&other.days_of_cover));
-        let mut suggestions = Vec::new();
-        for Position { key, sold_per_day, days_of_cover, mut need, .. } in short {
-            let (store_id, item_id) = table.ids(key);
-            let [sold_per_day, days_of_cover] =
-                [sold_per_day, days_of_cover].map(|value| (value * 100.0).round() / 100.0);
-            while need > 0 {
-                let donors = donors[key.item()]
-                    .iter_mut()
-                    .filter(|(surplus, store)| *surplus > 0 && may_transfer(store, store_id));
-                let (qty, from_store_id) = donors.max().map_or((need, None), |(surplus, store)| {
-                    let qty = need.min(*surplus);
-                    *surplus -= qty;
-                    (qty, Some(*store))
-                });
-                need -= qty;
-                suggestions.push(Suggestion {
-                    store_id,
-                    item_id,
-                    qty,
-                    from_store_id,
-                    sold_per_day,
-                    days_of_cover,
-                });
-            }
-        }
-        suggestions
+            self.position(&estimate, if is_dead { 0.0 } else { estimate.demand_per_day }, cover)
+        });
+        positions.filter(|position| position.need > 0 || position.surplus > 0)
     }
 
     /// The calendar days for which a row has been on offer since its last sale, without holidays.
@@ -118,7 +153,7 @@ impl<'a> Planner<'a> {
         days + row.stocked_calendar_days(clock.closed_hours.clone())
     }
 
-    fn position(&self, estimate: &Estimate<'_>, sold_per_day: f64, cover: Cover) -> Position {
+    fn position(&self, estimate: &Estimate<'_>, sold_per_day: f64, cover: Cover) -> Position<&'a str> {
         let Estimate { key, row, stock, .. } = *estimate;
         let per_calendar_day = sold_per_day * self.clocks[key.store()].open_share;
         // Walk-in customers still buy a planned buffer, and units that the records owe are no demand.
@@ -134,8 +169,10 @@ impl<'a> Planner<'a> {
             - doubtful
             - stock.safety_stock as f64
             - SURPLUS_FACTOR * per_calendar_day * cover.target_days;
+        let (store_id, item_id) = self.history.table.ids(key);
         Position {
-            key,
+            store_id,
+            item_id,
             sold_per_day,
             days_of_cover: if units > 0.0 { units / per_calendar_day } else { 0.0 },
             need: if is_short {

@@ -23,13 +23,6 @@ impl Names {
         })
     }
 
-    /// By number, each id's place in alphabetical order.
-    pub fn ranks(&self) -> Vec<u32> {
-        let mut sorted = Vec::from_iter(&self.texts);
-        sorted.sort_unstable();
-        self.texts.iter().map(|text| sorted.partition_point(|other| *other < text) as u32).collect()
-    }
-
     pub fn len(&self) -> usize {
         self.texts.len()
     }
@@ -89,11 +82,6 @@ impl<T: Default> RowTable<T> {
         self.pages.iter_mut().flatten()
     }
 
-    /// The row at a position of [`Self::rows`].
-    pub fn at(&self, position: u32) -> &(Key, T) {
-        &self.pages[position as usize / PAGE_ROWS][position as usize % PAGE_ROWS]
-    }
-
     /// The ids of a row's store and item.
     pub fn ids(&self, key: Key) -> (&str, &str) {
         (&self.stores.texts[key.store()], &self.items.texts[key.item()])
@@ -111,6 +99,5 @@ mod tests {
             table.entry(&(row % 300).to_string(), &(row / 300).to_string()).1 = row;
         }
         assert!(table.rows().map(|(_, row)| *row).eq(0..rows));
-        assert!((0..rows).all(|row| table.at(row).1 == row));
     }
 }

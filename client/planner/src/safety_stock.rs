@@ -4,7 +4,6 @@
 //! unit of buffer goes wherever it prevents the most. Only a capped part of the buffer is withheld from sale, and the whole of it ranks
 //! the stores of a group.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use holdfast_api::RowPolicy;
@@ -84,6 +83,13 @@ impl Buffer<'_> {
         self.safety_stock != self.current || self.ranking_buffer != self.current_ranking_buffer
     }
 
+    /// The row's place in a plan, greatest first: the changes of its safety stock and its ranking buffer, and its safety stock.
+    #[must_use]
+    pub const fn rank(&self) -> (u64, u64, u64) {
+        let reranking = self.ranking_buffer.abs_diff(self.current_ranking_buffer);
+        (self.safety_stock.abs_diff(self.current), reranking, self.safety_stock)
+    }
+
     /// The request that applies the plan. It names a ranking buffer only if the row has or gets one.
     #[must_use]
     pub fn policy(&self) -> RowPolicy {
@@ -131,7 +137,8 @@ pub struct Withheld {
 }
 
 impl Withheld {
-    fn add(&mut self, row: &Buffer<'_>) {
+    /// Adds a row's plan.
+    pub fn add(&mut self, row: &Buffer<'_>) {
         let units = row.withheld.min(row.available).saturating_sub(row.minimum);
         self.units = self.units.saturating_add(units);
         self.of_units = self.of_units.saturating_add(row.available);
@@ -141,92 +148,11 @@ impl Withheld {
     }
 }
 
-/// A plan in the order in which it is listed and applied. It keeps only the rows' positions, and computes their buffers again on demand.
-pub struct RankedBuffers<'a> {
-    planner: &'a Planner<'a>,
-    policy: RiskPolicy,
-    windows: Vec<PickWindow>,
-    positions: Vec<u32>,
-    /// The number of rows whose safety stock rises.
-    pub raised: usize,
-    /// The number of rows whose safety stock falls.
-    pub lowered: usize,
-    /// The number of rows of which only the ranking buffer changes.
-    pub reranked: usize,
-    /// What the plan takes off sale.
-    pub withheld: Withheld,
-}
-
-impl<'a> RankedBuffers<'a> {
-    /// The largest changes of safety stock first. Ties go by the change of the ranking buffer, by the larger safety stock,
-    /// and then by store and item.
-    #[must_use]
-    pub fn all(&self) -> impl ExactSizeIterator<Item = Buffer<'a>> {
-        self.positions.iter().map(|&position| self.at(position).expect("only planned rows are ranked"))
-    }
-
-    /// Those of [`Self::all`] that change a safety stock or a ranking buffer.
-    #[must_use]
-    pub fn changed(&self) -> impl ExactSizeIterator<Item = Buffer<'a>> {
-        self.all().take(self.raised + self.lowered + self.reranked)
-    }
-
-    fn at(&self, position: u32) -> Option<Buffer<'a>> {
-        let (key, row) = self.planner.history.table.at(position);
-        let estimate = self.planner.estimate(*key, row, row.stock?);
-        Some(self.planner.buffer(&estimate, self.policy, &self.windows))
-    }
-}
-
 impl<'a> Planner<'a> {
     /// Plans the safety stock of every row that is not retired.
     pub fn safety_stock(&self, policy: RiskPolicy) -> impl Iterator<Item = Buffer<'a>> {
         let windows = self.pick_windows(policy);
         self.estimates().map(move |estimate| self.buffer(&estimate, policy, &windows))
-    }
-
-    /// Like [`Self::safety_stock`], in order and for the stores that `selects` accepts.
-    pub fn ranked_safety_stock(
-        &self,
-        policy: RiskPolicy,
-        selects: impl Fn(&str) -> bool,
-    ) -> RankedBuffers<'_> {
-        let (table, windows) = (&self.history.table, self.pick_windows(policy));
-        let mut plan = RankedBuffers {
-            planner: self,
-            policy,
-            windows,
-            positions: Vec::new(),
-            raised: 0,
-            lowered: 0,
-            reranked: 0,
-            withheld: Withheld::default(),
-        };
-        let mut by_change = BTreeMap::<_, Vec<u32>>::new();
-        for (position, (key, _)) in (0..).zip(table.rows()) {
-            if selects(table.ids(*key).0)
-                && let Some(row @ Buffer { current, safety_stock, .. }) = plan.at(position)
-            {
-                plan.raised += usize::from(safety_stock > current);
-                plan.lowered += usize::from(safety_stock < current);
-                plan.reranked += usize::from(safety_stock == current && row.is_changed());
-                plan.withheld.add(&row);
-                let reranking = row.ranking_buffer.abs_diff(row.current_ranking_buffer);
-                by_change
-                    .entry((safety_stock.abs_diff(current), reranking, safety_stock))
-                    .or_default()
-                    .push(position);
-            }
-        }
-        let (stores, items) = (table.stores.ranks(), table.items.ranks());
-        for mut tied in by_change.into_values().rev() {
-            tied.sort_by_cached_key(|&position| {
-                let (key, _) = table.at(position);
-                (stores[key.store()], items[key.item()])
-            });
-            plan.positions.extend(tied);
-        }
-        plan
     }
 
     fn pick_windows(&self, policy: RiskPolicy) -> Vec<PickWindow> {

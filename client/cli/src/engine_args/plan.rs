@@ -153,9 +153,13 @@ impl ReplenishmentArgs {
 
 #[derive(Debug, Args)]
 struct Input {
-    /// Plan only this store. Its rows still borrow estimates from the others, if the API key may read them
+    /// Plan only this store. Its rows still borrow estimates from its peers, if the API key may read them
     #[arg(long)]
     store: Option<StoreId>,
+    /// Number of other stores from which a store borrows estimates. More cost time and memory [default: 3; for one store's
+    /// transfers, up to 20 members of its groups]
+    #[arg(long, value_name = "COUNT")]
+    peers: Option<u16>,
     /// How much of the ledger and of --sales to learn from, up to 730d
     #[arg(long, default_value = "90d", value_name = "DURATION", value_parser = period_up_to::<{ History::MAX_DAYS }>)]
     history: Duration,
@@ -165,7 +169,12 @@ struct Input {
 
 impl Input {
     fn into_options(self) -> planning::Input {
-        planning::Input { store: self.store, history: self.history, sales: self.sales.into_options() }
+        planning::Input {
+            store: self.store,
+            peers: self.peers.map(usize::from),
+            history: self.history,
+            sales: self.sales.into_options(),
+        }
     }
 }
 

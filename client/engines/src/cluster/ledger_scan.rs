@@ -47,6 +47,11 @@ impl<'a> LedgerScan<'a> {
         Ok(scan)
     }
 
+    /// Narrows the scan to one store's movements and the events of its orders. Needs a node of release 0.5 or later.
+    pub fn select_store(&mut self, store: StoreId) {
+        (self.query.store_id, self.query.order_events) = (Some(store), true);
+    }
+
     /// The commit time of the first record after `seq` that the caller may read.
     async fn time_after(&self, seq: u64) -> Result<Option<UtcMillis>, Error> {
         let mut query = MovementQuery::default();

@@ -1,15 +1,17 @@
 //! `holdfast plan counts`.
 
-use holdfast_planner::{PlannedCount, Planner};
+use holdfast_planner::{CountReason, PlannedCount, Planner};
 use holdfast_sdk::api::time::rfc3339;
 use holdfast_sdk::api::{ErrorCode, NewStocktake, Stocktake, StocktakeStatus};
-use holdfast_sdk::model::{StocktakeId, StoreId};
+use holdfast_sdk::model::{ItemId, StocktakeId, StoreId};
 use holdfast_sdk::{Client, Error};
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
 use super::input::{Input, Purpose};
 use super::listing::Listing;
+use super::spool::Spool;
 use crate::export::Column;
 use crate::export::Kind::{Number, Text};
 use crate::output::Output;
@@ -35,6 +37,23 @@ pub struct CountsOptions {
     pub listing: Listing,
 }
 
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Line {
+    store_id: String,
+    item_id: String,
+    on_hand: i64,
+    reason: CountReason,
+    uncounted_days: u64,
+}
+
+impl From<&PlannedCount<'_>> for Line {
+    fn from(count: &PlannedCount<'_>) -> Self {
+        let PlannedCount { store_id, item_id, on_hand, reason, uncounted_days, .. } = *count;
+        Self { store_id: store_id.to_owned(), item_id: item_id.to_owned(), on_hand, reason, uncounted_days }
+    }
+}
+
 impl CountsOptions {
     /// Prints the plan and, unless this is a dry run, opens its stocktakes.
     #[inline(never)]
@@ -43,18 +62,25 @@ impl CountsOptions {
     }
 
     async fn execute(self, client: &Client, out: &Output) -> CliResult {
-        let (mut history, sales) = self.input.read(client, out, &self.listing, Purpose::Suggest).await?;
-        let mut stores = Planner::new(&mut history, clock::now()).counts(self.rows.into());
-        stores.retain(|counts| self.input.selects(counts[0].store_id));
-        let lines = Vec::from_iter(stores.iter().flatten());
-        self.listing.save(COLUMNS, lines.iter())?;
+        let mut reader = self.input.open(client, out, &self.listing, Purpose::Suggest).await?;
+        let (mut stores, mut lines) = (Vec::new(), Spool::new(|_: &Line| ()));
+        while let Some(mut history) = reader.next(out).await? {
+            let planned = Planner::new(&mut history, clock::now()).counts(self.rows.into());
+            for counts in planned.iter().filter(|counts| self.input.selects(counts[0].store_id)) {
+                let items = Vec::from_iter(counts.iter().filter_map(|count| count.item_id.parse().ok()));
+                stores.push((counts[0].store_id.to_owned(), items));
+                counts.iter().try_for_each(|count| lines.push(Line::from(count)))?;
+            }
+        }
+        let total = stores.iter().map(|(_, items)| items.len()).sum();
+        self.listing.save(COLUMNS, lines.sorted())?;
         let (mut opened, mut still_open, mut refusals) = (Vec::new(), Vec::new(), Vec::new());
-        for counts in stores.iter().filter(|_| !self.dry_run) {
-            match open(client, counts).await {
+        for (store, items) in stores.into_iter().filter(|_| !self.dry_run) {
+            match open(client, &store, items).await {
                 Ok((stocktake, true)) => opened.push(stocktake),
                 Ok((stocktake, false)) => still_open.push(stocktake),
                 Err(Error::Refused(problem)) => {
-                    refusals.push(format!("{}: {}", counts[0].store_id, problem.detail));
+                    refusals.push(format!("{store}: {}", problem.detail));
                 }
                 Err(error) if opened.is_empty() => return Err(error.into()),
                 Err(error) => {
@@ -68,11 +94,11 @@ impl CountsOptions {
         self.listing.print(
             out,
             (COLUMNS, TITLES),
-            lines.iter(),
+            (lines.sorted(), total),
             json!({"opened": opened, "stillOpen": still_open}),
-            sales,
+            reader.sales_report,
         )?;
-        if lines.is_empty() {
+        if total == 0 {
             out.line("no row needs a count")?;
         }
         for Stocktake { store_id, stocktake_id, .. } in &opened {
@@ -92,8 +118,8 @@ impl CountsOptions {
 }
 
 /// Returns the store's planned stocktake, and whether it is new.
-async fn open(client: &Client, counts: &[PlannedCount<'_>]) -> Result<(Stocktake, bool), Error> {
-    let store = StoreId::new(counts[0].store_id).map_err(|error| Error::Protocol(error.to_string()))?;
+async fn open(client: &Client, store: &str, items: Vec<ItemId>) -> Result<(Stocktake, bool), Error> {
+    let store = StoreId::new(store).map_err(|error| Error::Protocol(error.to_string()))?;
     let mut planned = client.stocktakes(Some(&store), None).await?;
     planned.retain(|known| known.reference.as_ref().is_some_and(|text| text.as_str().starts_with(REFERENCE)));
     // Even one without tallies is left open, because a phone may have some that it has not sent.
@@ -111,7 +137,7 @@ async fn open(client: &Client, counts: &[PlannedCount<'_>]) -> Result<(Stocktake
     );
     let mut body = NewStocktake::new(store);
     (body.stocktake_id, body.reference) = (Some(id), reference.parse().ok());
-    body.item_ids = Some(counts.iter().filter_map(|count| count.item_id.parse().ok()).collect());
+    body.item_ids = Some(items);
     match client.open_stocktake(body).await {
         Err(Error::Refused(problem)) if problem.code == ErrorCode::StocktakeExists => {
             Ok((client.stocktake(id).await?, false))

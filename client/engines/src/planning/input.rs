@@ -6,14 +6,15 @@ use std::time::Duration;
 use holdfast_planner::History;
 use holdfast_sdk::api::time::rfc3339;
 use holdfast_sdk::api::{ErrorCode, Row};
-use holdfast_sdk::model::{StoreId, UtcMillis};
+use holdfast_sdk::model::{StoreId, UtcMillis, VERSION_9};
 use holdfast_sdk::{Client, Error};
 
+use super::cohorts;
 use super::listing::Listing;
-use super::past_sales::{SalesOptions, SalesReport};
+use super::past_sales::{SalesFile, SalesOptions, SalesReport};
 use crate::clock;
-use crate::cluster::known_items;
 use crate::cluster::ledger_scan::LedgerScan;
+use crate::cluster::{known_items, model_version};
 use crate::output::Output;
 use crate::output::failure::Failure;
 
@@ -22,11 +23,18 @@ pub const DAY_SECONDS: u64 = 86_400;
 /// A plan from less would take away the buffers of most rows, only because their sales are trimmed.
 const MIN_TRIMMED_HISTORY_MS: i64 = 6 * 86_400_000;
 
+/// The number of other stores from which a store borrows estimates, unless `--peers` is given.
+const DEFAULT_PEERS: usize = 3;
+/// One store's plan of transfers reads up to this many members of its groups, unless `--peers` is given.
+const MAX_DEFAULT_DONORS: usize = 20;
+
 /// What a plan learns from.
 #[derive(Debug)]
 pub struct Input {
     /// Plan only this store.
     pub store: Option<StoreId>,
+    /// The number of other stores from which a store borrows estimates.
+    pub peers: Option<usize>,
     /// How much of the ledger and of `sales` to learn from, up to 730d.
     pub history: Duration,
     /// A file of past sales to learn from.
@@ -37,10 +45,27 @@ pub struct Input {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
     Suggest,
+    /// One store's peers are also its only donors.
+    SuggestTransfers,
     /// A ledger that is trimmed too far to learn from is an error.
     ApplyBuffers,
     /// The rows of untracked items are read too, because they may have buffers from an earlier plan.
     ClearBuffers,
+}
+
+/// Reads the history of one cohort of stores after another.
+pub struct Reader<'a> {
+    input: &'a Input,
+    scan: LedgerScan<'a>,
+    start: UtcMillis,
+    has_found_start: bool,
+    /// The untracked items.
+    unplanned: HashSet<String>,
+    /// The cohorts still to read. `None` stands for all that the scan selects.
+    cohorts: std::vec::IntoIter<Option<Vec<StoreId>>>,
+    sales: Option<SalesFile>,
+    /// What became of the file of sales, once its cohort is read.
+    pub sales_report: Option<SalesReport>,
 }
 
 impl Input {
@@ -48,25 +73,27 @@ impl Input {
         self.store.as_ref().is_none_or(|wanted| wanted.as_str() == store)
     }
 
-    pub(super) async fn read(
-        &self,
-        client: &Client,
+    pub(super) async fn open<'a>(
+        &'a self,
+        client: &'a Client,
         out: &Output,
         listing: &Listing,
         purpose: Purpose,
-    ) -> Result<(History, Option<SalesReport>), Failure> {
-        let mut scan = match LedgerScan::open(client, None, None).await {
+    ) -> Result<Reader<'a>, Failure> {
+        let mut reads_all_stores = true;
+        let scan = match LedgerScan::open(client, None, None).await {
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {
                 if self.store.is_none() {
                     return Err(Failure::Check(
                         "this API key may not read all stores; pass --store".to_owned(),
                     ));
                 }
+                reads_all_stores = false;
                 LedgerScan::open(client, self.store.clone(), None).await?
             }
             scan => scan?,
         };
-        let mut sales = self.sales.read(client, out, self.store.as_ref(), listing).await?;
+        let sales = self.sales.read(client, out, self.store.as_ref(), listing).await?;
         let now = clock::now();
         let mut start = UtcMillis(now.0 - self.history.as_millis() as i64);
         // A file of sales stands in for the part of the ledger that is trimmed.
@@ -90,28 +117,104 @@ impl Input {
             })
             .await?;
         }
-        let mut has_rows = false;
-        let add = |history: &mut History, row: &Row| {
-            has_rows |= self.selects(&row.store_id);
-            if !unplanned.contains(&row.item_id) {
+        // A file of sales is in memory as a whole, and its end is chosen once for all stores.
+        let is_divisible = reads_all_stores && (self.store.is_some() || sales.is_none());
+        let cohorts = if is_divisible { self.cohorts(client, out, purpose).await? } else { vec![None] };
+        let cohorts = cohorts.into_iter();
+        Ok(Reader {
+            input: self,
+            scan,
+            start,
+            has_found_start: false,
+            unplanned,
+            cohorts,
+            sales,
+            sales_report: None,
+        })
+    }
+
+    async fn cohorts(
+        &self,
+        client: &Client,
+        out: &Output,
+        purpose: Purpose,
+    ) -> Result<Vec<Option<Vec<StoreId>>>, Error> {
+        if !model_version::is_reached(client, VERSION_9).await? {
+            return Ok(vec![None]);
+        }
+        let stores = Vec::from_iter(
+            client.stocked_stores().await?.into_iter().map(|store| (store.store_id, store.rows)),
+        );
+        let mut peers = self.peers.unwrap_or(DEFAULT_PEERS);
+        let cohorts = match &self.store {
+            None => cohorts::divide(&stores, peers),
+            Some(store) => {
+                let groups = client.groups().await?;
+                let own = groups.iter().filter(|group| group.store_ids.contains(store));
+                let mut mates = Vec::from_iter(own.flat_map(|group| &group.store_ids).cloned());
+                mates.sort();
+                mates.dedup();
+                mates.retain(|mate| mate != store);
+                if purpose == Purpose::SuggestTransfers {
+                    peers = self.peers.unwrap_or(mates.len().clamp(DEFAULT_PEERS, MAX_DEFAULT_DONORS));
+                    let donors = if groups.is_empty() { stores.len().saturating_sub(1) } else { mates.len() };
+                    if donors > peers {
+                        out.note(&format!(
+                            "warning: transfers come from only {peers} of the {donors} stores that could ship to {store}; raise --peers, or plan without --store"
+                        ));
+                    }
+                }
+                vec![cohorts::around(&stores, store, &mates, peers)]
+            }
+        };
+        Ok(cohorts.into_iter().map(|cohort| (cohort.len() < stores.len()).then_some(cohort)).collect())
+    }
+}
+
+impl Reader<'_> {
+    /// Reads the next cohort, or returns `None` after the last.
+    pub async fn next(&mut self, out: &Output) -> Result<Option<History>, Failure> {
+        let Some(cohort) = self.cohorts.next() else { return Ok(None) };
+        let (mut history, mut has_rows) = (History::new(self.start), false);
+        if let Some(stores) = &cohort {
+            for store in stores {
+                self.scan.select_store(store.clone());
+                has_rows |= self.add_selected(&mut history, out).await?;
+            }
+        } else {
+            has_rows = self.add_selected(&mut history, out).await?;
+        }
+        if let Some(store) = self.input.store.as_ref().filter(|_| !has_rows) {
+            return Err(Failure::Check(format!("the store {store} has no rows")));
+        }
+        if let Some(mut sales) = self.sales.take() {
+            sales.cohort = cohort;
+            self.sales_report = Some(sales.add_to(&mut history, clock::now(), out)?);
+        }
+        Ok(Some(history))
+    }
+
+    /// Adds the rows and the records that the scan selects. Returns whether any row is one to plan.
+    async fn add_selected(&mut self, history: &mut History, out: &Output) -> Result<bool, Error> {
+        let add = |has_rows: &mut bool, row: &Row| {
+            *has_rows |= self.input.selects(&row.store_id);
+            if !self.unplanned.contains(&row.item_id) {
                 history.set_row(row);
             }
-            if let Some(sales) = &mut sales {
+            if let Some(sales) = &mut self.sales {
                 sales.note_row(&row.store_id, &row.item_id);
             }
         };
-        let mut history = scan.rows(|| History::new(start), add).await?;
-        if let Some(store) = self.store.as_ref().filter(|_| !has_rows) {
-            return Err(Failure::Check(format!("the store {store} has no rows")));
+        let has_rows = self.scan.rows(|| false, add).await?;
+        if !std::mem::replace(&mut self.has_found_start, true) {
+            self.scan.skip_to(self.start).await?;
         }
-        scan.skip_to(start).await?;
-        scan.records(out, |record| {
-            if sales.as_mut().is_none_or(|sales| sales.admits(record)) {
+        let add = |record: &_| {
+            if self.sales.as_mut().is_none_or(|sales| sales.admits(record)) {
                 history.add(record);
             }
-        })
-        .await?;
-        let report = sales.map(|sales| sales.add_to(&mut history, now, out)).transpose()?;
-        Ok((history, report))
+        };
+        self.scan.clone().records(out, add).await?;
+        Ok(has_rows)
     }
 }

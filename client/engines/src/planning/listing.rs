@@ -9,7 +9,7 @@ use super::past_sales::SalesReport;
 use crate::export::{self, Column};
 use crate::files::paths::check_outputs;
 use crate::output::Output;
-use crate::output::failure::CliResult;
+use crate::output::failure::{CliResult, Failure};
 use crate::output::tables::sparse_table;
 
 /// How a plan is shown and saved.
@@ -30,22 +30,28 @@ impl Listing {
     pub(super) fn save<T: Serialize>(
         &self,
         columns: &'static [Column],
-        lines: impl Iterator<Item = T>,
+        lines: impl Iterator<Item = Result<T, Failure>>,
     ) -> CliResult {
-        self.to.as_ref().map_or(Ok(()), |path| export::save(path, columns, lines))
+        let (Some(path), mut read) = (&self.to, Ok(())) else { return Ok(()) };
+        export::save(
+            path,
+            columns,
+            lines.map_while(|line| line.map_err(|failure| read = Err(failure)).ok()),
+        )?;
+        read
     }
 
-    /// Prints a table with a title for each of `columns`. With `-o json`, it prints `summary` with `sales` and the lines.
+    /// Prints the first of `total` lines, with a title for each of `columns`. With `-o json`, it prints `summary` with `sales` and the lines.
     pub(super) fn print<T: Serialize>(
         &self,
         out: &Output,
         (columns, titles): (&[Column], &[&str]),
-        lines: impl ExactSizeIterator<Item = T>,
+        (lines, total): (impl Iterator<Item = Result<T, Failure>>, usize),
         mut summary: Value,
         sales: Option<SalesReport>,
     ) -> CliResult {
-        let total = lines.len();
-        let listed = Vec::from_iter(lines.take(self.limit).map(|line| json!(line)));
+        let listed: Vec<Value> =
+            lines.take(self.limit).map(|line| Ok(json!(line?))).collect::<Result<_, Failure>>()?;
         if out.is_json() {
             if let Some(sales) = sales {
                 summary["sales"] = json!(sales);

@@ -1,11 +1,13 @@
 //! `holdfast plan`: feeds the ledger to `holdfast-planner`, and shows or applies its plans.
 
+mod cohorts;
 mod counts;
 mod input;
 mod listing;
 mod past_sales;
 mod replenishment;
 mod safety_stock;
+mod spool;
 
 pub use self::counts::CountsOptions;
 pub use self::input::{DAY_SECONDS, Input};

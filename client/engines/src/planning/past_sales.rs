@@ -28,6 +28,7 @@ const MAX_GAP_MS: i64 = 7 * DAY_MS;
 
 const INVALID: &str = "invalid";
 const NO_ROW: &str = "no such row";
+const NO_PEER: &str = "of a store that is not among --peers";
 const TOO_OLD: &str = "before --history";
 const AFTER_AS_OF: &str = "after --as-of";
 const FUTURE: &str = "in the future";
@@ -93,6 +94,8 @@ pub struct SalesFile {
     as_of: Option<UtcMillis>,
     /// The only store that is planned.
     store: Option<StoreId>,
+    /// The stores that were read, unless all were.
+    pub cohort: Option<Vec<StoreId>>,
     rows: Vec<FileRow>,
     /// The position in `rows`, by store and item.
     positions: HashMap<String, HashMap<String, usize>>,
@@ -222,7 +225,9 @@ impl SalesFile {
         self.report.as_of = self.as_of.map(rfc3339);
         for &FileSale { time, row, qty, line } in &self.sales {
             let row = &self.rows[row];
-            let cause = if !row.exists {
+            let cause = if self.cohort.as_ref().is_some_and(|stores| !stores.contains(&row.store)) {
+                NO_PEER
+            } else if !row.exists {
                 NO_ROW
             } else if time.at.0 - time.date.map_or(0, |_| MORNING_MS) > end.0 {
                 if time.at > now { FUTURE } else { AFTER_AS_OF }

@@ -3,13 +3,14 @@
 use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
 
-use holdfast_planner::{Cover, Planner};
+use holdfast_planner::{Cover, Planner, Position, Suggestion, allocate};
 use holdfast_sdk::api::ErrorCode;
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
 use super::input::{DAY_SECONDS, Input, Purpose};
 use super::listing::Listing;
+use super::spool::Spool;
 use crate::export::Column;
 use crate::export::Kind::{Json, Number, Text};
 use crate::output::failure::{CliResult, Failure};
@@ -52,7 +53,16 @@ impl ReplenishmentOptions {
         if self.cover < self.min_cover {
             return Err(Failure::Usage("--cover must be at least --min-cover".to_owned()));
         }
-        let (mut history, sales) = self.input.read(client, out, &self.listing, Purpose::Suggest).await?;
+        let purpose = if self.no_transfers { Purpose::Suggest } else { Purpose::SuggestTransfers };
+        let mut reader = self.input.open(client, out, &self.listing, purpose).await?;
+        let [minimum_days, target_days] =
+            [self.min_cover, self.cover].map(|time| time.as_secs_f64() / DAY_SECONDS as f64);
+        let mut positions = Spool::new(|position: &Position<String>| position.item_id.clone());
+        while let Some(mut history) = reader.next(out).await? {
+            let planner = Planner::new(&mut history, clock::now());
+            let mut found = planner.positions(Cover { minimum_days, target_days });
+            found.try_for_each(|position| positions.push(position.into_owned()))?;
+        }
         let groups = match client.groups().await {
             // A key that is scoped to stores has read only one, so there is nothing to transfer from.
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => Vec::new(),
@@ -79,20 +89,32 @@ impl ReplenishmentOptions {
                 && (groups.is_empty()
                     || both.is_some_and(|(from, to)| from.iter().any(|group| to.contains(group))))
         };
-        let [minimum_days, target_days] =
-            [self.min_cover, self.cover].map(|time| time.as_secs_f64() / DAY_SECONDS as f64);
-        let mut lines = Planner::new(&mut history, clock::now())
-            .replenishment(Cover { minimum_days, target_days }, may_transfer);
-        lines.retain(|line| self.input.selects(line.store_id));
-        self.listing.save(COLUMNS, lines.iter())?;
-        let transfers = lines.iter().filter(|line| line.from_store_id.is_some()).count();
-        let deliveries = lines.len() - transfers;
+        // The bits of floats that are not negative are in the order of their values.
+        let mut lines =
+            Spool::new(|line: &Suggestion<String>| (line.days_of_cover.to_bits(), line.store_id.clone()));
+        let (mut transfers, mut deliveries) = (0, 0);
+        let mut positions = positions.sorted().peekable();
+        while let Some(first) = positions.next().transpose()? {
+            let mut of_item = vec![first];
+            while let Some(next) =
+                positions.next_if(|next| next.as_ref().is_ok_and(|next| next.item_id == of_item[0].item_id))
+            {
+                of_item.push(next?);
+            }
+            for line in
+                allocate(of_item, may_transfer).into_iter().filter(|line| self.input.selects(&line.store_id))
+            {
+                *(if line.from_store_id.is_some() { &mut transfers } else { &mut deliveries }) += 1;
+                lines.push(line)?;
+            }
+        }
+        self.listing.save(COLUMNS, lines.sorted())?;
         self.listing.print(
             out,
             (COLUMNS, TITLES),
-            lines.iter(),
+            (lines.sorted(), transfers + deliveries),
             json!({"transfers": transfers, "deliveries": deliveries}),
-            sales,
+            reader.sales_report,
         )?;
         out.line(&format!(
             "suggested: {} and {}",

@@ -1,16 +1,19 @@
 //! `holdfast plan safety-stock`.
 
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 use std::time::Duration;
 
 use holdfast_planner::{Buffer, DEFAULT_MAX_WITHHELD, DEFAULT_RISK, Planner, RiskPolicy, Withheld};
-use holdfast_sdk::api::{BatchCommand, Problem};
+use holdfast_sdk::api::{BatchCommand, Problem, RowPolicy};
 use holdfast_sdk::model::{Refusal, VERSION_8};
 use holdfast_sdk::{Client, Error};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::input::{Input, Purpose};
 use super::listing::Listing;
+use super::spool::Spool;
 use crate::cluster::model_version;
 use crate::export::Column;
 use crate::export::Kind::{Number, Text};
@@ -55,11 +58,73 @@ pub struct SafetyStockOptions {
     pub listing: Listing,
 }
 
-#[derive(Serialize)]
-struct Line<'a> {
-    #[serde(flatten)]
-    buffer: Buffer<'a>,
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Line {
+    store_id: String,
+    item_id: String,
+    current: u64,
+    planned: u64,
+    withheld: u64,
+    ranking_buffer: u64,
+    safety_stock: u64,
+    sold_before_pick: f64,
+    lost_unseen: f64,
     reason: String,
+}
+
+/// A line with what orders and applies it.
+#[derive(Clone, Serialize, Deserialize)]
+struct Planned {
+    line: Line,
+    rank: (u64, u64, u64),
+    /// The ranking buffer to set, if the request must name one.
+    ranking_buffer: Option<u64>,
+}
+
+impl Planned {
+    fn of(buffer: &Buffer<'_>) -> Self {
+        let line = Line {
+            store_id: buffer.store_id.to_owned(),
+            item_id: buffer.item_id.to_owned(),
+            current: buffer.current,
+            planned: buffer.planned,
+            withheld: buffer.withheld,
+            ranking_buffer: buffer.ranking_buffer,
+            safety_stock: buffer.safety_stock,
+            sold_before_pick: buffer.sold_before_pick,
+            lost_unseen: buffer.lost_unseen,
+            reason: buffer.reason(),
+        };
+        Self { line, rank: buffer.rank(), ranking_buffer: buffer.policy().ranking_buffer }
+    }
+
+    fn command(&self) -> Option<BatchCommand> {
+        let mut policy = RowPolicy::new();
+        (policy.planned_safety_stock, policy.ranking_buffer) =
+            (Some(self.line.withheld), self.ranking_buffer);
+        let command = policy.into_command(self.line.store_id.parse().ok()?, self.line.item_id.parse().ok()?);
+        Some(BatchCommand { command, idempotency_key: None })
+    }
+}
+
+/// The sums of a plan.
+#[derive(Default)]
+struct Totals {
+    raised: usize,
+    lowered: usize,
+    /// The rows of which only the ranking buffer changes.
+    reranked: usize,
+    withheld: Withheld,
+}
+
+impl Totals {
+    fn add(&mut self, row: &Buffer<'_>) {
+        self.raised += usize::from(row.safety_stock > row.current);
+        self.lowered += usize::from(row.safety_stock < row.current);
+        self.reranked += usize::from(row.safety_stock == row.current && row.is_changed());
+        self.withheld.add(row);
+    }
 }
 
 impl SafetyStockOptions {
@@ -88,7 +153,7 @@ impl SafetyStockOptions {
             (false, true) => Purpose::ApplyBuffers,
             (false, false) => Purpose::Suggest,
         };
-        let (mut history, sales) = self.input.read(client, out, &self.listing, purpose).await?;
+        let mut reader = self.input.open(client, out, &self.listing, purpose).await?;
         let (policy, mut warnings) = (self.policy(), Vec::new());
         let can_rank = model_version::is_reached(client, VERSION_8).await?;
         if !can_rank && self.rank_only {
@@ -97,27 +162,47 @@ impl SafetyStockOptions {
         if !can_rank && !self.clear && policy.max_withheld < 1.0 {
             warnings.push(model_version::needed_by("ranking stores by their buffers", VERSION_8));
         }
-        let planner = Planner::new(&mut history, clock::now());
-        let planner = if can_rank { planner } else { planner.without_ranking() };
-        let plan = planner.ranked_safety_stock(policy, |store| self.input.selects(store));
-
-        let shares = Shares::of(&plan.withheld);
+        let mut totals = Totals::default();
+        let mut plan = Spool::new(|row: &Planned| {
+            (Reverse(row.rank), row.line.store_id.clone(), row.line.item_id.clone())
+        });
+        while let Some(mut history) = reader.next(out).await? {
+            let planner = Planner::new(&mut history, clock::now());
+            let planner = if can_rank { planner } else { planner.without_ranking() };
+            // The ranks of the best rows so far. Without a file, no row below them is listed.
+            let mut best = BinaryHeap::new();
+            for buffer in planner.safety_stock(policy).filter(|buffer| self.input.selects(buffer.store_id)) {
+                totals.add(&buffer);
+                let place = (Reverse(buffer.rank()), buffer.store_id, buffer.item_id);
+                best.push(place);
+                let is_listed = best.len() <= self.listing.limit || best.pop() != Some(place);
+                if is_listed || self.listing.to.is_some() || (self.apply && buffer.is_changed()) {
+                    plan.push(Planned::of(&buffer))?;
+                }
+            }
+        }
+        let Totals { raised, lowered, reranked, withheld } = totals;
+        let (shares, rows) = (Shares::of(&withheld), withheld.of_rows);
         out.line(&shares.describe())?;
         warnings.extend(shares.warning());
         warnings.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
 
-        let lines = || plan.all().map(|buffer| Line { reason: buffer.reason(), buffer });
-        self.listing.save(COLUMNS, lines())?;
+        let line = |row: Result<Planned, Failure>| row.map(|row| row.line);
+        self.listing.save(COLUMNS, plan.sorted().map(line))?;
         if self.apply {
-            apply(client, out, plan.changed()).await?;
+            apply(client, out, plan.sorted(), raised + lowered + reranked).await?;
         }
-        let (rows, raised, lowered) = (plan.all().len(), plan.raised, plan.lowered);
-        let reranked = plan.reranked;
         let summary = json!({
             "withheld": shares, "warnings": warnings, "rows": rows, "raised": raised, "lowered": lowered,
             "reranked": reranked, "applied": self.apply,
         });
-        self.listing.print(out, (COLUMNS, TITLES), lines(), summary, sales)?;
+        self.listing.print(
+            out,
+            (COLUMNS, TITLES),
+            (plan.sorted().map(line), rows),
+            summary,
+            reader.sales_report,
+        )?;
         let rows = quantity(rows, "row", "rows");
         out.line(&if self.apply {
             format!("{rows}: {raised} raised, {lowered} lowered, {reranked} only reranked")
@@ -166,33 +251,32 @@ impl<'a> Shares<'a> {
     }
 }
 
-/// The cluster keeps each row's minimum, so a safety stock that a person sets meanwhile is not lowered either.
+/// Applies the first `changed` rows. The cluster keeps each row's minimum, so a safety stock that a person sets meanwhile is not
+/// lowered either.
 async fn apply(
     client: &Client,
     out: &Output,
-    mut buffers: impl ExactSizeIterator<Item = Buffer<'_>>,
-) -> Result<(), Error> {
-    let mut progress = Progress::new(out, buffers.len() as u64, "apply");
-    for number in 0..buffers.len().div_ceil(BATCH_ROWS) {
+    rows: impl Iterator<Item = Result<Planned, Failure>>,
+    changed: usize,
+) -> CliResult {
+    let (mut rows, mut progress) = (rows.take(changed), Progress::new(out, changed as u64, "apply"));
+    for number in 0..changed.div_ceil(BATCH_ROWS) {
         progress.set((number * BATCH_ROWS) as u64);
-        let command = |buffer: Buffer<'_>| {
-            let command =
-                buffer.policy().into_command(buffer.store_id.parse().ok()?, buffer.item_id.parse().ok()?);
-            Some(BatchCommand { command, idempotency_key: None })
-        };
-        let batch = Vec::from_iter(buffers.by_ref().take(BATCH_ROWS).filter_map(command));
+        let batch = rows.by_ref().take(BATCH_ROWS).filter_map(|row| row.map(|row| row.command()).transpose());
+        let batch: Vec<BatchCommand> = batch.collect::<Result<_, _>>()?;
         let replies = match client.batch_repeatable(&batch).await {
             Err(error) if number > 0 && error.may_pass() => {
                 return Err(Error::OutcomeUnknown(format!(
                     "{error}; part of the plan is applied, so run this command again"
-                )));
+                ))
+                .into());
             }
             replies => replies?,
         };
         // A row that was removed meanwhile needs no buffer.
         let mut refusals = replies.iter().filter_map(|reply| reply.result.as_ref().err());
         if let Some(refusal) = refusals.find(|refusal| !matches!(refusal, Refusal::UnknownItem { .. })) {
-            return Err(Error::Refused(Box::new(Problem::from(refusal))));
+            return Err(Error::Refused(Box::new(Problem::from(refusal))).into());
         }
     }
     Ok(())

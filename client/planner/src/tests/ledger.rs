@@ -19,7 +19,7 @@ fn evidence(shop: &Shop) -> [i64; 6] {
     let mut history = History::new(utc(0));
     shop.ledger.iter().for_each(|record| history.add(&record.into()));
     let planner = Planner::new(&mut history, utc(96));
-    let (_, row) = planner.history.table.at(0);
+    let (_, row) = planner.history.table.rows().next().unwrap();
     let purchases = row.purchases(|first, last| last - first);
     [
         row.counted().unwrap_or(-1.0),
@@ -179,8 +179,10 @@ fn buffers_are_ranked_by_change_then_safety_stock_then_store_and_item() {
     }
     let planner = Planner::new(&mut history, utc(96));
     let clear = RiskPolicy { risk: 1.0, time_to_pick: Duration::ZERO, max_withheld: 1.0 };
-    let plan = planner.ranked_safety_stock(clear, |store| store != "other");
-    let names = Vec::from_iter(plan.all().map(|row| format!("{}/{}", row.store_id, row.item_id)));
+    let mut plan = Vec::from_iter(planner.safety_stock(clear).filter(|row| row.store_id != "other"));
+    plan.sort_by_key(|row| (std::cmp::Reverse(row.rank()), row.store_id, row.item_id));
+    let names = Vec::from_iter(plan.iter().map(|row| format!("{}/{}", row.store_id, row.item_id)));
     assert_eq!(names, ["S3/b", "S3/a", "S1/b", "S2/a", "S2/b", "S1/unchanged"]);
-    assert_eq!((plan.raised, plan.lowered, plan.changed().len()), (0, 5, 5));
+    assert!(plan[..5].iter().all(|row| row.is_changed() && row.safety_stock < row.current));
+    assert!(!plan[5].is_changed());
 }

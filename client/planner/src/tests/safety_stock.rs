@@ -138,9 +138,8 @@ fn the_buffer_over_the_cap_only_ranks() {
     let planned = history.planned("milk", END);
     let planner = Planner::new(&mut history, utc(END));
     for (max_withheld, withheld, ranking) in [(0.0, 0, planned), (0.109, 10, planned), (1.0, planned, 0)] {
-        let plan =
-            planner.ranked_safety_stock(RiskPolicy { max_withheld, ..UNCAPPED }, |store| store == "S1");
-        let milk = plan.changed().next().unwrap();
+        let mut plan = planner.safety_stock(RiskPolicy { max_withheld, ..UNCAPPED });
+        let milk = plan.find(|row| row.store_id == "S1" && row.is_changed()).unwrap();
         assert_eq!((milk.planned, milk.safety_stock, milk.ranking_buffer), (planned, withheld, ranking));
         assert_eq!(milk.policy().planned_safety_stock, Some(withheld));
         assert_eq!(milk.policy().ranking_buffer, (ranking > 0).then_some(ranking));
@@ -156,8 +155,8 @@ fn a_plan_takes_back_a_ranking_buffer() {
     row.ranking_buffer = Some(3);
     history.set_row(&row);
     let planner = Planner::new(&mut history, utc(END));
-    let plan = planner.ranked_safety_stock(RiskPolicy { risk: 1.0, ..UNCAPPED }, |_| true);
-    assert_eq!(Vec::from_iter(plan.changed().map(|row| row.policy().ranking_buffer)), [Some(0)]);
+    let plan = planner.safety_stock(RiskPolicy { risk: 1.0, ..UNCAPPED }).filter(crate::Buffer::is_changed);
+    assert_eq!(Vec::from_iter(plan.map(|row| row.policy().ranking_buffer)), [Some(0)]);
 }
 
 #[test]
@@ -167,7 +166,9 @@ fn withheld_totals_leave_out_a_persons_minimum_and_units_that_are_not_there() {
     shop.send(&json!({"op": "policy", "storeId": "S1", "itemId": "milk", "safetyStock": 30}));
     let mut history = shop.history();
     let planner = Planner::new(&mut history, utc(END));
-    let plan = planner.ranked_safety_stock(UNCAPPED, |store| store == "S1");
-    assert_eq!(plan.withheld, Withheld { units: 5, of_units: 125, rows: 1, emptied_rows: 1, of_rows: 3 });
-    assert!(plan.all().any(|row| row.safety_stock == 30 && row.reason().starts_with("set by a person")));
+    let plan = Vec::from_iter(planner.safety_stock(UNCAPPED).filter(|row| row.store_id == "S1"));
+    let mut withheld = Withheld::default();
+    plan.iter().for_each(|row| withheld.add(row));
+    assert_eq!(withheld, Withheld { units: 5, of_units: 125, rows: 1, emptied_rows: 1, of_rows: 3 });
+    assert!(plan.iter().any(|row| row.safety_stock == 30 && row.reason().starts_with("set by a person")));
 }

@@ -232,3 +232,14 @@ async fn an_old_sales_log_is_planned_from_but_neither_imported_nor_booked() {
         assert_eq!(row["rankingBuffer"].is_u64(), ranks, "{line}");
     }
 }
+
+#[tokio::test]
+async fn one_store_is_planned_from_its_peers_alone() {
+    let shell = trading().await;
+    let whole = shell.json("plan replenishment --store S1").await;
+    run_all(&shell, &["sku create S3/FAST 0", "sku create S4/FAST 0", "sku create S5/FAST 9000"]).await;
+    assert_eq!(shell.json("plan replenishment --store S1 --peers 1").await["lines"], whole["lines"]);
+    shell
+        .shows("plan replenishment --store S1", 0, &["transfers come from only 3 of the 4 stores", "S2"])
+        .await;
+}
