@@ -85,13 +85,13 @@ struct Cli {
     /// An empty directory for the data of all servers
     #[arg(long)]
     dir: PathBuf,
-    /// An empty directory on a real disk, for `real-disk`
-    #[arg(long, required_if_eq("parts", "real-disk"))]
+    /// An empty directory on a real disk, for `real-disk` and `disk-tail`
+    #[arg(long, required_if_eq_any([("parts", "real-disk"), ("parts", "disk-tail")]))]
     disk_dir: Option<PathBuf>,
     /// The directory with Holdfast's programs
     #[arg(long)]
     bin: PathBuf,
-    /// Another build of holdfast-node for `baseline`, `chain` and `fulfillment` to compare with
+    /// Another build of holdfast-node for `age`, `baseline`, `chain` and `fulfillment` to compare with
     #[arg(long, required_if_eq("parts", "baseline"))]
     baseline_node: Option<PathBuf>,
     /// The build to compare with --baseline-node [default: the holdfast-node in --bin]

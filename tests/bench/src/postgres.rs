@@ -16,6 +16,7 @@ use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 use crate::load::{LoadResult, pgbench};
 use crate::room::RunConfig;
+use crate::stats::quantile_millis;
 
 const SCHEMA: &str = include_str!("schema.sql");
 /// The last byte of the servers' IP address.
@@ -167,7 +168,40 @@ impl Postgres {
     /// # Errors
     /// Fails if too many transactions fail.
     pub async fn load(&mut self, script: &str, clients: u64) -> Result<LoadResult> {
+        self.load_with(script, clients, &[]).await
+    }
+
+    /// Runs `spread` at `rate` reservations per second, or as fast as it can, and logs each to find the percentiles. With a rate,
+    /// pgbench counts latency from the scheduled start.
+    pub async fn load_with_latencies(&mut self, clients: u64, rate: Option<f64>) -> Result<LoadResult> {
+        let mut options = vec!["--log".to_owned(), format!("--log-prefix={}/latency", self.dir.display())];
+        options.extend(rate.map(|rate| format!("--rate={rate}")));
+        let result = self.load_with("spread", clients, &options).await?;
+        let mut logged = Vec::new();
+        for entry in fs::read_dir(&self.dir).during(self.dir.display())?.flatten() {
+            if entry.file_name().to_string_lossy().starts_with("latency.") {
+                // The columns are the client, the transaction, its microseconds, the script and the second of its end.
+                for line in fs::read_to_string(entry.path()).during("pgbench's log")?.lines() {
+                    let column = |number| {
+                        line.split(' ').nth(number).and_then(|it| it.parse::<u64>().ok()).during(line)
+                    };
+                    logged.push((column(4)?, Duration::from_micros(column(2)?)));
+                }
+                fs::remove_file(entry.path()).during("pgbench's log")?;
+            }
+        }
+        // The backends are still connecting and compiling at first.
+        let warm = logged.iter().map(|(second, _)| second + 2).min().during("a transaction")?;
+        let mut latencies = Vec::from_iter(
+            logged.iter().filter(|it| it.0 >= warm.min(logged[logged.len() - 1].0)).map(|it| it.1),
+        );
+        let mut millis = |quantile| quantile_millis(&mut latencies, quantile).during("a transaction");
+        Ok(LoadResult { p50_ms: millis(0.5)?, p99_ms: millis(0.99)?, ..result })
+    }
+
+    async fn load_with(&mut self, script: &str, clients: u64, options: &[String]) -> Result<LoadResult> {
         let mut command = self.program("pgbench");
+        command.args(options);
         command.args(["-n", "-M", "prepared", "-j", "2"]);
         // Each backend first prepares and compiles its statements. An extra second reduces the weight of that startup cost.
         command.args(["-c", &clients.to_string(), "-T", &(self.seconds + 1).to_string()]);

@@ -17,6 +17,17 @@ const SOURCE: &str = include_str!("../slow_sync.c");
 /// The environment variable that names the file from which the library reads the fsync delay.
 const FILE: &str = "HOLDFAST_BENCH_SYNC_FILE";
 
+/// Compiles C source into a library in `dir`, for `LD_PRELOAD`.
+pub fn compile_library(dir: &Path, name: &str, source: &str) -> Result<PathBuf> {
+    fs::create_dir_all(dir).during(dir.display())?;
+    let [file, library] = ["c", "so"].map(|extension| dir.join(name).with_extension(extension));
+    fs::write(&file, source).during(file.display())?;
+    let mut compiler = Command::new("cc");
+    compiler.args(["-O2", "-shared", "-fPIC", "-o"]).arg(&library).arg(&file).arg("-ldl");
+    stdout_of(&mut compiler).during("the C compiler")?;
+    Ok(library)
+}
+
 /// The latency injection of one cluster.
 pub struct Delays {
     links: Links,
@@ -30,13 +41,7 @@ impl Delays {
     /// # Errors
     /// Fails if there is no C compiler or no free port.
     pub fn prepare(dir: &Path, peers: &[String]) -> Result<Self> {
-        fs::create_dir_all(dir).during(dir.display())?;
-        let [source, library, file] =
-            ["slow_sync.c", "slow_sync.so", "sync-micros"].map(|name| dir.join(name));
-        fs::write(&source, SOURCE).during(source.display())?;
-        let mut compiler = Command::new("cc");
-        compiler.args(["-O2", "-shared", "-fPIC", "-o"]).arg(&library).arg(&source);
-        stdout_of(&mut compiler).during("the C compiler")?;
+        let (library, file) = (compile_library(dir, "slow_sync", SOURCE)?, dir.join("sync-micros"));
         fs::write(&file, 0_u64.to_ne_bytes()).during(file.display())?;
         Ok(Self { links: Links::between(peers)?, library, file })
     }

@@ -1,6 +1,7 @@
 //! The individual benchmarks, called *parts*. Each module starts its servers, measures and compares its cases, and verifies the
 //! outcome.
 
+mod age;
 pub mod agent;
 mod archive;
 pub mod chain;
@@ -33,6 +34,8 @@ pub enum Part {
     Network,
     /// The same with the data in --disk-dir
     RealDisk,
+    /// The p99 of reservations in --disk-dir during snapshots, against PostgreSQL and Valkey at equal rates
+    DiskTail,
     /// 64 concurrent callers through each SDK, with and without coalescing
     Sdks,
     /// The share of the leader's CPU time that is on its Raft thread
@@ -93,6 +96,8 @@ pub enum Part {
     Tills,
     /// A day of a whole chain, with both services, the web shop and the stores' devices
     Chain,
+    /// Day 90 of a chain against day 7, and a nightly file against --baseline-node
+    Age,
     /// Orders, till events and reads at default settings, for --commands commands
     Trading,
     /// New ids and old orders, with --commands records in the archive
@@ -149,7 +154,7 @@ impl Part {
             Self::Hot | Self::Security | Self::Fulfillment | Self::Baseline | Self::Chain => 2 * ROUNDS,
             // Each round takes a minute.
             Self::Expiry => 2,
-            Self::Tills => 3,
+            Self::Tills | Self::DiskTail => 3,
             _ => ROUNDS,
         }
     }
@@ -157,6 +162,7 @@ impl Part {
     /// The default duration of one measurement.
     pub fn seconds(self) -> u64 {
         match self {
+            Self::DiskTail => 15,
             Self::Reserve => 3,
             Self::Order | Self::Sdks | Self::Threads | Self::Network | Self::RealDisk => 2,
             _ => 1,
@@ -216,6 +222,8 @@ impl Part {
             Self::Failover => failover::measure(config).await,
             Self::Handover => handover::measure(config).await,
             Self::Chain => chain::measure(config).await,
+            Self::Age => age::measure(config).await,
+            Self::DiskTail => requests::disk_tail::measure(config).await,
             Self::Tills => agent::tills::measure(config).await,
             Self::Agent => agent::measure(config).await,
         }

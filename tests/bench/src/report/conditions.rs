@@ -31,7 +31,7 @@ pub fn of_part(part: Part, summary: &Summary) -> String {
         (Some(seconds), _) => format!("one run of {seconds:.0} s"),
         (None, Part::Chain) => "one day at each size".to_owned(),
         // Their measurements last as long as their work takes.
-        (None, Part::Agent | Part::LargeState | Part::Planning | Part::Restart) => rounds,
+        (None, Part::Age | Part::Agent | Part::LargeState | Part::Planning | Part::Restart) => rounds,
         (None, _) => format!("{rounds} of {seconds} s"),
     };
     format!("{}, {length}.", setup(part, summary))
@@ -57,7 +57,7 @@ pub fn of_parts(parts: &[Part], summaries: &Summaries) -> String {
 fn setup(part: Part, summary: &Summary) -> String {
     let security = match part {
         Part::Security => "secured as each row states",
-        Part::LargeState | Part::Restart => Security::Plaintext.describe(),
+        Part::Age | Part::LargeState | Part::Restart => Security::Plaintext.describe(),
         _ => summary.settings.security.describe(),
     };
     format!("Holdfast {security}, data on {}", summary.settings.file_system)

@@ -26,7 +26,7 @@ use crate::{postgres, valkey};
 /// The page of a full run. In `docs` it has the sections of [`overview`]; a new one has a section for each part.
 const MAIN_PAGE: &str = "performance.md";
 /// The page of the other parts with published results. Each has its own comparisons, machine and date.
-const OTHER_PAGE: &str = "performance/agent-and-planner.md";
+const OTHER_PAGES: [&str; 2] = ["performance/agent-and-planner.md", "performance/age.md"];
 const CHAIN_PAGE: &str = "performance/chain.md";
 /// The path of the sizing page, followed by the names of its generated sections.
 const SIZING_PAGE: &str = "operating/sizing.md";
@@ -58,7 +58,7 @@ impl Report {
             seconds: config.seconds,
             growth_rows: config.growth_rows,
             commands: Some(config.commands),
-            file_system: file_system(if figures.part == Part::RealDisk {
+            file_system: file_system(if matches!(figures.part, Part::RealDisk | Part::DiskTail) {
                 &config.disk_dir
             } else {
                 &config.dir
@@ -110,8 +110,9 @@ impl Report {
         }
         let summaries = Summaries::read(&results);
         self.write_main_page(out, &summaries)?;
-        if let Ok(page) = fs::read_to_string(out.join(OTHER_PAGE)) {
-            save(&out.join(OTHER_PAGE), &self.with_parts(page, &results, "")?)?;
+        for file in OTHER_PAGES.map(|page| out.join(page)) {
+            let Ok(page) = fs::read_to_string(&file) else { continue };
+            save(&file, &self.with_parts(page, &results, "")?)?;
         }
         fill(&out.join(SIZING_PAGE), sizing_blocks(&summaries))?;
         fill(&out.join(CHAIN_PAGE), chain_blocks(&summaries))?;
@@ -141,7 +142,8 @@ impl Report {
                 "{} {}\n\n{}\n\n{}{}\nChecks:\n\n{}",
                 conditions::of_part(figures.part, summary),
                 conditions::time_and_machine(&summary.machine),
-                plot(figures, results, prefix)?,
+                // The series of `age` have too many units for one plot.
+                if figures.part == Part::Age { String::new() } else { plot(figures, results, prefix)? },
                 table::published_ratios(summary),
                 table::series(figures),
                 checks.concat()
@@ -219,6 +221,8 @@ impl Part {
             Self::Reserve => "reserve",
             Self::Network => "network",
             Self::RealDisk => "real-disk",
+            Self::DiskTail => "disk-tail",
+            Self::Age => "age",
             Self::Sdks => "sdks",
             Self::Threads => "threads",
             Self::Connections => "connections",

@@ -28,9 +28,9 @@ const STORE_ROWS: f64 = 10_000.0;
 const STORE_EVENTS_PER_DAY: f64 = 10_000.0;
 const STORE_ORDERS_PER_DAY: f64 = 100.0;
 const YEAR_DAYS: f64 = 365.0;
-/// The extra memory of a stock row that has had a store event: its timeline record and an index entry. The `growth` benchmark sends no
-/// store events, so its result excludes this.
-const ROW_TIMELINE_BYTES: f64 = 80.0;
+/// The extra memory of a stock row that has had a store event: the times of its latest count and event. The `growth` benchmark
+/// sends no store events, so its result excludes this.
+const ROW_TIMELINE_BYTES: f64 = 16.0;
 
 /// The results that the estimates are derived from.
 pub struct Measured<'a>(pub &'a Summaries);

@@ -10,6 +10,8 @@ use std::fs;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::Command;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use futures_util::future::try_join_all;
@@ -144,13 +146,21 @@ impl Valkey {
     /// # Errors
     /// Fails if any reservation fails.
     pub async fn load(&self, connections: u64) -> Result<LoadResult> {
+        self.load_at(connections, None).await
+    }
+
+    /// Like [`Self::load`]. With a `rate`, the connections follow one schedule, and latency counts from the scheduled start.
+    pub async fn load_at(&self, connections: u64, rate: Option<f64>) -> Result<LoadResult> {
         let mut connections = try_join_all((0..connections).map(|_| self.connect(0))).await?;
         let first = connections.first_mut().during("a connection")?;
         first.send(&[&["SCRIPT", "LOAD", RESERVE]]).await?;
         let script = first.text().await?;
         let end = Instant::now() + Duration::from_secs(self.seconds);
-        let clients =
-            connections.into_iter().map(|it| tokio::spawn(reserve_until(it, script.clone(), self.rows, end)));
+        let schedule =
+            rate.map(|rate| Arc::new(Schedule { start: Instant::now(), rate, next: AtomicU64::new(0) }));
+        let clients = connections
+            .into_iter()
+            .map(|it| tokio::spawn(reserve_until(it, script.clone(), self.rows, schedule.clone(), end)));
         let mut latencies = Vec::new();
         for client in try_join_all(clients).await.during("a client of Valkey")? {
             let mut client = client?;
@@ -203,16 +213,36 @@ fn password_of(credentials: &Credentials) -> String {
     format!("bench{}", credentials.load_bearer)
 }
 
+/// The starts of an open loop's reservations.
+struct Schedule {
+    start: Instant,
+    rate: f64,
+    next: AtomicU64,
+}
+
+impl Schedule {
+    async fn next(&self) -> Instant {
+        let due = self.start
+            + Duration::from_secs_f64(self.next.fetch_add(1, Ordering::Relaxed) as f64 / self.rate);
+        tokio::time::sleep_until(due.into()).await;
+        due
+    }
+}
+
 /// Reserves until `end`, and returns the latency of each reservation.
 async fn reserve_until(
     mut connection: Connection,
     script: String,
     rows: u64,
+    schedule: Option<Arc<Schedule>>,
     end: Instant,
 ) -> Result<Vec<Duration>> {
     let mut latencies = Vec::new();
     let mut sent = Instant::now();
     while sent < end {
+        if let Some(schedule) = &schedule {
+            sent = schedule.next().await;
+        }
         let (row, hold) = (format!("stock:{}", fastrand::u64(0..rows)), format!("hold:{}", Uuid::now_v7()));
         let reserve = ["EVALSHA", &script, "3", &row, &hold, "movements", "1"];
         // Pipelining `WAITAOF` makes a reservation one round trip, as it is for the other systems.

@@ -230,15 +230,16 @@ impl<'a> Day<'a> {
     }
 }
 
-/// Restocks the first rows of every store, and writes their quantities as CSV. The stores are closed, so no sale interferes.
+/// Restocks the first rows of every store, and writes the quantities of all rows as CSV. The stores are closed, so no sale interferes.
 fn write_stock_file(world: &World, file: &Path) -> std::io::Result<()> {
     let (mut csv, mut rng) = (BufWriter::new(File::create(file)?), fastrand::Rng::with_seed(1));
     writeln!(csv, "store,item,quantity")?;
     for store in 0..world.size.stores {
-        for item in 0..world.size.imported_rows {
-            let units = shelf_units(&mut rng);
-            world.shelves.set(store, item, units);
-            writeln!(csv, "{},{},{units}", store_id(store), item_id(item))?;
+        for item in 0..world.size.items {
+            if item < world.size.restocked_rows {
+                world.shelves.set(store, item, shelf_units(&mut rng));
+            }
+            writeln!(csv, "{},{},{}", store_id(store), item_id(item), world.shelves.on_hand(store, item))?;
         }
     }
     csv.flush()

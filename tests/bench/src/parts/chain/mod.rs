@@ -2,7 +2,7 @@
 //! sizes, to show that a store's cost does not depend on the number of stores. `docs/performance/chain.md` describes the day.
 
 mod bytes;
-mod data;
+pub mod data;
 mod day;
 mod launch;
 mod meter;
@@ -10,7 +10,7 @@ mod requests;
 mod shelves;
 mod site;
 mod traffic;
-mod wire;
+pub mod wire;
 mod workload;
 
 use clap::{Args, ValueEnum, value_parser};

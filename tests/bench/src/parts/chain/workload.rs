@@ -49,7 +49,8 @@ pub struct Size {
     pub items: usize,
     pub orders: usize,
     pub deliveries: usize,
-    pub imported_rows: usize,
+    /// The rows of a store that differ in the nightly file.
+    pub restocked_rows: usize,
     /// The orders that share one row and may be rerouted. Four times as many pre-orders wait, and this many of them are paid at once.
     pub launch_orders: usize,
     /// The duration of a phase that has no work of its own to finish.
@@ -71,7 +72,7 @@ impl Size {
             items: part(10_000),
             orders: part(167),
             deliveries: part(667),
-            imported_rows: part(3000),
+            restocked_rows: part(500),
             launch_orders: part(5000),
             phase: Duration::from_secs(30) / divisor,
             opening: Duration::from_millis(60) * stores as u32,

@@ -5,6 +5,7 @@ pub mod batch;
 pub mod budget;
 pub mod connections;
 pub mod delay;
+pub mod disk_tail;
 pub mod feed;
 pub mod fulfillment;
 pub mod hot;

@@ -21,7 +21,7 @@ pub const MANY_ROWS: u64 = 10_000_000;
 /// The load warms up for `WARM_UP`, and baseline latency is then measured for `BASELINE_PERIOD` before the snapshots start.
 const WARM_UP: Duration = Duration::from_secs(1);
 const BASELINE_PERIOD: Duration = Duration::from_secs(2);
-/// The time after which a snapshot counts as hung. At idle priority, that of many rows takes two minutes on a slow machine.
+/// The time after which a snapshot counts as hung.
 const TIMEOUT: Duration = Duration::from_secs(600);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 

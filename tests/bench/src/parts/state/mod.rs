@@ -10,4 +10,4 @@ pub mod ledger;
 pub mod office;
 pub mod planning;
 pub mod restart;
-mod single_node;
+pub mod single_node;

@@ -17,7 +17,11 @@ use crate::room::RunConfig;
 pub struct SingleNode<'a> {
     config: &'a RunConfig,
     program: &'a Path,
-    dir: PathBuf,
+    pub dir: PathBuf,
+    /// Additional flags of the node.
+    pub settings: &'static [&'static str],
+    /// Additional environment variables of the node and the CLI.
+    pub environment: Vec<(&'static str, PathBuf)>,
     pub rows: u64,
     pub http: String,
     peer: String,
@@ -30,7 +34,25 @@ impl<'a> SingleNode<'a> {
         fs::create_dir_all(&dir).during(dir.display())?;
         let [http, peer] = [8082, 8087].map(|port| format!("{}:{port}", config.address(number)));
         let client = Client::new(vec![http.clone()], Options::default()).during("a client of Holdfast")?;
-        Ok(Self { config, program, dir, rows, http, peer, client })
+        Ok(Self { config, program, dir, settings: &[], environment: Vec::new(), rows, http, peer, client })
+    }
+
+    /// A client without connections from earlier requests.
+    pub fn new_client(&self) -> Result<Client> {
+        Client::new(vec![self.http.clone()], Options::default()).during("a client of Holdfast")
+    }
+
+    /// The value of the `--cluster` flag.
+    pub fn cluster_flag(&self) -> String {
+        format!("1={}/{}", self.peer, self.http)
+    }
+
+    /// A `holdfast` CLI command for this node, with JSON output.
+    pub fn cli(&self, arguments: &[&str]) -> tokio::process::Command {
+        let mut command = tokio::process::Command::new(self.config.bin.join("holdfast"));
+        command.args(["--endpoints", &self.http, "-o", "json", "--timeout", "600"]).args(arguments);
+        command.envs(self.environment.clone());
+        command
     }
 
     /// Starts the node and waits until it serves linearizable reads.
@@ -42,7 +64,8 @@ impl<'a> SingleNode<'a> {
             .during("a client")?;
         let mut command = Command::new(self.program);
         command.args(["--id", "1", "--stop-when-stdin-closes", "--http", &self.http, "--peer", &self.peer]);
-        command.args(["--cluster", &format!("1={}/{}", self.peer, self.http)]).arg("--dir").arg(&self.dir);
+        command.args(["--cluster", &self.cluster_flag()]).arg("--dir").arg(&self.dir);
+        command.args(self.settings).envs(self.environment.clone());
         let daemon = self.config.registry.start(command, &self.dir.join("output.log"), Signal::TERM)?;
         let url = format!("http://{}/readyz", self.http);
         let is_ready =
@@ -54,10 +77,8 @@ impl<'a> SingleNode<'a> {
     /// Creates the rows, and takes a snapshot of them.
     pub async fn fill(&self) -> Result<()> {
         let mut daemon = self.start().await?;
-        let mut command = tokio::process::Command::new(self.config.bin.join("holdfast"));
-        command.args(["--endpoints", &self.http, "-o", "json", "--timeout", "600"]);
-        command.args(["bench", "read", "--seconds", "1", "--rows", &self.rows.to_string()]);
-        holdfast_bench(command).await?;
+        holdfast_bench(self.cli(&["bench", "read", "--seconds", "1", "--rows", &self.rows.to_string()]))
+            .await?;
         // A snapshot can take longer than one request may.
         eventually("a snapshot", async || self.client.snapshot_of(&self.http).await.during("a snapshot"))
             .await?;
