@@ -34,7 +34,7 @@ pub fn find(
     while let Some(end) = wanted.filter(|end| found.len() < limit && is_retained(end)) {
         let Some(position) = candidates.iter().position(|(head, _)| head.end == end) else {
             let what = format!(
-                "the ledger up to record {} is in a history file that is not beside it: copy the {NAME_PREFIX}* files too",
+                "the ledger up to record {} is in a history file that is not beside it, or whose first line is corrupt: copy the {NAME_PREFIX}* files too",
                 end.seq
             );
             return Err(invalid_backup(&backup.name(), what));
