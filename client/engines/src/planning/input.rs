@@ -158,7 +158,7 @@ impl Input {
                 if purpose == Purpose::SuggestTransfers {
                     peers = self.peers.unwrap_or(mates.len().clamp(DEFAULT_PEERS, MAX_DEFAULT_DONORS));
                     let donors = if groups.is_empty() { stores.len().saturating_sub(1) } else { mates.len() };
-                    if donors > peers {
+                    if donors > peers && stores.iter().any(|(id, _)| id == store) {
                         out.note(&format!(
                             "warning: transfers come from only {peers} of the {donors} stores that could ship to {store}; raise --peers, or plan without --store"
                         ));
