@@ -123,7 +123,7 @@ impl Driver {
             self.now_ms = self.judge.traffic.shop.now_ms;
             match step {
                 Step::Deliver(reports) if self.judge.traffic.day.has_nightly_files => {
-                    self.deliver_with_files(reports)?
+                    self.deliver_with_files(reports)?;
                 }
                 Step::Deliver(reports) => self.in_flight.push_back(self.propose(reports)),
                 Step::Request { operations, is_atomic } => self.request(operations, is_atomic)?,

@@ -75,7 +75,7 @@ impl Inventory {
         let by = Attribution { actor: actor.as_ref(), ..Attribution::default() };
         self.book(step, by, ix, (MovementKind::Counted, 0, cause));
         self.tag_last(step, |tagged| {
-            (tagged.run, tagged.book_entry, tagged.agreed) = (Some(run), true, Some(time))
+            (tagged.run, tagged.book_entry, tagged.agreed) = (Some(run), true, Some(time));
         });
         self.extend_run(run, self.clock.last_seq);
         let booked = self.timeline.of_row(ix.slot()).latest_count;

@@ -170,10 +170,10 @@ impl LedgerIndex {
         match (next, scan.order) {
             (None, _) => scan.pass(&seqs),
             (Some(next), ScanOrder::OldestFirst) => {
-                scan.remaining.start = seqs.start.max(next * SPAN_RECORDS)
+                scan.remaining.start = seqs.start.max(next * SPAN_RECORDS);
             }
             (Some(next), ScanOrder::NewestFirst) => {
-                scan.remaining.end = seqs.end.min((next + 1) * SPAN_RECORDS)
+                scan.remaining.end = seqs.end.min((next + 1) * SPAN_RECORDS);
             }
         }
         next.is_some()
