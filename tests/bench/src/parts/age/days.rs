@@ -28,6 +28,8 @@ const TRADE: Trade = Trade { sales: 2000, orders: 50, counts: 25, hours: 10 };
 const FIRST_MEASURED_DAY: u32 = 7;
 /// The share of the rows that differ in every tenth night's file.
 const DIFFERING_PERCENT: u8 = 5;
+/// Verifying a day's backups takes most of the day's time, so they are daily only just before a measurement.
+const BACKUP_INTERVAL_DAYS: u32 = 15;
 /// For how long the phone is off before the last day.
 const PHONE_OFF_DAYS: u32 = 18;
 
@@ -52,6 +54,7 @@ struct Days<'a> {
     clock: Clock,
     backups: PathBuf,
     day: u32,
+    last_day: u32,
 }
 
 pub async fn measure(config: &RunConfig, figures: &mut Figures) -> Result<()> {
@@ -65,7 +68,7 @@ pub async fn measure(config: &RunConfig, figures: &mut Figures) -> Result<()> {
     clock.advance_to(23).await?;
     shop.import(stores, 0).await?;
     let (mut days, mut token) =
-        (Days { process, shop, config, figures, clock, backups, day: 0 }, String::new());
+        (Days { process, shop, config, figures, clock, backups, day: 0, last_day }, String::new());
     while days.day < last_day {
         if days.day == last_day.saturating_sub(PHONE_OFF_DAYS) {
             token = days.phone("").await?;
@@ -118,8 +121,13 @@ impl Days<'_> {
         self.clock.advance_to(23).await?;
         let percent = if self.day % 10 == 5 { DIFFERING_PERCENT } else { 0 };
         self.shop.import(self.shop.stores(), percent).await?;
+        let measured_days = [FIRST_MEASURED_DAY, self.last_day];
+        let is_near_measurement = measured_days.iter().any(|day| (day - 2..=*day).contains(&self.day));
+        if !is_near_measurement && !self.day.is_multiple_of(BACKUP_INTERVAL_DAYS) {
+            return Ok(());
+        }
         let (bytes, millis) = timed(self.back_up()).await?;
-        if self.day == FIRST_MEASURED_DAY || self.day == if self.config.is_quick { 10 } else { 90 } {
+        if measured_days.contains(&self.day) {
             self.record(BACKUPS, "ms", millis);
             self.record(BACKUP_SIZE, "MiB", mebibytes(bytes));
             self.record("data directory", "MiB", mebibytes(bytes_under(&self.shop.node.dir)?));
