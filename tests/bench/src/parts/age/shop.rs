@@ -207,7 +207,7 @@ impl<'a> Shop<'a> {
                     }
                     matched += 1;
                 }
-                let Some(next) = page["next"].as_str() else { break };
+                let Some(next) = page["next"].as_u64() else { break };
                 after = format!("&after={next}");
             }
         }
