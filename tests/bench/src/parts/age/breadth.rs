@@ -5,7 +5,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use super::shop::{Shop, Trade};
 use super::{mebibytes, record, timed};
 use crate::failure::{During, Result, fail};
-use crate::http::Http;
+use crate::http::{Http, within};
 use crate::parts::chain::data::store_id;
 use crate::parts::state::single_node::SingleNode;
 use crate::parts::{Figures, Goal};
@@ -14,6 +14,8 @@ use crate::room::RunConfig;
 const STORES: [usize; 2] = [5, 50];
 const TRADE: Trade = Trade { sales: 1000, orders: 25, counts: 10, hours: 10 };
 const DAYS: i64 = 14;
+/// The node may take this long to sum up two weeks of sales that arrive at once.
+const SUMMARY_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(600);
 
 const PLAN: &str = "one store's plan";
 const REPORT: &str = "one store's report";
@@ -33,14 +35,17 @@ pub async fn measure(config: &RunConfig, figures: &mut Figures) -> Result<()> {
             shop.trade(all.clone(), trade, now - TimeDelta::days(days_ago)).await?;
         }
         let name = |what| format!("{what}, {stores} stores");
+        let (http, url) = (Http::new(None)?, shop.url(&format!("/report?storeId={store}")));
+        let is_complete =
+            async || (http.get(&url).await?["complete"] == true).then_some(()).during("a complete report");
+        within(SUMMARY_TIMEOUT, "the summaries", is_complete).await?;
         for _ in 0..config.rounds {
             let plan = shop.cli(&["plan", "safety-stock", "--store", &store]).await?;
             if plan.report["rows"] != items {
                 return fail(format!("the store's plan is incomplete: {}", plan.report["rows"]));
             }
             record(figures, &name(PLAN), "ms", plan.millis);
-            let (_, millis) =
-                timed(Http::new(None)?.get(&shop.url(&format!("/report?storeId={store}")))).await?;
+            let (_, millis) = timed(http.get(&url)).await?;
             record(figures, &name(REPORT), "ms", millis);
         }
         let plan = shop.cli(&["plan", "safety-stock", "--to", "/dev/null"]).await?;
