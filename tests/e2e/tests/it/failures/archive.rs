@@ -35,6 +35,11 @@ impl Archived {
 
     /// Kills `members`, deletes the directories `deleted` of each, and starts them again.
     async fn restart(&mut self, members: &[usize], deleted: &[&str]) {
+        self.restart_without_waiting(members, deleted).await;
+        self.cluster.leader().await;
+    }
+
+    async fn restart_without_waiting(&mut self, members: &[usize], deleted: &[&str]) {
         for &index in members {
             self.cluster.nodes[index].kill().await;
         }
@@ -45,7 +50,6 @@ impl Archived {
             }
             self.cluster.start_node(index);
         }
-        self.cluster.leader().await;
     }
 
     /// Checks that a member serves the order from its own on-disk archive. Reading the order does not load it back into memory.
@@ -147,7 +151,14 @@ async fn an_archive_that_every_member_lost_fails_requests_until_the_loss_is_acce
     assert_eq!(cli.command(&accept).output().await.unwrap().status.code(), Some(1));
 
     archived.snapshot(&[0, 1, 2]).await;
-    archived.restart(&[0, 1, 2], &["archive", "archive-index"]).await;
+    archived.restart_without_waiting(&[0, 1, 2], &["archive", "archive-index"]).await;
+    for node in (0..3).map(|index| archived.cluster.http(index)) {
+        eventually("the node serves reads", || async {
+            let readiness = node.get("/readyz?verbose").await.body;
+            (readiness["checks"]["upToDateReads"] == true).then_some(())
+        })
+        .await;
+    }
     for index in 0..3 {
         wait_for_lost_records(&archived.cluster.http(index), 1).await;
     }
@@ -161,6 +172,10 @@ async fn an_archive_that_every_member_lost_fails_requests_until_the_loss_is_acce
         assert_eq!((&response.body["archive"], response.header("retry-after")), (&json!("LOST"), "1"));
     }
     http.post("/inventory/S1/items/A/receive", json!({"qty": 1})).await.expect(200);
+
+    let leader = http.get("/cluster").await.body["leader"]["id"].as_u64().unwrap() as usize - 1;
+    let readiness = archived.cluster.http(leader).get("/readyz?verbose").await.expect(503);
+    assert_eq!(readiness.body["checks"]["archiveIndexed"], false);
 
     assert_fields(&cli.json(&accept).await, json!({"lost": lost, "accepted": true}));
     for index in 0..3 {
