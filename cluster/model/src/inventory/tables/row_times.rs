@@ -1,4 +1,4 @@
-//! Stores the [`RowTimes`] of the timeline in 16 bytes per row. After an import every row has them, and most share their count's time.
+//! Stores the [`RowTimes`] of the timeline in 20 bytes per row. After an import every row has them, and most share their count's time.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,10 @@ const TIME_BIAS: i64 = 1 << 47;
 /// In place of a count's number, it says that the row's times are in [`RowTimesTable::oversized`].
 const OVERSIZED: u32 = u32::MAX;
 
-/// All zeros stand for [`RowTimes::default`].
+/// In place of a count's number, it says that the row has times or once had some, but no count.
+const NO_COUNT: u32 = u32::MAX - 1;
+
+/// All zeros stand for a row that has never had times.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct PackedTimes {
     /// The count's position in [`RowTimesTable::counts`], plus one.
@@ -28,8 +31,14 @@ struct PackedTimes {
     last_stated: [u8; 6],
 }
 
+impl PackedTimes {
+    fn count_position(self) -> Option<u32> {
+        self.count.checked_sub(1).filter(|_| self.count < NO_COUNT)
+    }
+}
+
 // The sizing page gives this figure.
-const _: () = assert!(size_of::<PackedTimes>() == 16);
+const _: () = assert!(size_of::<PackedTimes>() + size_of::<RowSlot>() == 20);
 
 fn narrow(number: u64) -> Option<[u8; 6]> {
     let [0, 0, bytes @ ..] = number.to_be_bytes() else { return None };
@@ -61,6 +70,8 @@ fn hash_of(time: CountTime) -> u64 {
 pub struct RowTimesTable {
     /// By row slot. With the reference counts, 255 records fill 4 KiB.
     rows: Paged<PackedTimes, 255, RowSlot>,
+    /// The rows in the order in which they first got times, which is their order in a snapshot.
+    order: Paged<RowSlot, 1020>,
     /// The distinct times of the rows' latest counts.
     counts: Paged<SharedCount, 102>,
     count_index: Index,
@@ -75,13 +86,13 @@ impl RowTimesTable {
     }
 
     pub fn get(&self, row: RowSlot) -> RowTimes {
-        let PackedTimes { count, newest_stated, last_stated } = self.packed(row);
+        let packed @ PackedTimes { count, newest_stated, last_stated } = self.packed(row);
         if count == OVERSIZED {
             return self.oversized[&row];
         }
         let biased = widen(newest_stated).cast_signed();
         RowTimes {
-            latest_count: count.checked_sub(1).map(|position| self.counts.get(position).time),
+            latest_count: packed.count_position().map(|position| self.counts.get(position).time),
             newest_stated: (biased > 0).then(|| UtcMillis(biased - TIME_BIAS)),
             last_stated: widen(last_stated),
         }
@@ -89,14 +100,19 @@ impl RowTimesTable {
 
     pub fn set(&mut self, row: RowSlot, times: RowTimes) {
         let old = self.packed(row);
-        if old.count == OVERSIZED {
+        if old == PackedTimes::default() {
+            if times == RowTimes::default() {
+                return;
+            }
+            self.order.push(row);
+        } else if old.count == OVERSIZED {
             self.oversized.remove(&row);
         }
-        let old_count = old.count.checked_sub(1).filter(|_| old.count != OVERSIZED);
+        let old_count = old.count_position();
         let new = if let Some((newest_stated, last_stated)) =
             narrow_time(times.newest_stated).zip(narrow(times.last_stated))
         {
-            let count = times.latest_count.map_or(0, |time| self.share(time, old_count) + 1);
+            let count = times.latest_count.map_or(NO_COUNT, |time| self.share(time, old_count) + 1);
             PackedTimes { count, newest_stated, last_stated }
         } else {
             self.oversized.insert(row, times);
@@ -142,16 +158,16 @@ impl RowTimesTable {
         }
     }
 
-    /// The rows that have times, in the order of their slots.
+    /// The rows that have times.
     pub fn iter(&self) -> impl Iterator<Item = (RowSlot, RowTimes)> + Send {
-        let timed = RowSlot::all().zip(self.rows.iter()).filter(|(_, it)| **it != PackedTimes::default());
-        timed.map(|(row, _)| (row, self.get(row)))
+        self.order.iter().map(|&row| (row, self.get(row))).filter(|(_, times)| *times != RowTimes::default())
     }
 
     /// A copy that can only be read, for a snapshot of the state.
     pub fn frozen(&self) -> Self {
         Self {
             rows: self.rows.clone(),
+            order: self.order.clone(),
             counts: self.counts.clone(),
             oversized: self.oversized.clone(),
             ..Self::default()

@@ -16,7 +16,6 @@ use super::digest::{self, DigestKind};
 use super::row_times::RowTimesTable;
 use super::rows::RowNames;
 use super::slots::RowSlot;
-
 use crate::{CountTime, Original, Seq, UtcMillis, codec};
 
 /// The number of recent sales and receipts with a store-reported time that the timeline keeps: more than three full batches, in 1

@@ -106,6 +106,7 @@ impl Inventory {
         time.0.saturating_sub(self.clock.utc().0.0) > MAX_CLOCK_STEP_MS
     }
 
+    /// They are ordered by row, because the order of the timeline differs between members.
     fn future_counts(&self) -> BTreeMap<RowSlot, CountTime> {
         let latest = self.timeline.rows().filter_map(|(ix, times)| Some((ix, times.latest_count?)));
         latest.filter(|&(_, count)| self.is_in_future(count)).collect()
