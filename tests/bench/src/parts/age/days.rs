@@ -30,6 +30,9 @@ const FIRST_MEASURED_DAY: u32 = 7;
 const DIFFERING_PERCENT: u8 = 5;
 /// Verifying a day's backups takes most of the day's time, so they are daily only just before a measurement.
 const BACKUP_INTERVAL_DAYS: u32 = 15;
+/// A large chain fills the default of 64 MiB within hours. This one fills this much before its first measured day.
+const RECENT_HISTORY: &str = "recentHistoryBytes=8MiB";
+
 /// For how long the phone is off before the last day.
 const PHONE_OFF_DAYS: u32 = 18;
 
@@ -64,6 +67,7 @@ pub async fn measure(config: &RunConfig, figures: &mut Figures) -> Result<()> {
     let mut node = SingleNode::new(config, 1, &config.node, 0)?;
     node.environment = clock.environment();
     let (process, mut shop) = (Some(node.start().await?), Shop::new(node, ITEMS));
+    shop.cli(&["cluster", "config", "set", RECENT_HISTORY]).await?;
     let stores = shop.add_stores(stores);
     clock.advance_to(23).await?;
     shop.import(stores, 0).await?;
