@@ -119,7 +119,7 @@ fn a_current_copy_equals_a_fresh_load_after_any_commands() {
                     && matches!(Kind::of(&request.command), Kind::ReverseChargeback | Kind::DismissRefund)
             };
             if entry.requests.iter().zip(replies).any(is_unlogged) {
-                break;
+                catch_up_and_check(std::mem::take(&mut devices), &state, &ledger, seed);
             }
             ledger.extend(state.apply(entry).records);
             if number % 10 == 1 && state.model_version() == MODEL_VERSION {
@@ -137,10 +137,14 @@ fn a_current_copy_equals_a_fresh_load_after_any_commands() {
                 }
             }
         }
-        for device in &mut devices {
-            while !device.receive(&state, &ledger, 3) {}
-            device.check(&state, &format!("seed {seed}"));
-        }
+        catch_up_and_check(devices, &state, &ledger, seed);
+    }
+}
+
+fn catch_up_and_check(devices: Vec<Device>, state: &Inventory, ledger: &[Record], seed: u64) {
+    for mut device in devices {
+        while !device.receive(state, ledger, 3) {}
+        device.check(state, &format!("seed {seed}"));
     }
 }
 
