@@ -86,7 +86,7 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
     let found = found.ok_or_else(|| unknown_item(&store, &item))?;
     match at_seq {
         None => Ok(json(200, &Row::from(&found))),
-        Some(seq) => super::movements::row_at(&app, found, last, Seq(seq)).await,
+        Some(seq) => super::ledger::row_at(&app, found, last, Seq(seq)).await,
     }
 }
 

@@ -1,7 +1,6 @@
 //! The route handlers, one file per family of routes, and the HTTP service that `run` serves.
 
 mod access;
-mod agreements;
 mod availability;
 mod batch;
 mod blocks;
@@ -12,13 +11,12 @@ mod feed;
 mod groups;
 mod holds;
 mod inventory;
+mod ledger;
 mod merge;
-mod movements;
 mod openapi;
 mod operations;
 mod orders;
 mod registry;
-mod report;
 mod stocktakes;
 mod store_copy;
 mod stores;
@@ -59,9 +57,7 @@ fn all() -> Routes<App> {
         .merge(orders::routes())
         .merge(registry::routes())
         .merge(batch::routes())
-        .merge(movements::routes())
-        .merge(agreements::routes())
-        .merge(report::routes())
+        .merge(ledger::routes())
         .merge(feed::routes())
         .merge(operations::routes())
         .merge(dashboard::routes())

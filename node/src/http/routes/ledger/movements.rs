@@ -16,12 +16,12 @@ use holdfast_model::{
 use holdfast_replica::{LedgerError, LedgerKey, LedgerScan, Replica, ScanOrder};
 use tokio::sync::Semaphore;
 
-use super::inventory::{names, unknown_item};
 use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::routes::inventory::{names, unknown_item};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
