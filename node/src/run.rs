@@ -82,6 +82,8 @@ async fn run_until_stopped(config: Config) -> Outcome {
     let timeout = Duration::from_millis(config.request_timeout_ms);
     let connections = connections_within_reach(config.max_connections);
     let summary = Arc::new(crate::report::LedgerSummary::new(&config.replica.dir));
+    // Leak the summary: each save is flushed, and sled panics if the fsync with which it closes fails.
+    std::mem::forget(summary.clone());
     holdfast_task::spawn(replica.clone().follow_ledger(summary.clone()));
     let service =
         App::new(replica.clone(), timeout, config.feed, config.address_overrides, tls.clone(), auth)

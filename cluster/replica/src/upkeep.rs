@@ -29,7 +29,7 @@ const WRITE_BACK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Something that is derived from the ledger in the background.
 pub trait LedgerFollower: Send + Sync + 'static {
-    /// What it maintains, for the log.
+    /// The name of the derived data, for the log.
     const SUBJECT: &'static str;
 
     /// The number of records that it has yet to read. It may block.
@@ -80,8 +80,9 @@ impl Replica {
     /// Starts the ledger's indexer, with its files below `index_dir`, and the pacing of writes.
     pub(crate) fn start_upkeep(&self, index_dir: PathBuf) {
         let indexer = Indexer(index_dir);
-        // The first reader must find the files. The first step reports a failure.
-        let _ = indexer.attach(self);
+        // Most searches read the newest span, which has no file yet. It takes some tens of milliseconds to build. If that fails, the
+        // background task reports it.
+        let _ = indexer.step(self);
         holdfast_task::spawn(self.clone().follow_ledger(Arc::new(indexer)));
         holdfast_task::spawn(self.clone().write_back());
     }

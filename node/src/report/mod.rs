@@ -10,12 +10,14 @@ mod tests;
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use std::{fmt, io};
 
 use holdfast_api::Report;
 use holdfast_api::time::rfc3339;
 use holdfast_model::{Movement, OrderId, Record, Seq, StoreId, UtcMillis};
+use holdfast_replica::storage::block_log::is_corrupt;
 use holdfast_replica::{LedgerError, LedgerFollower, Replica};
 use holdfast_report::{Day, Lookup, ReportBuilder, Summary, Zone};
 use parking_lot::Mutex;
@@ -93,7 +95,7 @@ impl fmt::Display for SummaryError {
     }
 }
 
-/// What a report covers.
+/// The stores and days of a report.
 pub struct ReportQuery {
     pub zone: Zone,
     pub days: RangeInclusive<Day>,
@@ -103,12 +105,19 @@ pub struct ReportQuery {
 /// The node's summary. Its methods do blocking I/O.
 pub struct LedgerSummary {
     dir: PathBuf,
-    /// `None` before the first use, and after a failure.
-    open: Mutex<Option<OpenSummary>>,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    /// `None` before the first use, and after it has failed.
+    store: Option<Arc<SummaryStore>>,
+    /// `None` before the first use, and after any failure.
+    open: Option<OpenSummary>,
 }
 
 struct OpenSummary {
-    store: SummaryStore,
+    store: Arc<SummaryStore>,
     /// The figures of the records that the store lacks.
     unsaved: Summary,
     position: Position,
@@ -117,7 +126,7 @@ struct OpenSummary {
 
 impl LedgerSummary {
     pub fn new(data_dir: &Path) -> Self {
-        Self { dir: data_dir.join(SUMMARIES_DIR), open: Mutex::default() }
+        Self { dir: data_dir.join(SUMMARIES_DIR), state: Mutex::default() }
     }
 
     /// Reads towards the record `last` for a request that `began` then, so that queued requests share one time limit.
@@ -140,7 +149,7 @@ impl LedgerSummary {
 
     /// Saves what is in memory, so that the next start need not read it again.
     pub fn save(&self, ledger: &impl LedgerSource) -> Result<(), SummaryError> {
-        let mut open = self.open.lock();
+        let open = &mut self.state.lock().open;
         let saved = open.as_mut().map_or(Ok(()), |open| open.save(ledger));
         saved.inspect_err(|_| *open = None)
     }
@@ -162,15 +171,22 @@ impl LedgerSummary {
         ledger: &impl LedgerSource,
         work: impl Fn(&mut OpenSummary) -> Result<T, SummaryError>,
     ) -> Result<T, SummaryError> {
-        let mut slot = self.open.lock();
+        let mut state = self.state.lock();
         let mut attempt = || {
-            let mut open = slot.take().map_or_else(|| OpenSummary::open(&self.dir, ledger), Ok)?;
-            let result = work(&mut open)?;
-            *slot = Some(open);
-            Ok(result)
+            let result = state.take_open(&self.dir, ledger).and_then(|mut open| {
+                let result = work(&mut open)?;
+                state.open = Some(open);
+                Ok(result)
+            });
+            if matches!(result, Err(SummaryError::Storage(_)))
+                && let Some(store) = state.store.take().and_then(Arc::into_inner)
+            {
+                store.close();
+            }
+            result
         };
         match attempt() {
-            Err(SummaryError::Storage(error)) if store::is_corrupt(&error) => {
+            Err(SummaryError::Storage(error)) if is_corrupt(&error) => {
                 tracing::warn!(%error, dir = %self.dir.display(), "the summaries are corrupt, and are rebuilt from the ledger");
                 SummaryStore::delete(&self.dir).map_err(SummaryError::Storage)?;
                 attempt()
@@ -184,7 +200,7 @@ impl LedgerFollower for LedgerSummary {
     const SUBJECT: &'static str = "the summaries of the ledger";
 
     fn backlog(&self, replica: &Replica) -> u64 {
-        let through = self.open.lock().as_ref().map_or(0, |open| open.position.through.0);
+        let through = self.state.lock().open.as_ref().map_or(0, |open| open.position.through.0);
         replica.applied_seq().0.saturating_sub(through)
     }
 
@@ -197,10 +213,19 @@ impl LedgerFollower for LedgerSummary {
     }
 }
 
+impl State {
+    fn take_open(&mut self, dir: &Path, ledger: &impl LedgerSource) -> Result<OpenSummary, SummaryError> {
+        if let Some(open) = self.open.take() {
+            return Ok(open);
+        }
+        let open_store = || SummaryStore::open(dir, &ledger.epoch().unwrap_or_default()).map(Arc::new);
+        let store = self.store.take().map_or_else(open_store, Ok).map_err(SummaryError::Storage)?;
+        OpenSummary::resume(self.store.insert(store).clone(), ledger)
+    }
+}
+
 impl OpenSummary {
-    fn open(dir: &Path, ledger: &impl LedgerSource) -> Result<Self, SummaryError> {
-        let epoch = ledger.epoch().unwrap_or_default();
-        let store = SummaryStore::open(dir, &epoch).map_err(SummaryError::Storage)?;
+    fn resume(store: Arc<SummaryStore>, ledger: &impl LedgerSource) -> Result<Self, SummaryError> {
         let position = match store.position().map_err(SummaryError::Storage)? {
             Some(position) => position,
             None => starting_position(ledger).map_err(SummaryError::Ledger)?,

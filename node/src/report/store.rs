@@ -12,11 +12,12 @@
 use std::fs;
 use std::io;
 use std::ops::RangeInclusive;
-use std::panic::AssertUnwindSafe;
 use std::path::Path;
 use std::time::Duration;
 
 use holdfast_model::{OrderId, Seq, StoreId, UtcMillis, codec};
+use holdfast_replica::storage::block_log::catch_panic;
+use holdfast_replica::storage::derived_dir;
 use holdfast_report::{Changes, Day, PromisedLines, StoreDay};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -51,20 +52,6 @@ pub fn corrupt() -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, "a value does not match its checksum")
 }
 
-pub fn is_corrupt(error: &io::Error) -> bool {
-    holdfast_replica::storage::block_log::is_corrupt(error)
-}
-
-/// sled panics on some kinds of corruption.
-fn guarded<T>(work: impl FnOnce() -> sled::Result<T>) -> io::Result<T> {
-    match std::panic::catch_unwind(AssertUnwindSafe(work)) {
-        Ok(Ok(value)) => Ok(value),
-        Ok(Err(sled::Error::Io(error))) => Err(error),
-        Ok(Err(error)) => Err(io::Error::new(io::ErrorKind::InvalidData, error)),
-        Err(_) => Err(io::Error::new(io::ErrorKind::InvalidData, "sled panicked")),
-    }
-}
-
 fn encode(key: &[u8], value: &impl Serialize) -> Vec<u8> {
     let mut bytes = codec::encode(value);
     bytes.extend(xxh3_64_with_seed(&bytes, xxh3_64(key)).to_le_bytes());
@@ -93,25 +80,26 @@ fn order_key(order: OrderId) -> Vec<u8> {
 }
 
 impl SummaryStore {
-    /// Opens the summaries of the cluster with this `epoch`, and deletes all others: a recovery can reuse sequence numbers.
+    /// Opens the summaries of the cluster with this `epoch`, and deletes all others.
     pub fn open(root: &Path, epoch: &str) -> io::Result<Self> {
-        let dir = root.join(format!("{epoch}-{FORMAT}"));
-        fs::create_dir_all(&dir)?;
-        for entry in fs::read_dir(root)? {
-            let other = entry?.path();
-            if other != dir && other.is_dir() {
-                fs::remove_dir_all(other)?;
-            }
-        }
+        let dir = derived_dir::open(root, &format!("{epoch}-{FORMAT}"))?;
         let config = sled::Config::new().path(dir).cache_capacity(CACHE_BYTES).flush_every_ms(None);
         for _ in 1..LOCK_TRIES {
-            match guarded(|| config.open()) {
+            match catch_panic(|| config.open()) {
                 // That is how sled reports a lock that is held.
                 Err(error) if error.kind() == io::ErrorKind::Other => std::thread::sleep(LOCK_PAUSE),
                 opened => return opened.map(Self),
             }
         }
-        guarded(|| config.open()).map(Self)
+        catch_panic(|| config.open()).map(Self)
+    }
+
+    /// Closes the store after a failure. sled panics if its last fsync fails.
+    pub fn close(self) {
+        let _ = catch_panic(|| {
+            drop(self);
+            Ok(())
+        });
     }
 
     pub fn delete(root: &Path) -> io::Result<()> {
@@ -119,13 +107,13 @@ impl SummaryStore {
     }
 
     fn get<T: DeserializeOwned>(&self, key: &[u8]) -> io::Result<Option<T>> {
-        guarded(|| self.0.get(key))?.map(|bytes| decode(key, &bytes)).transpose()
+        catch_panic(|| self.0.get(key))?.map(|bytes| decode(key, &bytes)).transpose()
     }
 
     /// `None` if nothing has been saved.
     pub fn position(&self) -> io::Result<Option<Position>> {
         match self.get(POSITION_KEY)? {
-            None if guarded(|| self.0.first())?.is_some() => Err(corrupt()),
+            None if catch_panic(|| self.0.first())?.is_some() => Err(corrupt()),
             position => Ok(position),
         }
     }
@@ -144,7 +132,9 @@ impl SummaryStore {
                 saved
             } else {
                 let old = self.0.range(day_key(&store, Day(i64::MIN))..day_key(&store, oldest)).keys();
-                guarded(|| old.collect::<Result<Vec<_>, _>>())?.into_iter().for_each(|key| batch.remove(key));
+                catch_panic(|| old.collect::<Result<Vec<_>, _>>())?
+                    .into_iter()
+                    .for_each(|key| batch.remove(key));
                 added
             };
             batch.insert(&key[..], encode(&key, &figures));
@@ -157,7 +147,7 @@ impl SummaryStore {
             }
         }
         batch.insert(POSITION_KEY, encode(POSITION_KEY, position));
-        guarded(|| self.0.apply_batch(batch).and_then(|()| self.0.flush())).map(drop)
+        catch_panic(|| self.0.apply_batch(batch).and_then(|()| self.0.flush())).map(drop)
     }
 
     /// Calls `visit` with the saved `days` of `stores`, or of all stores.
@@ -173,7 +163,7 @@ impl SummaryStore {
         };
         for store in &stores {
             let mut saved = self.0.range(day_key(store, *days.start())..=day_key(store, *days.end()));
-            while let Some((key, bytes)) = guarded(|| saved.next().transpose())? {
+            while let Some((key, bytes)) = catch_panic(|| saved.next().transpose())? {
                 let (_, day) = parse_day_key(&key).ok_or_else(corrupt)?;
                 visit(store, day, &decode(&key, &bytes)?);
             }
@@ -183,7 +173,8 @@ impl SummaryStore {
 
     fn stores(&self) -> io::Result<std::collections::BTreeSet<StoreId>> {
         let (mut stores, mut after) = (std::collections::BTreeSet::new(), b"d".to_vec());
-        while let Some((key, _)) = guarded(|| self.0.get_gt(&after))?.filter(|(key, _)| key.starts_with(b"d"))
+        while let Some((key, _)) =
+            catch_panic(|| self.0.get_gt(&after))?.filter(|(key, _)| key.starts_with(b"d"))
         {
             let (store, _) = parse_day_key(&key).ok_or_else(corrupt)?;
             after = day_key(&store, Day(i64::MAX));

@@ -228,7 +228,7 @@ fn the_files_stop_growing_and_days_beyond_a_year_are_deleted() {
     let largest_in = |year: usize| sizes[year * 365..][..365].iter().max().copied().unwrap();
     assert!(largest_in(2) <= largest_in(1) * 5 / 4, "{} after {}", largest_in(2), largest_in(1));
     let mut days = 0;
-    let open = summary.open.lock();
-    open.as_ref().unwrap().store.visit_days(None, Day(0)..=Day(i64::MAX), |_, _, _| days += 1).unwrap();
+    let store = summary.state.lock().store.clone().unwrap();
+    store.visit_days(None, Day(0)..=Day(i64::MAX), |_, _, _| days += 1).unwrap();
     assert!((3650..=10 * (MAX_AGE_DAYS + LEAD_DAYS + 2)).contains(&days), "{days}");
 }

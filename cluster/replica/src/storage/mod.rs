@@ -4,6 +4,7 @@
 pub(crate) mod applied_state;
 pub mod archive;
 pub mod block_log;
+pub mod derived_dir;
 mod digest_history;
 mod history_log;
 pub mod identity;
@@ -26,6 +27,7 @@ pub(crate) const LEDGER_DIR: &str = "ledger";
 
 /// The subdirectory of the ledger's index. It can be deleted while the member is stopped.
 pub(crate) const LEDGER_INDEX_DIR: &str = "ledger-index";
+
 /// The file in the data directory that gets one line for each run of `recover`.
 pub const RECOVERIES_FILE: &str = "recoveries.log";
 

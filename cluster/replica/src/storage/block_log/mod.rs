@@ -22,7 +22,7 @@ use parking_lot::Mutex;
 
 pub use self::location::DirLocation;
 use self::missing::MissingRanges;
-pub use self::sled_store::SledLocation;
+pub use self::sled_store::{SledLocation, catch_panic};
 pub use self::store::{Blocks, Store, StoreLocation, is_corrupt};
 use crate::types::LedgerError;
 

@@ -88,10 +88,13 @@ fn failed(error: sled::Error) -> io::Error {
 
 /// Runs a sled operation and converts a panic into an error, because sled panics on some kinds of corruption. Each panic is
 /// logged, to explain the alarming line that the panic hook has already printed.
-fn catch_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> io::Result<T> {
+///
+/// # Errors
+/// Returns sled's error. A panic counts as corruption.
+pub fn catch_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> io::Result<T> {
     let done = std::panic::catch_unwind(AssertUnwindSafe(work));
     let panicked = |_| {
-        tracing::warn!("a panic of sled was caught: the ledger is damaged");
+        tracing::warn!("a panic of sled was caught: its files are corrupt or cannot be written");
         io::Error::new(io::ErrorKind::InvalidData, "sled panicked")
     };
     done.map_err(panicked)?.map_err(failed)

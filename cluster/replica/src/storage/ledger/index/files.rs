@@ -14,6 +14,7 @@ use parking_lot::Mutex;
 use super::chunk::{Chunk, Copies, Found, Selection};
 use super::key::KeyHash;
 use super::table::{Table, TableWriter, corrupt, get_varint, put_varint};
+use crate::storage::derived_dir;
 
 /// The spans of a volume, each of which is one bit of a key's value.
 pub const VOLUME_SPANS: u64 = if cfg!(test) { 4 } else { u32::BITS as u64 };
@@ -47,16 +48,9 @@ pub struct IndexFiles {
 }
 
 impl IndexFiles {
-    /// Opens the files of the cluster with this `epoch`, and deletes all others: a recovery can reuse sequence numbers.
+    /// Opens the files of the cluster with this `epoch`, and deletes all others.
     pub fn open(root: &Path, epoch: &str) -> io::Result<Self> {
-        let dir = root.join(epoch);
-        fs::create_dir_all(&dir)?;
-        for entry in fs::read_dir(root)? {
-            let other = entry?.path();
-            if other != dir && other.is_dir() {
-                fs::remove_dir_all(other)?;
-            }
-        }
+        let dir = derived_dir::open(root, epoch)?;
         let mut present = BTreeSet::new();
         for entry in fs::read_dir(&dir)? {
             let entry = entry?;
@@ -108,7 +102,7 @@ impl IndexFiles {
 
     /// The fsync keeps the write from reaching the disk together with others, which would stall the log's.
     fn write(&self, file: IndexFile, bytes: &[u8]) -> io::Result<()> {
-        fs::create_dir_all(&self.dir)?;
+        derived_dir::create(&self.dir)?;
         let partial = self.dir.join(format!("{}.{}", uuid::Uuid::new_v4().simple(), "partial"));
         let written = File::create(&partial).and_then(|mut out| {
             for part in bytes.chunks(crate::host::disk::PACED_WRITE_BYTES) {
