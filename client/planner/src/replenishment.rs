@@ -43,7 +43,7 @@ pub struct Suggestion<Id> {
     pub days_of_cover: f64,
 }
 
-/// What a row needs or can spare.
+/// A row's need or surplus.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Position<Id> {
     /// The row's store.

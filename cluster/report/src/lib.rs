@@ -41,7 +41,7 @@ pub trait Lookup {
     }
 }
 
-/// What a summary has learned since it was last saved.
+/// A summary's changes since it was last saved.
 pub struct Changes {
     /// The figures to add to those of each store and day.
     pub days: Vec<(StoreId, Day, StoreDay)>,
@@ -77,7 +77,7 @@ impl Summary {
         }
     }
 
-    /// What must be saved besides the changes, because the last record may be in the middle of a command.
+    /// The state that must be saved besides the changes, because the last record may be in the middle of a command.
     #[must_use]
     pub fn pending(&self) -> Vec<u8> {
         self.promises.pending()

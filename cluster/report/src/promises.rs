@@ -19,7 +19,7 @@ use crate::totals::Totals;
 
 type Row = (StoreId, ItemId);
 
-/// What the summary remembers of one order.
+/// The summary's record of one order.
 #[derive(Serialize, Deserialize)]
 pub struct PromisedLines(Vec<(Row, Line)>);
 

@@ -23,7 +23,7 @@ use crate::cluster::model_version;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
-/// What a backup contains.
+/// The extent of a backup.
 #[derive(Clone, Copy)]
 enum Content<'a> {
     /// Everything.

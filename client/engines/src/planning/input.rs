@@ -64,7 +64,7 @@ pub struct Reader<'a> {
     /// The cohorts still to read. `None` stands for all that the scan selects.
     cohorts: std::vec::IntoIter<Option<Vec<StoreId>>>,
     sales: Option<SalesFile>,
-    /// What became of the file of sales, once its cohort is read.
+    /// The result of reading the file of sales, once its cohort is read.
     pub sales_report: Option<SalesReport>,
 }
 

@@ -58,7 +58,7 @@ kinds! {
     C::Fact(_) => (Fact, Rows, 2),
     C::Action(action) if matches!(**action, A::Agree(_)) => (Agree, Rows, 2),
     C::Action(action) if matches!(**action, A::WithdrawAgreement { .. }) => (WithdrawAgreement, Rows, 1),
-C::SetPolicy { .. } => (SetPolicy, Rows, 1),
+    C::SetPolicy { .. } => (SetPolicy, Rows, 1),
     C::SetLowStock { .. } => (SetLowStock, Rows, 1),
     C::ReactivateSku { .. } => (ReactivateSku, Rows, 1),
 

@@ -14,7 +14,7 @@ use crate::{Actor, ClusterTime, CountTime, RunId, Seq, StoreId, UtcMillis, codec
 const WORD_BITS: usize = u64::BITS as usize;
 
 tagged! {
-    /// What an agreement says about all of its rows.
+    /// The fields that all rows of an agreement share.
     pub struct AgreementTerms {
         1 => pub occurred_at: UtcMillis,
         /// The ledger's last record when the agreement was created.

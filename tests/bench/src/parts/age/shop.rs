@@ -25,7 +25,7 @@ const CONCURRENT_REQUESTS: usize = 3;
 /// More than any row sells during a run.
 const OPENING_UNITS: i64 = 500;
 
-/// What one store does in a day.
+/// One store's trade of a day.
 #[derive(Clone, Copy)]
 pub struct Trade {
     pub sales: usize,

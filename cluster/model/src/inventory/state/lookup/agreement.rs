@@ -18,7 +18,7 @@ pub struct AgreementQuery {
 #[derive(Debug, Clone)]
 struct Candidate {
     slot: RowSlot,
-    /// What must have moved since the run's time for the entry to agree.
+    /// The net change since the run's time with which the entry agrees.
     expected_change: i128,
     query: CountQuery,
 }

@@ -1,4 +1,4 @@
-//! What a node derives from its ledger, and its state, after a stop and after a crash.
+//! A node's state, summaries and indexes after a stop and after a crash.
 
 use holdfast_kit::scenario::backup::Shop;
 use serde_json::json;
