@@ -20,7 +20,7 @@ use crate::auth::{Caller, Principal, needs_admin};
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_KEY);
 
 /// The maximum length of an idempotency key, without quotes and escapes.
-const MAX_KEY_BYTES: usize = 255;
+pub const MAX_KEY_BYTES: usize = 255;
 
 /// The first model version at which every member understands quoted keys. Before it, a key is stored as it was sent, so that a
 /// leader that runs an older release still recognizes a retry.

@@ -19,7 +19,7 @@ use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write::idempotency::Submission;
+use crate::http::write::idempotency::{KeyText, MAX_KEY_BYTES, Submission};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute_all, read_in_turns};
 
 pub fn routes() -> Routes<App> {
@@ -119,7 +119,8 @@ fn check_items(items: &[&ItemId]) -> Result<(), Problem> {
     }
 }
 
-/// Commits `action`, and responds with the items that it has left as they are. It sets a state, so it takes no idempotency key.
+/// Commits `action`, and responds with the items that it has left as they are. It sets a state, so a retry needs no idempotency
+/// key, and one that is sent is only validated.
 async fn execute(
     app: &App,
     buffered: &BufferedRequest,
@@ -127,6 +128,7 @@ async fn execute(
     items: &[&ItemId],
     is_skipped: impl Fn(&Inventory, &ItemId) -> bool,
 ) -> HandlerResult {
+    KeyText::of_header(&buffered.parts, MAX_KEY_BYTES)?;
     let mut submission = Submission::with_capacity(1);
     submission.push(action.into(), "runs/agreements", None, Principal::of(&buffered.parts));
     let response = execute_all(app, buffered, submission, |submitted, ended| {
