@@ -10,7 +10,7 @@ pub mod views;
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Applied, ClusterTime, Command, ConfigChange, Entry, FULFILLMENT_VERSION, Fetched, Inventory,
+    Applied, ClusterTime, Command, ConfigChange, Digest, Entry, FULFILLMENT_VERSION, Fetched, Inventory,
     MODEL_VERSION, MovementKind, OrderEventKind, Record, Refusal, Replay, Request, Seq, Setting, Signals,
 };
 
@@ -151,11 +151,20 @@ impl Run {
                 break;
             }
         }
+        let letters = |state: &Inventory| state.dead_letters(None, None, None, usize::MAX).items;
+        let letters_before = letters(&self.live);
         let applied = self.apply(&entry);
         if applied.replies[0].result.is_ok() {
             entry.requests[0].command = Command::Tick;
             assert_eq!(without_signals(self.twin.apply(&entry)), without_signals(applied), "{entry:?}");
             self.reached.insert("BatchApplied".to_owned());
+            // A batch stores its notices at its end. They then get later numbers than the records of its later commands.
+            if letters(&self.live).iter().any(|letter| !letters_before.contains(letter)) {
+                assert_eq!(letters(&self.twin), letters(&self.live), "{entry:?}");
+                let unnumbered = |state: &Inventory| Digest { registry: 0, keys: 0, ..state.digest() };
+                assert_eq!(unnumbered(&self.twin), unnumbered(&self.live), "{entry:?}");
+                self.twin = copy(&self.live);
+            }
             return;
         }
         assert!(applied.replies.iter().all(|reply| reply.result.is_err()), "{applied:?}");

@@ -3,11 +3,12 @@
 //! The check sees only requests and replies, so it cannot tell whether a record was in memory or archived.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use fastrand::Rng;
 use holdfast_model::{
     Action, Applied, ClusterTime, Command, Entry, EventId, HoldId, OrderAction, OrderEventKind, OrderId,
-    PaymentOutcome, Record, Refusal, Reply, Request, Setting, StoreId, Target, TransferId,
+    PaymentOutcome, ReasonCode, Record, Refusal, Reply, Request, Seq, Setting, StoreId, Target, TransferId,
 };
 
 /// The id of a record that clients can read.
@@ -68,6 +69,8 @@ pub struct OneEffect {
     created: Vec<(u64, RecordId)>,
     /// The orders of which a fulfillment or a return was reversed. Its id can no longer be retried.
     reversed: BTreeSet<OrderId>,
+    /// The records that each fulfillment and return has written.
+    parts: Vec<(RangeInclusive<Seq>, OrderId)>,
 }
 
 impl OneEffect {
@@ -80,9 +83,14 @@ impl OneEffect {
     ) -> Result<Vec<&'static str>, String> {
         self.reversed.extend(applied.records.iter().filter_map(|record| match record {
             Record::Order(event) if event.kind == OrderEventKind::Reversed => Some(event.order),
+            // Units beyond the order's lines are booked on their row, and their reversal has no order event.
+            Record::Movement(movement) if movement.reason_code() != Some(ReasonCode::Matched) => {
+                let original = movement.reversal()?.of;
+                self.parts.iter().find(|(seqs, _)| seqs.contains(&original)).map(|&(_, order)| order)
+            }
             _ => None,
         }));
-        let mut retried = Vec::new();
+        let (mut retried, mut next_seq) = (Vec::new(), applied.records.first().map_or(Seq(0), Record::seq));
         for (request, reply) in entry.requests.iter().zip(&applied.replies) {
             let is_applied = reply.result.is_ok() && !reply.replayed;
             let has_effect = is_applied && reply.seq.0 > 0;
@@ -107,11 +115,14 @@ impl OneEffect {
                 for id in ids {
                     if let Id::Record(record) = id {
                         self.created.push((index, record));
+                    } else if let Id::Fulfillment(order, _) | Id::Return(order, _) = id {
+                        self.parts.push((next_seq..=reply.seq, order));
                     }
                     self.effects.insert(id, (now, self.requests.len()));
                 }
                 self.requests.push(request.clone());
             }
+            next_seq = next_seq.max(reply.seq.next());
         }
         Ok(retried)
     }
