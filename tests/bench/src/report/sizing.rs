@@ -30,7 +30,7 @@ const STORE_ORDERS_PER_DAY: f64 = 100.0;
 const YEAR_DAYS: f64 = 365.0;
 /// The extra memory of a stock row that has had a store event: the times of its latest count and event. The `growth` benchmark
 /// sends no store events, so its result excludes this.
-const ROW_TIMELINE_BYTES: f64 = 16.0;
+const ROW_TIMELINE_BYTES: f64 = 20.0;
 
 /// The results that the estimates are derived from.
 pub struct Measured<'a>(pub &'a Summaries);
@@ -181,12 +181,17 @@ impl Measured<'_> {
             });
             Some(YEAR_DAYS * (STORE_EVENTS_PER_DAY * event? + STORE_ORDERS_PER_DAY * order?))
         });
+        let [of_index, of_ledger] = ["ledger's index, day 90", "ledger, day 90"]
+            .map(|name| self.median(Part::Age.name(), name, None));
+        let index_share = of_index.value.zip(of_ledger.value).map(|(index, ledger)| index / ledger);
+        constants.push(line("ledger's index / ledger", "", index_share, &of_index.from));
         let chain = |stores: f64| {
             let rows = stores * STORE_ROWS;
             let commands = stores * (STORE_EVENTS_PER_DAY + 3.0 * STORE_ORDERS_PER_DAY) / DAY_SECONDS;
             let memory =
                 base.value.zip(row.value).map(|(base, row)| base * MIB + rows * (row + ROW_TIMELINE_BYTES));
             let [ledger, archive, index] = per_store.map(|bytes| Some(stores * bytes? / 1e9));
+            let index = index.zip(ledger).zip(index_share).map(|((own, ledger), share)| own + ledger * share);
             let disk = [ledger, archive, index].into_iter().sum::<Option<f64>>();
             let values =
                 [Some(rows), Some(commands), memory.map(|bytes| bytes / GIB), ledger, archive, index, disk];
@@ -199,7 +204,7 @@ impl Measured<'_> {
             "memory, GiB",
             "ledger, GB",
             "archive, GB",
-            "index, GB",
+            "both indexes, GB",
             "disk, GB",
         ];
         let chains = table(columns.map(str::to_owned).to_vec(), CHAIN_STORES.map(chain).into());
@@ -241,12 +246,15 @@ mod tests {
             [("a till event", 50.0), ("an order", 1000.0)]
                 .map(|(kind, bytes)| single_value(&format!("{files}, {kind}"), "bytes", bytes))
         });
-        let block = Measured(&Summaries::example([(Part::Trading, all.concat())])).year_block();
+        let age = [("ledger, day 90", 200.0), ("ledger's index, day 90", 400.0)]
+            .map(|(name, size)| single_value(name, "MiB", size));
+        let summaries = Summaries::example([(Part::Trading, all.concat()), (Part::Age, age.into())]);
+        let block = Measured(&summaries).year_block();
         let chain = block.lines().find(|line| line.starts_with("| 5000 ")).unwrap();
         let cells: Vec<&str> = chain.split('|').map(str::trim).collect();
         assert_eq!(
             cells[2..9],
-            ["50,000,000", "596", "not measured yet", "1,095", "1,095", "1,095", "3,285"]
+            ["50,000,000", "596", "not measured yet", "1,095", "1,095", "3,285", "5,475"]
         );
     }
 }

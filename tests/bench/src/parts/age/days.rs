@@ -135,6 +135,9 @@ impl Days<'_> {
             self.record(BACKUPS, "ms", millis);
             self.record(BACKUP_SIZE, "MiB", mebibytes(bytes));
             self.record("data directory", "MiB", mebibytes(bytes_under(&self.shop.node.dir)?));
+            for (name, dir) in [("ledger", "ledger"), ("ledger's index", "ledger-index")] {
+                self.record(name, "MiB", mebibytes(bytes_under(&self.shop.node.dir.join(dir))?));
+            }
             self.probe().await?;
         }
         Ok(())
