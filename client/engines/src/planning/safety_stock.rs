@@ -73,11 +73,13 @@ struct Line {
     reason: String,
 }
 
-/// A line with its rank in the listing.
+/// A line with what orders and applies it.
 #[derive(Clone, Serialize, Deserialize)]
 struct Planned {
     line: Line,
     rank: (u64, u64, u64),
+    /// The ranking buffer to set, if the request must name one.
+    ranking_buffer: Option<u64>,
 }
 
 impl Planned {
@@ -94,34 +96,14 @@ impl Planned {
             lost_unseen: buffer.lost_unseen,
             reason: buffer.reason(),
         };
-        Self { line, rank: buffer.rank() }
-    }
-}
-
-/// The new buffers of a row.
-#[derive(Clone, Serialize, Deserialize)]
-struct Change {
-    store_id: String,
-    item_id: String,
-    withheld: u64,
-    /// The ranking buffer to set, if the request must name one.
-    ranking_buffer: Option<u64>,
-}
-
-impl Change {
-    fn of(buffer: &Buffer<'_>) -> Self {
-        Self {
-            store_id: buffer.store_id.to_owned(),
-            item_id: buffer.item_id.to_owned(),
-            withheld: buffer.withheld,
-            ranking_buffer: buffer.policy().ranking_buffer,
-        }
+        Self { line, rank: buffer.rank(), ranking_buffer: buffer.policy().ranking_buffer }
     }
 
     fn command(&self) -> Option<BatchCommand> {
         let mut policy = RowPolicy::new();
-        (policy.planned_safety_stock, policy.ranking_buffer) = (Some(self.withheld), self.ranking_buffer);
-        let command = policy.into_command(self.store_id.parse().ok()?, self.item_id.parse().ok()?);
+        (policy.planned_safety_stock, policy.ranking_buffer) =
+            (Some(self.line.withheld), self.ranking_buffer);
+        let command = policy.into_command(self.line.store_id.parse().ok()?, self.line.item_id.parse().ok()?);
         Some(BatchCommand { command, idempotency_key: None })
     }
 }
@@ -184,8 +166,6 @@ impl SafetyStockOptions {
         let mut plan = Spool::new(|row: &Planned| {
             (Reverse(row.rank), row.line.store_id.clone(), row.line.item_id.clone())
         });
-        // Changes are applied store by store. A batch then wakes the devices of one store instead of hundreds.
-        let mut changes = Spool::new(|change: &Change| change.store_id.clone());
         while let Some(mut history) = reader.next(out).await? {
             let planner = Planner::new(&mut history, clock::now());
             let planner = if can_rank { planner } else { planner.without_ranking() };
@@ -196,11 +176,8 @@ impl SafetyStockOptions {
                 let place = (Reverse(buffer.rank()), buffer.store_id, buffer.item_id);
                 best.push(place);
                 let is_listed = best.len() <= self.listing.limit || best.pop() != Some(place);
-                if is_listed || self.listing.to.is_some() {
+                if is_listed || self.listing.to.is_some() || (self.apply && buffer.is_changed()) {
                     plan.push(Planned::of(&buffer))?;
-                }
-                if self.apply && buffer.is_changed() {
-                    changes.push(Change::of(&buffer))?;
                 }
             }
         }
@@ -213,7 +190,7 @@ impl SafetyStockOptions {
         let line = |row: Result<Planned, Failure>| row.map(|row| row.line);
         self.listing.save(COLUMNS, plan.sorted().map(line))?;
         if self.apply {
-            apply(client, out, changes.sorted(), raised + lowered + reranked).await?;
+            apply(client, out, plan.sorted(), raised + lowered + reranked).await?;
         }
         let summary = json!({
             "withheld": shares, "warnings": warnings, "rows": rows, "raised": raised, "lowered": lowered,
@@ -274,15 +251,15 @@ impl<'a> Shares<'a> {
     }
 }
 
-/// Applies the `changed` rows. The cluster keeps each row's minimum, so a safety stock that a person sets meanwhile is not
+/// Applies the first `changed` rows. The cluster keeps each row's minimum, so a safety stock that a person sets meanwhile is not
 /// lowered either.
 async fn apply(
     client: &Client,
     out: &Output,
-    mut rows: impl Iterator<Item = Result<Change, Failure>>,
+    rows: impl Iterator<Item = Result<Planned, Failure>>,
     changed: usize,
 ) -> CliResult {
-    let mut progress = Progress::new(out, changed as u64, "apply");
+    let (mut rows, mut progress) = (rows.take(changed), Progress::new(out, changed as u64, "apply"));
     for number in 0..changed.div_ceil(BATCH_ROWS) {
         progress.set((number * BATCH_ROWS) as u64);
         let batch = rows.by_ref().take(BATCH_ROWS).filter_map(|row| row.map(|row| row.command()).transpose());
