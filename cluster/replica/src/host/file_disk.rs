@@ -13,6 +13,10 @@ use tokio::sync::oneshot;
 
 use crate::host::disk::{Disk, DiskFile, Job, Lane};
 
+/// How far a background thread's nice value is raised. Against one busy thread it then gets a quarter of a core.
+#[cfg(target_os = "linux")]
+const BACKGROUND_NICENESS: i32 = 5;
+
 /// A directory in the real file system.
 #[derive(Debug, Clone)]
 pub struct FileDisk {
@@ -129,12 +133,18 @@ impl Disk for FileDisk {
         }
     }
 
-    /// Runs `work` on a thread of its own, which the process does not wait for when it exits. The thread has normal priority: one
-    /// at idle priority starves under load, and a snapshot that it writes meanwhile keeps every changed page in memory twice.
+    /// Runs `work` on a thread of its own, which the process does not wait for when it exits. The thread has a lower priority than
+    /// requests, but not idle priority: it would starve under load, and a snapshot meanwhile keeps every changed page in memory twice.
     async fn run_in_background<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         let (jobs, handed) = channel::<Job>();
         let builder = std::thread::Builder::new().name("holdfast-aside".to_owned());
-        let Ok(thread) = builder.spawn(move || handed.recv().map(|job| job())) else {
+        let run = move || {
+            // Other systems would lower the priority of the whole process.
+            #[cfg(target_os = "linux")]
+            let _ = rustix::process::nice(BACKGROUND_NICENESS);
+            handed.recv().map(|job| job())
+        };
+        let Ok(thread) = builder.spawn(run) else {
             return self.run(work).await;
         };
         let (sender, receiver) = oneshot::channel();

@@ -6,6 +6,7 @@ use holdfast_model::Seq;
 use tempfile::TempDir;
 
 use super::inventory;
+use crate::host::disk::Disk;
 use crate::host::file_disk::FileDisk;
 use crate::storage::identity::{DirLock, Identity};
 use crate::storage::snapshot::{SnapshotHead, Snapshots};
@@ -112,4 +113,15 @@ fn the_directory_lock_is_exclusive() {
     assert!(DirLock::acquire(dir.path()).unwrap_err().to_string().contains("in use by another process"));
     drop(lock);
     DirLock::acquire(dir.path()).unwrap();
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn only_background_work_runs_at_a_lower_priority() {
+    let dir = TempDir::new().unwrap();
+    let disk = FileDisk::open(dir.path()).unwrap();
+    let niceness = || rustix::process::getpriority_process(None).unwrap();
+    let usual = niceness();
+    assert_eq!(disk.run_in_background(niceness).await, (usual + 5).min(19));
+    assert_eq!((niceness(), disk.run(niceness).await), (usual, usual));
 }
