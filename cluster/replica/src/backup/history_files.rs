@@ -34,8 +34,9 @@ pub fn find(
     while let Some(end) = wanted.filter(|end| found.len() < limit && is_retained(end)) {
         let Some(position) = candidates.iter().position(|(head, _)| head.end == end) else {
             let what = format!(
-                "the ledger up to record {} is in a history file that is not beside it, or whose first line is corrupt: copy the {NAME_PREFIX}* files too",
-                end.seq
+                "the ledger up to record {} is in the history file {NAME_PREFIX}{}_{}_*, which is not beside it, or whose first line is \
+                 corrupt: copy the {NAME_PREFIX}* files too",
+                end.seq, checkpoint.cluster, end.index
             );
             return Err(invalid_backup(&backup.name(), what));
         };

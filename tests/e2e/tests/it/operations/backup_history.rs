@@ -44,9 +44,11 @@ async fn a_lost_history_file_is_reported_and_the_ledger_is_copied_again() {
     let mut shop = Shop::with_one_node().await;
     back_up_a_day(&mut shop, "a", &[]).await;
     let (broken, _) = back_up_a_day(&mut shop, "b", &[]).await;
-    std::fs::remove_file(first_history_files(&shop.path("")).remove(0)).unwrap();
+    let lost = first_history_files(&shop.path("")).remove(0);
+    std::fs::remove_file(&lost).unwrap();
     let (code, text) = shop.run(&["backup", "verify", &shop.path(&broken)]).await;
-    assert!(code == 2 && text.contains("history file that is not beside it"), "{text}");
+    let pattern = lost.file_name().unwrap().to_str().unwrap().replace("_start", "_*");
+    assert!(code == 2 && text.contains(&format!("{pattern}, which is not beside it")), "{text}");
 
     let (repaired, warnings) = back_up_a_day(&mut shop, "c", &[]).await;
     assert!(warnings.contains("the ledger is copied again"), "{warnings}");
