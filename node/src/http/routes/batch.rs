@@ -34,6 +34,9 @@ const MAX_COMPACT_BYTES: usize = 16 << 20;
 /// The response to a batch that needs more memory than this is encoded on another thread, so that it does not delay heartbeats.
 const MAX_INLINE_BYTES: usize = 16 << 20;
 
+/// The same limit for a response in JSON, which takes much longer to encode.
+const MAX_INLINE_JSON_BYTES: usize = 1 << 20;
+
 /// The maximum size of a compact batch's prefix: one format byte, then the command count as a variable-length `u64`.
 const MAX_LENGTH_PREFIX_BYTES: usize = 1 + 9;
 
@@ -121,9 +124,11 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
         )
         .into());
     };
+    let max_inline_bytes =
+        if matches!(encoding, Encoding::Json) { MAX_INLINE_JSON_BYTES } else { MAX_INLINE_BYTES };
     let response = execute_all_async(&app, &buffered, submission, |submitted, ended| async move {
         let encode = move || respond(submitted.replies, &ended);
-        if bytes <= MAX_INLINE_BYTES {
+        if bytes <= max_inline_bytes {
             encode()
         } else {
             blocking(encode).await.unwrap_or_else(|it| problem(&it))
