@@ -28,7 +28,7 @@ pub async fn measure(config: &RunConfig, figures: &mut Figures) -> Result<()> {
         let mut shop = Shop::new(SingleNode::new(config, 3, &config.node, 0)?, items);
         let mut process = shop.node.start().await?;
         let all = shop.add_stores(stores);
-        shop.import(all.clone(), 0).await?;
+        shop.import_as_of(all.clone(), 0, &(now - TimeDelta::days(days)).to_rfc3339()).await?;
         for days_ago in (0..days).rev() {
             // A count would absorb the late sales of the days that follow.
             let trade = if days_ago == 0 { TRADE } else { Trade { counts: 0, ..TRADE } };

@@ -33,6 +33,10 @@ const BACKUP_INTERVAL_DAYS: u32 = 15;
 /// A large chain fills the default of 64 MiB within hours. This one fills this much before its first measured day.
 const RECENT_HISTORY: &str = "recentHistoryBytes=8MiB";
 
+/// A large chain's snapshot exceeds the default of 64 MiB, so its own size decides when the next one is due. This gives the small
+/// chain the same rule.
+const SNAPSHOT_SETTINGS: &[&str] = &["--snapshot-min-log-mib", "1"];
+
 /// For how long the phone is off before the last day.
 const PHONE_OFF_DAYS: u32 = 18;
 
@@ -65,7 +69,7 @@ pub async fn measure(config: &RunConfig, figures: &mut Figures) -> Result<()> {
     let (mut clock, backups) = (Clock::prepare(&config.dir.join("clock"))?, config.dir.join("backups"));
     fs::create_dir_all(&backups).during(backups.display())?;
     let mut node = SingleNode::new(config, 1, &config.node, 0)?;
-    node.environment = clock.environment();
+    (node.environment, node.settings) = (clock.environment(), SNAPSHOT_SETTINGS);
     let (process, mut shop) = (Some(node.start().await?), Shop::new(node, ITEMS));
     shop.cli(&["cluster", "config", "set", RECENT_HISTORY]).await?;
     let stores = shop.add_stores(stores);

@@ -150,6 +150,11 @@ impl<'a> Shop<'a> {
 
     /// Imports the ERP's whole file, in which `percent` of the rows differ from the records.
     pub async fn import(&mut self, stores: Range<usize>, percent: u8) -> Result<Ran> {
+        self.import_as_of(stores, percent, "now").await
+    }
+
+    /// Like [`Self::import`], for a file that was true at the time `as_of`.
+    pub async fn import_as_of(&mut self, stores: Range<usize>, percent: u8, as_of: &str) -> Result<Ran> {
         let path = self.node.dir.with_extension("csv");
         let mut csv = BufWriter::new(File::create(&path).during(path.display())?);
         writeln!(csv, "store,item,quantity").during("the file")?;
@@ -161,7 +166,7 @@ impl<'a> Shop<'a> {
             }
         }
         csv.flush().during("the file")?;
-        let ran = self.cli(&["import", &path.to_string_lossy(), "--mode", "set", "--as-of", "now"]).await?;
+        let ran = self.cli(&["import", &path.to_string_lossy(), "--mode", "set", "--as-of", as_of]).await?;
         std::fs::remove_file(&path).during(path.display())?;
         Ok(ran)
     }
