@@ -28,7 +28,7 @@ pub use reader::{Reader, SubscribeOptions};
 pub use ring::{Ring, TakeResult};
 pub use slow_consumer::SlowConsumerDetector;
 pub use snapshot::{SnapshotKind, SnapshotStream};
-pub(crate) use turns::{Lane, Ticket};
+pub(crate) use turns::{Lane, Ticket, Turn};
 
 #[cfg(test)]
 mod tests {

@@ -81,6 +81,13 @@ impl Queue {
     }
 }
 
+impl Turn<'_> {
+    /// Whether other streams wait in the same lane.
+    pub fn is_contended(&self) -> bool {
+        !self.queue.lock().waiting.is_empty()
+    }
+}
+
 impl Drop for Turn<'_> {
     fn drop(&mut self) {
         let mut queue = self.queue.lock();
@@ -123,6 +130,18 @@ mod tests {
     #[tokio::test]
     async fn very_long_catch_ups_let_a_later_one_pass() {
         assert_eq!(finished_after(&[1000, 1000, 1]).await[2], 2 * STEPS_PER_TICKET + 1);
+    }
+
+    #[test]
+    fn a_turn_is_contended_only_while_a_stream_waits_in_its_lane() {
+        let (turns, mut ticket) = (Turns::default(), None);
+        let take = |lane| turns.take(lane, &mut None).now_or_never().unwrap();
+        let (load, catch_up) = (take(Lane::Load), take(Lane::LongCatchUp));
+        let mut waiting = Box::pin(turns.take(Lane::Load, &mut ticket));
+        assert!(waiting.as_mut().now_or_never().is_none());
+        assert!(load.is_contended() && !catch_up.is_contended());
+        drop(waiting);
+        assert!(!load.is_contended());
     }
 
     #[test]

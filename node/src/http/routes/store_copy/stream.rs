@@ -20,7 +20,7 @@ use super::touched::Touched;
 use crate::auth::Principal;
 use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
-use crate::feed::{Filter, Lane, SubscriberHandle, TakeResult, Ticket};
+use crate::feed::{Filter, Lane, SubscriberHandle, TakeResult, Ticket, Turn};
 use crate::http::App;
 use crate::http::paging::await_scan_turn;
 use crate::http::routes::{holds, orders, transfers};
@@ -34,6 +34,10 @@ const MAX_SHORT_LAG: u64 = 1 << 16;
 const PAUSE_PER_RECORD: Duration = Duration::from_micros(100);
 /// Shorter pauses are not worth a timer.
 const MIN_PAUSE: Duration = Duration::from_millis(5);
+/// While loads and long catch-ups queue, each step first pauses for this many times the scheduling delay.
+const PAUSE_PER_DELAY: u32 = 20;
+/// The longest such pause, so that a node which is always busy still does about ten steps a second in each lane.
+const MAX_BUSY_PAUSE: Duration = Duration::from_millis(100);
 /// The pause of a new stream while the feed is behind the state.
 const LAG_PAUSE: Duration = Duration::from_millis(50);
 /// The most movements in one line that are sent for display.
@@ -107,11 +111,15 @@ impl CopyStream {
             self.authenticate().await?;
             self.wait().await;
             let lane = if self.copier.position.load.is_some() { Lane::Load } else { self.lane };
-            let _turn = if self.is_current {
+            let turn = if self.is_current {
                 None
             } else {
                 Some(app.feed().copy_turns().take(lane, &mut self.ticket).await)
             };
+            if matches!(lane, Lane::Load | Lane::LongCatchUp) && turn.as_ref().is_some_and(Turn::is_contended)
+            {
+                pause_if_busy().await?;
+            }
             // A node that has lost its quorum during the wait must not call the copy current.
             app.feed().check_serving()?;
             if lane == Lane::Load {
@@ -302,6 +310,18 @@ impl CopyStream {
         let _turn = self.app.page_encoding_turn().lock_owned().await;
         blocking(encode).await
     }
+}
+
+/// Leaves the CPU to requests when it is scarce, as when a chain's phones are switched on together. The scheduling delay is the time
+/// that an empty task takes to reach another thread and come back: microseconds on an idle node, and milliseconds on a saturated one.
+async fn pause_if_busy() -> Result<(), Problem> {
+    let began = Instant::now();
+    blocking(|| ()).await?;
+    let pause = (began.elapsed() * PAUSE_PER_DELAY).min(MAX_BUSY_PAUSE);
+    if pause >= MIN_PAUSE {
+        sleep(pause).await;
+    }
+    Ok(())
 }
 
 fn keep_newest<T>(records: &mut Vec<T>, count: usize) {
