@@ -8,7 +8,7 @@ use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
     Access, AvailabilityRoute, BatchRoute, CatalogRoute, ClusterRoute, HoldRoute, KeyRoute,
     MergePreviewRoute, MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, StockRoute,
-    StocktakeRoute, StoreListRoute, StoreRoute, TransferRoute,
+    StocktakeRoute, StoreListRoute, StoreRoute, TransferRoute, WriteBackRoute,
 };
 use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
 use holdfast_service::of_cluster;
@@ -69,6 +69,7 @@ const RELAYED: &[Access] = &[
     TransferRoute::Close.access(),
     TransferRoute::Get.access(),
     TransferRoute::List.access(),
+    WriteBackRoute::Change.access(),
 ];
 
 pub async fn relay(State(app): State<App>, request: Request) -> HandlerResult {

@@ -395,6 +395,11 @@ export class Methods extends BaseClient {
     return this.write("DELETE /stores/{storeId}/heartbeat", { path: { storeId } }, "key", options);
   }
 
+  /** Pauses or resumes the write-back of a store's agent, which complies at its next heartbeat. */
+  changeWriteBack(storeId: string, body: api.WriteBackChange, options?: WriteOptions): Promise<api.StoreStatus> {
+    return this.write("PUT /stores/{storeId}/write-back", { path: { storeId }, body }, "key", options);
+  }
+
   /** Returns what the cluster knows from a store's heartbeats. One that sends none is not monitored. */
   storeStatus(storeId: string, options?: ReadOptions): Promise<api.StoreStatus> {
     return this.read("GET /stores/{storeId}", { path: { storeId } }, options);

@@ -35,6 +35,7 @@ pub fn node() -> Document {
     describe_catalog(&mut document);
     describe_stores(&mut document);
     stores::routes::openapi::describe_store_list(&mut document);
+    stores::routes::openapi::describe_write_back(&mut document);
     describe_orders(&mut document);
     describe_registry(&mut document);
     batch::routes::openapi::describe_batch(&mut document);

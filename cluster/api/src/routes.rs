@@ -21,7 +21,7 @@ pub use crate::orders::routes::{OrderRoute, RefundRoute};
 pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
 pub use crate::stocktakes::routes::StocktakeRoute;
-pub use crate::stores::routes::{StoreListRoute, StoreRoute};
+pub use crate::stores::routes::{StoreListRoute, StoreRoute, WriteBackRoute};
 pub use crate::sync::{DlqRoute, EventRoute, SinkRoute, ViewRoute, WebhookRoute};
 pub use crate::transfers::routes::TransferRoute;
 pub use crate::wire::route::{Access, Need, Route, Scope};
@@ -48,6 +48,7 @@ pub const NODE: &[Access] = routes_of![
     MergePreviewRoute,
     StoreRoute,
     StoreListRoute,
+    WriteBackRoute,
     RegistryRoute,
     BatchRoute,
     MovementRoute,

@@ -63,6 +63,10 @@ pub use types::replies::view::{
 };
 pub use types::scans::identify::{CodeIndex, Identified, PerScan, QtyCounts, QtyRule, identify};
 pub use types::scans::scale_label::{MAX_SCALE_LABELS, ScaleLabel};
+pub use types::stores::agent_report::{
+    AgentReport, MAX_CLOSED_NOTICES, MAX_LISTED_DIFFERENCES, TillDifference, TillState, UNEXPLAINED_STOCK,
+    WRITE_BACK_PAUSED, WriteBackMode,
+};
 pub use types::stores::agreement::{
     AGREEMENT_RETENTION_MS, AgreedRowView, AgreedRows, AgreementView, MAX_AGREEMENT_ROWS,
     MAX_STORE_AGREEMENTS,

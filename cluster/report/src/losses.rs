@@ -145,6 +145,7 @@ fn book_loss(movement: &Movement, totals: &mut Totals, sign: i64) {
     let (reason, units) = match movement.kind {
         // These move units between rows.
         _ if matches!(movement.reason_code(), Some(ReasonCode::Repair | ReasonCode::Merged)) => return,
+        _ if movement.tagged().is_some_and(|it| it.corrects_books) => return,
         // The undo of a run corrects the books, and no goods are gone.
         MovementKind::Adjusted
             if stated.starts_with("undo of ") && movement.tagged().is_some_and(|it| it.run.is_some()) =>

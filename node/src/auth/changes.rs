@@ -65,6 +65,8 @@ impl Change {
                 }
                 Action::Merge(merge) => Self::new("merge_item", &merge.item)
                     .with(|details| details.into = Some(merge.into.to_string())),
+                Action::PauseWriteBack { store, paused: true } => Self::new("pause_write_back", store),
+                Action::PauseWriteBack { store, paused: false } => Self::new("resume_write_back", store),
                 Action::SetScaleLabels { .. } => Self {
                     subject: None,
                     details: Details { kind: "set_scale_labels", ..Details::default() },

@@ -1,8 +1,8 @@
 //! The checks of the stores that send heartbeats.
 
 use holdfast_api::time::rfc3339;
-use holdfast_api::{HealthCheck, HealthFinding};
-use holdfast_model::{Inventory, Liveness, StoreId};
+use holdfast_api::{AgentReport, HealthCheck, HealthFinding, TillComparison};
+use holdfast_model::{Inventory, Liveness, StoreId, WriteBackMode};
 
 use super::duration_text;
 
@@ -44,7 +44,24 @@ pub fn check(inventory: &Inventory) -> Vec<HealthFinding> {
         |_, it| it.alternated_at,
         |_| "has more than one running agent".to_owned(),
     );
-    [silent, behind, warned, duplicated].concat()
+    let differing = each_store(
+        inventory,
+        HealthCheck::TillDiffers,
+        |store, _| inventory.till_state(store).report.filter(|report| report.differing_rows > 0),
+        |report| {
+            let TillComparison { rows, differing_rows, largest, .. } =
+                AgentReport::from(report).comparison.unwrap_or_default();
+            let example = largest.first().map(|it| format!(", such as {it}")).unwrap_or_default();
+            format!("differs from its till in {differing_rows} of {rows} rows{example}")
+        },
+    );
+    let paused = each_store(
+        inventory,
+        HealthCheck::WriteBackPaused,
+        |store, _| inventory.till_state(store).report.filter(|it| it.mode == Some(WriteBackMode::Paused)),
+        |_| "writes no balances to its till".to_owned(),
+    );
+    [silent, behind, warned, differing, paused, duplicated].concat()
 }
 
 /// The number of undelivered events and their age, if that is too high.

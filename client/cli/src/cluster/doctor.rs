@@ -10,6 +10,8 @@ use holdfast_sdk::api::{HealthCheck, HealthFinding, HealthLevel, HealthReport, S
 use holdfast_sdk::{Client, Error, Relay};
 use tokio::time::timeout;
 
+use crate::retail::stores::tills;
+
 /// The time limit for a node's report. The node waits two seconds for the other members'.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(4);
 
@@ -29,6 +31,12 @@ pub async fn doctor(client: &Client, out: &Output) -> CliResult {
         out.json(&report)?;
     }
     print_findings(&report.findings, out)?;
+    // The findings say why this fails, if it does.
+    if let Ok(Ok(stores)) = timeout(REPORT_TIMEOUT, client.store_statuses(false)).await
+        && let Some(summary) = tills::summary(&stores)
+    {
+        out.line(&summary)?;
+    }
     let count = |level| report.findings.iter().filter(|finding| finding.level == level).count();
     match (count(HealthLevel::Failure), count(HealthLevel::Warning)) {
         (0, 0) => out.line(&format!("All checks passed on {}.", counted(report.nodes.len(), "node"))),

@@ -81,7 +81,8 @@ impl EnrolArgs {
         out.line(&link)?;
         let EnrolmentCode { name, store_id, expires_at, .. } = &enrolment;
         out.note(&format!(
-            "Open this on the device to enrol it as {name} in {store_id}. It works once, until {expires_at}."
+            "Open this on the device to enrol it as {name} in {store_id}. It works once, until {expires_at}. \
+             For a store's agent, pass the link to holdfast-agent --enrol."
         ));
         if client
             .find_rows(store_id, &holdfast_sdk::RowQuery::default())

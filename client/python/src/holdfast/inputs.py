@@ -15,6 +15,7 @@ from typing_extensions import ReadOnly, TypedDict
 
 from holdfast.types import (
     Actor,
+    AgentReport,
     BatchCommandReverse,
     Code,
     CounterId,
@@ -641,29 +642,6 @@ class BatchCommandDeleteCatalogItem(TypedDict):
     op: ReadOnly[Literal["deleteCatalogItem"]]
 
 
-class BatchCommandHeartbeat(TypedDict):
-    """Says that a store has delivered all of its events up to some time."""
-
-    agentId: ReadOnly[NotRequired[Reference | UUID | None]]
-    """An id of the sending process, by which the cluster notices two agents for one store."""
-    backlog: ReadOnly[NotRequired[int]]
-    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    checkpoint: ReadOnly[NotRequired[Reference | UUID | None]]
-    """
-    How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
-    """
-    completeThrough: ReadOnly[str | datetime]
-    """That time, in RFC 3339. A time in the future counts as now."""
-    idempotencyKey: ReadOnly[NotRequired[str | None]]
-    op: ReadOnly[Literal["heartbeat"]]
-    silentAfterSeconds: ReadOnly[NotRequired[int | None]]
-    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
-    storeId: ReadOnly[StoreId | UUID]
-    warning: ReadOnly[NotRequired[Reference | UUID | None]]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
-
-
 class BatchCommandStopMonitoring(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -815,26 +793,6 @@ class GroupStores(TypedDict):
     How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
     one keeps its strategy. It needs model version 8.
     """
-
-
-class Heartbeat(TypedDict):
-    """Says that a store has delivered all of its events up to some time."""
-
-    agentId: ReadOnly[NotRequired[Reference | UUID | None]]
-    """An id of the sending process, by which the cluster notices two agents for one store."""
-    backlog: ReadOnly[NotRequired[int]]
-    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    checkpoint: ReadOnly[NotRequired[Reference | UUID | None]]
-    """
-    How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
-    """
-    completeThrough: ReadOnly[str | datetime]
-    """That time, in RFC 3339. A time in the future counts as now."""
-    silentAfterSeconds: ReadOnly[NotRequired[int | None]]
-    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
-    warning: ReadOnly[NotRequired[Reference | UUID | None]]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
 
 
 class ItemMerge(TypedDict):
@@ -1637,6 +1595,33 @@ class BatchCommandPutCatalogItem(TypedDict):
     """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
 
 
+class BatchCommandHeartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agent: ReadOnly[NotRequired[AgentReport | None]]
+    """What the agent reports about itself and its till. Needs model version 9."""
+    agentId: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: ReadOnly[NotRequired[int]]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    checkpoint: ReadOnly[NotRequired[Reference | UUID | None]]
+    """
+    How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
+    history, so only later events need to be sent again. Needs model version 8.
+    """
+    closedNotices: ReadOnly[NotRequired[list[DeadLetterId] | list[UUID]]]
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    completeThrough: ReadOnly[str | datetime]
+    """That time, in RFC 3339. A time in the future counts as now."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["heartbeat"]]
+    silentAfterSeconds: ReadOnly[NotRequired[int | None]]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    storeId: ReadOnly[StoreId | UUID]
+    warning: ReadOnly[NotRequired[Reference | UUID | None]]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
+
+
 class BatchCommandStoreEvent(TypedDict):
     """An event reported by a store."""
 
@@ -1648,6 +1633,8 @@ class BatchCommandStoreEvent(TypedDict):
     code: ReadOnly[NotRequired[Code | None]]
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
     counted: ReadOnly[NotRequired[int | None]]
+    delta: ReadOnly[NotRequired[int | None]]
+    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9."""
     eventId: ReadOnly[EventId | UUID]
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[NotRequired[ItemId | UUID | None]]
@@ -1685,7 +1672,9 @@ class BatchCommandStoreEvent(TypedDict):
     transferId: ReadOnly[NotRequired[TransferId | UUID | None]]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: ReadOnly[
-        Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID", "SUBSTITUTION"]
+        Literal[
+            "SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID", "SUBSTITUTION", "ADJUSTMENT"
+        ]
     ]
     voidsEventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The event that a `VOID` takes back. It need not have arrived yet."""
@@ -1836,6 +1825,30 @@ class EndBlock(TypedDict):
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """The business document behind the change."""
+
+
+class Heartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agent: ReadOnly[NotRequired[AgentReport | None]]
+    """What the agent reports about itself and its till. Needs model version 9."""
+    agentId: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: ReadOnly[NotRequired[int]]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    checkpoint: ReadOnly[NotRequired[Reference | UUID | None]]
+    """
+    How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
+    history, so only later events need to be sent again. Needs model version 8.
+    """
+    closedNotices: ReadOnly[NotRequired[list[DeadLetterId] | list[UUID]]]
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    completeThrough: ReadOnly[str | datetime]
+    """That time, in RFC 3339. A time in the future counts as now."""
+    silentAfterSeconds: ReadOnly[NotRequired[int | None]]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    warning: ReadOnly[NotRequired[Reference | UUID | None]]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
 
 
 class NewHold(TypedDict):

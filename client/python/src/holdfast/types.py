@@ -312,6 +312,7 @@ ErrorCode: TypeAlias = Literal[
     "weight_required",
     "invalid_scale_label",
     "item_merged",
+    "store_not_monitored",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -440,6 +441,7 @@ request may have taken effect.
 - `weight_required`: The item is weighed, and neither its label nor the event states a weight.
 - `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many.
 - `item_merged`: The id is an alias, so it takes no row and no catalog entry.
+- `store_not_monitored`: The store sends no heartbeats, so no agent would learn of the change.
 """
 
 
@@ -1549,6 +1551,18 @@ TallyId: TypeAlias = str
 
 
 @final
+class TillDifference(TypedDict):
+    """An item whose stock in the till is not its balance. The quantities are decimal numbers in the till's unit."""
+
+    holdfast: NotRequired[Reference | None]
+    """The balance. Absent if the store has no row for the item."""
+    itemId: Reference
+    """The item, or the till's name for it."""
+    till: NotRequired[Reference | None]
+    """The till's stock. Absent if the till lacks the item."""
+
+
+@final
 class Transfer(TypedDict):
     """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess."""
 
@@ -1707,6 +1721,24 @@ class WhoAmI(TypedDict):
     """The roles among `read`, `sell`, `stock` and `admin`."""
     stores: list[StoreId] | None
     """The stores that the caller is restricted to, or null for all stores."""
+
+
+@final
+class WriteBackChange(TypedDict):
+    """Pauses or resumes the write-back of a store's agent."""
+
+    paused: bool
+    """Whether the agent must stop writing balances to its till. It goes on booking and comparing."""
+
+
+WriteBackMode: TypeAlias = Literal["SHADOW", "LIVE", "PAUSED"]
+"""
+Whether an agent writes balances to its till.
+
+- `SHADOW`: It only compares.
+- `LIVE`: It writes.
+- `PAUSED`: It would write, but an operator or one of its own guards has stopped it.
+"""
 
 
 @final
@@ -2457,30 +2489,6 @@ class BatchCommandDeleteCatalogItem(TypedDict):
 
 
 @final
-class BatchCommandHeartbeat(TypedDict):
-    """Says that a store has delivered all of its events up to some time."""
-
-    agentId: NotRequired[Reference | None]
-    """An id of the sending process, by which the cluster notices two agents for one store."""
-    backlog: NotRequired[int]
-    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    checkpoint: NotRequired[Reference | None]
-    """
-    How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
-    """
-    completeThrough: str
-    """That time, in RFC 3339. A time in the future counts as now."""
-    idempotencyKey: NotRequired[str | None]
-    op: Literal["heartbeat"]
-    silentAfterSeconds: NotRequired[int | None]
-    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
-    storeId: StoreId
-    warning: NotRequired[Reference | None]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
-
-
-@final
 class BatchCommandStopMonitoring(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -2917,27 +2925,6 @@ class HealthReport(TypedDict):
     """The level of the most serious finding."""
     nodes: list[CheckedNode]
     """The nodes whose findings are included."""
-
-
-@final
-class Heartbeat(TypedDict):
-    """Says that a store has delivered all of its events up to some time."""
-
-    agentId: NotRequired[Reference | None]
-    """An id of the sending process, by which the cluster notices two agents for one store."""
-    backlog: NotRequired[int]
-    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    checkpoint: NotRequired[Reference | None]
-    """
-    How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
-    """
-    completeThrough: str
-    """That time, in RFC 3339. A time in the future counts as now."""
-    silentAfterSeconds: NotRequired[int | None]
-    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
-    warning: NotRequired[Reference | None]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
 
 
 @final
@@ -3911,50 +3898,6 @@ class StoreAvailability(TypedDict):
 
 
 @final
-class StoreStatus(TypedDict):
-    """What the cluster knows from a store's heartbeats."""
-
-    agents: NotRequired[list[StoreAgent]]
-    """The last four processes that sent heartbeats, oldest first. Empty if there are none."""
-    backlog: NotRequired[int | None]
-    """The number of undelivered events in its last heartbeat. Absent unless it is monitored."""
-    checkpoint: NotRequired[Reference | None]
-    """In `GET /stores/{storeId}` only: the last checkpoint that a heartbeat has stated."""
-    cluster: NotRequired[ClusterPosition | None]
-    """In `GET /stores/{storeId}` only: the state of the cluster at the time of the read."""
-    completeThrough: NotRequired[str | None]
-    """The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored."""
-    duplicateAgents: bool
-    """Whether the heartbeats of several agents alternate."""
-    lastHeartbeatAt: NotRequired[str | None]
-    """When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored."""
-    monitored: bool
-    """Whether the store sends heartbeats. One that does not is never silent."""
-    silences: NotRequired[list[Silence]]
-    """The last ten silences that are over, oldest first. Empty if there are none."""
-    silent: bool
-    """Whether the store's events are overdue, so that it may have less stock than the cluster believes."""
-    silentAfterSeconds: NotRequired[int | None]
-    """The limit in its last heartbeat. Absent unless it is monitored."""
-    silentSince: NotRequired[str | None]
-    """When the store became silent, in RFC 3339. Absent while it is live."""
-    storeId: StoreId
-    """The store."""
-    warning: NotRequired[Reference | None]
-    """In reads only: the warning in its last heartbeat. The store may lack events even though it is live."""
-
-
-@final
-class StoreStatusPage(TypedDict):
-    """One page of the stores that send heartbeats."""
-
-    next: StoreId | None
-    """The value of `after` for the next page, or null on the last page."""
-    stores: list[StoreStatus]
-    """The stores, ordered by id."""
-
-
-@final
 class Tally(TypedDict):
     """The units of an item that were found in one place."""
 
@@ -3970,6 +3913,34 @@ class Tally(TypedDict):
     """The caller's revision."""
     tallyId: TallyId
     """The caller's id."""
+
+
+@final
+class TillComparison(TypedDict):
+    """A comparison of a till's stock with the store's balances."""
+
+    differingRows: int
+    """The number of those that differ, or of which only one side has stock."""
+    largest: NotRequired[list[TillDifference]]
+    """The largest differences, largest first. The cluster keeps ten."""
+    rows: int
+    """The number of items that either side knows."""
+
+
+@final
+class AgentReport(TypedDict):
+    """An agent's description of itself."""
+
+    comparison: NotRequired[TillComparison | None]
+    """Its last comparison of the till's stock with the balances. Absent if it has none."""
+    mode: NotRequired[WriteBackMode | None]
+    """Whether it writes balances to its till. Absent for an agent without write-back."""
+    readyAfterSeconds: NotRequired[int | None]
+    """How long the store must agree with its till in shadow mode before it is ready to cut over."""
+    settingsHash: NotRequired[Reference | None]
+    """A hash of its settings, which is equal for stores that are set up alike."""
+    version: NotRequired[Reference | None]
+    """The agent's release."""
 
 
 @final
@@ -4314,6 +4285,34 @@ class BatchCommandPutCatalogItem(TypedDict):
 
 
 @final
+class BatchCommandHeartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agent: NotRequired[AgentReport | None]
+    """What the agent reports about itself and its till. Needs model version 9."""
+    agentId: NotRequired[Reference | None]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: NotRequired[int]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    checkpoint: NotRequired[Reference | None]
+    """
+    How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
+    history, so only later events need to be sent again. Needs model version 8.
+    """
+    closedNotices: NotRequired[list[DeadLetterId]]
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    completeThrough: str
+    """That time, in RFC 3339. A time in the future counts as now."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["heartbeat"]
+    silentAfterSeconds: NotRequired[int | None]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    storeId: StoreId
+    warning: NotRequired[Reference | None]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
+
+
+@final
 class BatchCommandStoreEvent(TypedDict):
     """An event reported by a store."""
 
@@ -4325,6 +4324,8 @@ class BatchCommandStoreEvent(TypedDict):
     code: NotRequired[Code | None]
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
     counted: NotRequired[int | None]
+    delta: NotRequired[int | None]
+    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9."""
     eventId: EventId
     idempotencyKey: NotRequired[str | None]
     itemId: NotRequired[ItemId | None]
@@ -4361,7 +4362,9 @@ class BatchCommandStoreEvent(TypedDict):
     storeId: StoreId
     transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
-    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID", "SUBSTITUTION"]
+    type: Literal[
+        "SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID", "SUBSTITUTION", "ADJUSTMENT"
+    ]
     voidsEventId: NotRequired[EventId | None]
     """The event that a `VOID` takes back. It need not have arrived yet."""
 
@@ -4562,6 +4565,31 @@ class FeedLine(TypedDict):
     """The error that ends the stream."""
     record: NotRequired[Record | None]
     """The ledger record. Absent on a bookmark."""
+
+
+@final
+class Heartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agent: NotRequired[AgentReport | None]
+    """What the agent reports about itself and its till. Needs model version 9."""
+    agentId: NotRequired[Reference | None]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: NotRequired[int]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    checkpoint: NotRequired[Reference | None]
+    """
+    How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
+    history, so only later events need to be sent again. Needs model version 8.
+    """
+    closedNotices: NotRequired[list[DeadLetterId]]
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    completeThrough: str
+    """That time, in RFC 3339. A time in the future counts as now."""
+    silentAfterSeconds: NotRequired[int | None]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    warning: NotRequired[Reference | None]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
 
 
 @final
@@ -4932,6 +4960,61 @@ class StoreChanges(TypedDict):
     """While loading, the number of the store's rows."""
     transfers: NotRequired[list[Transfer]]
     """New and changed transfers and deliveries to the store."""
+
+
+@final
+class StoreStatus(TypedDict):
+    """What the cluster knows from a store's heartbeats."""
+
+    agent: NotRequired[AgentReport | None]
+    """In reads only: what its agent reported about itself and its till in the last heartbeat."""
+    agents: NotRequired[list[StoreAgent]]
+    """The last four processes that sent heartbeats, oldest first. Empty if there are none."""
+    agreesSince: NotRequired[str | None]
+    """In reads only: since when the till's stock has equalled the balances, in RFC 3339. Absent unless it does now."""
+    backlog: NotRequired[int | None]
+    """The number of undelivered events in its last heartbeat. Absent unless it is monitored."""
+    checkpoint: NotRequired[Reference | None]
+    """In `GET /stores/{storeId}` only: the last checkpoint that a heartbeat has stated."""
+    cluster: NotRequired[ClusterPosition | None]
+    """In `GET /stores/{storeId}` only: the state of the cluster at the time of the read."""
+    completeThrough: NotRequired[str | None]
+    """The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored."""
+    duplicateAgents: bool
+    """Whether the heartbeats of several agents alternate."""
+    lastHeartbeatAt: NotRequired[str | None]
+    """When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored."""
+    monitored: bool
+    """Whether the store sends heartbeats. One that does not is never silent."""
+    readyToCutOver: NotRequired[bool]
+    """
+    In reads only: true if the store has agreed in shadow mode for its agent's `readyAfterSeconds`, and has no silence,
+    warning, second agent or dead letter.
+    """
+    silences: NotRequired[list[Silence]]
+    """The last ten silences that are over, oldest first. Empty if there are none."""
+    silent: bool
+    """Whether the store's events are overdue, so that it may have less stock than the cluster believes."""
+    silentAfterSeconds: NotRequired[int | None]
+    """The limit in its last heartbeat. Absent unless it is monitored."""
+    silentSince: NotRequired[str | None]
+    """When the store became silent, in RFC 3339. Absent while it is live."""
+    storeId: StoreId
+    """The store."""
+    warning: NotRequired[Reference | None]
+    """In reads only: the warning in its last heartbeat. The store may lack events even though it is live."""
+    writeBackPaused: NotRequired[bool]
+    """In reads only: true if an operator has paused its write-back. `agent.mode` shows whether the agent has complied."""
+
+
+@final
+class StoreStatusPage(TypedDict):
+    """One page of the stores that send heartbeats."""
+
+    next: StoreId | None
+    """The value of `after` for the next page, or null on the last page."""
+    stores: list[StoreStatus]
+    """The stores, ordered by id."""
 
 
 @final

@@ -1,8 +1,10 @@
 //! The list of stores, their heartbeats, and whether stores are silent.
 
-use holdfast_api::routes::{StockRoute, StoreListRoute, StoreRoute};
-use holdfast_api::{Heartbeat, Retire, StockedStore, StockedStorePage, StoreStatus, StoreStatusPage};
-use holdfast_model::{Command, StoreId};
+use holdfast_api::routes::{StockRoute, StoreListRoute, StoreRoute, WriteBackRoute};
+use holdfast_api::{
+    Heartbeat, Retire, StockedStore, StockedStorePage, StoreStatus, StoreStatusPage, WriteBackChange,
+};
+use holdfast_model::{Action, Command, StoreId};
 
 use crate::routes::write::at;
 use crate::transport::url::{Url, path};
@@ -26,6 +28,16 @@ impl Client {
     pub async fn stop_monitoring(&self, store: &StoreId) -> Result<StoreStatus, Error> {
         let command = Command::StopMonitoring { store: store.clone() };
         self.execute(at(StoreRoute::StopMonitoring, &[store]), &Retire {}, command).await
+    }
+
+    /// Pauses or resumes the write-back of a store's agent, which complies at its next heartbeat.
+    pub async fn change_write_back(
+        &self,
+        store: &StoreId,
+        body: WriteBackChange,
+    ) -> Result<StoreStatus, Error> {
+        let command = Command::from(Action::PauseWriteBack { store: store.clone(), paused: body.paused });
+        self.execute(at(WriteBackRoute::Change, &[store]), &body, command).await
     }
 
     /// Returns what the cluster knows from a store's heartbeats.

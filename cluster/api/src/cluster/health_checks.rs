@@ -144,6 +144,12 @@ checks! {
     StoreWarning: "store_warning", Warning,
         "A store's agent reports a problem.",
         "`GET /status` on the store's agent lists each problem in full.";
+    TillDiffers: "till_differs", Warning,
+        "A store's agent reports rows whose stock in the till is not the balance.",
+        "`holdfast store status` with the store's id lists the largest differences. Count those items, or settle their `unexplained_stock` notices.";
+    WriteBackPaused: "write_back_paused", Warning,
+        "A store's till gets no balances, because an operator or its agent has paused write-back.",
+        "`holdfast store status` with the store's id says why. Remove the cause, and run `holdfast store resume-write-back`.";
     DuplicateAgents: "duplicate_agents", Warning,
         "Several agents send heartbeats for one store.",
         "Stop all but one. `holdfast store status` with the store's id names their hosts.";

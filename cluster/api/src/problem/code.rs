@@ -286,6 +286,8 @@ codes! {
     InvalidScaleLabel = "invalid_scale_label", 422, "Invalid scale-label rule";
     /// The id is an alias, so it takes no row and no catalog entry.
     ItemMerged = "item_merged", 409, "The item has been merged into another";
+    /// The store sends no heartbeats, so no agent would learn of the change.
+    StoreNotMonitored = "store_not_monitored", 409, "The store sends no heartbeats";
 }
 
 impl ErrorCode {
@@ -405,6 +407,7 @@ impl ErrorCode {
             | Self::CatalogFull
             | Self::StoreSilent
             | Self::MonitoringFull
+            | Self::StoreNotMonitored
             | Self::UnknownStocktake
             | Self::UnknownRun
             | Self::StocktakeExists

@@ -1,7 +1,11 @@
 //! Request and response bodies for heartbeats and the status of stores.
 
-use holdfast_model::{self as model, Command, Liveness, MAX_TOTAL, Reference, StoreId, StoreView, UtcMillis};
+use holdfast_model::{
+    self as model, Command, DeadLetterId, Inventory, Liveness, MAX_CLOSED_NOTICES, MAX_TOTAL, Reference,
+    StoreId, StoreView, UtcMillis,
+};
 
+use super::AgentReport;
 use crate::Epoch;
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::time::{self, rfc3339};
@@ -36,6 +40,13 @@ open_requests! {
         /// What needs an operator in the store, such as an export that has stopped. Needs model version 8.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         warning: Option<Reference>,
+        /// What the agent reports about itself and its till. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        agent: Option<AgentReport>,
+        /// The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        #[cfg_attr(feature = "openapi", schemars(length(max = MAX_CLOSED_NOTICES)))]
+        closed_notices: Vec<DeadLetterId>,
     }
 }
 
@@ -81,6 +92,19 @@ open_responses! {
         /// In reads only: the warning in its last heartbeat. The store may lack events even though it is live.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         warning: Option<Reference>,
+        /// In reads only: what its agent reported about itself and its till in the last heartbeat.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        agent: Option<AgentReport>,
+        /// In reads only: since when the till's stock has equalled the balances, in RFC 3339. Absent unless it does now.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        agrees_since: Option<String>,
+        /// In reads only: true if the store has agreed in shadow mode for its agent's `readyAfterSeconds`, and has no silence,
+        /// warning, second agent or dead letter.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        ready_to_cut_over: bool,
+        /// In reads only: true if an operator has paused its write-back. `agent.mode` shows whether the agent has complied.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        write_back_paused: bool,
     }
 
     /// A process that has sent heartbeats for a store.
@@ -134,10 +158,18 @@ impl Heartbeat {
         if self.backlog > MAX_TOTAL {
             return Err(format!("backlog must be at most {MAX_TOTAL}, got {}", self.backlog));
         }
+        if self.closed_notices.len() > MAX_CLOSED_NOTICES {
+            let count = self.closed_notices.len();
+            return Err(format!("closedNotices may have {MAX_CLOSED_NOTICES} ids, got {count}"));
+        }
         let mut heartbeat = model::Heartbeat::new(store, through.unwrap_or(UtcMillis(0)), seconds * 1000);
         (heartbeat.backlog, heartbeat.agent) = (self.backlog, self.agent_id);
-        Ok(Command::Heartbeat(Box::new(heartbeat))
-            .with_tagged(|tagged| (tagged.checkpoint, tagged.warning) = (self.checkpoint, self.warning)))
+        Ok(Command::Heartbeat(Box::new(heartbeat)).with_tagged(|tagged| {
+            tagged.checkpoint = self.checkpoint;
+            tagged.warning = self.warning;
+            tagged.agent_report = self.agent.map(|report| Box::new(report.into()));
+            tagged.closed_notices = self.closed_notices;
+        }))
     }
 }
 
@@ -166,6 +198,24 @@ impl StoreStatus {
             cluster: None,
             checkpoint: None,
             warning: None,
+            agent: None,
+            agrees_since: None,
+            ready_to_cut_over: false,
+            write_back_paused: false,
+        }
+    }
+
+    /// The status of a store with the members that only reads have.
+    #[must_use]
+    pub fn read(inventory: &Inventory, store: &StoreId) -> Self {
+        let till = inventory.till_state(store);
+        Self {
+            warning: inventory.store_warning(store).cloned(),
+            agent: till.report.map(AgentReport::from),
+            agrees_since: till.agrees_since.map(rfc3339),
+            ready_to_cut_over: till.is_ready_to_cut_over,
+            write_back_paused: till.is_write_back_paused,
+            ..Self::from(&inventory.store(store))
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::wire::time::{self, Timestamp};
 const MAX_LINES: usize = 10_000;
 
 /// Each type of event, with the members that it may have besides those of every event.
-const TYPES: [(&str, &[&str]); 8] = [
+const TYPES: [(&str, &[&str]); 9] = [
     ("SALE", &["itemId", "code", "qty", "orderReference"]),
     ("RECEIPT", &["itemId", "code", "qty", "transferId", "runId"]),
     ("RETURN", &["itemId", "code", "qty", "orderId", "orderReference"]),
@@ -22,6 +22,7 @@ const TYPES: [(&str, &[&str]); 8] = [
     ("WASTE", &["itemId", "code", "qty", "blockId"]),
     ("VOID", &["voidsEventId"]),
     ("SUBSTITUTION", &["orderId", "replacesItemId", "replacesQty", "itemId", "code", "qty"]),
+    ("ADJUSTMENT", &["itemId", "code", "delta"]),
 ];
 
 /// An event reported by a store.
@@ -47,6 +48,9 @@ pub struct ReportedEvent {
     qty: Option<Quantity>,
     #[cfg_attr(feature = "openapi", schemars(range(max = crate::openapi::MAX_TOTAL)))]
     counted: Option<u64>,
+    /// The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9.
+    #[cfg_attr(feature = "openapi", schemars(range(min = -crate::openapi::MAX_TOTAL.cast_signed(), max = crate::openapi::MAX_TOTAL)))]
+    delta: Option<i64>,
     as_of_seq: Option<u64>,
     /// In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that
     /// record and before `occurredAt`, but not confirms and `IMMEDIATE` payments.
@@ -174,6 +178,7 @@ impl ReportedEvent {
             ("code", self.code.is_some()),
             ("qty", self.qty.is_some()),
             ("counted", self.counted.is_some()),
+            ("delta", self.delta.is_some()),
             ("asOfSeq", self.as_of_seq.is_some()),
             ("lastSeenSeq", self.last_seen_seq.is_some()),
             ("runId", self.run_id.is_some()),
@@ -254,6 +259,13 @@ impl ReportedEvent {
             }
             ("WASTE", ..) => {
                 self.units().map(|(item, qty)| StoreEventKind::Waste { block: self.block_id, item, qty })?
+            }
+            ("ADJUSTMENT", ..) => {
+                let delta = self.required(self.delta.as_ref(), "delta")?;
+                let qty = Quantity::new(delta.unsigned_abs()).map_err(|_| {
+                    format!("delta must not be 0, and at most {} either way, got {delta}", model::MAX_TOTAL)
+                })?;
+                StoreEventKind::Adjustment { item: self.item()?, qty, is_gain: delta > 0 }
             }
             ("VOID", ..) => match self.required(self.voids_event_id.as_ref(), "voidsEventId")? {
                 event if event == self.event_id => {

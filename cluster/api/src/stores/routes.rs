@@ -7,7 +7,7 @@ use super::event::ReportedEvent;
 use super::notice::NewNotice;
 use crate::wire::operation::operations;
 use crate::wire::parameters::Retire;
-use crate::wire::route::{READ, STOCK, families};
+use crate::wire::route::{ADMIN, READ, STOCK, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
@@ -20,6 +20,11 @@ families! {
     /// The route that lists the stores that send heartbeats. `/stores` is taken by the sync service's list.
     StoreListRoute {
         List: ("GET", "/heartbeats", READ, LookedUp),
+    }
+    /// The route that pauses and resumes the write-back of a store's agent.
+    #[non_exhaustive]
+    WriteBackRoute {
+        Change: ("PUT", "/stores/{storeId}/write-back", ADMIN, Named),
     }
 }
 
@@ -40,10 +45,10 @@ operations! {
 pub(crate) mod openapi {
     use holdfast_model::StoreId;
 
-    use super::{StoreListRoute, StoreRoute};
+    use super::{StoreListRoute, StoreRoute, WriteBackRoute};
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
-    use crate::stores::{Heartbeat, StoreStatus, StoreStatusPage};
+    use crate::stores::{Heartbeat, StoreStatus, StoreStatusPage, WriteBackChange};
     use crate::wire::route::Route;
 
     /// Adds the operations on one store's heartbeats.
@@ -72,6 +77,19 @@ pub(crate) mod openapi {
                     .refuses(&[Code::ModelVersion, Code::UnsupportedMediaType]),
             };
         }
+    }
+
+    pub fn describe_write_back(document: &mut Document) {
+        document
+            .operation(
+                WriteBackRoute::Change,
+                "changeWriteBack",
+                "Pause or resume the write-back of a store's agent",
+            )
+            .takes::<WriteBackChange>()
+            .changes()
+            .answers::<StoreStatus>(200, "The store's status.")
+            .refuses(&[Code::ModelVersion, Code::StoreNotMonitored]);
     }
 
     pub fn describe_store_list(document: &mut Document) {

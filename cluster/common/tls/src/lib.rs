@@ -26,4 +26,6 @@ pub use reload::watch_for_changes;
 pub use rustls::ClientConfig;
 pub use tls::{Tls, Use};
 pub use tokio_rustls::{TlsStream, client, server};
-pub use trust::{Trust, external_client_config, external_client_config_with_certificate};
+pub use trust::{
+    Trust, external_client_config, external_client_config_with_certificate, has_only_authorities_named,
+};

@@ -86,6 +86,15 @@ pub fn external_client_config(path: Option<&Path>) -> Result<ClientConfig, TlsEr
     trusting(external_roots(path)?, path.unwrap_or(Path::new(AUTHORITY_FILE)))
 }
 
+/// Whether the subject of every CA certificate in a file contains `text`.
+///
+/// # Errors
+/// As [`external_client_config`].
+pub fn has_only_authorities_named(path: &Path, text: &str) -> Result<bool, TlsError> {
+    let contains = |subject: &[u8]| String::from_utf8_lossy(subject).contains(text);
+    Ok(external_roots(Some(path))?.roots.iter().all(|authority| contains(&authority.subject)))
+}
+
 /// Like [`external_client_config`], for servers that require a client certificate. The certificate chain and the private key are
 /// in PEM form, and may be in the same file.
 ///

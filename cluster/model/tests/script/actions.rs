@@ -1,8 +1,8 @@
 //! Parses the actions and the tagged options, and reads the fields that need model version 8 or later.
 
 use holdfast_model::{
-    Action, ApiKeyAction, Command, LetterCause, LetterKind, Merge, MergeBalances, Owed, RoleName, RunId,
-    ScaleLabel, Seq, TaggedOptions, Unit, UtcMillis,
+    Action, AgentReport, ApiKeyAction, Command, DeadLetterId, LetterCause, LetterKind, Merge, MergeBalances,
+    Owed, RoleName, RunId, ScaleLabel, Seq, TaggedOptions, Unit, UtcMillis, WriteBackMode,
 };
 use uuid::Uuid;
 
@@ -51,6 +51,10 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             };
             return Ok(Some(Command::ApiKey { name: key, action }));
         }
+        "pause_write_back" | "resume_write_back" => Action::PauseWriteBack {
+            store: args.word("a store")?.parse()?,
+            paused: name == "pause_write_back",
+        },
         "rotate_key" => Action::RotateKey {
             name: args.word("a name")?.parse()?,
             secret: hash(args, "a secret")?,
@@ -84,6 +88,10 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.qty_counts =
         args.take("counts").map(|name| serde_json::from_value(name.to_uppercase().into())).transpose()?;
     options.letter_cause = letter_cause(args)?.map(Box::new);
+    options.agent_report = agent_report(args)?.map(Box::new);
+    options
+        .closed_notices
+        .extend(args.parse("closes")?.map(|number| DeadLetterId::from_uuid(Uuid::from_u128(number))));
     options.correction = args.flag("correction");
     options.tracked = args.parse("tracked")?;
     let decimals = args.parse("decimals")?.unwrap_or(0);
@@ -91,6 +99,17 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.keep_quantities = args.flag("keep_quantities");
     options.refunded = args.amount_of("refunded")?;
     Ok(options)
+}
+
+fn agent_report(args: &mut Args) -> Result<Option<AgentReport>, Failure> {
+    let Some(mode) = args.take("write_back") else { return Ok(None) };
+    let mut report = AgentReport::default();
+    report.mode = Some(serde_json::from_value::<WriteBackMode>(mode.to_uppercase().into())?);
+    let differing: Option<u64> = args.parse("differing")?;
+    report.compared_rows = differing.map(|_| 16);
+    report.differing_rows = differing.unwrap_or(0);
+    report.ready_after_ms = 2000;
+    Ok(Some(report))
 }
 
 fn letter_cause(args: &mut Args) -> Result<Option<LetterCause>, Failure> {

@@ -17,6 +17,14 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
         "availability" => availability(inventory, args)?,
         "groups" => inventory.groups(args.parse("after")?.as_ref()).map(|group| group.show()).collect(),
         "store" => vec![inventory.store(&args.word("a store")?.parse()?).show()],
+        "till" => {
+            let till = inventory.till_state(&args.word("a store")?.parse()?);
+            let since =
+                till.agrees_since.map_or("does not agree".to_owned(), |at| format!("agrees since {}", at.0));
+            let ready = if till.is_ready_to_cut_over { ", ready" } else { "" };
+            let paused = if till.is_write_back_paused { ", paused" } else { "" };
+            vec![format!("{since}{ready}{paused}")]
+        }
         "incoming" => {
             let key = args.row()?;
             inventory

@@ -58,6 +58,10 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
                 StoreEventKind::Waste { block: args.parse("block")?.map(args::hold), item: goods(item), qty },
             )
         }
+        "gained" | "dropped" => {
+            let Line { store, item, qty } = one_line(args)?;
+            (store, StoreEventKind::Adjustment { item: goods(item), qty, is_gain: name == "gained" })
+        }
         "scan" => {
             let (store, code) = (args.word("a store")?.parse()?, args.word("a code")?.parse()?);
             let kind = match args.word("sale, return, receipt or count")?.as_str() {

@@ -139,3 +139,13 @@ fn a_loss_and_its_reversal_fall_on_the_day_on_which_it_occurred() {
     shop.send(&void("v", "w"));
     assert_eq!(lost(&shop), [0, 0]);
 }
+
+#[test]
+fn an_undone_delivery_is_no_loss_even_after_its_void_is_voided() {
+    let mut shop = Shop::new(9);
+    shop.send(&event("a", "ADJUSTMENT", 0, json!({"itemId": "mug", "delta": -24})));
+    shop.send(&void("v", "a"));
+    shop.send(&void("again", "v"));
+    shop.send(&event("w", "WASTE", 0, json!({"itemId": "mug", "qty": 2})));
+    assert_eq!(report(&shop, 0).days.iter().map(|day| day.figures.lost_units).sum::<i64>(), 2);
+}

@@ -58,6 +58,7 @@ kinds! {
     C::Fact(_) => (Fact, Rows, 2),
     C::Action(action) if matches!(**action, A::Agree(_)) => (Agree, Rows, 2),
     C::Action(action) if matches!(**action, A::WithdrawAgreement { .. }) => (WithdrawAgreement, Rows, 1),
+    C::StoreEvent(event) if matches!(event.kind, E::Adjustment { .. }) => (AdjustmentEvent, Rows, 1),
     C::SetPolicy { .. } => (SetPolicy, Rows, 1),
     C::SetLowStock { .. } => (SetLowStock, Rows, 1),
     C::ReactivateSku { .. } => (ReactivateSku, Rows, 1),
@@ -120,6 +121,7 @@ kinds! {
     C::SetGroup { .. } => (SetGroup, Catalog, 1),
     C::DeleteGroup { .. } => (DeleteGroup, Catalog, 1),
     C::Heartbeat(_) => (Heartbeat, Catalog, 2),
+    C::Action(action) if matches!(**action, A::PauseWriteBack { .. }) => (PauseWriteBack, Catalog, 1),
     C::StopMonitoring { .. } => (StopMonitoring, Catalog, 1),
 
     C::Stocktake { action: S::Open { .. }, .. } => (OpenStocktake, Stocktakes, 1),

@@ -3,7 +3,7 @@
 //! A replay marks the letter as requeued in the cluster. The sync service polls for such letters and tries each once. It deletes the
 //! letter on success, and otherwise stores it again with the new reason, so the letter's state tells the outcome.
 
-mod groups;
+pub mod groups;
 mod settle;
 
 use std::collections::BTreeSet;

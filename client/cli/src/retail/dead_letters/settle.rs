@@ -11,9 +11,12 @@ use holdfast_engines::cluster::model_version;
 use holdfast_engines::output::confirm::Loss;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, quantity};
-use holdfast_sdk::api::{BatchCommand, CatalogEntry, ErrorCode, ItemCode, ItemMerge, Problem};
+use holdfast_sdk::api::{
+    BatchCommand, CatalogEntry, DeadLetterDetails, ErrorCode, ItemCode, ItemMerge, Problem,
+};
 use holdfast_sdk::model::{
-    Command, DeadLetterId, ItemId, LetterAction, QtyCounts, Quantity, Refusal, StoreId, VERSION_8,
+    Command, DeadLetterId, ItemId, LetterAction, QtyCounts, Quantity, Refusal, StoreId, UNEXPLAINED_STOCK,
+    VERSION_8,
 };
 use holdfast_sdk::{Client, Error};
 use holdfast_service::events::{self, Destination, EventStatus, Openings, Quantities, reused};
@@ -42,7 +45,7 @@ pub struct SettleArgs {
     #[arg(long, value_name = "ITEM", group = "action", requires = "goods")]
     map_to: Option<ItemId>,
     /// With --code and --map-to, the units that one scan stands for
-    #[arg(long, value_parser = crate::retail::stock::sku::quantity, conflicts_with_all = ["item", "untrack", "create", "replay", "as_new", "discard"])]
+    #[arg(long, value_parser = crate::retail::stock::sku::quantity, conflicts_with_all = ["item", "untrack", "create", "replay", "as_new", "book", "discard"])]
     qty: Option<Quantity>,
     /// Mark the item as untracked, like a bag or a fee, so that its events move nothing
     #[arg(long, group = "action", requires = "goods")]
@@ -56,6 +59,9 @@ pub struct SettleArgs {
     /// Book events whose IDs a reinstalled till has reused, under new IDs
     #[arg(long, group = "action")]
     as_new: bool,
+    /// Book the differences that `unexplained_stock` notices report from a till's stock, as adjustments
+    #[arg(long, group = "action", conflicts_with_all = ["quantities", "qty_counts"])]
+    book: bool,
     /// Delete the letters and use up their event IDs. Notices are included only with --cause
     #[arg(long, group = "action", conflicts_with = "qty_counts")]
     discard: bool,
@@ -126,6 +132,9 @@ impl SettleArgs {
     fn applies_to(&self, it: &Summarized) -> bool {
         if self.discard {
             return !it.is_notice() || self.filter.cause.is_some();
+        }
+        if self.book {
+            return it.summary.cause == UNEXPLAINED_STOCK;
         }
         let is_reused = it.summary.cause == ErrorCode::EventExists.as_str();
         it.letter.is_from_store() && !it.is_notice() && (is_reused || !self.as_new)
@@ -206,6 +215,10 @@ impl SettleArgs {
         let to = Destination { store: &store, client, letters: client, is_backlog: true };
         let (mut parsed, mut openings) = (Vec::new(), Openings::default());
         for Summarized { letter, .. } in letters {
+            if self.book {
+                parsed.push(proposed_event(letter));
+                continue;
+            }
             parsed.push(match events::prepare_replay(to, letter, &mut openings, self.quantities).await {
                 Err(problem) if problem.retryable => return Err(of_problem(problem)),
                 Ok(event) if self.as_new => Ok(reused::as_new(&event).unwrap_or(event)),
@@ -227,6 +240,13 @@ impl SettleArgs {
         };
         Ok(parsed.into_iter().map(|event| event.err().or_else(&mut next_problem)).collect())
     }
+}
+
+/// The event that a notice proposes. One whose difference could mean two things has none.
+fn proposed_event(letter: &DeadLetterDetails) -> Result<Box<RawValue>, Problem> {
+    let body = letter.body().unwrap_or_default();
+    let mut members: BTreeMap<String, Box<RawValue>> = serde_json::from_slice(&body).unwrap_or_default();
+    members.remove("event").ok_or_else(|| Problem::new(ErrorCode::Malformed, letter.reason.clone()))
 }
 
 /// States what the quantities of an event count. Returns `None` if it has none.

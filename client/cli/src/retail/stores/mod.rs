@@ -4,6 +4,7 @@
 
 pub mod groups;
 mod status;
+pub mod tills;
 
 use std::collections::BTreeSet;
 
@@ -31,12 +32,29 @@ const MAX_NAMED: usize = 10;
 /// Subcommands of `holdfast store`.
 #[derive(Debug, Subcommand)]
 pub enum StoreCommand {
-    /// Show whether stores are live or silent
+    /// Show whether stores are live or silent, and whether they agree with their tills
     ///
-    /// Without a store, lists the stores that send heartbeats. A backlog is the one in the store's last heartbeat.
+    /// Without a store, lists the stores that send heartbeats. A backlog is the one in the store's last heartbeat. With a store, also
+    /// lists the largest differences from its till.
     ///
     /// Example: holdfast store status --silent
     Status(StatusArgs),
+    /// Stop a store's agent from writing balances to its till
+    ///
+    /// The agent complies at its next heartbeat, and goes on booking and comparing. An agent without a link keeps writing until the
+    /// link is back.
+    PauseWriteBack {
+        /// Store ID
+        store: StoreId,
+    },
+    /// Let a store's agent write balances to its till again
+    ///
+    /// Ends an operator's pause. If the agent has paused itself, this approves the writes that it has held back, so read the warning
+    /// in `holdfast store status` first.
+    ResumeWriteBack {
+        /// Store ID
+        store: StoreId,
+    },
     /// Stop expecting heartbeats from a store, as during a refit
     ///
     /// The store is then never silent, and its past silences are forgotten. Its next heartbeat resumes monitoring, so stop its agent
@@ -79,6 +97,8 @@ impl StoreCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         match self {
             Self::Status(args) => args.run(client, out).await,
+            Self::PauseWriteBack { store } => tills::pause(client, out, &store).await,
+            Self::ResumeWriteBack { store } => tills::resume(client, out, &store).await,
             Self::Unmonitor { store } => status::unmonitor(client, out, &store).await,
             Self::Remove { store, reason, confirmation } => {
                 Self::remove(client, out, store, &reason, &confirmation).await

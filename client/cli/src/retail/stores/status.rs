@@ -11,6 +11,8 @@ use holdfast_sdk::api::{ErrorCode, StoreStatus};
 use holdfast_sdk::model::StoreId;
 use holdfast_sdk::{Client, Error};
 
+use super::tills;
+
 /// Arguments of `holdfast store status`.
 #[derive(Debug, Args)]
 pub struct StatusArgs {
@@ -33,7 +35,8 @@ impl StatusArgs {
             (true, _) => format!("{silent} silent"),
             (false, 0) => "no store sends heartbeats".to_owned(),
             (false, monitored) => format!("{silent} of {monitored} silent"),
-        })
+        })?;
+        tills::summary(&stores).map_or(Ok(()), |summary| out.line(&summary))
     }
 }
 
@@ -78,6 +81,9 @@ fn print_details(out: &Output, status: &StoreStatus) -> CliResult {
         ));
     }
     out.print(status, |status| table(std::slice::from_ref(status)))?;
+    for difference in tills::comparison(status).iter().flat_map(|it| &it.largest) {
+        out.line(&format!("differs in {difference}"))?;
+    }
     for agent in &status.agents {
         out.line(&format!("agent {}, last heartbeat at {}", agent.agent_id, agent.last_heartbeat_at))?;
     }
@@ -97,11 +103,16 @@ fn table(stores: &[StoreStatus]) -> Table {
             or_blank(store.complete_through.as_ref()),
             or_blank(limit),
             or_blank(store.last_heartbeat_at.as_ref()),
+            tills::mode(store),
+            tills::agreement(store),
+            or_blank(store.agent.as_ref().and_then(|agent| agent.version.as_ref())),
+            or_blank(store.agent.as_ref().and_then(|agent| agent.settings_hash.as_ref())),
             or_blank(store.silent_since.as_ref()),
             or_blank(store.duplicate_agents.then_some("yes")),
             or_blank(store.warning.as_ref()),
         ]
     };
     let always = ["store", "state", "backlog", "complete through", "limit", "last heartbeat"];
-    sparse_table(&always, &["silent since", "duplicate agents", "warning"], stores.iter().map(line).collect())
+    let if_any = ["write-back", "till", "agent", "settings", "silent since", "duplicate agents", "warning"];
+    sparse_table(&always, &if_any, stores.iter().map(line).collect())
 }

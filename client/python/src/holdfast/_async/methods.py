@@ -689,6 +689,13 @@ class AsyncMethods(AsyncBase):
         call = write("DELETE", route("/stores/{}/heartbeat", store_id), None, idempotency_key)
         return await self._send(types.StoreStatus, call)
 
+    async def change_write_back(
+        self, store_id: Id, body: types.WriteBackChange, *, idempotency_key: Id | None = None
+    ) -> types.StoreStatus:
+        """Pauses or resumes the write-back of a store's agent, which complies at its next heartbeat."""
+        call = write("PUT", route("/stores/{}/write-back", store_id), body, idempotency_key)
+        return await self._send(types.StoreStatus, call)
+
     async def store_status(self, store_id: Id) -> types.StoreStatus:
         """Returns what the cluster knows from a store's heartbeats. One that sends none is not monitored."""
         call = self._read(route("/stores/{}", store_id))

@@ -199,6 +199,7 @@ impl Admission<'_> {
                 StoreEventKind::Return { .. }
                 | StoreEventKind::TakeBack { .. }
                 | StoreEventKind::Waste { .. }
+                | StoreEventKind::Adjustment { .. }
                 | StoreEventKind::Receipt { .. } => Access { changes: lines.rows, is_recorded: true, ..once },
             },
             Command::Reverse(_) => once,
@@ -444,6 +445,7 @@ fn has_applied(order: &Order, action: &Action) -> bool {
         | Action::ExpireSecrets { .. }
         | Action::Agree(_)
         | Action::WithdrawAgreement { .. }
+        | Action::PauseWriteBack { .. }
         | Action::SetScaleLabels { .. } => false,
     }
 }

@@ -256,6 +256,7 @@ impl Inventory {
                     Action::WithdrawAgreement { run, ref store, ref items } => {
                         Ok(self.withdraw_agreement(run, store, items))
                     }
+                    Action::PauseWriteBack { ref store, paused } => Ok(self.pause_write_back(store, paused)),
                     Action::RotateKey { ref name, secret, overlap_ms } => {
                         self.rotate_key(name, secret, overlap_ms)
                     }
@@ -271,7 +272,7 @@ impl Inventory {
             Op::DeleteCatalogItem(item, options) => self.delete_catalog_item(item, options),
             Op::SetGroup(group, stores, strategy) => self.set_group(group, stores, strategy),
             Op::DeleteGroup(group) => self.delete_group(group),
-            Op::Heartbeat(heartbeat) => self.heartbeat(heartbeat, tagged),
+            Op::Heartbeat(heartbeat) => self.heartbeat(step, heartbeat, tagged),
             Op::StopMonitoring(store) => self.stop_monitoring(store),
             Op::Subscribe(id, request) => self.subscribe(id, subject.subscription(), request),
             Op::Unsubscribe(subscription) => {

@@ -193,6 +193,7 @@ impl Inventory {
             | Action::ExpireSecrets { .. }
             | Action::Agree(_)
             | Action::WithdrawAgreement { .. }
+            | Action::PauseWriteBack { .. }
             | Action::SetScaleLabels { .. } => return None,
             Action::AmendDelivery { qty, expected_at, .. } => {
                 let ix = subject.transfer()?;

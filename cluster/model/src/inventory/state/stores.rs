@@ -3,7 +3,7 @@
 use std::ops::Bound;
 
 use super::Inventory;
-use crate::{Liveness, Reference, StoreId, StoreView};
+use crate::{Liveness, Reference, StoreId, StoreView, TillState, WriteBackMode};
 
 impl Inventory {
     /// A store, whether or not anything is known of it.
@@ -32,6 +32,31 @@ impl Inventory {
     #[must_use]
     pub fn store_warning(&self, store: &StoreId) -> Option<&Reference> {
         self.monitors.get(store)?.tagged.warning.as_ref()
+    }
+
+    /// What a store's agent reports about its till, and what follows from that.
+    #[must_use]
+    pub fn till_state(&self, store: &StoreId) -> TillState<'_> {
+        let Some(monitor) = self.monitors.get(store) else { return TillState::default() };
+        let (tagged, liveness) = (&monitor.tagged, &monitor.liveness);
+        let report = tagged.agent_report.as_deref();
+        let agrees_since =
+            tagged.agrees_since.filter(|_| report.is_some_and(|it| it.compared_rows.is_some()));
+        let has_proved_itself = report.zip(agrees_since).is_some_and(|(report, since)| {
+            report.mode == Some(WriteBackMode::Shadow)
+                && since.0.saturating_add_unsigned(report.ready_after_ms) <= liveness.heard_at.0
+        });
+        let is_ready_to_cut_over = has_proved_itself
+            && !monitor.is_silent()
+            && tagged.warning.is_none()
+            && liveness.alternated_at.is_none()
+            && self.letters.after(Some(store), 0).next().is_none();
+        TillState {
+            report,
+            agrees_since,
+            is_ready_to_cut_over,
+            is_write_back_paused: tagged.is_write_back_paused,
+        }
     }
 
     /// Whether a store's events are overdue, so that its stock may be lower than the books say.

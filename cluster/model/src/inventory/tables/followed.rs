@@ -68,6 +68,9 @@ pub enum Happening {
     Void(u128, Option<OrderId>),
     /// A sale for an order with this reference, which does not exist yet.
     NamedSale(Reference),
+    Adjustment {
+        is_gain: bool,
+    },
 }
 
 impl Happening {
@@ -76,7 +79,7 @@ impl Happening {
             Self::Sale(order) | Self::Return(order) | Self::Void(_, order) => order.map(ArchiveId::Order),
             Self::Delivery(transfer) => transfer.map(ArchiveId::Transfer),
             Self::Waste(block) => block.map(ArchiveId::Hold),
-            Self::Count { .. } | Self::NamedSale(_) => None,
+            Self::Count { .. } | Self::NamedSale(_) | Self::Adjustment { .. } => None,
         }
     }
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::digest::{self, DigestKind};
 use crate::codec::tagged::tagged;
-use crate::{ClusterTime, Liveness, Reference, StoreId, codec};
+use crate::{AgentReport, ClusterTime, Liveness, Reference, StoreId, UtcMillis, codec};
 
 /// The state of one store that sends heartbeats.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +29,11 @@ tagged! {
         1 => pub checkpoint: Option<Reference>,
         /// As in the last heartbeat.
         2 => pub warning: Option<Reference>,
+        /// As in the last heartbeat.
+        3 => pub agent_report: Option<Box<AgentReport>>,
+        /// The first heartbeat since which no comparison has found a difference. It outlasts a restart of the agent.
+        4 => pub agrees_since: Option<UtcMillis>,
+        5 => pub is_write_back_paused: bool,
     }
 }
 

@@ -98,6 +98,13 @@ pub enum Action {
         /// The rows' items. Only the first [`crate::MAX_AGREEMENT_ROWS`] are looked at.
         items: Vec<ItemId>,
     },
+    /// Tells a store's agent to stop or resume writing balances to its till. It changes nothing for a store without heartbeats.
+    PauseWriteBack {
+        /// The store.
+        store: StoreId,
+        /// Whether write-back is paused from now on.
+        paused: bool,
+    },
 }
 
 impl From<Action> for Command {
@@ -128,6 +135,10 @@ impl Action {
                     ..Properties::new(Role::Stock, Target::Store(store), Effect::Updates, true, 9)
                 }
             }
+            Self::PauseWriteBack { ref store, .. } => Properties {
+                batchable: false,
+                ..Properties::new(Role::Admin, Target::Store(store), Effect::Updates, false, 9)
+            },
             Self::SetScaleLabels { .. } => {
                 Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 8)
             }
@@ -158,6 +169,7 @@ impl Action {
             | Self::ExpireSecrets { .. }
             | Self::Agree(_)
             | Self::WithdrawAgreement { .. }
+            | Self::PauseWriteBack { .. }
             | Self::SetScaleLabels { .. } => (None, None),
         }
     }
@@ -165,7 +177,10 @@ impl Action {
     /// The work of applying it, in reservations, besides that of changing its target once.
     pub(crate) const fn work(&self) -> u64 {
         match self {
-            Self::Refund { .. } | Self::Chargeback { .. } | Self::AmendDelivery { .. } => 2,
+            Self::Refund { .. }
+            | Self::Chargeback { .. }
+            | Self::AmendDelivery { .. }
+            | Self::PauseWriteBack { .. } => 2,
             Self::ReleaseRefund { .. } | Self::DismissRefund { .. } | Self::ReverseChargeback { .. } => 4,
             Self::SetScaleLabels { .. } => crate::MAX_SCALE_LABELS as u64,
             // The digest covers the key's stores.

@@ -139,6 +139,9 @@ impl Command {
                     visit(merge.item.as_str());
                     visit(merge.into.as_str());
                 }
+                if let Action::PauseWriteBack { store, .. } = &**action {
+                    visit(store.as_str());
+                }
                 if let Action::Agree(rows) = &**action {
                     visit(rows.store.as_str());
                 }

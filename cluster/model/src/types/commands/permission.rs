@@ -33,7 +33,11 @@ impl Command {
         match self.plain() {
             Self::Block { lines, .. } => lines.len(),
             Self::Adjust { .. } | Self::Transfer { .. } | Self::Ship { .. } => 1,
-            Self::StoreEvent(event) if matches!(event.kind, StoreEventKind::Waste { .. }) => 1,
+            Self::StoreEvent(event)
+                if matches!(event.kind, StoreEventKind::Waste { .. } | StoreEventKind::Adjustment { .. }) =>
+            {
+                1
+            }
             _ => usize::from(matches!(self.reported_kind(), Some(FactKind::Count { .. }))),
         }
     }
@@ -52,7 +56,8 @@ impl Command {
             return matches!(kind, FactKind::Sale(_) | FactKind::Receipt(_, ReceiptKind::Return));
         }
         match self.plain() {
-            Self::Atomic { .. } | Self::Heartbeat(_) => true,
+            Self::Atomic { .. } => true,
+            Self::Heartbeat(_) => self.options().tagged.closed_notices.is_empty(),
             Self::StoreEvent(event) => {
                 matches!(event.kind, StoreEventKind::Return { .. } | StoreEventKind::Void { .. })
             }
@@ -75,8 +80,9 @@ impl Command {
                     | StocktakeAction::TallyAsFact { .. }
                     | StocktakeAction::Counter { .. }
             ),
-            Self::StoreEvent(_)
-            | Self::Block { .. }
+            // The floor writes goods off as waste, which the report shows as a loss.
+            Self::StoreEvent(event) => !matches!(event.kind, StoreEventKind::Adjustment { .. }),
+            Self::Block { .. }
             | Self::Unblock { .. }
             | Self::Transfer { .. }
             | Self::Ship { .. }

@@ -11,9 +11,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
-    Action, Amount, Command, Description, HoldId, LetterAction, LetterBody, LetterCause, Metadata, PaymentId,
-    QtyCounts, Reference, Reporter, Request, Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy,
-    Target, Unit, UtcMillis, codec,
+    Action, AgentReport, Amount, Command, DeadLetterId, Description, HoldId, LetterAction, LetterBody,
+    LetterCause, Metadata, PaymentId, QtyCounts, Reference, Reporter, Request, Rerouting, RowKey, RunId,
+    SignalBasis, StoreId, Strategy, Target, Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -104,6 +104,10 @@ tagged! {
         16 => pub qty_counts: Option<QtyCounts>,
         /// Why a dead letter is kept.
         17 => pub letter_cause: Option<Box<LetterCause>>,
+        /// What the agent that sends a heartbeat reports about itself and its till.
+        18 => pub agent_report: Option<Box<AgentReport>>,
+        /// The notices of write-back that a heartbeat closes, because their cause is over.
+        19 => pub closed_notices: Vec<DeadLetterId>,
         /// The name of the person who used the caller's device. The leader adds it after it has taken the fingerprint.
         20 => pub staff: Option<Description>,
         /// A guard: a reversal or a void is refused unless the same caller booked what it undoes.
@@ -118,6 +122,8 @@ impl TaggedOptions {
             || self.order_reference.is_some()
             || self.qty_counts.is_some()
             || self.letter_cause.is_some()
+            || self.agent_report.is_some()
+            || !self.closed_notices.is_empty()
         {
             9
         } else {

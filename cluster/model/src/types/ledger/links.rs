@@ -32,6 +32,8 @@ tagged! {
         11 => pub ranking_buffer: u64,
         /// For a book entry that agreed with the records and got its movement only later, when it occurred. It has no `count`.
         12 => pub agreed: Option<CountTime>,
+        /// Whether a store's adjustment event has booked the movement. It corrects the books, so it is no loss.
+        13 => pub corrects_books: bool,
         /// The name that the person at the actor's device gave.
         20 => pub staff: Option<Description>,
     }

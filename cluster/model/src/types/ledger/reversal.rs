@@ -127,6 +127,7 @@ impl Original {
             is_prepaid: movement.kind == MovementKind::Sold
                 && movement.reason_code() == Some(ReasonCode::Matched),
             is_merge: movement.reason_code() == Some(ReasonCode::Merged),
+            corrects_books: movement.tagged().is_some_and(|tagged| tagged.corrects_books),
             is_sale_on_books: movement.is_sale_on_books(),
             count: movement.tagged().and_then(|tagged| tagged.count),
             ..self.tagged
@@ -222,6 +223,7 @@ tagged! {
         7 => pub is_prepaid: bool,
         /// Whether the movement is one half of a merge.
         8 => pub is_merge: bool,
+        9 => pub corrects_books: bool,
         20 => pub actor: Option<Actor>,
     }
 }

@@ -1,5 +1,6 @@
 //! What stores report, and the catalog by which they name goods.
 
+pub mod agent_report;
 pub mod agreement;
 pub mod catalog;
 pub mod fact;

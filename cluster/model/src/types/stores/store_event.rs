@@ -100,6 +100,15 @@ pub enum StoreEventKind {
         /// The number of units.
         qty: Quantity,
     },
+    /// The store corrected its books, as when it undid a delivery. It is no sale, delivery or loss. It needs model version 9.
+    Adjustment {
+        /// The item that was corrected.
+        item: ItemRef,
+        /// The number of units.
+        qty: Quantity,
+        /// Whether the units are added to the stock, instead of removed.
+        is_gain: bool,
+    },
 }
 
 impl StoreEventKind {
@@ -108,7 +117,7 @@ impl StoreEventKind {
         match self {
             Self::Scan { kind, .. } => kind.qty_rule(),
             Self::Receipt { .. } => QtyRule::Delivery,
-            Self::Waste { .. } => QtyRule::Waste,
+            Self::Waste { .. } | Self::Adjustment { .. } => QtyRule::Waste,
             Self::Fulfillment { .. }
             | Self::Return { .. }
             | Self::Substitution { .. }
@@ -168,10 +177,10 @@ impl StoreEvent {
     }
 
     pub(crate) const fn model_version(&self) -> u32 {
-        if matches!(self.kind, StoreEventKind::Substitution { .. } | StoreEventKind::TakeBack { .. }) {
-            8
-        } else {
-            7
+        match self.kind {
+            StoreEventKind::Adjustment { .. } => 9,
+            StoreEventKind::Substitution { .. } | StoreEventKind::TakeBack { .. } => 8,
+            _ => 7,
         }
     }
 
@@ -183,6 +192,7 @@ impl StoreEvent {
             | StoreEventKind::Return { item, qty, .. }
             | StoreEventKind::Substitution { item, qty, .. }
             | StoreEventKind::TakeBack { item, qty, .. }
+            | StoreEventKind::Adjustment { item, qty, .. }
             | StoreEventKind::Waste { item, qty, .. } => (&[][..], Some((item, *qty))),
             StoreEventKind::Void { .. } | StoreEventKind::Scan { .. } => (&[][..], None),
         };
@@ -197,9 +207,10 @@ impl StoreEvent {
             | StoreEventKind::Substitution { order, .. } => Some(ArchiveId::Order(order)),
             StoreEventKind::Receipt { transfer, .. } => Some(ArchiveId::Transfer(transfer)),
             StoreEventKind::Waste { block, .. } => block.map(ArchiveId::Hold),
-            StoreEventKind::Void { .. } | StoreEventKind::Scan { .. } | StoreEventKind::TakeBack { .. } => {
-                None
-            }
+            StoreEventKind::Void { .. }
+            | StoreEventKind::Scan { .. }
+            | StoreEventKind::TakeBack { .. }
+            | StoreEventKind::Adjustment { .. } => None,
         }
     }
 }

@@ -130,6 +130,7 @@ pub fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/stores/{storeId}/heartbeat" if method == "POST" => {
             json!({"completeThrough": "2099-01-05T08:00:00Z"})
         }
+        "/stores/{storeId}/write-back" => json!({"paused": false}),
         "/stocktakes" => json!({"storeId": store}),
         "/stocktakes/{stocktakeId}/tallies" => json!([{"tallyId": "t1", "itemId": "A", "qty": 100}]),
         "/stocktakes/{stocktakeId}/post" => json!({"uncounted": "KEEP"}),

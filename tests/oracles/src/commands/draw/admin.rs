@@ -1,9 +1,9 @@
 //! Commands that move no stock: heartbeats, subscriptions, dead letters, API keys, enrolments and settings.
 
 use holdfast_model::{
-    Action, Actor, ApiKeyAction, Command, ConfigChange, DeadLetterId, Direction, EnrolmentAction, Heartbeat,
-    LetterAction, LetterBody, Roles, SecretHash, Seq, Setting, Signal, SubscriptionAction, SubscriptionId,
-    VERSION_8,
+    Action, Actor, AgentReport, ApiKeyAction, Command, ConfigChange, DeadLetterId, Direction,
+    EnrolmentAction, Heartbeat, LetterAction, LetterBody, Roles, SecretHash, Seq, Setting, Signal,
+    SubscriptionAction, SubscriptionId, TillDifference, VERSION_8, WriteBackMode,
 };
 use uuid::Uuid;
 
@@ -14,6 +14,30 @@ impl Draw<'_> {
         let mut heartbeat = Heartbeat::new(self.store(), self.past(), self.number(8000));
         (heartbeat.backlog, heartbeat.agent) = (self.number(1), self.maybe(2, Self::text));
         Command::Heartbeat(Box::new(heartbeat))
+    }
+
+    pub fn agent_report(&mut self) -> AgentReport {
+        let mut report = AgentReport::default();
+        report.version = self.maybe(2, Self::text);
+        report.settings_hash = self.maybe(2, Self::text);
+        report.mode = self.maybe(2, |draw| {
+            draw.one_of(&[WriteBackMode::Shadow, WriteBackMode::Live, WriteBackMode::Paused])
+        });
+        report.compared_rows = self.maybe(2, |draw| draw.number(20));
+        report.differing_rows = self.number(1);
+        report.ready_after_ms = self.number(8000);
+        report.largest = self.several(|draw| {
+            let mut difference = TillDifference::default();
+            difference.item = draw.maybe(2, Self::text);
+            difference.till = draw.maybe(2, Self::text);
+            difference.holdfast = draw.maybe(2, Self::text);
+            difference
+        });
+        report
+    }
+
+    pub fn pause_write_back(&mut self) -> Command {
+        Action::PauseWriteBack { store: self.store(), paused: self.rng.bool() }.into()
     }
 
     pub fn subscription(&mut self, action: SubscriptionAction) -> Command {
@@ -35,7 +59,11 @@ impl Draw<'_> {
     }
 
     pub fn letter(&mut self, action: LetterAction) -> Command {
-        Command::DeadLetter { letter: DeadLetterId::from_uuid(Uuid::from_u128(self.rng.u128(1..3))), action }
+        Command::DeadLetter { letter: self.letter_id(), action }
+    }
+
+    pub fn letter_id(&mut self) -> DeadLetterId {
+        DeadLetterId::from_uuid(Uuid::from_u128(self.rng.u128(1..3)))
     }
 
     pub fn keep_letter(&mut self) -> Command {

@@ -57,8 +57,15 @@ const REPORTING: &[K] = &[
     K::TakeBack,
     K::Substitution,
 ];
-const SCANNING: &[K] =
-    &[K::Scan, K::Fact, K::WasteEvent, K::FulfillmentEvent, K::ReceiptEvent, K::ReturnEvent];
+const SCANNING: &[K] = &[
+    K::Scan,
+    K::Fact,
+    K::WasteEvent,
+    K::AdjustmentEvent,
+    K::FulfillmentEvent,
+    K::ReceiptEvent,
+    K::ReturnEvent,
+];
 const PAYING: &[K] = &[K::Pay, K::PayForHold];
 const CANCELLING: &[K] = &[K::Cancel, K::CancelLines];
 const COUNTING: &[K] = &[K::Count, K::Fact, K::Scan];
@@ -138,13 +145,17 @@ impl Draw<'_> {
             tagged.qty_counts = on(SCANNING).then(|| self.one_of(&[QtyCounts::Labels, QtyCounts::Units]));
             tagged.letter_cause =
                 (on(&[K::KeepLetter]) || on(&[K::KeepLetter])).then(|| Box::new(self.letter_cause()));
+            tagged.agent_report =
+                (on(&[K::Heartbeat]) || on(&[K::Heartbeat])).then(|| Box::new(self.agent_report()));
+            tagged.closed_notices.extend(on(&[K::Heartbeat]).then(|| self.letter_id()));
         }
         command.with_options(options)
     }
 
     fn letter_cause(&mut self) -> LetterCause {
         let kind = self.one_of(&[LetterKind::Failure, LetterKind::Notice]);
-        let mut cause = LetterCause::new(kind, parsed(self.one_of(&["unknown_code", "malformed"])));
+        let mut cause =
+            LetterCause::new(kind, parsed(self.one_of(&["unknown_code", "malformed", "unexplained_stock"])));
         cause.event = self.maybe(2, |draw| draw.event().id);
         cause.item = self.maybe(2, Self::item);
         cause.barcode = self.maybe(2, |draw| draw.name("code", 2));

@@ -121,6 +121,16 @@ impl Draw<'_> {
         Action::Agree(query.run(|seq| read(self.ledger, seq)).unwrap_or_else(|_| query.without_rows())).into()
     }
 
+    pub fn adjustment_event(&mut self) -> Command {
+        let RowKey { store, item } = self.row();
+        let kind = StoreEventKind::Adjustment {
+            item: self.item_ref(item),
+            qty: self.qty(),
+            is_gain: self.rng.bool(),
+        };
+        self.store_event(store, kind)
+    }
+
     pub fn withdraw_agreement(&mut self) -> Command {
         Action::WithdrawAgreement {
             run: self.run(),

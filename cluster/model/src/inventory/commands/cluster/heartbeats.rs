@@ -1,14 +1,17 @@
-//! Decides which stores are silent.
+//! Decides which stores are silent, and keeps what their agents report.
 //!
 //! Nothing here writes to the ledger: released consumers know two kinds of record, and silence concerns neither a row nor an order.
 //! A store's monitor keeps its latest silences instead.
 
+use crate::inventory::commands::booking::notices::Notice;
+use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::monitors::{Monitor, TaggedMonitor};
 use crate::{
-    ClusterTime, Heartbeat, Liveness, MAX_MONITORED_STORES, Outcome, Reference, Refusal, StoreId,
-    TaggedOptions,
+    ClusterTime, DeadLetterId, Heartbeat, Liveness, MAX_CLOSED_NOTICES, MAX_LISTED_DIFFERENCES,
+    MAX_MONITORED_STORES, Outcome, Reference, Refusal, StoreId, TaggedOptions, UNEXPLAINED_STOCK, UtcMillis,
+    WRITE_BACK_PAUSED,
 };
 
 /// While a store is live, the leader proposes an entry every second. A longer gap than this means that the cluster was unavailable.
@@ -23,7 +26,12 @@ const KEPT_SILENCES: usize = 10;
 const KEPT_AGENTS: usize = 4;
 
 impl Inventory {
-    pub(crate) fn heartbeat(&mut self, heartbeat: &Heartbeat, options: &TaggedOptions) -> Decision {
+    pub(crate) fn heartbeat(
+        &mut self,
+        step: &mut Step,
+        heartbeat: &Heartbeat,
+        options: &TaggedOptions,
+    ) -> Decision {
         let Heartbeat { store, backlog, silent_after_ms, .. } = heartbeat;
         let (now, (now_utc, _)) = (self.clock.now, self.clock.utc());
         let old = self.monitors.get(store).cloned();
@@ -31,8 +39,9 @@ impl Inventory {
             return Err(Refusal::MonitoringFull);
         }
         let excused_until = old.as_ref().map_or(ClusterTime(0), |old| old.excused_until);
-        let checkpoint = options.checkpoint.clone().or_else(|| old.as_ref()?.tagged.checkpoint.clone());
-        let tagged = TaggedMonitor { checkpoint, warning: options.warning.clone() };
+        let tagged = tagged_after(old.as_ref().map(|old| &old.tagged), options, now_utc);
+        let closed = options.closed_notices.iter().take(MAX_CLOSED_NOTICES).copied();
+        step.notices.extend(closed.filter(|&id| self.is_notice_of_write_back(store, id)).map(Notice::Close));
         let old = old.map(|old| old.liveness);
         let mut liveness = Liveness {
             complete_through: heartbeat.complete_through.min(now_utc),
@@ -57,6 +66,22 @@ impl Inventory {
         }
         self.set_monitor(store, Some(Monitor { liveness, deadline, excused_until, tagged }));
         Ok(Success::applied(Outcome::Store(Box::new(self.store(store)))))
+    }
+
+    /// A store may close only these of its letters, so that it cannot hide a failed event.
+    fn is_notice_of_write_back(&self, store: &StoreId, id: DeadLetterId) -> bool {
+        self.letters.find(id.uuid()).map(|ix| self.letters.get(ix)).is_some_and(|letter| {
+            letter.store == *store
+                && [UNEXPLAINED_STOCK, WRITE_BACK_PAUSED].contains(&letter.summary().cause.as_str())
+        })
+    }
+
+    pub(crate) fn pause_write_back(&mut self, store: &StoreId, paused: bool) -> Success {
+        if let Some(mut monitor) = self.monitors.get(store).cloned() {
+            monitor.tagged.is_write_back_paused = paused;
+            self.set_monitor(store, Some(monitor));
+        }
+        Success::applied(Outcome::Store(Box::new(self.store(store))))
     }
 
     pub(crate) fn stop_monitoring(&mut self, store: &StoreId) -> Decision {
@@ -91,6 +116,24 @@ impl Inventory {
         let added = digest(monitor.as_ref());
         let removed = digest(self.monitors.set(store, monitor).as_ref());
         self.sums.registry = self.sums.registry.wrapping_sub(removed).wrapping_add(added);
+    }
+}
+
+fn tagged_after(old: Option<&TaggedMonitor>, heartbeat: &TaggedOptions, now: UtcMillis) -> TaggedMonitor {
+    let mut agent_report = heartbeat.agent_report.clone();
+    let mut agrees_since = old.and_then(|old| old.agrees_since);
+    if let Some(report) = &mut agent_report {
+        report.largest.truncate(MAX_LISTED_DIFFERENCES);
+        if report.compared_rows.is_some() {
+            agrees_since = agrees_since.or(Some(now)).filter(|_| report.differing_rows == 0);
+        }
+    }
+    TaggedMonitor {
+        checkpoint: heartbeat.checkpoint.clone().or_else(|| old?.checkpoint.clone()),
+        warning: heartbeat.warning.clone(),
+        agent_report,
+        agrees_since,
+        is_write_back_paused: old.is_some_and(|old| old.is_write_back_paused),
     }
 }
 

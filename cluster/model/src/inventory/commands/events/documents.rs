@@ -64,6 +64,9 @@ impl Inventory {
             let row = self.row_or_create(step, by, RowName { store, item });
             if self.check_bookable(row.slot(), kind, qty).is_ok() {
                 self.book(step, by, row, (kind, qty, cause));
+                if matches!(what, Happening::Adjustment { .. }) {
+                    self.tag_last(step, |tagged| tagged.corrects_books = true);
+                }
             }
         }
     }

@@ -41,6 +41,9 @@ impl Report {
             (MovementKind::Sold, _) => Happening::Sale(None),
             (MovementKind::Received, _) if first.tagged.is_return => Happening::Return(None),
             (MovementKind::Received, _) => Happening::Delivery(None),
+            (MovementKind::Adjusted, _) if first.tagged.corrects_books => {
+                Happening::Adjustment { is_gain: first.delta > 0 }
+            }
             (MovementKind::Adjusted, _) => Happening::Waste(None),
             (MovementKind::Counted, _) => {
                 let StatedCount { counted, time, .. } = first.tagged.count?;
@@ -130,6 +133,7 @@ impl Inventory {
             StoreEventKind::Substitution { .. } => (Happening::Sale(None), None),
             StoreEventKind::Receipt { transfer, .. } => (Happening::Delivery(Some(transfer)), None),
             StoreEventKind::Waste { block, .. } => (Happening::Waste(block), None),
+            StoreEventKind::Adjustment { is_gain, .. } => (Happening::Adjustment { is_gain }, None),
             StoreEventKind::Void { event: ref voided } => {
                 (Happening::Void(event_id(&event.store, voided), None), None)
             }

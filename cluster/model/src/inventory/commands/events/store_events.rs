@@ -133,8 +133,10 @@ pub fn plain_movement(what: &Happening, qty: u64) -> (MovementKind, i64, Cause) 
         Happening::Sale(_) | Happening::NamedSale(_) => (MovementKind::Sold, signed(qty), Cause::Row),
         Happening::Delivery(_) => receipt(ReceiptKind::Delivery),
         Happening::Return(_) => receipt(ReceiptKind::Return),
-        Happening::Waste(_) | Happening::Count { .. } | Happening::Void(..) => {
-            (MovementKind::Adjusted, -signed(qty), Cause::Row)
-        }
+        Happening::Adjustment { is_gain: true } => (MovementKind::Adjusted, signed(qty), Cause::Row),
+        Happening::Adjustment { is_gain: false }
+        | Happening::Waste(_)
+        | Happening::Count { .. }
+        | Happening::Void(..) => (MovementKind::Adjusted, -signed(qty), Cause::Row),
     }
 }

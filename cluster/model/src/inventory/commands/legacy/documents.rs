@@ -45,6 +45,7 @@ impl Inventory {
             | Happening::Waste(None)
             | Happening::Count { .. }
             | Happening::NamedSale(_)
+            | Happening::Adjustment { .. }
             | Happening::Void(..) => Ok(Cover::default()),
         }
     }
@@ -76,6 +77,7 @@ impl Inventory {
             | Happening::Waste(None)
             | Happening::Count { .. }
             | Happening::NamedSale(_)
+            | Happening::Adjustment { .. }
             | Happening::Void(..) => false,
         }
     }

@@ -90,7 +90,10 @@ impl FiledReport {
             Happening::Return(_) => (Act::Return, Reporter::System),
             Happening::Delivery(Some(_)) => (Act::Receipt, Reporter::Staff),
             Happening::Delivery(None) => (Act::Receipt, Reporter::Till),
-            Happening::Waste(_) | Happening::Count { .. } | Happening::Void(..) => return None,
+            Happening::Waste(_)
+            | Happening::Adjustment { .. }
+            | Happening::Count { .. }
+            | Happening::Void(..) => return None,
         };
         let reporter = match report.reporter {
             Sender::Document => by_form,

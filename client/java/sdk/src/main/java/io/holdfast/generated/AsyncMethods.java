@@ -809,6 +809,16 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("DELETE", Call.path("/stores/{storeId}/heartbeat", storeId), null, idempotencyKey), StoreStatus::new);
   }
 
+  /** Pause or resume the write-back of a store's agent: <code>PUT /stores/{storeId}/write-back</code>. */
+  public CompletableFuture<StoreStatus> changeWriteBack(String storeId, WriteBackChange body) {
+    return changeWriteBack(storeId, body, null);
+  }
+
+  /** Pause or resume the write-back of a store's agent: <code>PUT /stores/{storeId}/write-back</code>. */
+  public CompletableFuture<StoreStatus> changeWriteBack(String storeId, WriteBackChange body, String idempotencyKey) {
+    return caller.send(() -> Call.write("PUT", Call.path("/stores/{storeId}/write-back", storeId), body, idempotencyKey), StoreStatus::new);
+  }
+
   /** Tell whether a store is live or silent: <code>GET /stores/{storeId}</code>. */
   public CompletableFuture<StoreStatus> storeStatus(String storeId) {
     return caller.send(() -> caller.consistent(Call.read(Call.path("/stores/{storeId}", storeId))), StoreStatus::new);

@@ -7,6 +7,8 @@ import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 /** Says that a store has delivered all of its events up to some time. */
@@ -15,6 +17,9 @@ public final class Heartbeat extends JsonModel {
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static Heartbeat fromPlain(Map<String, Object> fields) { return new Heartbeat(Json.tree(fields)); }
+
+  /** What the agent reports about itself and its till. Needs model version 9. May be null. */
+  public AgentReport agent() { return read("agent", AgentReport::new); }
 
   /** An id of the sending process, by which the cluster notices two agents for one store. May be null. */
   public String agentId() { return read("agentId", JsonNode::asText); }
@@ -26,6 +31,10 @@ public final class Heartbeat extends JsonModel {
   /** How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
    * history, so only later events need to be sent again. Needs model version 8. May be null. */
   public String checkpoint() { return read("checkpoint", JsonNode::asText); }
+
+  /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. Needs model
+   * version 9. */
+  public List<String> closedNotices() { return readList("closedNotices", JsonNode::asText); }
 
   /** That time, in RFC 3339. A time in the future counts as now. */
   public Instant completeThrough() { return read("completeThrough", node -> Instant.parse(node.asText())); }
@@ -41,6 +50,9 @@ public final class Heartbeat extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
+    /** What the agent reports about itself and its till. Needs model version 9. */
+    public Builder agent(AgentReport value) { set("agent", value, true); return this; }
+
     /** An id of the sending process, by which the cluster notices two agents for one store. */
     public Builder agentId(String value) { set("agentId", value, true); return this; }
 
@@ -51,6 +63,14 @@ public final class Heartbeat extends JsonModel {
     /** How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
      * history, so only later events need to be sent again. Needs model version 8. */
     public Builder checkpoint(String value) { set("checkpoint", value, true); return this; }
+
+    /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. Needs model
+     * version 9. */
+    public Builder closedNotices(List<String> value) { set("closedNotices", value, false); return this; }
+
+    /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. Needs model
+     * version 9. */
+    public Builder closedNotices(String... values) { return closedNotices(Arrays.asList(values)); }
 
     /** That time, in RFC 3339. A time in the future counts as now. */
     public Builder completeThrough(Instant value) { set("completeThrough", value, false); return this; }

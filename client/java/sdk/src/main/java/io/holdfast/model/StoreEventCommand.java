@@ -34,6 +34,10 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
   /** May be null. */
   public Long counted() { return read("counted", JsonNode::asLong); }
 
+  /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. Needs model version 9.
+   * May be null. */
+  public Long delta() { return read("delta", JsonNode::asLong); }
+
   public String eventId() { return read("eventId", JsonNode::asText); }
 
   /** May be null. */
@@ -103,7 +107,7 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
   public enum Reporter { TILL, STAFF, SYSTEM }
 
-  public enum Type { SALE, RECEIPT, RETURN, COUNT, FULFILLMENT, WASTE, VOID, SUBSTITUTION }
+  public enum Type { SALE, RECEIPT, RETURN, COUNT, FULFILLMENT, WASTE, VOID, SUBSTITUTION, ADJUSTMENT }
 
   public static Builder builder() { return new Builder(); }
 
@@ -130,6 +134,12 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
     public Builder counted(long value) { set("counted", value, true); return this; }
 
     public Builder counted(Long value) { set("counted", value, true); return this; }
+
+    /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. Needs model version 9. */
+    public Builder delta(long value) { set("delta", value, true); return this; }
+
+    /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. Needs model version 9. */
+    public Builder delta(Long value) { set("delta", value, true); return this; }
 
     public Builder eventId(String value) { set("eventId", value, false); return this; }
 

@@ -15,8 +15,15 @@ public final class StoreStatus extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static StoreStatus fromPlain(Map<String, Object> fields) { return new StoreStatus(Json.tree(fields)); }
 
+  /** In reads only: what its agent reported about itself and its till in the last heartbeat. May be null. */
+  public AgentReport agent() { return read("agent", AgentReport::new); }
+
   /** The last four processes that sent heartbeats, oldest first. Absent if there are none. */
   public List<StoreAgent> agents() { return readList("agents", StoreAgent::new); }
+
+  /** In reads only: since when the till's stock has equalled the balances, in RFC 3339. Absent unless it does now. May be
+   * null. */
+  public String agreesSince() { return read("agreesSince", JsonNode::asText); }
 
   /** The number of undelivered events in its last heartbeat. Absent unless it is monitored. May be null. */
   public Long backlog() { return read("backlog", JsonNode::asLong); }
@@ -39,6 +46,10 @@ public final class StoreStatus extends JsonModel {
   /** Whether the store sends heartbeats. One that does not is never silent. */
   public boolean monitored() { return at("monitored").asBoolean(false); }
 
+  /** In reads only: true if the store has agreed in shadow mode for its agent's <code>readyAfterSeconds</code>, and has no
+   * silence, warning, second agent or dead letter. */
+  public boolean readyToCutOver() { return at("readyToCutOver").asBoolean(false); }
+
   /** The last ten silences that are over, oldest first. Absent if there are none. */
   public List<Silence> silences() { return readList("silences", Silence::new); }
 
@@ -56,4 +67,8 @@ public final class StoreStatus extends JsonModel {
 
   /** In reads only: the warning in its last heartbeat. The store may lack events even though it is live. May be null. */
   public String warning() { return read("warning", JsonNode::asText); }
+
+  /** In reads only: true if an operator has paused its write-back. <code>agent.mode</code> shows whether the agent has
+   * complied. */
+  public boolean writeBackPaused() { return at("writeBackPaused").asBoolean(false); }
 }
