@@ -114,6 +114,31 @@ export const causes = messages({
     es: "El documento cambió antes de que llegara una decisión",
     pt: "O documento mudou antes de uma decisão chegar",
   },
+  unexplained_stock: {
+    en: "A till's stock changed without an event",
+    es: "El stock de una caja cambió sin un evento",
+    pt: "O estoque de um caixa mudou sem um evento",
+  },
+  write_back_paused: {
+    en: "An agent paused its write-back",
+    es: "Un agente pausó la escritura en caja",
+    pt: "Um agente pausou a gravação no caixa",
+  },
+  count_of_available: {
+    en: "A till's count may be off by the reserved units",
+    es: "El conteo de una caja puede diferir en las unidades reservadas",
+    pt: "A contagem de um caixa pode divergir nas unidades reservadas",
+  },
+  till_restored: {
+    en: "A till lost its newest sales",
+    es: "Una caja perdió sus últimas ventas",
+    pt: "Um caixa perdeu suas últimas vendas",
+  },
+  row_redated: {
+    en: "A till gave an old record a new date",
+    es: "Una caja cambió la fecha de un registro antiguo",
+    pt: "Um caixa mudou a data de um registro antigo",
+  },
 });
 
 export const remedies = messages({
@@ -322,5 +347,30 @@ export const remedies = messages({
     en: "Ask the store to look at the document and decide again.",
     es: "Pida a la tienda que revise el documento y decida de nuevo.",
     pt: "Peça à loja para conferir o documento e decidir de novo.",
+  },
+  unexplained_stock: {
+    en: "Ask the store whether a delivery or a count was keyed into the till. If so, book the difference. Otherwise overwrite the till.",
+    es: "Pregunte a la tienda si ingresaron una recepción o un conteo en la caja. Si es así, registre la diferencia. Si no, sobrescriba la caja.",
+    pt: "Pergunte à loja se um recebimento ou uma contagem foi lançado no caixa. Se sim, registre a diferença. Se não, sobrescreva o caixa.",
+  },
+  write_back_paused: {
+    en: "Read each agent's warning, and have its cause checked. Resume write-back only if the store's balances are right.",
+    es: "Lea la advertencia de cada agente y pida que revisen la causa. Reanude la escritura solo si los saldos de la tienda son correctos.",
+    pt: "Leia o alerta de cada agente e peça para verificar a causa. Retome a gravação só se os saldos da loja estiverem certos.",
+  },
+  count_of_available: {
+    en: "If the till's correction was a count, on hand is too high by the reserved units. Have the item counted in Holdfast.",
+    es: "Si la corrección de la caja fue un conteo, el stock tiene de más las unidades reservadas. Pida un conteo del artículo en Holdfast.",
+    pt: "Se a correção do caixa foi uma contagem, o estoque tem a mais as unidades reservadas. Peça uma contagem do item no Holdfast.",
+  },
+  till_restored: {
+    en: "The till was probably restored from a backup. The sales are still booked, so have any cancelled ones voided. Where its old stock causes notices, overwrite the till.",
+    es: "Es probable que la caja se haya restaurado de un respaldo. Las ventas siguen registradas: pida que anulen las canceladas. Si su stock antiguo genera avisos, sobrescriba la caja.",
+    pt: "O caixa provavelmente foi restaurado de um backup. As vendas continuam registradas: peça para anular as canceladas. Se o estoque antigo gerar avisos, sobrescreva o caixa.",
+  },
+  row_redated: {
+    en: "The record is from before the till was connected, and was not booked. Have it entered only if its goods have moved just now.",
+    es: "El registro es anterior a la conexión de la caja y no se aplicó. Pida que lo ingresen solo si la mercadería se movió ahora.",
+    pt: "O registro é anterior à conexão do caixa e não foi lançado. Peça para lançá-lo só se a mercadoria foi movimentada agora.",
   },
 });

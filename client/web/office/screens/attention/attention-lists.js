@@ -2,11 +2,14 @@
 // The lists of what needs attention. The first screen counts them, and the attention screen shows them.
 
 import { listOf } from "../../data/client.js";
+import { differingOrPaused } from "../../data/tills.js";
 import { hasVersion9, may, requiredStore } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
+import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
 import { itemColumns, storeColumn, timeColumn } from "../../parts/table.js";
-import { balanceColumns } from "../catalog/store-screens.js";
+import { tillColumns } from "../../parts/till-status.js";
+import { balanceColumns, linkBadge } from "../catalog/store-screens.js";
 import { stocktakeList } from "../goods/stocktake-screens.js";
 import { transferList } from "../goods/transfer-screens.js";
 import { orderList } from "../orders/order-screens.js";
@@ -101,6 +104,19 @@ export function attentionLists(query) {
         timeColumn(text.salesUntil(), (/** @type {StoreStatus} */ status) => status.completeThrough),
         timeColumn(text.lastHeard(), (/** @type {StoreStatus} */ status) => status.lastHeartbeatAt),
         { title: text.waitingEvents(), value: (/** @type {StoreStatus} */ status) => status.backlog, isNumber: true },
+        { title: common.notes(), value: (/** @type {StoreStatus} */ status) => status.warning },
+      ],
+    },
+    hasVersion9() && {
+      name: "tills",
+      title: tills.attention(),
+      summary: tills.attentionSummary(),
+      about: tills.attentionAbout(),
+      source: differingOrPaused(listOf("/heartbeats", "stores")),
+      columns: [
+        storeColumn((/** @type {StoreStatus} */ status) => status.storeId),
+        { title: common.status(), show: linkBadge },
+        ...tillColumns((/** @type {StoreStatus} */ status) => status),
         { title: common.notes(), value: (/** @type {StoreStatus} */ status) => status.warning },
       ],
     },

@@ -7,11 +7,15 @@ import { parseNumber } from "../../../shared/locale.js";
 import { write } from "../../data/client.js";
 import { problemText } from "../../data/failures.js";
 import { JobError, runJob } from "../../data/jobs.js";
-import { hasVersion8 } from "../../data/viewer.js";
+import { UNEXPLAINED_STOCK, WRITE_BACK_PAUSED } from "../../data/tills.js";
+import { hasVersion8, hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
+import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, select } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
+import { banner } from "../../parts/layout.js";
+import { detailsOf } from "../../parts/letter-causes.js";
 import { itemPicker } from "../../parts/item-picker.js";
 import { progressBar } from "../../parts/progress.js";
 import { goodsOf, readGroup } from "./letter-screen.js";
@@ -24,25 +28,46 @@ import { goodsOf, readGroup } from "./letter-screen.js";
 const BATCH_LETTERS = 500;
 
 /** @type {(op: string, letters: Letter[]) => Promise<void>} Both operations are idempotent, and a letter that is gone needs neither. */
-async function applyTo(op, letters) {
+export async function applyTo(op, letters) {
   /** @type {import("../../../shared/api-types.d.ts").BatchResult} */
   const { outcomes } = await write(newUuid(), "POST", "/batch", { commands: letters.map(({ deadLetterId }) => ({ op, deadLetterId })) });
   const refused = outcomes.find(({ status }) => status >= 400 && status !== 404);
   if (refused) throw new InputError(problemText(/** @type {any} */ (refused.body)));
 }
 
-/** @param {Letter} letter */
-export function openDismiss(letter) {
-  const act = async () => (await applyTo("removeDeadLetter", [letter]), { message: text.dismissed() });
-  openDialog(text.dismiss(), { content: [h("p", {}, text.dismissExplained())], submit: text.dismiss(), act });
+/**
+ * An agent acts on the deletion of these notices, so the button says what follows. Null for any other cause.
+ * @type {(cause: string, count: number) => { label: string, detail: string, message: string } | null}
+ */
+export function effectOfDeleting(cause, count) {
+  if (cause === UNEXPLAINED_STOCK)
+    return { label: tills.overwrite(), detail: tills.overwriteExplained({ count }), message: tills.overwriteSaved() };
+  if (cause === WRITE_BACK_PAUSED)
+    return { label: tills.approveAndResume(), detail: tills.resumeApproves(), message: tills.approvalSaved() };
+  return null;
 }
 
-/** @type {(group: Group, known: CatalogItem | null, store: string, listUrl: string) => Choice[]} */
-export function groupActions(group, known, store, listUrl) {
+/** @type {(letter: Letter, cause: string) => void} */
+export function openDismiss(letter, cause) {
+  const effect = effectOfDeleting(cause, 1);
+  const { label, detail, message } = effect ?? { label: text.dismiss(), detail: text.dismissExplained(), message: text.dismissed() };
+  const act = async () => (await applyTo("removeDeadLetter", [letter]), { message });
+  const warning = effect && banner("warn", h("p", {}, h("strong", {}, letter.storeId)), detailsOf(letter.reason, cause));
+  openDialog(label, { content: [warning, h("p", {}, detail)], submit: label, isDangerous: Boolean(effect), act });
+}
+
+/**
+ * `proposesEvents` says whether any of the group's notices may have an event to book.
+ * @type {(group: Group, known: CatalogItem | null, store: string, listUrl: string, proposesEvents: boolean) => Choice[]}
+ */
+export function groupActions(group, known, store, listUrl, proposesEvents) {
   const { cause, itemId, code, count } = group;
   const [goods, isFailure] = [goodsOf(group), group.kind === "FAILURE"];
   const isBookable = isFailure && group.direction === "FROM_STORE";
   const isUnknown = isBookable && ["unknown_item", "unknown_code"].includes(cause) && Boolean(goods) && !known;
+  // Without an item to filter by, the job would book the notices of every item.
+  const hasDifferences = !isFailure && cause === UNEXPLAINED_STOCK && Boolean(itemId) && proposesEvents;
+  const effect = isFailure ? null : effectOfDeleting(cause, count);
 
   /** @param {unknown} error The job fails if it finds no letter, which an earlier submission or a colleague may have settled. */
   async function unlessSettled(error) {
@@ -64,11 +89,12 @@ export function groupActions(group, known, store, listUrl) {
         ["decimal", text.inDecimals()],
         ["whole", text.inWholeNumbers()],
       ]);
-      const question = Object.assign(field(text.howTillsWrite(), quantities), { hidden: !known?.unit });
+      // The event in a notice is the agent's, which has already converted its quantity.
+      const question = Object.assign(field(text.howTillsWrite(), quantities), { hidden: !isFailure || !known?.unit });
       progress.element.hidden = true;
       async function act() {
         const chosen = await extra?.read();
-        question.hidden = !(chosen?.target ?? known)?.unit;
+        question.hidden = !isFailure || !(chosen?.target ?? known)?.unit;
         if (!question.hidden && !quantities.value) throw new InputError(text.howTillsWrite(), quantities);
         const options = {
           store,
@@ -129,7 +155,7 @@ export function groupActions(group, known, store, listUrl) {
   async function discard() {
     for (;;) {
       const letters = (await readGroup(group, store, BATCH_LETTERS))?.letters.filter(({ at }) => at <= group.newestAt) ?? [];
-      if (letters.length === 0) return text.discarded();
+      if (letters.length === 0) return effect?.message ?? text.discarded();
       await applyTo("removeDeadLetter", letters);
     }
   }
@@ -147,11 +173,14 @@ export function groupActions(group, known, store, listUrl) {
     isBookable && cause === "event_exists" && settling("as-new", text.asNew(), text.asNewExplained()),
     isBookable && settling("replay", text.replay(), text.replayExplained()),
     isFailure && !isBookable && confirming("redeliver", text.redeliver(), text.redeliverExplained(), redeliver),
-    confirming(
-      "discard",
-      isFailure ? text.discard() : text.dismissAll(),
-      (isFailure ? text.discardExplained : text.dismissAllExplained)({ count }),
-      discard,
-    ),
+    hasDifferences && hasVersion9() && settling("book", tills.book(), tills.bookExplained()),
+    // Each of these warnings needs an approval of its own.
+    (isFailure || cause !== WRITE_BACK_PAUSED) &&
+      confirming(
+        "discard",
+        effect?.label ?? (isFailure ? text.discard() : text.dismissAll()),
+        effect?.detail ?? (isFailure ? text.discardExplained : text.dismissAllExplained)({ count }),
+        discard,
+      ),
   ].flatMap((one) => (one ? [one] : []));
 }

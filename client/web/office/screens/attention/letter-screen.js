@@ -8,15 +8,18 @@ import { url } from "../../../shared/navigation.js";
 import { identify, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, request } from "../../data/client.js";
 import { bodyOf, oldestLetters, orderNamedIn } from "../../data/letter-bodies.js";
+import { changeText, decimalText, lineQuantity } from "../../data/till-quantities.js";
+import { UNEXPLAINED_STOCK, WRITE_BACK_PAUSED } from "../../data/tills.js";
 import { may } from "../../data/viewer.js";
 import { eventTypes, text } from "../../messages/messages-office-attention.js";
+import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page } from "../../parts/layout.js";
 import { causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { link, loadOrderReferences, orderLink } from "../../parts/links.js";
 import { listCard, storeColumn, timeColumn } from "../../parts/table.js";
-import { groupActions, openDismiss } from "./letter-forms.js";
+import { effectOfDeleting, groupActions, openDismiss } from "./letter-forms.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").DeadLetterGroup} Group */
 /** @typedef {import("../../../shared/api-types.d.ts").GroupedLetter} Letter */
@@ -106,13 +109,38 @@ function documentLink({ event }, cause) {
 function eventText({ event }) {
   const lines = (Array.isArray(event.lines) ? event.lines : [event]).filter((line) => line?.itemId ?? line?.code);
   const type = Object.hasOwn(eventTypes, event.type) ? eventTypes[/** @type {keyof typeof eventTypes} */ (event.type)]() : event.type;
-  const goods = lines.slice(0, 3).map((line) => `${line.qty ?? line.onHand ?? 1} × ${nameOf(String(line.itemId ?? line.code))}`);
+  const goods = lines.slice(0, 3).map((line) => `${lineQuantity(line)} × ${nameOf(String(line.itemId ?? line.code))}`);
   return h(
     "span",
     { class: "o-item" },
     userText([type, goods.join(", ")].filter(Boolean).join(": ")),
     h("small", {}, userText(String(event.reference ?? event.eventId ?? ""))),
   );
+}
+
+/** @param {ShownLetter} letter An agent proposes no event if the till's stock leaves out reserved units. */
+const isUnbookable = ({ event: body }) => "difference" in body && !body.event;
+
+/** @returns {import("../../parts/table.js").Column<ShownLetter>[]} The quantities in `unexplained_stock` notices. */
+function differenceColumns() {
+  /** @type {(title: string, member: string, format: (written: unknown) => string) => import("../../parts/table.js").Column<ShownLetter>} */
+  const column = (title, member, format) => ({
+    title,
+    value: ({ event }) => (member in event ? format(event[member]) : null),
+    isNumber: true,
+  });
+  return [
+    column(tills.changeInTill(), "difference", changeText),
+    column(tills.inTill(), "till", decimalText),
+    column(tills.inHoldfast(), "holdfast", decimalText),
+  ];
+}
+
+/** @param {Group} group */
+function explanationOf({ kind, cause, direction }) {
+  if (kind !== "NOTICE") return direction === "TO_STORE" ? text.undeliveredExplained() : text.failureExplained();
+  if (cause === UNEXPLAINED_STOCK) return tills.unexplainedExplained();
+  return cause === WRITE_BACK_PAUSED ? tills.pausedExplained() : text.noticeExplained();
 }
 
 /** @type {import("../../app/router.js").Screen} */
@@ -139,6 +167,8 @@ export async function letterGroupScreen({ ids: [cause], query }) {
   const orderOf = (/** @type {ShownLetter} */ { event }) => ORDER_ID.exec(orderNamedIn(event, cause) ?? "")?.[0];
   const shown = await withEvents(group.letters);
   const isNotice = group.kind === "NOTICE";
+  // The columns then say all that the English details do.
+  const hasDifferences = cause === UNEXPLAINED_STOCK && shown.every(({ event }) => "difference" in event);
   const letters = await listCard({
     name: "letters",
     title: group.count > group.letters.length ? text.oldestLetters({ count: group.letters.length }) : text.letters(),
@@ -154,23 +184,22 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       storeColumn((/** @type {ShownLetter} */ letter) => letter.storeId),
       shown.some(({ event }) => event.type) && { title: text.event(), show: eventText },
       shown.some((letter) => documentLink(letter, cause)) && { title: common.document(), show: (letter) => documentLink(letter, cause) },
-      { title: text.clusterSays(), show: ({ reason }) => detailsOf(reason, cause) },
+      ...(hasDifferences ? differenceColumns() : []),
+      hasDifferences &&
+        shown.some(isUnbookable) && { title: common.notes(), show: (letter) => isUnbookable(letter) && tills.notBookable() },
+      !hasDifferences && { title: text.clusterSays(), show: ({ reason }) => detailsOf(reason, cause) },
       isNotice &&
         may.administer() && {
           title: common.actions(),
-          show: (letter) => dialogAction("dismiss", text.dismiss(), () => openDismiss(letter)),
+          show: (letter) => dialogAction("dismiss", effectOfDeleting(cause, 1)?.label ?? text.dismiss(), () => openDismiss(letter, cause)),
         },
     ],
   });
-  const explanation = isNotice
-    ? text.noticeExplained()
-    : group.direction === "TO_STORE"
-      ? text.undeliveredExplained()
-      : text.failureExplained();
   // The catalog may have learnt the item or the barcode since the letters were stored.
   const named = group.itemId ?? group.code;
   const known = named ? ((await identify(named))?.entry ?? null) : null;
-  const choices = may.administer() ? groupActions(group, known, store, listUrl) : [];
+  const proposesEvents = group.count > shown.length || !shown.every(isUnbookable);
+  const choices = may.administer() ? groupActions(group, known, store, listUrl, proposesEvents) : [];
   const entry = (/** @type {(typeof choices)[number]} */ { name, label, detail, open }) =>
     h("li", {}, h("span", { class: "o-item" }, detail), dialogAction(name, label, open));
   const goods = known ? link(at`/items/${known.itemId}`, nameOf(known.itemId)) : goodsOf(group) && userText(goodsOf(group));
@@ -184,8 +213,8 @@ export async function letterGroupScreen({ ids: [cause], query }) {
     card(
       text.whatToDo(),
       h("p", {}, remedyOf(cause)),
-      hint(explanation),
-      may.administer() ? h("ul", { class: "o-entries" }, choices.map(entry)) : hint(text.needsAdministrator()),
+      hint(explanationOf(group)),
+      may.administer() ? choices.length > 0 && h("ul", { class: "o-entries" }, choices.map(entry)) : hint(text.needsAdministrator()),
     ),
     letters,
   );

@@ -1,5 +1,5 @@
 // @ts-check
-// The list of stores, and one store's stock.
+// The list of stores, and one store's till and stock.
 
 import { badge, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
@@ -8,11 +8,13 @@ import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
 import { at, listOf, request } from "../../data/client.js";
 import { storeList } from "../../data/stores.js";
-import { may, settings } from "../../data/viewer.js";
+import { hasVersion9, may, settings } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
 import { actionLink, banner, page, tabs } from "../../parts/layout.js";
 import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/table.js";
+import { tillColumns } from "../../parts/till-status.js";
+import { tillCard } from "./till-card.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
 /** @typedef {import("../../../shared/api-types.d.ts").StoreStatus} StoreStatus */
@@ -38,7 +40,7 @@ export const balanceColumns = () => [
 ];
 
 /** @param {StoreStatus | undefined} status */
-const linkBadge = (status) =>
+export const linkBadge = (status) =>
   !status?.monitored ? badge(text.notMonitored()) : status.silent ? badge(text.silent(), "bad") : badge(text.reporting(), "good");
 
 /** @type {import("../../data/client.js").Source<Store>} Both lists are in the order of the stores' ids. */
@@ -63,6 +65,7 @@ export async function storesScreen() {
       { title: common.items(), value: ({ rows }) => rows, isNumber: true },
       { title: text.tills(), show: ({ status }) => linkBadge(status) },
       { title: text.salesUntil(), value: ({ status }) => (status?.completeThrough ? new Date(status.completeThrough) : null) },
+      ...(hasVersion9() ? tillColumns((/** @type {Store} */ { status }) => status) : []),
     ],
   });
   return page(common.stores(), {}, list);
@@ -123,6 +126,8 @@ export async function storeScreen({ ids: [store], query }) {
     { back: ["/stores", common.stores()], badges: [linkBadge(status)], actions },
     silenceBanner(status),
     status.warning ? banner("warn", userText(status.warning)) : null,
+    // The differences would push a filtered list out of sight.
+    await tillCard(status, { showsDifferences: !filter }),
     tabs(views.map(([name, label]) => [url(at`/stores/${store}`, { view: name }), label, name === filter])),
     list,
   );
