@@ -30,7 +30,7 @@ install_tools_of() {
     install) $system curl ;;
     kafka) $system javac mvn ;;
     keycloak) $system chromedriver javac mvn ;;
-    medusa) $system postgres ;;
+    medusa | tryton) $system postgres ;;
   esac
 }
 
@@ -67,6 +67,10 @@ run_steps_of() {
     medusa)
       step --optional "Medusa lints" scripts/medusa lint
       step --optional Medusa scripts/lib/time-limit 3600 scripts/medusa test
+      ;;
+    tryton)
+      step --optional "Tryton lints" scripts/tryton lint
+      step --optional Tryton limited scripts/tryton test
       ;;
     upgrade) step --optional "rolling upgrade" scripts/lib/time-limit 3600 scripts/soak upgrade ;;
   esac
