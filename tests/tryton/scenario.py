@@ -352,7 +352,7 @@ class Scenario:
         self.postgres.restore(backup)
         self.shop.unposted["MUG"] -= 2
         self.excess.update({"MUG": 2, "POT": -12})
-        self.check(["till_restored"])
+        self.check(2 * ["till_restored"])
 
     def print_diagnosis(self):
         print(*(letter["reason"] for letter in self.cli("dead-letter", "list")), self.store(), sep="\n")

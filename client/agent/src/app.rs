@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 
 use holdfast_api::ClusterPosition;
 use holdfast_http::MemoryBudget;
@@ -36,6 +37,8 @@ pub struct Shared {
     pub link: Mutex<LinkStatus>,
     pub sources: Mutex<BTreeMap<String, SourceStatus>>,
     pub write_back: Mutex<Option<WriteBackStatus>>,
+    /// How often write-back has asked the sources to compare their recent rows at once.
+    pub sweep_requests: AtomicU64,
     /// The cluster's position at the last contact.
     pub position: watch::Sender<Option<ClusterPosition>>,
     /// Whether a backlog is being delivered.
@@ -59,6 +62,8 @@ pub struct LinkStatus {
     /// Why the cluster last told the agent to retry an event later.
     pub deferral: Option<String>,
     pub has_duplicate: bool,
+    /// Whether an operator had paused write-back at the last contact.
+    pub is_write_back_paused: bool,
     /// Whether the feed has shown that the cluster may have lost events.
     pub must_check_epoch: bool,
     /// The texts of [`App::set_warning`], by key.

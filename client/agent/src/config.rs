@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use clap::{Args, Parser};
 use holdfast_api::DEFAULT_SILENT_AFTER_SECONDS;
+use holdfast_api::time::Timestamp;
 use holdfast_http::Cors;
 use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manual, wrong};
 use holdfast_process::{Process, settings, survive_hangups};
@@ -15,10 +16,14 @@ use holdfast_sdk::ApiKey;
 use holdfast_sdk::model::StoreId;
 use holdfast_service::settings::{api_key, ca_file, endpoints, http_address};
 use serde::Deserialize;
+use xxhash_rust::xxh3::xxh3_64;
 
+use crate::enrolment::{Enrolment, KEY_FILE, enrolled_store};
 use crate::hours::{OpeningHours, time_zone};
 use crate::till_keys::TillKeys;
-use crate::tills::config::{Source, load_sources};
+use crate::tills::config::Source;
+use crate::tills::preset;
+use crate::tills::sources_file::SourcesFile;
 use crate::tills::write_back::WriteBack;
 
 const DEFAULT_ADDRESS: &str = "127.0.0.1:8084";
@@ -43,6 +48,17 @@ struct Cli {
     /// Rebuild a corrupt outbox from what can be read of it and from the view's copies, and exit. The corrupt files are kept
     #[arg(long)]
     repair: bool,
+    /// Take the writes that write-back has made since this time, in RFC 3339, out of the till's stock, and exit. Stop the agent
+    /// first. With --preview, only list them
+    #[arg(long, value_name = "TIME", conflicts_with = "repair")]
+    roll_back: Option<String>,
+    /// Redeem a code or link from `holdfast key enrol`, keep the store and its new API key in the agent's directory, and exit.
+    /// The agent then needs neither --store nor --api-key-file
+    #[arg(long, value_name = "CODE", conflicts_with_all = ["preview", "repair", "roll_back"])]
+    enrol: Option<String>,
+    /// Print the preset for a till product, tryton or opensourcepos, and exit
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["preview", "repair", "roll_back", "enrol"])]
+    print_preset: Option<String>,
 }
 
 settings! {
@@ -52,7 +68,7 @@ settings! {
     /// Stop when standard input closes, so that the agent does not outlive its parent process
     stop_when_stdin_closes;
 
-    /// The store that this agent serves. Required
+    /// The store that this agent serves. Required unless it is enrolled
     [value_name = "STORE"] store: String = "HOLDFAST_AGENT_STORE";
     /// Directory for the outbox and the view. It holds sales that exist nowhere else [default: holdfast-agent-data]
     [value_name = "DIR"] dir: PathBuf = "HOLDFAST_AGENT_DIR";
@@ -101,6 +117,23 @@ pub(crate) enum Task {
         reads_catalog: bool,
     },
     Repair,
+    RollBack {
+        since_ms: i64,
+        is_preview: bool,
+    },
+}
+
+/// What the command line asks for.
+pub enum Invocation {
+    /// A task that comes before the agent has a store.
+    Setup(Setup),
+    /// The agent itself, or a task on its sources or its directory.
+    Agent(Box<Config>),
+}
+
+pub enum Setup {
+    PrintPreset(&'static str),
+    Enrol(Enrolment),
 }
 
 /// The validated settings of the agent.
@@ -122,11 +155,13 @@ pub struct Config {
     pub(crate) opening_hours: Option<OpeningHours>,
     pub(crate) heartbeat: Duration,
     pub(crate) keep_days: u32,
+    /// Equal for agents that are set up alike, whatever their stores, addresses and starting points.
+    pub(crate) settings_hash: String,
     /// Runtime, logging and shutdown settings.
     pub process: Process,
 }
 
-impl Config {
+impl Invocation {
     /// Reads the settings from the command line and the environment. Exits the process for `--help` and `--version`.
     ///
     /// # Errors
@@ -137,24 +172,55 @@ impl Config {
 
     fn from_args(args: impl IntoIterator<Item = OsString>) -> Result<Self, ConfigError> {
         let (cli, matches) = parse_with_manual::<Cli>(args)?;
-        if !cli.preview && !cli.repair {
+        if let Some(name) = &cli.print_preset {
+            return Ok(Self::Setup(Setup::PrintPreset(preset::built_in(name).map_err(ConfigError)?)));
+        }
+        if !cli.preview && !cli.repair && cli.roll_back.is_none() && cli.enrol.is_none() {
             survive_hangups();
         }
         let settings = cli.settings.with_file(&matches)?;
-        let task = match (cli.preview, cli.repair) {
-            (true, _) => Task::Preview { reads_catalog: settings.endpoints.is_some() },
-            (_, true) => Task::Repair,
+        let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-agent-data".into());
+        if let Some(code) = cli.enrol {
+            return Ok(Self::Setup(Setup::Enrol(Enrolment {
+                code,
+                key_file: settings.api_key_file.clone().unwrap_or_else(|| dir.join(KEY_FILE)),
+                dir,
+                endpoints: endpoints(settings.endpoints.as_deref())?,
+                ca: ca_file("ca", settings.ca.as_deref())?,
+            })));
+        }
+        let task = match (cli.roll_back, cli.preview, cli.repair) {
+            (Some(time), is_preview, _) => {
+                let since = time
+                    .parse::<Timestamp>()
+                    .map_err(|error| ConfigError(format!("--roll-back: {error}")))?;
+                Task::RollBack { since_ms: since.get().0, is_preview }
+            }
+            (None, true, _) => Task::Preview { reads_catalog: settings.endpoints.is_some() },
+            (None, _, true) => Task::Repair,
             _ => Task::Serve,
         };
-        Self::new(task, &settings)
+        Ok(Self::Agent(Box::new(Config::new(task, &settings, dir)?)))
     }
+}
 
-    fn new(task: Task, settings: &Settings) -> Result<Self, ConfigError> {
-        let Some(store) = &settings.store else {
-            return wrong("store is required: pass --store with the id of this agent's store".to_owned());
+impl Config {
+    fn new(task: Task, settings: &Settings, dir: PathBuf) -> Result<Self, ConfigError> {
+        let enrolled = enrolled_store(&dir);
+        let Some(store) = settings.store.as_ref().or(enrolled.as_ref()) else {
+            return wrong(
+                "store is required: pass --store with the id of this agent's store, or --enrol it".to_owned(),
+            );
         };
         let store = StoreId::new(store).map_err(|error| ConfigError(format!("store: {error}")))?;
-        let api_key = api_key(settings.api_key_file.as_deref())?;
+        if let Some(enrolled) = enrolled.as_ref().filter(|enrolled| *enrolled != store.as_str()) {
+            return wrong(format!(
+                "store is {store}, but the agent in {} is enrolled for {enrolled}",
+                dir.display()
+            ));
+        }
+        let enrolled_key = Some(dir.join(KEY_FILE)).filter(|file| enrolled.is_some() && file.exists());
+        let api_key = api_key(settings.api_key_file.as_deref().or(enrolled_key.as_deref()))?;
         let till_keys =
             TillKeys::open(api_key.as_ref(), settings.till_key_file.as_deref()).map_err(ConfigError)?;
         let any = settings.insecure_listen_any || settings.tls.is_some();
@@ -168,15 +234,14 @@ impl Config {
         let silent_after = Duration::from_secs(in_range("silent_after_seconds", silent_after, 1, 604_800)?);
         let zone = settings.time_zone.as_deref().map(time_zone).transpose().map_err(ConfigError)?;
         let hours = settings.opening_hours.as_deref().map(|text| OpeningHours::parse(text, zone));
-        let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-agent-data".into());
-        let (sources, write_back) = settings
-            .sources
-            .as_deref()
-            .map(load_sources)
-            .transpose()
-            .map_err(ConfigError)?
-            .unwrap_or_default();
+        let file = settings.sources.as_deref().map(SourcesFile::load).transpose().map_err(ConfigError)?;
+        let SourcesFile { sources, write_back, shared_settings } = file.unwrap_or_default();
+        let shared = format!(
+            "{shared_settings} {silent_after:?} {:?} {:?}",
+            settings.heartbeat_ms, settings.keep_days
+        );
         Ok(Self {
+            settings_hash: format!("{:08x}", xxh3_64(shared.as_bytes()) >> 32),
             task,
             store,
             http,
@@ -206,7 +271,10 @@ mod tests {
     use super::*;
 
     fn parse(args: &[&str]) -> Result<Config, ConfigError> {
-        Config::from_args(["holdfast-agent"].iter().chain(args).map(Into::into))
+        match Invocation::from_args(["holdfast-agent"].iter().chain(args).map(Into::into))? {
+            Invocation::Agent(config) => Ok(*config),
+            Invocation::Setup(_) => unreachable!(),
+        }
     }
 
     #[test]

@@ -49,22 +49,15 @@ pub fn accept(app: &App, inputs: Vec<Input>) -> Result<Vec<Accepted>, Problem> {
 ///
 /// # Errors
 /// As [`accept`].
-pub fn accept_from_source(app: &App, inputs: Vec<Input>) -> Result<Vec<Accepted>, Problem> {
-    accept_with(app, inputs, from_source)
-}
-
-/// Marks an event whose reporter matters, so that [`event_to_send`] states it.
-pub fn from_source(mut entry: Entry) -> Entry {
-    if entry.fault.is_none() && Report::of(&entry.body).is_some_and(|report| report.can_pair()) {
-        entry.mark_as_from_till();
-    }
-    entry
+pub fn accept_from_source(app: &App, source: &str, inputs: Vec<Input>) -> Result<Vec<Accepted>, Problem> {
+    accept_with(app, inputs, |entry| entry.with_source(source))
 }
 
 /// The event of an entry, unless its body is not JSON. `reporter` is no part of a fingerprint, so either form is a retry of the other.
 pub fn event_to_send(entry: &Entry, has_version_9: bool) -> Option<Box<RawValue>> {
     let event = RawValue::from_string(entry.body.clone()).ok()?;
-    if !has_version_9 || !entry.is_from_till() {
+    let can_pair = || Report::of(&entry.body).is_some_and(|report| report.can_pair());
+    if !has_version_9 || entry.source().is_none() || !can_pair() {
         return Some(event);
     }
     let mut members = Members::of(&event);
@@ -72,7 +65,11 @@ pub fn event_to_send(entry: &Entry, has_version_9: bool) -> Option<Box<RawValue>
     Some(members.to_event())
 }
 
-fn accept_with(app: &App, inputs: Vec<Input>, mark: fn(Entry) -> Entry) -> Result<Vec<Accepted>, Problem> {
+fn accept_with(
+    app: &App,
+    inputs: Vec<Input>,
+    mark: impl Fn(Entry) -> Entry,
+) -> Result<Vec<Accepted>, Problem> {
     let store = &app.config.store;
     let mut outbox = app.outbox.lock();
     let now = Now { ms: app.clock.stamp_ms(), is_synchronised: app.clock.is_synchronised() };

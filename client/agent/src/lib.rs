@@ -11,6 +11,7 @@
 //! | `status` | what `GET /status` and `GET /metrics` report |
 //! | `app` | the state that the modules above share |
 //! | `config` | the settings |
+//! | `enrolment` | redeems a one-time code for the store's key |
 //! | `till_keys` | the keys that tills may present |
 //! | `tills` | reads rows from the tills' files and databases, and maps them to events |
 //! | `storage` | the outbox, and the view that is derived from it and from the feed |
@@ -20,6 +21,7 @@
 mod app;
 mod clock;
 mod config;
+mod enrolment;
 mod hours;
 mod input;
 mod intake;
@@ -36,6 +38,6 @@ mod till_keys;
 mod tills;
 mod write_back;
 
-pub use config::Config;
+pub use config::{Config, Invocation};
 pub use link::{BatchSize, is_backlog};
-pub use run::{run, run_command};
+pub use run::{run, run_command, run_setup};

@@ -2,13 +2,17 @@
 
 use std::process::ExitCode;
 
-use holdfast_agent::{Config, run, run_command};
+use holdfast_agent::{Invocation, run, run_command, run_setup};
 use holdfast_process::run_process;
 
 const PROGRAM: &str = "holdfast-agent";
 
 fn main() -> ExitCode {
-    let config = Config::from_env();
+    let config = match Invocation::from_env() {
+        Ok(Invocation::Setup(setup)) => return run_setup(&setup).report(PROGRAM),
+        Ok(Invocation::Agent(config)) => Ok(*config),
+        Err(error) => Err(error),
+    };
     match config.as_ref().ok().and_then(run_command) {
         Some(outcome) => outcome.report(PROGRAM),
         None => run_process(PROGRAM, config, |config| &config.process, run),

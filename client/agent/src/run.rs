@@ -14,7 +14,7 @@ use tokio::time::timeout;
 
 use crate::app::{App, Shared};
 use crate::clock::Clock;
-use crate::config::{Config, Task};
+use crate::config::{Config, Setup, Task};
 use crate::routes::router;
 use crate::storage::{self, DirectoryLock};
 use crate::{link, sources, write_back};
@@ -42,20 +42,45 @@ async fn run_until_stopped(config: Config) -> Outcome {
     serve_store(config).await.unwrap_or_else(Outcome::CannotStart)
 }
 
-/// Runs `--preview` or `--repair`, if one was given. Neither writes a log.
+/// Runs `--print-preset` or `--enrol`.
+#[must_use]
+pub fn run_setup(setup: &Setup) -> Outcome {
+    print(match setup {
+        Setup::PrintPreset(text) => Ok((*text).to_owned()),
+        Setup::Enrol(enrolment) => block_on(enrolment.redeem()),
+    })
+}
+
+/// Runs `--preview`, `--repair` or `--roll-back`, if one was given. None writes a log.
 #[must_use]
 pub fn run_command(config: &Config) -> Option<Outcome> {
-    let report = match config.task {
+    Some(print(match config.task {
         Task::Serve => return None,
-        Task::Preview { reads_catalog } => tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .map_err(|error| format!("cannot start the async runtime: {error}"))
-            .and_then(|runtime| runtime.block_on(preview(config, reads_catalog))),
+        Task::Preview { reads_catalog } => block_on(preview(config, reads_catalog)),
         Task::Repair => storage::repair(&config.dir, &config.store),
-    };
+        Task::RollBack { since_ms, is_preview } => block_on(roll_back(config, since_ms, is_preview)),
+    }))
+}
+
+fn block_on(task: impl Future<Output = Result<String, String>>) -> Result<String, String> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    runtime.map_err(|error| format!("cannot start the async runtime: {error}"))?.block_on(task)
+}
+
+async fn roll_back(config: &Config, since_ms: i64, is_preview: bool) -> Result<String, String> {
+    let (table, left) =
+        write_back::roll_back(config.write_back.as_ref(), &config.dir, since_ms, is_preview).await?;
+    write_stdout(&table).map_err(|error| error.to_string())?;
+    if left == 0 {
+        Ok(String::new())
+    } else {
+        Err(format!("{left} rows were left as they are; the table says why"))
+    }
+}
+
+fn print(report: Result<String, String>) -> Outcome {
     let written = report.and_then(|text| write_stdout(text.as_bytes()).map_err(|error| error.to_string()));
-    Some(written.map_or_else(Outcome::CannotStart, |()| Outcome::ShutDown))
+    written.map_or_else(Outcome::CannotStart, |()| Outcome::ShutDown)
 }
 
 /// Prints the report on the sources, and returns that on write-back.
@@ -136,6 +161,7 @@ fn build(config: Config) -> Result<App, String> {
         link: Mutex::default(),
         sources: Mutex::default(),
         write_back: Mutex::default(),
+        sweep_requests: Default::default(),
         position: watch::Sender::new(None),
         is_draining: watch::Sender::new(false),
         has_news: Notify::new(),

@@ -97,6 +97,11 @@ impl Status {
             "Rows that the last pass of write-back skipped.",
             skipped,
         );
+        out.gauge(
+            "holdfast_agent_write_back_unexplained_rows",
+            "Rows that write-back keeps, because no source has reported their change.",
+            self.write_back.as_ref().map_or(0, |it| it.unexplained),
+        );
         out.counter("holdfast_agent_write_back_rows_total", "Rows that write-back has written.", written);
         out.gauge(
             "holdfast_agent_write_back_failing",

@@ -9,7 +9,7 @@ use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 
 use self::shop::{ORDER, Shop, count, event, utc, void};
-use crate::intake::{Members, Now, event_to_send, from_source, valid_entry};
+use crate::intake::{Members, Now, event_to_send, valid_entry};
 use crate::storage::{self, Copy, Outbox, Report, View};
 
 struct Store {
@@ -39,7 +39,7 @@ impl Store {
     fn accept(&mut self, event: &Value) {
         let now = Now { ms: utc(self.shop.hour).0, is_synchronised: true };
         let entry = valid_entry(&"S1".parse().unwrap(), &to_raw_value(event).unwrap(), now, &self.view);
-        self.outbox.append(&mut [from_source(entry.unwrap())]).unwrap();
+        self.outbox.append(&mut [entry.unwrap().with_source("till")]).unwrap();
         self.view.catch_up(&mut self.outbox).unwrap();
     }
 

@@ -144,6 +144,8 @@ pub struct SettleRequest {
     pub replay: bool,
     /// Book the events under new IDs.
     pub as_new: bool,
+    /// Book the differences that `unexplained_stock` notices report.
+    pub book: bool,
 }
 
 /// The options of [`JobRequest::Replenishment`].

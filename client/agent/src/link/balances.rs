@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use holdfast_api::CatalogItem;
+use holdfast_sdk::model::UNEXPLAINED_STOCK;
 use serde_json::Value;
 use tokio::time::Instant;
 
@@ -34,11 +35,11 @@ pub struct Balances {
 }
 
 impl Balances {
-    /// The rows of tracked items. There are none while the view is loading, or may lack events after a restore or the loss of an outbox.
-    pub async fn read(&mut self, app: &App) -> Result<Vec<Balance>, String> {
+    /// The rows of tracked items. It is `None` while the view is loading, or may lack events after a restore or the loss of an outbox.
+    pub async fn read(&mut self, app: &App) -> Result<Option<Vec<Balance>>, String> {
         // Events are pending before they are letters, so this order misses none that fails in between.
         let Some(mut estimates) = app.blocking(unsettled_items).await.map_err(text)? else {
-            return Ok(Vec::new());
+            return Ok(None);
         };
         let mut rows: Vec<LocalRow> = Vec::new();
         loop {
@@ -52,25 +53,26 @@ impl Balances {
             }
             rows.extend(page);
         }
-        let Some(later) = app.blocking(unsettled_items).await.map_err(text)? else { return Ok(Vec::new()) };
+        let Some(later) = app.blocking(unsettled_items).await.map_err(text)? else { return Ok(None) };
         if !self.refresh_letters(app).await? {
-            return Ok(Vec::new());
+            return Ok(None);
         }
         let names = self.in_letters.clone();
         let failed = app.blocking(|app| names.items(&mut app.outbox.lock(), &app.view.lock())).await;
         estimates.extend(later.into_iter().chain(failed.map_err(text)?));
-        Ok(rows
-            .into_iter()
-            .filter(|local| {
-                local.entry.as_ref().is_none_or(|entry| entry.tracked && entry.merged_into.is_none())
-            })
-            .map(|LocalRow { item, row, entry, .. }| Balance {
-                is_estimate: estimates.contains(&item),
-                item,
-                row,
-                entry,
-            })
-            .collect())
+        Ok(Some(
+            rows.into_iter()
+                .filter(|local| {
+                    local.entry.as_ref().is_none_or(|entry| entry.tracked && entry.merged_into.is_none())
+                })
+                .map(|LocalRow { item, row, entry, .. }| Balance {
+                    is_estimate: estimates.contains(&item),
+                    item,
+                    row,
+                    entry,
+                })
+                .collect(),
+        ))
     }
 
     /// Tells whether `in_letters` covers every letter of this agent. Without the link it may have settled ones too.
@@ -128,6 +130,10 @@ enum Name {
 impl Names {
     fn add(&mut self, app: &App, event: &[u8]) {
         let event: Value = serde_json::from_slice(event).unwrap_or_default();
+        // Write-back keeps track of the row of such a notice itself.
+        if event["notice"] == UNEXPLAINED_STOCK {
+            return;
+        }
         self.0.extend(names_in(&event));
         // An invalid row has the columns of its source.
         let of_row =

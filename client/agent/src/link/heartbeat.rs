@@ -1,13 +1,13 @@
 //! Reads the cluster's time and epoch, and tells it how complete the store's events are. `deliver` calls it.
 
 use holdfast_api::time::{self, rfc3339};
-use holdfast_api::{Epoch, ErrorCode, Heartbeat, MAX_SILENT_AFTER_SECONDS};
+use holdfast_api::{AgentReport, Epoch, ErrorCode, Heartbeat, MAX_SILENT_AFTER_SECONDS};
 use holdfast_sdk::Error;
-use holdfast_sdk::model::{MAX_CLOCK_STEP_MS, Reference, UtcMillis};
+use holdfast_sdk::model::{MAX_CLOCK_STEP_MS, Reference, UtcMillis, WriteBackMode};
 use holdfast_service::letters;
 use tokio::time::Instant;
 
-use super::{gaps, text};
+use super::{gaps, model_version, text};
 use crate::app::App;
 
 /// How far the store's events have been delivered.
@@ -57,6 +57,7 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
     let was_ahead = app.clock.now_ms() - now.0 > MAX_CLOCK_STEP_MS;
     app.clock.synchronise(now.0, started.elapsed());
     let (epoch, seq) = (position.epoch.clone(), position.seq);
+    app.link.lock().is_write_back_paused = status.write_back_paused;
     app.link.lock().contact_at = Some(Instant::now());
     let is_first_contact = app.position.borrow().is_none();
     let current = position.clone();
@@ -118,6 +119,27 @@ fn checkpoint_and_warning(app: &App, epoch: &Epoch) -> (Option<Reference>, Optio
     (checkpoint, warning.and_then(|text| Reference::new(text.as_str()).ok()))
 }
 
+/// Adds what the agent knows about itself and its till.
+fn add_report(app: &App, heartbeat: &mut Heartbeat) {
+    let mut report = AgentReport::default();
+    report.version = Reference::new(holdfast_api::VERSION).ok();
+    report.settings_hash = Reference::new(app.config.settings_hash.as_str()).ok();
+    if let Some(settings) = &app.config.write_back {
+        let status = app.write_back.lock().clone().unwrap_or_default();
+        let is_stopped =
+            status.paused.is_some() || status.error.is_some() || app.link.lock().is_write_back_paused;
+        report.mode = Some(match (settings.is_shadow, is_stopped) {
+            (true, _) => WriteBackMode::Shadow,
+            (false, true) => WriteBackMode::Paused,
+            (false, false) => WriteBackMode::Live,
+        });
+        report.comparison = status.comparison;
+        report.ready_after_seconds = Some(settings.ready_after.as_secs().min(MAX_SILENT_AFTER_SECONDS));
+        heartbeat.closed_notices = status.closed_notices;
+    }
+    heartbeat.agent = Some(report);
+}
+
 /// Sends a heartbeat, unless the agent cannot tell what the store has sold. A refusal does not stop delivery.
 pub async fn send(
     app: &App,
@@ -140,6 +162,9 @@ pub async fn send(
     let mut heartbeat = Heartbeat::new(rfc3339(UtcMillis(through_ms)));
     (heartbeat.backlog, heartbeat.agent_id) = (completeness.backlog, Reference::new(agent_id).ok());
     heartbeat.silent_after_seconds = Some(limit.as_secs().clamp(1, MAX_SILENT_AFTER_SECONDS));
+    if model_version::knows_version_9(app, epoch).await {
+        add_report(app, &mut heartbeat);
+    }
     // The checkpoint would be false in any other history, which a retry could reach.
     let (client, epoch) = (app.client.in_epoch(epoch), epoch.clone());
     (heartbeat.checkpoint, heartbeat.warning) =

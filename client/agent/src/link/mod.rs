@@ -41,7 +41,7 @@ async fn pause_after_failure() {
 }
 
 /// Visits the dead letters that the cluster has from this store.
-async fn visit_letters(app: &App, mut visit: impl FnMut(&DeadLetterDetails)) -> Result<(), String> {
+pub async fn visit_letters(app: &App, mut visit: impl FnMut(&DeadLetterDetails)) -> Result<(), String> {
     let mut after = None;
     loop {
         let page =

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::Xxh3;
 
 use super::exports::{Doubt, Export, adopt, record_error};
+use super::zone::ZoneWatch;
 use super::{fault, store, units, view_error};
 use crate::app::App;
 use crate::storage::FileRows;
@@ -55,6 +56,9 @@ struct Watched {
     failure: Option<String>,
 }
 
+/// A file's newest row that is no older than this was sold just before the export.
+const EXPORT_DELAY_MS: i64 = 300_000;
+
 pub struct Reader {
     source: Source,
     folder: Folder,
@@ -63,15 +67,24 @@ pub struct Reader {
     booked: Option<FileRows>,
     /// By kind and file, with the time when each arose.
     doubts: BTreeMap<(Doubt, String), (String, Instant)>,
+    zone: ZoneWatch,
 }
 
 impl Reader {
-    pub const fn new(source: Source, folder: Folder) -> Self {
-        Self { source, folder, files: BTreeMap::new(), booked: None, doubts: BTreeMap::new() }
+    pub fn new(source: Source, folder: Folder) -> Self {
+        Self {
+            source,
+            folder,
+            files: BTreeMap::new(),
+            booked: None,
+            doubts: BTreeMap::new(),
+            zone: ZoneWatch::default(),
+        }
     }
 
     /// Reads what is new. A file that cannot be read is reported, and does not hold up the others. This call blocks.
     pub fn poll(&mut self, app: &App) -> Result<(), String> {
+        self.zone.observe(app, &self.source, &[], 0);
         let found = list(&self.folder)?;
         for name in self.files.keys().filter(|name| !found.contains_key(*name)) {
             app.view.lock().forget_source_position(&self.source.name, name).map_err(view_error)?;
@@ -216,6 +229,7 @@ impl Reader {
             |inputs| store(app, &source.name, inputs).and_then(|()| booked.commit().map_err(record_error));
         let mut export = Export::new(booked, &self.folder, name);
         let (mut rows, mut inputs, mut last_event) = (0, Vec::new(), None);
+        let mut newest_ms = None;
         for_each_row(source, &self.folder, (name, path), &mut |mut line| {
             rows += 1;
             export.count(&line);
@@ -226,6 +240,7 @@ impl Reader {
                     export.record(&line, now_ms).map_err(record_error)
                 };
             }
+            newest_ms = newest_ms.max(line.mapping.occurred_ms(line.fields));
             let booked_as = export.booked_as(&mut line).map_err(record_error)?;
             let id = if let Row::Event(event) = &line.row { Some(&event.id) } else { None };
             last_event = known.open_event.clone().filter(|_| rows == known.rows + 1);
@@ -249,6 +264,9 @@ impl Reader {
             Ok(())
         })?;
         flush(inputs)?;
+        // An export is written at any time after its sales, so only a row that is on time or ahead shows the zone.
+        let newest_ms = newest_ms.filter(|ms| *ms > now_ms - EXPORT_DELAY_MS);
+        self.zone.observe(app, source, newest_ms.as_slice(), EXPORT_DELAY_MS);
         let result = (!export.is_left_out()).then_some((rows, last_event));
         self.doubts.remove(&(Doubt::LeftOut, name.to_owned()));
         for (doubt, text) in export.into_doubts() {

@@ -8,12 +8,15 @@ mod exports;
 mod folder;
 mod preview;
 pub mod units;
+mod zone;
 
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use holdfast_sdk::model::StoreId;
 use tokio::task::JoinSet;
 
+pub use self::database::Probe;
 pub use self::preview::preview;
 use crate::app::{App, SourceStatus};
 use crate::input::Input;
@@ -22,16 +25,19 @@ use crate::tills::config::{Origin, Source};
 
 /// How often [`drained`] looks at the sources.
 const DRAINED_CHECK_INTERVAL: Duration = Duration::from_millis(20);
+/// Each contact corrects the agent's clock a little, which [`drained`] waits out.
+const MAX_CLOCK_CORRECTION_MS: i64 = 5000;
 /// The part of a source under which the view notes that it has produced a valid event. No file has this name.
 const HAS_WORKED: &str = "/worked";
 const ALL_INVALID: &str = "no row is a valid event, so check the source's settings";
 
 pub fn spawn(app: &App, tasks: &mut JoinSet<()>) {
+    let journals = database::Journals::default();
     for source in &app.config.sources {
         let status =
             SourceStatus { read_through_ms: app.clock.now_ms(), current: false, events: 0, error: None };
         app.sources.lock().insert(source.name.clone(), status);
-        tasks.spawn(run(app.clone(), source.clone()));
+        tasks.spawn(run(app.clone(), source.clone(), journals.clone()));
     }
 }
 
@@ -45,7 +51,7 @@ pub async fn drained(app: &App) -> Result<(), String> {
             return Err(format!("source {name} cannot be read"));
         }
         // A correction of the clock can put the time of the call in the future.
-        if app.clock.now_ms() < called_ms {
+        if app.clock.now_ms() < called_ms - MAX_CLOCK_CORRECTION_MS {
             return Err("the agent's clock was set back".to_owned());
         }
         if sources.values().all(|status| status.current && status.read_through_ms > called_ms) {
@@ -54,7 +60,12 @@ pub async fn drained(app: &App) -> Result<(), String> {
     }
 }
 
-async fn run(app: App, source: Source) {
+/// Makes each database source compare its recent rows in its next poll, so that [`drained`] includes their edits and deletions.
+pub fn request_sweep(app: &App) {
+    app.sweep_requests.fetch_add(1, Ordering::SeqCst);
+}
+
+async fn run(app: App, source: Source, journals: database::Journals) {
     while let Err(error) = source.mapping.check_time_format() {
         report(&app, &source, app.clock.now_ms(), Err(error)).await;
     }
@@ -71,7 +82,7 @@ async fn run(app: App, source: Source) {
         }
         Origin::Database(database) => {
             let mut reader = loop {
-                match database::Reader::open(&app, &source, database).await {
+                match database::Reader::open(&app, &source, database, &journals).await {
                     Ok(reader) => break reader,
                     Err(error) => report(&app, &source, app.clock.now_ms(), Err(error.to_string())).await,
                 }
@@ -135,7 +146,7 @@ fn append(app: &App, source: &str, inputs: Vec<Input>) -> Result<(), String> {
     if inputs.is_empty() {
         return Ok(());
     }
-    let results = accept_from_source(app, inputs).map_err(|problem| problem.detail)?;
+    let results = accept_from_source(app, source, inputs).map_err(|problem| problem.detail)?;
     if let Some(status) = app.sources.lock().get_mut(source) {
         status.events += results.iter().filter(|result| result.is_new).count() as u64;
     }

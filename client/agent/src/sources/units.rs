@@ -91,7 +91,8 @@ impl Converter<'_> {
     pub fn input(&mut self, row: &Row) -> rusqlite::Result<Option<Input>> {
         // This is settled before the source's first event is stored.
         self.predates_units()?;
-        Ok(Some(match row {
+        let padded = self.with_leading_zeros(row)?;
+        Ok(Some(match padded.as_ref().unwrap_or(row) {
             Row::Skipped(_) => return Ok(None),
             Row::Invalid { text, reason } => Input::Invalid { text: text.clone(), reason: reason.clone() },
             Row::Event(event) => match self.quantity(event)?.transpose() {
@@ -102,6 +103,13 @@ impl Converter<'_> {
                 Err(reason) => Input::Invalid { text: event.letter_text(), reason },
             },
         }))
+    }
+
+    /// The row with its item as a `ZEROFILL` column shows it, if that is how to book it.
+    fn with_leading_zeros(&self, row: &Row) -> rusqlite::Result<Option<Row>> {
+        let Row::Event(event @ TillEvent { padded_item: Some(padded), .. }) = row else { return Ok(None) };
+        let is_code = event.goods().is_some_and(|(_, goods)| goods.get("code").is_some());
+        Ok(Some(Row::Event(event.with_item(self.view.with_or_without_zeros(padded, is_code)?))))
     }
 
     fn is_fraction_of_unit(&self, event: &TillEvent) -> bool {

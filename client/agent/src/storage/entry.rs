@@ -20,9 +20,8 @@ pub const SCHEMA: &str = "
 const MAX_READ_BYTES: usize = 1 << 20;
 /// The `basis` of a notice. Release 0.3 ignores it, and delivers the entry as a plain dead letter.
 const NOTICE: &str = "notice";
-/// The `basis` of an event that a source has read, and that others may report too. Its body is as earlier releases stored it, and they
-/// ignore the mark.
-const FROM_TILL: &str = "till";
+/// The `basis` of an event that a source has read is this, followed by the source's name. Earlier releases ignore it.
+const FROM_SOURCE: &str = "source ";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Entry {
@@ -37,7 +36,7 @@ pub struct Entry {
     pub body: String,
     /// Why the body is no valid event. It is then delivered as a dead letter.
     pub fault: Option<String>,
-    /// For a count to which the agent added `asOfSeq`, the text of its [`CountBasis`]. Otherwise [`NOTICE`], [`FROM_TILL`] or nothing.
+    /// For a count to which the agent added `asOfSeq`, the text of its [`CountBasis`]. Otherwise [`NOTICE`], [`FROM_SOURCE`] or nothing.
     pub basis: Option<String>,
 }
 
@@ -49,6 +48,9 @@ pub struct CountBasis {
     pub seq: u64,
     /// The store had every movement that was committed by this time. Unlike `seq`, it keeps its meaning after a restore.
     pub current_at_ms: i64,
+    /// The source that has read the count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<String>,
 }
 
 impl CountBasis {
@@ -88,12 +90,21 @@ impl Entry {
         })
     }
 
-    pub fn mark_as_from_till(&mut self) {
-        self.basis = Some(FROM_TILL.to_owned());
+    /// Notes the source that has read a valid event.
+    pub fn with_source(mut self, source: &str) -> Self {
+        if self.fault.is_none() {
+            self.basis = Some(match self.count_basis() {
+                Some(basis) => CountBasis { source: Some(source.to_owned()), ..basis }.to_text(),
+                None => format!("{FROM_SOURCE}{source}"),
+            });
+        }
+        self
     }
 
-    pub fn is_from_till(&self) -> bool {
-        self.basis.as_deref() == Some(FROM_TILL)
+    /// The source that has read the event, unless a till has posted it.
+    pub fn source(&self) -> Option<String> {
+        let named = self.basis.as_ref()?.strip_prefix(FROM_SOURCE);
+        named.map(str::to_owned).or_else(|| self.count_basis()?.source)
     }
 
     pub fn count_basis(&self) -> Option<CountBasis> {

@@ -11,6 +11,7 @@ mod outbox;
 mod repair;
 mod source_record;
 mod view;
+mod write_back_record;
 
 use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
@@ -23,8 +24,9 @@ pub use self::entry::{CountBasis, Entry};
 pub use self::file_rows::{FileRow, FileRows};
 pub use self::outbox::Outbox;
 pub use self::repair::repair;
-pub use self::source_record::{RecordedRow, SourceRecord, Standing};
-pub use self::view::{Copy, LocalRow, LostOutbox, Report, StockRow, View, Warning};
+pub use self::source_record::{Addition, RecordedRow, SourceRecord, Standing};
+pub use self::view::{Copy, LocalRow, LostOutbox, Report, ReportedChange, StockRow, View, Warning};
+pub use self::write_back_record::{JournalledWrite, WriteBackRecord};
 
 const OUTBOX_FILE: &str = "outbox.db";
 const VIEW_FILE: &str = "view.db";

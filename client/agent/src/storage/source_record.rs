@@ -1,5 +1,6 @@
 //! The record of a database source: what has become of each of its rows. Unlike the view, it is fsynced, and it outlasts the outbox.
 
+use std::ops::RangeInclusive;
 use std::path::Path;
 
 use rusqlite::types::Type;
@@ -54,6 +55,31 @@ pub struct RecordedRow {
     pub hash: u64,
     /// The row's event as last read, or why it is invalid.
     pub content: Value,
+    /// The event's `orderReference`, which `content` leaves out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order_reference: Option<String>,
+    /// What edits have added to the quantity that was first booked, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub additions: Vec<Addition>,
+    /// How many additions this revision has had, including voided ones.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub addition_count: u32,
+    /// The key under which the row was booked, if a change of the settings has given it another.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_key: Option<String>,
+}
+
+/// Units that an edit has added to a row. They are an event of their own, because they moved at another time.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub struct Addition {
+    pub number: u32,
+    pub millionths: i64,
+    pub booked_ms: i64,
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+const fn is_zero(number: &u32) -> bool {
+    *number == 0
 }
 
 pub struct SourceRecord(Connection);
@@ -117,6 +143,39 @@ impl SourceRecord {
         Ok(rows)
     }
 
+    /// Up to `limit` booked rows of a period, the last one first, and without the first `offset` of them.
+    pub fn newest_booked(
+        &self,
+        period: RangeInclusive<i64>,
+        offset: usize,
+        limit: usize,
+    ) -> rusqlite::Result<Vec<RecordedRow>> {
+        let sql = "SELECT json FROM rows INDEXED BY rows_by_ordinal
+                   WHERE standing = ? AND ordinal IS NOT NULL AND occurred_ms BETWEEN ? AND ?
+                   ORDER BY ordinal DESC, occurred_ms DESC, key DESC LIMIT ? OFFSET ?";
+        let values = params![encode(&Standing::Booked), period.start(), period.end(), limit, offset];
+        self.0.prepare_cached(sql)?.query_map(values, decode)?.collect()
+    }
+
+    /// The number of booked rows from the ordinal of one row through that of another that have the type of the second, up to `limit`.
+    pub fn booked_between(
+        &self,
+        one: &RecordedRow,
+        other: &RecordedRow,
+        limit: usize,
+    ) -> rusqlite::Result<usize> {
+        let sql = "SELECT count(*) FROM (SELECT 1 FROM rows WHERE standing = ? AND ordinal BETWEEN ? AND ?
+                   AND json_extract(json, '$.content.type') = ? LIMIT ?)";
+        let values = params![
+            encode(&Standing::Booked),
+            one.ordinal,
+            other.ordinal,
+            other.content["type"].as_str(),
+            limit
+        ];
+        self.0.prepare_cached(sql)?.query_row(values, |row| row.get(0))
+    }
+
     pub fn each_with<E: From<rusqlite::Error>>(
         &self,
         standing: Standing,
@@ -157,11 +216,11 @@ impl SourceRecord {
     }
 }
 
-fn encode(value: &impl Serialize) -> String {
+pub(super) fn encode(value: &impl Serialize) -> String {
     serde_json::to_string(value).expect("the record stores only text and numbers")
 }
 
-fn decode<T: DeserializeOwned>(row: &Row<'_>) -> rusqlite::Result<T> {
+pub(super) fn decode<T: DeserializeOwned>(row: &Row<'_>) -> rusqlite::Result<T> {
     serde_json::from_str(&row.get::<_, String>(0)?)
         .map_err(|error| rusqlite::Error::FromSqlConversionFailure(0, Type::Text, error.into()))
 }

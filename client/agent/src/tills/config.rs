@@ -1,19 +1,19 @@
-//! Reads and validates the TOML file that lists the sources.
+//! The settings of one source, and their validation.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use holdfast_files::FormatArgs;
-use holdfast_process::read_text;
 use serde::Deserialize;
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::database::password::Password;
 use super::database::{Server, command, mysql, postgres};
 use super::mapping::{Mapping, MappingSettings};
+use super::preset::Schema;
 use super::row::Quantities;
-use super::write_back::{self, WriteBack};
 
 /// The longest name of a source. It is part of every event id that the agent makes up.
 const MAX_NAME_BYTES: usize = 32;
@@ -62,19 +62,20 @@ pub struct Database {
     pub follow_changes: bool,
     /// The most vanished rows that one pass voids. More than that are taken for a purge.
     pub max_voids: usize,
+    /// A hash of the connection, which is equal for the sources of one database.
+    pub address: u64,
+    pub is_preset: bool,
+    /// What the preview checks for a preset. Only the first of its sources has it.
+    pub schema: Schema,
 }
 
+/// A `[[source]]` as it is written.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct File {
-    source: Option<Vec<Table>>,
-    write_back: Option<write_back::Table>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Table {
-    name: String,
+pub(super) struct Table {
+    pub name: String,
+    pub preset: Option<String>,
+    pub parameters: Option<toml::Table>,
     poll_ms: Option<u32>,
 
     folder: Option<PathBuf>,
@@ -124,35 +125,8 @@ enum Columns {
     Several(Vec<String>),
 }
 
-/// Reads the sources and the write-back from a file. Paths in it are relative to its directory.
-pub fn load_sources(path: &Path) -> Result<(Vec<Source>, Option<WriteBack>), String> {
-    let invalid = |why: String| format!("sources: {}: {why}", path.display());
-    let text = read_text(path).map_err(|error| invalid(error.to_string()))?;
-    // Only the message and the line number are shown, because the line may have a password.
-    let file: File = toml::from_str(&text).map_err(|error| {
-        let line = error.span().map_or(1, |span| 1 + text[..span.start].matches('\n').count());
-        invalid(format!("line {line}: {}", error.message()))
-    })?;
-    if file.source.is_none() && file.write_back.is_none() {
-        return Err(invalid("it needs a [[source]] or a [write_back]".to_owned()));
-    }
-    let (dir, mut names) = (path.parent().unwrap_or(path), BTreeSet::new());
-    let source = |table: Table| {
-        let name = table.name.clone();
-        let source = if names.insert(name.clone()) {
-            table.into_source(dir)
-        } else {
-            Err("the name is used twice".into())
-        };
-        source.map_err(|why| invalid(format!("source {name:?}: {why}")))
-    };
-    let sources: Vec<Source> = file.source.into_iter().flatten().map(source).collect::<Result<_, _>>()?;
-    let write_back = file.write_back.map(|table| table.validate(&sources, dir)).transpose();
-    Ok((sources, write_back.map_err(|why| invalid(format!("write_back: {why}")))?))
-}
-
 impl Table {
-    fn into_source(self, dir: &Path) -> Result<Source, String> {
+    pub fn into_source(self, dir: &Path) -> Result<Source, String> {
         let is_plain = self.name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
         if !is_plain || !(1..=MAX_NAME_BYTES).contains(&self.name.len()) {
             return Err(format!(
@@ -271,6 +245,11 @@ impl Table {
             reconcile_days: within("reconcile_days", self.reconcile_days.unwrap_or(28), 1..=366)?,
             follow_changes: self.follow_changes.unwrap_or(false),
             max_voids: self.max_voids.unwrap_or(50),
+            address: xxh3_64(
+                format!("{:?}", (&self.sqlite, &self.postgres, &self.mysql, &self.command)).as_bytes(),
+            ),
+            is_preset: self.preset.is_some(),
+            schema: Schema::new(),
         })
     }
 }
@@ -289,33 +268,4 @@ fn within(name: &str, value: u32, range: RangeInclusive<u32>) -> Result<u32, Str
 fn check_unset(settings: &[(&str, bool)], owner: &str) -> Result<(), String> {
     let misplaced = settings.iter().find(|(_, is_set)| *is_set);
     misplaced.map_or(Ok(()), |(name, _)| Err(format!("{name} is a setting of {owner}")))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_mistake_in_the_file_is_named_without_showing_a_password() {
-        let dir = tempfile::tempdir().unwrap();
-        let path = dir.path().join("sources.toml");
-        for (settings, part) in [
-            ("", "exactly one of folder"),
-            ("sqlite = 'pos.db'\nquery = 'SELECT 1'", "where to start"),
-            ("sqlite = 'pos.db'\nstart_after = 0", "needs a query"),
-            ("folder = 'in'\nquery = 'SELECT 1'", "query is a setting of a database"),
-            ("folder = 'in'\nfoldr = 1", "line 4: unknown field `foldr`"),
-            ("folder = 'in'\nsince = 2027-01-01T03:00:00", "time_zone"),
-            ("folder = 'in'\ncolumns = { quantity = 'Menge' }", "qty"),
-            ("folder = 'in'\ntypes = { S = 'SOLD' }", "SALE"),
-            ("mysql = 'mysql://pos:1?hunter2@db/pos'", "mysql must be a URL"),
-            ("folder = 'in'\nqty_counts = 'grams'", "labels or units"),
-            ("command = []", "must list a program"),
-            ("postgres = 'postgres://pos:hunter2@db/pos", "line 3"),
-        ] {
-            std::fs::write(&path, format!("[[source]]\nname = 'till'\n{settings}\n")).unwrap();
-            let message = load_sources(&path).unwrap_err();
-            assert!(message.contains(part) && !message.contains("hunter2"), "{settings}: {message}");
-        }
-    }
 }

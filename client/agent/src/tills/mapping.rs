@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 pub use super::row::Fields;
-use super::row::{Row, Skip, TillEvent};
+use super::row::{Row, Skip, TillEvent, zero_filled};
 use super::values::{DECIMALS, Decimal};
 use crate::hours::time_zone;
 
@@ -34,7 +34,8 @@ const MEMBERS: [&str; 15] = [
 /// A row needs one member of each of these groups.
 const REQUIRED: [&[&str]; 3] = [&["occurredAt"], &["itemId", "code"], &["qty", "counted"]];
 /// The types that a value of the `type` column can stand for.
-const TYPES: [&str; 8] = ["SALE", "RETURN", "RECEIPT", "COUNT", "WASTE", "FULFILLMENT", "VOID", "SKIP"];
+const TYPES: [&str; 9] =
+    ["SALE", "RETURN", "RECEIPT", "COUNT", "WASTE", "ADJUSTMENT", "FULFILLMENT", "VOID", "SKIP"];
 /// A row that is dated this long before `since`, which is ten years, comes from a clock that was reset.
 const RESET_CLOCK_MS: i64 = 3653 * 86_400_000;
 
@@ -61,6 +62,8 @@ pub struct Mapping {
     types: BTreeMap<String, String>,
     only: BTreeMap<String, String>,
     times: TimeReader,
+    zone_name: Option<String>,
+    has_clock_times: bool,
     decimal_mark: Option<DecimalMark>,
     qty_counts: Option<QtyCounts>,
     since: Option<Timestamp>,
@@ -139,6 +142,8 @@ impl Mapping {
             types: settings.types,
             only: settings.only,
             times: TimeReader::new(zone, settings.time_format, settings.time_of_day.as_deref())?,
+            zone_name: settings.time_zone,
+            has_clock_times: settings.time_of_day.is_none(),
             decimal_mark,
             qty_counts,
             since: since.transpose().map_err(|error| format!("since: {error}"))?,
@@ -232,10 +237,7 @@ impl Mapping {
             return Row::Skipped(Skip::Only);
         }
         let id = self.event_id(fields).unwrap_or_else(default_id);
-        let kind = match self.text(fields, "type", " ") {
-            Some(kind) => self.types.get(&kind).cloned().unwrap_or_else(|| kind.to_uppercase()),
-            None => "SALE".to_owned(),
-        };
+        let kind = self.kind(fields);
         if kind == "SKIP" {
             return Row::Skipped(Skip::Type);
         }
@@ -243,6 +245,35 @@ impl Mapping {
             return Row::Skipped(Skip::Total);
         }
         self.event(fields, &id, kind).unwrap_or_else(|reason| Row::invalid(&id, fields.clone(), reason))
+    }
+
+    /// The type of a row, after `types` has translated it.
+    pub fn kind(&self, fields: &Fields) -> String {
+        match self.text(fields, "type", " ") {
+            Some(kind) => self.types.get(&kind).cloned().unwrap_or_else(|| kind.to_uppercase()),
+            None => "SALE".to_owned(),
+        }
+    }
+
+    /// A hash of the settings that say which column is which.
+    pub fn fingerprint(&self) -> u64 {
+        xxhash_rust::xxh3::xxh3_64(
+            json!([self.columns, self.types, self.event_id_prefix]).to_string().as_bytes(),
+        )
+    }
+
+    pub fn since_ms(&self) -> Option<i64> {
+        self.since.map(Timestamp::as_millisecond)
+    }
+
+    /// Whether the rows tell their time of day, as opposed to a date alone.
+    pub const fn has_clock_times(&self) -> bool {
+        self.has_clock_times
+    }
+
+    /// The zone of the times that have no offset, as the settings spell it.
+    pub fn zone_name(&self) -> Option<&str> {
+        self.zone_name.as_deref()
     }
 
     /// The sale that a row would be, whatever its type and `only` say.
@@ -348,10 +379,16 @@ impl Mapping {
                 match (kind.as_str(), qty.signum()) {
                     (_, 0) => return Ok(Row::Skipped(Skip::Zero)),
                     ("SALE" | "RETURN", -1) => kind = "RETURN".to_owned(),
-                    (_, -1) => return Err(format!("a {kind} cannot have the quantity {}", qty.to_json())),
                     _ => {}
                 }
-                (goods("qty", qty.abs()), Some((qty.abs(), "/qty")))
+                // A negative delivery or waste undoes an earlier one.
+                if kind == "ADJUSTMENT" || (qty.signum() < 0 && kind != "RETURN") {
+                    let delta = if kind == "WASTE" { qty.abs() } else { qty };
+                    "ADJUSTMENT".clone_into(&mut kind);
+                    (goods("delta", delta), Some((delta, "/delta")))
+                } else {
+                    (goods("qty", qty.abs()), Some((qty.abs(), "/qty")))
+                }
             }
         };
         let of_kind: &[&str] = match kind.as_str() {
@@ -386,6 +423,10 @@ impl Mapping {
             members,
             order_reference,
             qty_counts: self.qty_counts.filter(|_| has_code),
+            padded_item: self.item(fields).and_then(|(member, _)| match &self.columns[member][..] {
+                [column] => zero_filled(fields, column).map(str::to_owned),
+                _ => None,
+            }),
             fields: fields.clone(),
         }))
     }
@@ -436,6 +477,11 @@ mod tests {
         assert_eq!(map(json!({})), event("SALE", "qty", 2));
         assert_eq!(map(json!({"QTY": -1})), event("RETURN", "qty", 1));
         assert_eq!(map(json!({"kind": "count", "QTY": 0})), event("COUNT", "counted", 0));
+        for (kind, qty, delta) in
+            [("adjustment", 3, 3), ("adjustment", -3, -3), ("receipt", -24, -24), ("waste", -1, 1)]
+        {
+            assert_eq!(map(json!({"kind": kind, "QTY": qty})), event("ADJUSTMENT", "delta", delta));
+        }
         assert_eq!(map(json!({"event_id": "r-9"}))["eventId"], "r-9");
         assert_eq!(map(json!({"QTY": 0.1 + 0.2, "name": "Total"}))["qty"], "0.3");
     }
@@ -453,6 +499,17 @@ mod tests {
         assert_eq!((before.content_hash(), before.to_json()), (after.content_hash(), after.to_json()));
         let sent = after.to_full_json();
         assert_eq!([&sent["orderReference"], &sent["qtyCounts"]], ["W-1", "UNITS"]);
+    }
+
+    #[test]
+    fn an_optional_text_never_makes_a_sale_invalid() {
+        let row = json!({"day": "2027-01-05", "time": "10:00:00", "ean": "40", "qty": 2,
+            "reference": "ring first\r\nback door", "reason": "ñ".repeat(200), "note": "\u{0}"});
+        let mut mapping = mapping();
+        mapping.columns.insert("orderReference", vec!["note".to_owned()]);
+        let sent = mapping.as_sale(row.as_object().unwrap()).unwrap().to_full_json();
+        assert_eq!([&sent["reference"], &sent["reason"]], ["ring first back door", &"ñ".repeat(128)]);
+        assert_eq!(sent.get("orderReference"), None);
     }
 
     #[test]
@@ -507,7 +564,6 @@ mod tests {
             (json!({"kind": "x"}), "\"x\" is unknown"),
             (json!({"QTY": "1.000"}), "decimal_mark"),
             (json!({"day": "2001-01-01"}), "clock reset"),
-            (json!({"kind": "WASTE", "QTY": -1}), "quantity -1"),
             (json!({"time": null}), "occurredAt"),
         ] {
             assert!(map(changes.clone()).as_str().unwrap().contains(part), "{changes}");

@@ -5,6 +5,8 @@ pub mod config;
 pub mod database;
 pub mod file;
 pub mod mapping;
+pub mod preset;
 pub mod row;
+pub mod sources_file;
 pub mod values;
 pub mod write_back;

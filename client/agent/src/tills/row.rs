@@ -13,6 +13,13 @@ use crate::input::Input;
 /// The members of an event that are no part of its row's identity, so that adding their settings books nothing again.
 pub const ANNOTATIONS: [&str; 2] = ["orderReference", "qtyCounts"];
 
+/// The member of a row's [`Fields`] that has the texts of its `ZEROFILL` columns. It is no part of the row's identity, because
+/// released agents read those columns as numbers.
+pub const ZERO_FILLED: &str = "/zerofill";
+
+/// The cluster's limit for a reason or a reference.
+const MAX_TEXT_BYTES: usize = 256;
+
 /// The values of a row by column name.
 pub type Fields = Map<String, Value>;
 
@@ -54,8 +61,10 @@ pub struct TillEvent {
     pub(super) quantity: Option<(Decimal, &'static str)>,
     /// The event without its id and its [`ANNOTATIONS`].
     pub(super) members: Value,
-    pub(super) order_reference: Option<String>,
+    pub order_reference: Option<String>,
     pub qty_counts: Option<QtyCounts>,
+    /// The item's id or code with the leading zeros that `members` lacks.
+    pub padded_item: Option<String>,
     pub(super) fields: Fields,
 }
 
@@ -82,6 +91,29 @@ impl TillEvent {
         Some((quantity, self.members.pointer(pointer.rsplit_once('/')?.0)?))
     }
 
+    /// The same event with another quantity, in millionths.
+    pub fn with_quantity(&self, millionths: i64) -> Self {
+        let mut event = self.clone();
+        if let Some((quantity, pointer)) = &mut event.quantity {
+            *quantity = quantity.with_millionths(millionths);
+            if let Some(member) = event.members.pointer_mut(pointer) {
+                *member = quantity.to_json();
+            }
+        }
+        event
+    }
+
+    /// The same event with another text for its item's id or code.
+    pub fn with_item(&self, text: &str) -> Self {
+        let mut event = self.clone();
+        for pointer in ["/itemId", "/code", "/lines/0/itemId", "/lines/0/code"] {
+            if let Some(member) = event.members.pointer_mut(pointer) {
+                *member = text.into();
+            }
+        }
+        event
+    }
+
     /// The hash of everything but the id.
     pub fn content_hash(&self) -> u64 {
         content_hash(&self.members)
@@ -98,7 +130,7 @@ impl TillEvent {
         self.order_reference.is_some() || self.qty_counts.is_some()
     }
 
-    /// The event with its [`ANNOTATIONS`].
+    /// The event with its [`ANNOTATIONS`], and with optional texts that the cluster accepts.
     pub(super) fn to_full_json(&self) -> Value {
         let mut event = self.to_json();
         if let Some(order) = &self.order_reference {
@@ -106,6 +138,12 @@ impl TillEvent {
         }
         if let Some(qty_counts) = self.qty_counts {
             event["qtyCounts"] = json!(qty_counts);
+        }
+        if let Some(members) = event.as_object_mut() {
+            for name in ["reason", "reference", "orderReference"] {
+                let text = members.remove(name).and_then(|text| single_line(text.as_str()?));
+                members.extend(text.map(|text| (name.to_owned(), text.into())));
+            }
         }
         event
     }
@@ -130,6 +168,19 @@ impl TillEvent {
         event["row"] = self.fields.clone().into();
         event.to_string()
     }
+}
+
+/// A text without control characters and within the cluster's limit, unless nothing is left of it. A valid text stays as it is.
+pub fn single_line(text: &str) -> Option<String> {
+    let parts = Vec::from_iter(text.split(char::is_control).filter(|part| !part.is_empty()));
+    let mut line = parts.join(" ");
+    line.truncate((0..=line.len().min(MAX_TEXT_BYTES)).rev().find(|&end| line.is_char_boundary(end))?);
+    Some(line).filter(|line| !line.trim().is_empty())
+}
+
+/// The text of a `ZEROFILL` column, if the row has that column.
+pub fn zero_filled<'a>(fields: &'a Fields, column: &str) -> Option<&'a str> {
+    super::mapping::field(fields.get(ZERO_FILLED)?.as_object()?, column)?.as_str()
 }
 
 /// The hash of an event that has no `eventId`. It is stored, so it must not change.

@@ -38,6 +38,21 @@ impl Decimal {
         Ok(Self { millionths, has_decimals: marks.iter().any(|&mark| number.matches(mark).count() == 1) })
     }
 
+    /// Reads the result of [`Self::to_json`].
+    pub fn from_json(value: &Value) -> Option<Self> {
+        Self::read(&value.as_str().map_or_else(|| value.to_string(), str::to_owned), Some(DecimalMark::Point))
+            .ok()
+    }
+
+    pub const fn millionths(self) -> i64 {
+        self.millionths
+    }
+
+    /// Another quantity, as the till would have written it.
+    pub const fn with_millionths(self, millionths: i64) -> Self {
+        Self { millionths, has_decimals: self.has_decimals || millionths % 10_i64.pow(DECIMALS as u32) != 0 }
+    }
+
     pub const fn signum(self) -> i64 {
         self.millionths.signum()
     }

@@ -1,5 +1,6 @@
 //! The CSV files of write-back: the balances for the store's system, and the differences for a person.
 
+use std::collections::HashSet;
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::Path;
@@ -7,7 +8,7 @@ use std::path::Path;
 use holdfast_files::cell_text::escape;
 use holdfast_sdk::model::to_decimal;
 
-use super::comparison::{ComparedRow, Finding, cell, quantity};
+use super::comparison::{ComparedRow, Finding, balance_of, cell, quantity};
 use crate::link::Balance;
 use crate::tills::write_back::BalanceKind;
 
@@ -24,7 +25,7 @@ pub fn balances(balances: &[Balance], kind: BalanceKind) -> Vec<u8> {
     to_csv(["itemId", "qty", "unit"], balances.iter().filter_map(record))
 }
 
-pub fn differences(rows: &[ComparedRow]) -> Vec<u8> {
+pub fn differences(rows: &[ComparedRow], balances: &[Balance], kind: BalanceKind) -> Vec<u8> {
     let record = |row: &ComparedRow| {
         let (balance, reason) = match &row.finding {
             Finding::Agrees => return None,
@@ -35,10 +36,22 @@ pub fn differences(rows: &[ComparedRow]) -> Vec<u8> {
         let stock = stock.parse::<f64>().map_or_else(|_| escape(&stock).into(), |number| number.to_string());
         Some([escape(&row.item).into(), stock, balance, escape(reason).into()])
     };
-    to_csv(["itemId", "till", "holdfast", "skipped"], rows.iter().filter_map(record))
+    let in_till: HashSet<&String> = rows.iter().map(|row| &row.item).collect();
+    let lacking = balances.iter().filter(|it| balance_of(it, kind) != 0 && !in_till.contains(&it.item)).map(
+        |balance| {
+            let decimals = balance
+                .entry
+                .as_ref()
+                .and_then(|entry| entry.unit.as_ref())
+                .map_or(0, |unit| unit.decimals());
+            let qty = to_decimal(balance_of(balance, kind), decimals);
+            [escape(&balance.item).into(), String::new(), qty, "the till has no row for this item".to_owned()]
+        },
+    );
+    to_csv(["itemId", "till", "holdfast", "skipped"], rows.iter().filter_map(record).chain(lacking))
 }
 
-fn to_csv<const N: usize>(header: [&str; N], records: impl Iterator<Item = [String; N]>) -> Vec<u8> {
+pub fn to_csv<const N: usize>(header: [&str; N], records: impl Iterator<Item = [String; N]>) -> Vec<u8> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     for record in std::iter::once(header.map(str::to_owned)).chain(records) {
         writer.write_record(record).expect("writing to memory cannot fail");

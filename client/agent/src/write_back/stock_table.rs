@@ -1,32 +1,29 @@
 //! Reads and updates the stock in a till's database.
 
-use std::path::Path;
-use std::time::Duration;
+use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use super::comparison::{ComparedRow, Finding};
+use crate::sources::Probe;
+use crate::tills::config::Source;
 use crate::tills::database::Connection;
 use crate::tills::mapping::{Fields, is_same_name};
 use crate::tills::write_back::StockTable;
 
 /// The most rows of the till's stock. A round keeps them all in memory.
 const MAX_STOCK_ROWS: usize = 250_000;
-/// The pause after each write, in which a till that waits for a lock gets it.
-const PAUSE: Duration = Duration::from_millis(5);
-/// A round ends after this many writes have failed in succession, because the cause is then not one row.
-const MAX_SUCCESSIVE_FAILURES: usize = 10;
 
 pub struct TillStock<'a> {
-    pub table: &'a StockTable,
+    table: &'a StockTable,
     connection: Connection,
-    /// Whether the statement changes the rows of the source, once that has been tried.
-    feeds_source: Option<bool>,
+    dir: PathBuf,
+    /// The result of the trial of the statement, once there has been one.
+    trial: Option<Result<(), String>>,
 }
 
 impl<'a> TillStock<'a> {
     pub fn new(table: &'a StockTable, dir: &Path) -> Self {
-        Self { table, connection: Connection::new(&table.server, dir), feeds_source: None }
+        Self { table, connection: Connection::new(&table.server, dir), dir: dir.to_owned(), trial: None }
     }
 
     pub async fn read(&mut self) -> Result<Vec<Fields>, String> {
@@ -54,46 +51,48 @@ impl<'a> TillStock<'a> {
         Ok(rows.len())
     }
 
-    /// Writes the rows that differ, and adds them to `written`. Each has its own transaction, so the agent never holds one row's lock
-    /// while it waits for another, and cannot deadlock with a sale.
-    pub async fn write(&mut self, rows: &mut [ComparedRow], written: &mut u64) -> Result<(), String> {
-        let (mut result, mut failures) = (Ok(()), 0);
-        for row in rows {
-            let (Some(statement), Finding::Differs { balance }) = (&self.table.statement, &row.finding)
-            else {
-                continue;
-            };
-            match self.write_row(statement, parameters(&row.fields, balance)).await {
-                Ok(true) => (row.finding, *written, failures) = (Finding::Agrees, *written + 1, 0),
-                Ok(false) => {}
-                Err(error) => (result, failures) = (Err(format!("item {}: {error}", row.item)), failures + 1),
-            }
-            if failures == MAX_SUCCESSIVE_FAILURES {
-                break;
-            }
-            tokio::time::sleep(PAUSE).await;
-        }
-        result
+    /// Returns whether the row still had the quantity that was read.
+    pub async fn write(&mut self, row: &Fields, balance: &str) -> Result<bool, String> {
+        let statement = self.table.statement.as_ref().ok_or("there is no statement")?;
+        self.connection.write(statement, &parameters(row, balance)).await
     }
 
-    /// Returns whether the row still had the quantity that was read.
-    async fn write_row(&mut self, statement: &str, parameters: Fields) -> Result<bool, String> {
-        if self.feeds_source.is_none() {
-            let events = format!("(\n{}\n) AS source", self.table.event_query);
-            let probe = format!(
-                "SELECT (SELECT count(*) FROM {events}) AS total, (SELECT id FROM {events} ORDER BY id DESC LIMIT 1) AS id"
-            );
-            self.feeds_source = self.connection.write_changes(statement, &parameters, &probe).await?;
+    /// Before the first write, runs the statement in transactions that are rolled back, and fails if a source would book it. Returns
+    /// false if the row has changed, so that nothing is known yet.
+    pub async fn try_statement(
+        &mut self,
+        sources: &[Source],
+        row: &Fields,
+        balance: &str,
+    ) -> Result<bool, String> {
+        let Some(statement) = self.table.statement.as_ref().filter(|_| self.trial.is_none()) else {
+            return self.trial.clone().transpose().map(|tried| tried.is_some());
+        };
+        for source in sources {
+            let Some(probe) = Probe::of(source, self.table.server.dialect(), &self.dir).await? else {
+                continue;
+            };
+            // Another source may be on another database, or out of this user's reach. The baselines then show an echo.
+            if source.name != self.table.source.name && self.connection.select(&probe.sql).await.is_err() {
+                continue;
+            }
+            let Some(added) =
+                self.connection.write_changes(statement, &parameters(row, balance), &probe.sql).await?
+            else {
+                return Ok(false);
+            };
+            if probe.books_any(&added) {
+                let fault = format!(
+                    "the statement changes the rows of source {}, so its writes would come back as events; \
+                     leave such rows out of the source's query, and restart the agent",
+                    source.name
+                );
+                self.trial = Some(Err(fault.clone()));
+                return Err(fault);
+            }
         }
-        match self.feeds_source {
-            None => Ok(false),
-            Some(false) => self.connection.write(statement, &parameters).await,
-            Some(true) => Err(format!(
-                "the statement changes the rows of source {}, so its writes would come back as events; \
-                 leave such rows out of the source's query, and restart the agent",
-                self.table.source.name
-            )),
-        }
+        self.trial = Some(Ok(()));
+        Ok(true)
     }
 }
 

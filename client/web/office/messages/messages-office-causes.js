@@ -35,6 +35,7 @@ export const causes = messages({
   rows_purged: { en: "A till purged its old sales", es: "Una caja depuró sus ventas antiguas", pt: "Um caixa limpou suas vendas antigas" },
   keys_reused: { en: "A till started its numbers again", es: "Una caja reinició su numeración", pt: "Um caixa reiniciou a numeração" },
   outbox_lost: { en: "A store lost unsent events", es: "Una tienda perdió eventos sin enviar", pt: "Uma loja perdeu eventos não enviados" },
+  cluster_restored: { en: "The cluster was restored", es: "Se restauró el clúster", pt: "O cluster foi restaurado" },
   other: { en: "Other", es: "Otra", pt: "Outra" },
   reports_differ: {
     en: "Reports of the same goods differ",
@@ -251,6 +252,11 @@ export const remedies = messages({
     en: "The sales were booked as new ones. Ask the store whether the till was emptied.",
     es: "Las ventas se registraron como nuevas. Pregunte a la tienda si se vaciaron los datos de la caja.",
     pt: "As vendas foram registradas como novas. Pergunte à loja se os dados do caixa foram apagados.",
+  },
+  cluster_restored: {
+    en: "Repeat the lost deliveries and hand-overs, or import the till's stock. Dismissing this notice resumes write-back.",
+    es: "Repita las recepciones y entregas perdidas o importe el stock de la caja. Al descartar este aviso se reanuda la escritura en la caja.",
+    pt: "Repita os recebimentos e as entregas perdidos ou importe o estoque do caixa. Descartar este aviso retoma a gravação no caixa.",
   },
   outbox_lost: {
     en: "Have the store send its recent events again, or count its stock.",

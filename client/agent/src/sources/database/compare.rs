@@ -5,14 +5,21 @@ use std::collections::BTreeMap;
 use rusqlite::Result;
 use serde_json::{Value, json};
 
+use super::bookings::{self, booked_id, event_id};
+use super::losses::is_sparing_purge;
 use super::notice::{Cause, Notice};
-use super::query::{TillRow, valid_id};
+use super::query::TillRow;
 use super::upgrade::Unproven;
 use crate::storage::{RecordedRow, SourceRecord, Standing};
 use crate::tills::row::Row;
 
 /// The only receipt of a till is taken for another one if it has other goods and is this much later.
 const MAX_EDIT_DELAY_MS: i64 = 6 * 3_600_000;
+
+/// The offset of any time zone is a multiple of this.
+const ZONE_STEP_MS: i64 = 15 * 60_000;
+/// The content of a row that is recorded only so that a later time does not make it look new.
+const BEFORE_SINCE: &str = "before since";
 
 #[derive(Clone, Copy)]
 pub struct Rules {
@@ -28,6 +35,8 @@ pub struct Rules {
     /// A row up to `start_after` is new if it is later than this.
     pub start_ms: i64,
     pub unproven: Option<Unproven>,
+    /// A restore has undone some edits and deletions of the rows that were read before this time, so their changes prove nothing.
+    pub restored_ms: Option<i64>,
 }
 
 #[derive(Default)]
@@ -59,6 +68,11 @@ pub fn retain_differences(
 }
 
 fn differs(record: &SourceRecord, rules: Rules, row: &TillRow) -> Result<bool> {
+    if row.may_be_redated && !row.is_before_start {
+        return Ok(record.get(&row.key)?.is_none_or(|known| {
+            known.content == BEFORE_SINCE && (known.hash, known.ordinal) != (row.hash, row.ordinal)
+        }));
+    }
     if row.is_skipped() || (row.is_before_start && row.occurred_ms <= Some(rules.start_ms)) {
         return Ok(false);
     }
@@ -108,7 +122,11 @@ impl<'a> Comparison<'a> {
             if !differs(self.record, self.rules, &row)? {
                 continue;
             }
-            if holders[&row.key].2 != index {
+            if row.is_skipped() {
+                // Without a time it is never forgotten.
+                let entry = self.recorded(&row, Standing::BeforeStart, 0)?;
+                self.record.put(&RecordedRow { occurred_ms: None, content: BEFORE_SINCE.into(), ..entry })?;
+            } else if holders[&row.key].2 != index {
                 // The cluster takes it for a retry, or refuses it for its id.
                 self.record.put(&RecordedRow {
                     key: duplicate_key(&row),
@@ -117,6 +135,10 @@ impl<'a> Comparison<'a> {
                 self.outcome.rows.extend((!row.is_before_start).then_some(row.mapped));
             } else if let Some(known) = self.record.get(&row.key)? {
                 self.known_row(row, known)?;
+            } else if let Some(known) = self.under_former_key(&row)? {
+                let first_key = known.first_key.clone().or_else(|| Some(known.key.clone()));
+                self.record.put(&RecordedRow { standing: Standing::Superseded, ..known.clone() })?;
+                self.known_row(row, RecordedRow { first_key, ..known })?;
             } else if !row.is_before_start
                 && self.rules.unproven.is_some_and(|it| it.covers(&row, self.rules.now_ms))
             {
@@ -128,16 +150,46 @@ impl<'a> Comparison<'a> {
         Ok(self.outcome)
     }
 
+    /// The booking of a row from before its `eventId` column was mapped.
+    fn under_former_key(&self, row: &TillRow) -> Result<Option<RecordedRow>> {
+        let Some(key) = &row.key_by_id else { return Ok(None) };
+        let current = self.recorded(row, Standing::Booked, 0)?;
+        Ok(self
+            .record
+            .get(key)?
+            .filter(|known| known.standing == Standing::Booked && is_remapped(known, &current)))
+    }
+
     fn known_row(&mut self, row: TillRow, mut known: RecordedRow) -> Result<()> {
         let current = self.recorded(&row, known.standing, known.revision)?;
-        let is_same = known.hash == row.hash || is_same_event(&known.content, &current.content);
+        if known.content == BEFORE_SINCE {
+            // If the row is as it was, it is the settings that have changed.
+            if known.hash == row.hash || known.ordinal.is_none() {
+                return self.book(row, 0);
+            }
+            self.notify(Cause::Redated, &known, &current.content);
+            return self.record.put(&RecordedRow { standing: Standing::Reported, ..current });
+        }
+        let has_same_order = known.order_reference == current.order_reference || known.ordinal.is_none();
+        let is_same = known.hash == row.hash
+            || (has_same_order && is_same_event(&known.content, &current.content))
+            || is_remapped(&known, &current);
         if !is_same && let Some(before_ms) = self.emptied_before(&known, &current)? {
             self.record.supersede_before(before_ms)?;
             self.notify(Cause::KeysReused, &known, &current.content);
             known.standing = Standing::Superseded;
         }
         match known.standing {
-            Standing::Superseded if row.occurred_ms > known.occurred_ms => self.book(row, known.revision + 1),
+            Standing::Superseded
+                if row.occurred_ms > known.occurred_ms
+                    || (!is_same && row.occurred_ms == known.occurred_ms) =>
+            {
+                self.book(row, known.revision + 1)
+            }
+            Standing::Voided if is_same && self.is_restored(&known) => {
+                self.notify(Cause::Returned, &known, &current.content);
+                self.record.put(&RecordedRow { standing: Standing::Reported, ..current })
+            }
             Standing::Voided => self.book(row, known.revision + 1),
             Standing::Gone if is_another_sale(&known, &current) => self.book(row, known.revision + 1),
             Standing::Invalid if known.content == current.content => self.record.put(&current),
@@ -155,10 +207,21 @@ impl<'a> Comparison<'a> {
                 // The goods of a receipt that is closed again left the first time. A new booking could pass a count.
                 let is_closed_again =
                     row.occurred_ms > known.occurred_ms && goods(&known.content) == goods(&current.content);
-                if is_same || (follows && is_closed_again) {
+                if is_same || (follows && has_same_order && is_closed_again) {
                     if known.standing == Standing::Gone {
                         self.notify(Cause::Returned, &known, &current.content);
                     }
+                } else if follows
+                    && has_same_order
+                    && let Row::Event(event) = &row.mapped
+                    && let edited_ms = row
+                        .occurred_ms
+                        .filter(|ms| Some(*ms) > known.occurred_ms)
+                        .unwrap_or(self.rules.now_ms)
+                    && let Some((voids, added)) = bookings::rebook_quantity(&mut known, event, edited_ms)
+                {
+                    self.outcome.voids.extend(voids);
+                    self.outcome.rows.extend(added.map(Row::Event));
                 } else if follows {
                     self.void(&known);
                     let first_ms = known.booked_ms.filter(|ms| {
@@ -171,6 +234,9 @@ impl<'a> Comparison<'a> {
                 self.record.put(&RecordedRow {
                     standing: Standing::Booked,
                     booked_ms: known.booked_ms,
+                    additions: known.additions,
+                    addition_count: known.addition_count,
+                    first_key: known.first_key,
                     ..current
                 })
             }
@@ -213,6 +279,9 @@ impl<'a> Comparison<'a> {
                 row.ordinal <= gone.ordinal && row.occurred_ms <= gone.occurred_ms && *read_ms <= gone.read_ms
             })
         };
+        let is_purge = self.rules.follow_changes
+            && (1..=self.rules.max_voids).contains(&rows.iter().filter(|row| has_older_row(row)).count())
+            && is_sparing_purge(self.record, &rows, has_older_row)?;
         let (mut deleted, mut kept): (Vec<_>, Vec<_>) = rows.into_iter().partition(has_older_row);
         let summary = |cause, rows: &[RecordedRow]| {
             Notice::of_rows(cause, rows.len(), rows.iter().map(|row| &row.content))
@@ -220,8 +289,10 @@ impl<'a> Comparison<'a> {
         if self.is_doubtful_purge(&kept)? {
             self.outcome.notices.push(summary(Cause::Purged, &kept));
         }
-        if deleted.len() > self.rules.max_voids {
-            self.outcome.notices.push(summary(Cause::TooManyVanished, &deleted));
+        let is_too_many = deleted.len() > self.rules.max_voids;
+        if is_too_many || is_purge {
+            let cause = if is_too_many { Cause::TooManyVanished } else { Cause::NeighboursVanished };
+            self.outcome.notices.push(summary(cause, &deleted));
             kept.append(&mut deleted);
         }
         for row in deleted {
@@ -238,6 +309,18 @@ impl<'a> Comparison<'a> {
         Ok(self.outcome)
     }
 
+    /// Keeps the bookings of the rows that a restore has taken, and frees their keys for new rows.
+    pub fn restored(mut self, rows: Vec<RecordedRow>) -> Result<Outcome> {
+        let contents = rows.iter().rev().map(|row| &row.content);
+        self.outcome
+            .notices
+            .extend((!rows.is_empty()).then(|| Notice::of_rows(Cause::Restored, rows.len(), contents)));
+        for row in rows {
+            self.record.put(&RecordedRow { standing: Standing::Superseded, ..row })?;
+        }
+        Ok(self.outcome)
+    }
+
     /// Whether the loss of a till's oldest rows needs a notice. It does not if the till is known to purge.
     fn is_doubtful_purge(&self, rows: &[RecordedRow]) -> Result<bool> {
         let Some(first_ms) = rows.iter().filter_map(|row| row.occurred_ms).min() else { return Ok(false) };
@@ -246,7 +329,13 @@ impl<'a> Comparison<'a> {
     }
 
     fn follows(&self, known: &RecordedRow) -> bool {
-        self.rules.follow_changes && known.occurred_ms >= Some(self.rules.window_from_ms)
+        self.rules.follow_changes
+            && known.occurred_ms >= Some(self.rules.window_from_ms)
+            && !self.is_restored(known)
+    }
+
+    fn is_restored(&self, known: &RecordedRow) -> bool {
+        Some(known.read_ms) < self.rules.restored_ms
     }
 
     fn book(&mut self, row: TillRow, revision: u32) -> Result<()> {
@@ -268,8 +357,12 @@ impl<'a> Comparison<'a> {
         if let Some(voided) = voided_id(&mut row.mapped)
             && let Some(target) = self.record.get(voided)?
         {
-            *voided =
-                event_id(&target.key, target.revision + u32::from(target.standing == Standing::Superseded));
+            if target.standing == Standing::Superseded {
+                *voided = event_id(&target.key, target.revision + 1);
+            } else {
+                *voided = booked_id(&target);
+                self.outcome.voids.extend(bookings::void_additions(&target));
+            }
         }
         if let Row::Event(event) = &mut row.mapped {
             (event.id, entry.standing) = (event_id(&row.key, revision), Standing::Booked);
@@ -280,16 +373,11 @@ impl<'a> Comparison<'a> {
         self.record.put(&entry)
     }
 
-    /// The void has the time of its row, so an agent that has lost its record derives the same event again.
     fn void(&mut self, known: &RecordedRow) {
-        let voided = event_id(&known.key, known.revision);
-        let at = holdfast_sdk::model::UtcMillis(known.occurred_ms.unwrap_or(self.rules.now_ms));
-        self.outcome.voids.push(json!({
-            "eventId": valid_id(format!("{voided}~void")),
-            "occurredAt": holdfast_api::time::rfc3339(at),
-            "type": "VOID",
-            "voidsEventId": voided,
-        }));
+        self.outcome
+            .voids
+            .push(bookings::void(&booked_id(known), known.occurred_ms.unwrap_or(self.rules.now_ms)));
+        self.outcome.voids.extend(bookings::void_additions(known));
     }
 
     fn recorded(&self, row: &TillRow, standing: Standing, revision: u32) -> Result<RecordedRow> {
@@ -311,22 +399,20 @@ impl<'a> Comparison<'a> {
             ordinal,
             hash,
             content,
+            order_reference: if let Row::Event(event) = &row.mapped {
+                event.order_reference.clone()
+            } else {
+                None
+            },
+            additions: Vec::new(),
+            addition_count: 0,
+            first_key: None,
         })
     }
 
     fn notify(&mut self, cause: Cause, known: &RecordedRow, after: &Value) {
-        self.outcome.notices.push(Notice::of_row(
-            cause,
-            &event_id(&known.key, known.revision),
-            &known.content,
-            after,
-        ));
+        self.outcome.notices.push(Notice::of_row(cause, &booked_id(known), &known.content, after));
     }
-}
-
-/// The id under which a revision of a row is booked. It is storage format.
-fn event_id(key: &str, revision: u32) -> String {
-    if revision == 0 { key.to_owned() } else { valid_id(format!("{key}~{revision}")) }
 }
 
 /// The key in the record of a row whose event id belongs to another row.
@@ -342,6 +428,18 @@ fn voided_id(row: &mut Row) -> Option<&mut String> {
 /// An event that was adopted from the outbox may lack its time.
 fn is_same_event(known: &Value, current: &Value) -> bool {
     known == current || *known == goods(current)
+}
+
+/// Whether a row that was last read under other settings still has its goods, whatever else is mapped now.
+fn is_remapped(known: &RecordedRow, current: &RecordedRow) -> bool {
+    let (old, new) = (&known.content, &current.content);
+    let shift_ms = known.occurred_ms.zip(current.occurred_ms).map(|(old, new)| new - old);
+    known.ordinal.is_none()
+        && (new.get("type").is_some() && shift_ms.is_some_and(|ms| ms % ZONE_STEP_MS == 0))
+        && ["type", "qty", "counted", "delta", "voidsEventId"].into_iter().all(|name| old[name] == new[name])
+        && ["itemId", "code"]
+            .into_iter()
+            .all(|name| old.get(name).zip(new.get(name)).is_none_or(|(old, new)| old == new))
 }
 
 /// Whether the key of a vanished row has gone to a later sale, as SQLite's highest rowid does.

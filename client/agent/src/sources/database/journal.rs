@@ -37,9 +37,22 @@ pub struct Progress {
     pub forgotten_through_ms: Option<i64>,
     /// Set until the first read after an upgrade has ended.
     pub unproven: Option<Unproven>,
+    /// The fingerprint of the mapping that the rows were read with. Release 0.4 stored none.
+    #[serde(default)]
+    pub mapping: Option<u64>,
+    /// When the till was found to be restored. It is set until all rows have been compared since.
+    #[serde(default)]
+    pub restored_ms: Option<i64>,
+    /// The same, but it stays, so that the other sources of the database learn of it.
+    #[serde(default)]
+    pub last_restore_ms: Option<i64>,
 }
 
 impl Progress {
+    pub fn load(record: &SourceRecord) -> rusqlite::Result<Option<Self>> {
+        record.state(PROGRESS)
+    }
+
     pub fn store(&self, record: &SourceRecord) -> rusqlite::Result<()> {
         record.set_state(PROGRESS, self)
     }
@@ -75,7 +88,7 @@ impl Journal {
         };
         let record = SourceRecord::open(&app.config.dir, &source.name)?;
         let staged: Staged = record.state(STAGED)?.unwrap_or_default();
-        let progress = match record.state(PROGRESS)? {
+        let progress = match Progress::load(&record)? {
             Some(progress) if staged.outbox_length <= outbox_length => progress,
             _ => {
                 let transaction = record.transaction()?;

@@ -22,6 +22,9 @@ pub enum Cause {
     KeysReused,
     BeforeStart,
     Unproven,
+    Restored,
+    Redated,
+    NeighboursVanished,
 }
 
 impl Cause {
@@ -46,6 +49,19 @@ impl Cause {
             Self::Purged => (
                 "rows_purged",
                 "the till's oldest rows have vanished and were not voided; void their events unless this was a purge",
+            ),
+            Self::Restored => (
+                "till_restored",
+                "the newest receipts are gone, as after a restore; they stay booked, so void any that were cancelled, and \
+                 discard the unexplained_stock notices that the till's old stock causes",
+            ),
+            Self::Redated => (
+                "row_redated",
+                "a row from before since has a new time and was not booked; book it if its goods have moved only now",
+            ),
+            Self::NeighboursVanished => (
+                "rows_vanished",
+                "several neighbouring receipts vanished at once, so none was voided; void their events unless this was a purge",
             ),
             Self::KeysReused => (
                 "keys_reused",

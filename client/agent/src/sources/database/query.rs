@@ -12,7 +12,7 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 use crate::tills::config::{Database, Source};
 use crate::tills::database::Connection;
 use crate::tills::mapping::{Fields, field, is_same_name};
-use crate::tills::row::{Row, Skip};
+use crate::tills::row::{Row, Skip, ZERO_FILLED};
 
 pub const PAGE_ROWS: usize = 1000;
 /// The number of rows from which the type of `id` is taken.
@@ -20,9 +20,31 @@ const SAMPLE_ROWS: usize = 100;
 /// A time before 2015 comes from a clock that was reset, and says nothing about the age of its row.
 const MIN_PLAUSIBLE_MS: i64 = 1_420_070_400_000;
 
+/// The newest rows among which a write to the till's stock would add one. Some may be dated in the future.
+const PROBED_ROWS: usize = 20;
+/// How long before `since` a sale may be dated and still be edited.
+const WATCHED_SALES_MS: i64 = 7 * 86_400_000;
+/// The usual names of a column that any change of its row sets to the present.
+const MODIFICATION_TIMES: [&str; 8] = [
+    "write_date",
+    "updated_at",
+    "updatedat",
+    "modified",
+    "last_update",
+    "lastupdate",
+    "changed_at",
+    "fecha_modificacion",
+];
+
 /// A row of the query. [`crate::storage::RecordedRow`] describes the fields that both have.
+#[derive(Clone)]
 pub struct TillRow {
     pub key: String,
+    /// The key that the row would have without an `eventId`, if it has one.
+    pub key_by_id: Option<String>,
+    /// Whether the row is from before `since`, and is recorded so that a later time does not make it look new. Old sales are not,
+    /// because they are many and hardly ever change.
+    pub may_be_redated: bool,
     /// The column `id`, if it is a whole number.
     pub id: Option<i64>,
     pub is_before_start: bool,
@@ -62,6 +84,8 @@ pub struct Query<'a> {
     /// The cursor column as the database spells it, once [`Self::choose_cursor`] has found it.
     cursor: String,
     has_whole_ids: bool,
+    /// The column of [`MODIFICATION_TIMES`] that the rows' times seem to come from.
+    modification_time: Option<&'static str>,
     /// About a column that [`Self::choose_cursor`] has found to be ignored.
     pub column_warning: Option<String>,
 }
@@ -75,6 +99,10 @@ impl<'a> Query<'a> {
             connection,
             cursor: String::new(),
             has_whole_ids: false,
+            modification_time: modification_time(
+                &database.query,
+                source.mapping.time_column().unwrap_or_default(),
+            ),
             column_warning: None,
         }
     }
@@ -86,7 +114,7 @@ impl<'a> Query<'a> {
         }
         let sample = self.connection.select(&self.sql(&format!("LIMIT {SAMPLE_ROWS}"))).await?;
         let Some(first) = sample.first() else { return Ok(false) };
-        let columns: Vec<String> = first.keys().cloned().collect();
+        let columns: Vec<String> = first.keys().filter(|name| *name != ZERO_FILLED).cloned().collect();
         self.source.mapping.check_columns(&columns)?;
         let ids: Vec<&Value> = sample.iter().filter_map(|row| field(row, "id")).collect();
         self.has_whole_ids = !ids.is_empty() && ids.iter().all(|id| id.is_i64());
@@ -106,6 +134,47 @@ impl<'a> Query<'a> {
             tracing::warn!(source = %self.source.name, "{warning}");
         }
         Ok(true)
+    }
+
+    /// Checks that the database has the tables and columns of the source's preset.
+    pub async fn check_schema(&mut self) -> Result<(), String> {
+        if self.database.schema.is_empty() {
+            return Ok(());
+        }
+        self.connection.select("SELECT 1 AS connected").await?;
+        let (dialect, mut faults) = (self.database.server.dialect(), Vec::new());
+        for (table, columns) in &self.database.schema {
+            let columns = Vec::from_iter(columns.iter().map(|column| dialect.identifier(column))).join(", ");
+            let sql = format!("SELECT {columns} FROM {} LIMIT 0", dialect.identifier(table));
+            faults.extend(self.connection.select(&sql).await.err().map(|error| format!("{table}: {error}")));
+        }
+        if faults.is_empty() {
+            return Ok(());
+        }
+        Err(format!(
+            "the database does not fit the preset; check the product's release and the user's grants, or adapt a copy from \
+             --print-preset:\n  {}",
+            faults.join("\n  ")
+        ))
+    }
+
+    /// A preset has dealt with its times.
+    pub fn modification_time_warning(&self) -> Option<String> {
+        self.modification_time.filter(|_| !self.database.is_preset).map(|column| {
+            format!(
+                "the rows' times seem to come from {column}, which any later change moves, such as a new cost price; an old \
+                 delivery then looks new, so use a time that is set once"
+            )
+        })
+    }
+
+    /// A query for the newest rows that reads no others.
+    pub async fn newest_rows_sql(&mut self) -> Result<String, String> {
+        Ok(if self.choose_cursor().await? {
+            self.page_sql(Direction::Backward, None, PROBED_ROWS)
+        } else {
+            self.sql(&format!("LIMIT {PROBED_ROWS}"))
+        })
     }
 
     /// Stored positions keep their meaning while this is the same.
@@ -216,9 +285,10 @@ impl<'a> Query<'a> {
 
     fn row(&self, fields: &Fields) -> TillRow {
         let Source { name, mapping, .. } = self.source;
-        let hash = xxh3_64(&serde_json::to_vec(fields).expect("a map is JSON"));
+        let hash = hash_of(fields);
         let id = field(fields, "id");
-        let key = mapping.event_id(fields).or_else(|| Some(event_id(name, id?)));
+        let (own_key, mut key_by_id) = (mapping.event_id(fields), id.map(|id| event_id(name, id)));
+        let key = own_key.or_else(|| key_by_id.take());
         let mapped = match (mapping.row(fields, || key.clone().unwrap_or_default()), &key) {
             (Row::Event(_), None) => Row::Invalid {
                 text: json!({"row": fields}).to_string(),
@@ -228,7 +298,14 @@ impl<'a> Query<'a> {
         };
         let (id, occurred_ms) = (id.and_then(Value::as_i64), mapping.occurred_ms(fields));
         let position = fields.get(&self.cursor).cloned().unwrap_or_default();
+        let may_be_redated = key.is_some()
+            && matches!(mapped, Row::Skipped(Skip::BeforeSince))
+            && (self.modification_time.is_some()
+                || occurred_ms > mapping.since_ms().map(|ms| ms - WATCHED_SALES_MS)
+                || !matches!(mapping.kind(fields).as_str(), "SALE" | "RETURN"));
         TillRow {
+            key_by_id,
+            may_be_redated,
             key: key.unwrap_or_else(|| format!("{hash:016x}")),
             id,
             is_before_start: id.is_some() && id <= self.database.start_after,
@@ -241,6 +318,44 @@ impl<'a> Query<'a> {
     }
 }
 
+/// The hash of all columns. It is storage format.
+fn hash_of(fields: &Fields) -> u64 {
+    if fields.contains_key(ZERO_FILLED) {
+        return hash_of(&fields.clone().into_iter().filter(|(name, _)| name != ZERO_FILLED).collect());
+    }
+    xxh3_64(&serde_json::to_vec(fields).expect("a map is JSON"))
+}
+
+/// Looks at the name of the time column, and at the expression that the query gives that name.
+fn modification_time(query: &str, time_column: &str) -> Option<&'static str> {
+    let query = query.to_lowercase();
+    let mut expressions = time_column.to_lowercase();
+    let (mut depth, mut starts) = (0_usize, vec![0]);
+    for (at, separator) in query.match_indices(|letter: char| !letter.is_alphanumeric() && letter != '_') {
+        let before = &query[starts[depth]..at];
+        let word = before
+            .rsplit(|letter: char| !letter.is_alphanumeric() && letter != '_')
+            .next()
+            .unwrap_or_default();
+        if is_same_name(word, time_column) {
+            expressions += before;
+        }
+        match separator {
+            "(" => {
+                depth += 1;
+                starts.push(at + 1);
+            }
+            ")" if depth > 0 => {
+                depth -= 1;
+                starts.pop();
+            }
+            "," => starts[depth] = at + 1,
+            _ => {}
+        }
+    }
+    MODIFICATION_TIMES.into_iter().find(|name| expressions.contains(name))
+}
+
 /// The event id of a row without one of its own. It is storage format.
 fn event_id(source: &str, id: &Value) -> String {
     let id = id.as_str().map_or_else(|| id.to_string(), str::to_owned);
@@ -250,4 +365,23 @@ fn event_id(source: &str, id: &Value) -> String {
 /// `text`, or its hash if it is too long for an event id or has characters that one cannot have.
 pub fn valid_id(text: String) -> String {
     if text.parse::<EventId>().is_ok() { text } else { format!("{:032x}", xxh3_128(text.as_bytes())) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_modification_time_is_found_only_where_it_dates_the_rows() {
+        let found = |query| modification_time(query, "occurredAt");
+        assert_eq!(
+            found("SELECT id, COALESCE(m.write_date, m.create_date) AS occurred_at, qty FROM m"),
+            Some("write_date")
+        );
+        assert_eq!(
+            found("SELECT id, write_date, create_date AS occurred_at FROM m WHERE write_date > 0"),
+            None
+        );
+        assert_eq!(modification_time("SELECT * FROM m", "Updated_At"), Some("updated_at"));
+    }
 }

@@ -1,6 +1,7 @@
 //! Decides what each poll reads: the rows after the cursor, and the pages of the sweeps that are due.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
@@ -10,10 +11,12 @@ use super::compare::{Comparison, Outcome, Rules, retain_differences};
 use super::error::Error;
 use super::journal::{Journal, Progress};
 use super::query::{Direction, PAGE_ROWS, Query, TillRow};
+use super::restore::{Journals, Siblings, read_tail};
 use super::start::Start;
 use super::sweep::{KeySet, NEWEST_ROWS, Pass, Sweep};
 use super::upgrade::list_unproven;
 use crate::app::App;
+use crate::sources::zone::ZoneWatch;
 use crate::storage::SourceRecord;
 use crate::tills::config::{Database, Source};
 
@@ -22,6 +25,8 @@ const DAY_MS: i64 = 86_400_000;
 const CURSOR_LAG_MS: i64 = 3000;
 /// The record keeps a row for this long after the window, so that a late edit is not taken for a new sale.
 const RETENTION_MS: i64 = 60 * DAY_MS;
+/// A row that is dated further ahead than a wrong zone explains is not among the newest.
+const MAX_ZONE_ERROR_MS: i64 = 15 * 3_600_000;
 /// How long a poll waits for the cluster's `eventWindowMs`.
 const SETTINGS_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -36,14 +41,31 @@ pub struct Reader<'a> {
     polled_at: Instant,
     /// The cluster's `eventWindowMs` as last read, or its default.
     event_window_ms: u64,
+    /// The value of [`crate::app::Shared::sweep_requests`] before the last requested sweep.
+    sweep_requests: u64,
+    /// A pass that has started after this moment sees all that a restore has changed.
+    restored_at: Instant,
+    siblings: Siblings<'a>,
+    zone: ZoneWatch,
+    /// The times of the rows that this poll has seen for the first time.
+    new_times_ms: Vec<i64>,
+    /// When the last successful poll began.
+    read_through_ms: Option<i64>,
 }
 
 impl<'a> Reader<'a> {
-    pub async fn open(app: &'a App, source: &'a Source, database: &'a Database) -> Result<Self, Error> {
+    pub async fn open(
+        app: &'a App,
+        source: &'a Source,
+        database: &'a Database,
+        journals: &Journals,
+    ) -> Result<Self, Error> {
         let owned = source.clone();
         let (journal, progress) = app.blocking(move |app| Journal::open(app, owned)).await?;
+        journals.add(source, &journal);
         let now = Instant::now();
         Ok(Self {
+            siblings: Siblings::of(app, source, database, journals.clone()),
             app,
             source,
             database,
@@ -53,10 +75,32 @@ impl<'a> Reader<'a> {
             sweeps: Sweep::all(database.reconcile, now),
             polled_at: now,
             event_window_ms: holdfast_sdk::model::Config::default().event_window_ms,
+            sweep_requests: 0,
+            restored_at: now,
+            zone: ZoneWatch::default(),
+            new_times_ms: Vec::new(),
+            read_through_ms: None,
         })
     }
 
     pub async fn poll(&mut self) -> Result<(), Error> {
+        let started_ms = self.app.clock.now_ms();
+        let result = self.read().await;
+        let delay_ms = self.read_through_ms.map_or(i64::MAX, |ms| self.app.clock.now_ms() - ms);
+        if self.read_through_ms.is_none() || !self.new_times_ms.is_empty() {
+            let (mut zone, source) = (std::mem::take(&mut self.zone), self.source.clone());
+            let times_ms = std::mem::take(&mut self.new_times_ms);
+            let observe = move |app: &App| {
+                zone.observe(app, &source, &times_ms, delay_ms);
+                zone
+            };
+            self.zone = self.app.blocking(observe).await;
+        }
+        result.inspect(|()| self.read_through_ms = Some(started_ms))
+    }
+
+    async fn read(&mut self) -> Result<(), Error> {
+        let sweep_requests = self.app.sweep_requests.load(Ordering::SeqCst);
         self.journal.flush().await?;
         self.query.connection.refresh();
         let has_rows = self.query.choose_cursor().await?;
@@ -64,14 +108,27 @@ impl<'a> Reader<'a> {
         if !has_rows {
             return Ok(());
         }
-        if self.progress.query != self.query.fingerprint() {
-            let progress =
-                Progress { query: self.query.fingerprint(), cursor: None, ..self.progress.clone() };
-            self.save_with(progress, SourceRecord::forget_positions).await?;
+        let (query, mapping) = (self.query.fingerprint(), Some(self.source.mapping.fingerprint()));
+        let progress = Progress { query, mapping, ..self.progress.clone() };
+        if self.progress.query != query || self.progress.mapping.is_some_and(|known| Some(known) != mapping) {
+            self.save_with(Progress { cursor: None, ..progress }, SourceRecord::forget_positions).await?;
+        } else {
+            self.save(progress).await?;
+        }
+        if self.siblings.last_restore_ms().await? > self.progress.last_restore_ms {
+            self.check_restore().await?;
         }
         self.read_new_rows().await?;
         if self.progress.unproven.is_some() {
             self.finish_upgrade().await?;
+        }
+        if self.sweep_requests != sweep_requests {
+            let mut pass = Pass::of_recent_rows();
+            self.sweep_page(&mut pass, true).await?;
+            while pass.after.is_some() {
+                self.sweep_page(&mut pass, true).await?;
+            }
+            self.sweep_requests = sweep_requests;
         }
         let now = Instant::now();
         for index in 0..self.sweeps.len() {
@@ -109,6 +166,10 @@ impl<'a> Reader<'a> {
             let past = page.rows.iter().rfind(|row| row.occurred_ms < Some(rules.now_ms - CURSOR_LAG_MS));
             // A till whose clock is far ahead must not make every poll read more than a page. The sweeps find what follows.
             cursor = page.next.clone().or_else(|| past.map(|row| row.position.clone())).or(cursor);
+            // No record tells which skipped rows are new, but the cursor passes them at once.
+            let skipped =
+                page.rows.iter().rfind(|row| row.is_before_since() && self.read_through_ms.is_some());
+            self.new_times_ms.extend(skipped.and_then(|row| row.occurred_ms));
             // An undated row in the till's history would pass for a mistake in the settings, and hide the later pages. The sweeps
             // report it.
             if page.next.is_some()
@@ -150,6 +211,9 @@ impl<'a> Reader<'a> {
         if let Some(ordinal) = reached.filter(|_| finds_vanished_rows && pass.after.is_none()) {
             self.find_vanished(ordinal, std::mem::take(&mut pass.seen)).await?;
             self.forget_old_rows().await?;
+            if ordinal == i64::MIN && pass.has_started_after(self.restored_at) {
+                self.save(Progress { restored_ms: None, ..self.progress.clone() }).await?;
+            }
         }
         Ok(cost)
     }
@@ -159,9 +223,19 @@ impl<'a> Reader<'a> {
         mut rows: Vec<TillRow>,
         rules: Rules,
     ) -> Result<(Vec<TillRow>, Vec<Value>), Error> {
-        self.journal
-            .read(move |record| retain_differences(record, rules, &mut rows).map(|at| (rows, at)))
-            .await
+        let compare = move |record: &SourceRecord| {
+            let positions = retain_differences(record, rules, &mut rows)?;
+            let mut new_times_ms = Vec::new();
+            for row in rows[rows.len().saturating_sub(NEWEST_ROWS)..].iter().filter(|row| !row.is_skipped()) {
+                if record.get(&row.key)?.is_none() {
+                    new_times_ms.extend(row.occurred_ms);
+                }
+            }
+            Ok((rows, positions, new_times_ms))
+        };
+        let (rows, positions, new_times_ms) = self.journal.read(compare).await?;
+        self.new_times_ms.extend(new_times_ms);
+        Ok((rows, positions))
     }
 
     /// Books the result of [`Self::differences`].
@@ -174,6 +248,8 @@ impl<'a> Reader<'a> {
         if rows.is_empty() {
             return Ok(());
         }
+        self.check_restore().await?;
+        rules.restored_ms = self.progress.restored_ms;
         let mut oldest = Vec::new();
         if !positions.is_empty() {
             // Only one snapshot of both positions can tell a row that has moved from two rows with one event id.
@@ -186,6 +262,38 @@ impl<'a> Reader<'a> {
             rules.window_from_ms = self.current_rules().await.window_from_ms;
         }
         self.journal.write(move |record| Ok(Comparison::new(record, rules, &oldest).present(rows)?)).await
+    }
+
+    /// Looks whether the till still has the newest rows that were booked. It must precede every booking and every void.
+    async fn check_restore(&mut self) -> Result<(), Error> {
+        let rules = self.rules();
+        let period = rules.window_from_ms..=rules.now_ms + MAX_ZONE_ERROR_MS;
+        let tail = read_tail(&mut self.query, &self.journal, &period).await?;
+        let mut is_restore = false;
+        if !tail.rows.is_empty() {
+            let oldest = self.query.page(Direction::Forward, None, 1).await?.rows;
+            is_restore = tail.is_restore(oldest.first(), 0)
+                || tail.is_restore(oldest.first(), self.siblings.lost_receipts(&period).await?);
+        }
+        // This is read last, because a source that has dealt with a restore shows no lost receipts.
+        let found_ms =
+            self.siblings.last_restore_ms().await?.filter(|ms| Some(*ms) > self.progress.last_restore_ms);
+        let Some(restore_ms) = found_ms.or(is_restore.then_some(rules.now_ms)) else { return Ok(()) };
+        let progress = Progress {
+            cursor: tail.survivor.map(|row| row.position),
+            restored_ms: Some(restore_ms),
+            last_restore_ms: Some(restore_ms),
+            ..self.progress.clone()
+        };
+        let stored = progress.clone();
+        let write = move |record: &SourceRecord| {
+            stored.store(record)?;
+            Ok(Comparison::new(record, rules, &[]).restored(tail.rows)?)
+        };
+        self.journal.write(write).await?;
+        self.progress = progress;
+        self.restored_at = Instant::now();
+        Ok(())
     }
 
     /// Looks for the booked rows from an ordinal on that a pass has not seen.
@@ -214,6 +322,12 @@ impl<'a> Reader<'a> {
         let keys: BTreeSet<String> =
             newest.into_iter().filter(|row| !row.is_skipped()).map(|row| row.key).collect();
         missing.retain(|row| !keys.contains(&row.key));
+        // The rows of a restore are no longer booked rows, and the next pass finds the others again.
+        let restored_at = self.restored_at;
+        self.check_restore().await?;
+        if self.restored_at != restored_at {
+            return Ok(());
+        }
         // This is read last, so it shows any purge that took the missing rows.
         let (oldest, rules) = (self.query.first_rows().await?, self.current_rules().await);
         self.journal.write(move |record| Ok(Comparison::new(record, rules, &oldest).vanished(missing)?)).await
@@ -285,6 +399,7 @@ impl<'a> Reader<'a> {
             forgotten_through_ms: progress.forgotten_through_ms,
             start_ms: progress.start.latest_ms.unwrap_or(0).max(progress.started_ms),
             unproven: progress.unproven,
+            restored_ms: progress.restored_ms,
         }
     }
 }

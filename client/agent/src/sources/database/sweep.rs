@@ -10,9 +10,11 @@ use xxhash_rust::xxh3::xxh3_64;
 const REST_FACTOR: u32 = 333;
 /// The depth of the first sweep, which finds rows that commit out of order.
 pub const NEWEST_ROWS: usize = 250;
+/// The depth of the second sweep, which write-back can also request.
+const RECENT_ROWS: usize = 5000;
 const NEWEST_INTERVAL: Duration = Duration::from_secs(1);
 /// The depth of each further sweep, and its interval as a multiple of `reconcile_seconds`.
-const DEPTHS: [(usize, u32); 3] = [(5000, 1), (50_000, 3), (usize::MAX, 10)];
+const DEPTHS: [(usize, u32); 3] = [(RECENT_ROWS, 1), (50_000, 3), (usize::MAX, 10)];
 
 /// The keys that have been read during a pass.
 #[derive(Default)]
@@ -33,6 +35,20 @@ pub struct Pass {
     pub after: Option<Value>,
     pub rows_left: usize,
     pub seen: KeySet,
+}
+
+impl Pass {
+    fn new(started: Instant, rows_left: usize) -> Self {
+        Self { started, after: None, rows_left, seen: KeySet::default() }
+    }
+
+    pub fn of_recent_rows() -> Self {
+        Self::new(Instant::now(), RECENT_ROWS)
+    }
+
+    pub fn has_started_after(&self, moment: Instant) -> bool {
+        self.started > moment
+    }
 }
 
 pub struct Sweep {
@@ -63,7 +79,7 @@ impl Sweep {
 
     /// Takes the pass in progress, or a new one, if its next page is due.
     pub fn take_due(&mut self, now: Instant) -> Option<Pass> {
-        let new = Pass { started: now, after: None, rows_left: self.depth_rows, seen: KeySet::default() };
+        let new = Pass::new(now, self.depth_rows);
         (self.due <= now).then(|| self.pass.take().unwrap_or(new))
     }
 

@@ -3,11 +3,13 @@
 use serde_json::Value;
 
 use super::compare::{Comparison, Rules};
+use super::losses::Tail;
 use super::notice::condense;
 use super::query::{Direction, Query};
 use crate::storage::SourceRecord;
-use crate::tills::config::{Origin, Source, load_sources};
+use crate::tills::config::{Origin, Source};
 use crate::tills::row::Row;
+use crate::tills::sources_file::SourcesFile;
 
 const NOW_MS: i64 = 1_800_000_000_000;
 /// Ids 1 to 3, sold in the last hour.
@@ -24,12 +26,7 @@ impl Till {
     /// A till whose `rows` are booked. Each has an id, its minutes from now and a quantity.
     async fn with(rows: &str) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let settings = format!(
-            "[[source]]\nname = 't'\nsqlite = 'pos.db'\nstart_after = 0\n\
-             query = \"SELECT *, {NOW_MS} + minute * 60000 AS occurred_at, 'A' AS item_id FROM sale\""
-        );
-        std::fs::write(dir.path().join("sources.toml"), settings).unwrap();
-        let source = load_sources(&dir.path().join("sources.toml")).unwrap().0.remove(0);
+        let source = source(dir.path(), "start_after = 0");
         let rules = Rules {
             now_ms: NOW_MS,
             window_from_ms: 0,
@@ -39,6 +36,7 @@ impl Till {
             forgotten_through_ms: None,
             start_ms: 0,
             unproven: None,
+            restored_ms: None,
         };
         let mut till = Self { record: SourceRecord::open(dir.path(), "t").unwrap(), dir, source, rules };
         till.run(&format!(
@@ -69,6 +67,9 @@ impl Till {
         let mut query = self.query().await;
         let (rows, oldest) = (query.first_rows().await.unwrap(), query.first_rows().await.unwrap());
         let comparison = || Comparison::new(&self.record, self.rules, &oldest);
+        let mut tail = Tail::default();
+        tail.extend(self.record.newest_booked(0..=i64::MAX, 0, 1000).unwrap(), &rows);
+        let restored = tail.is_restore(oldest.first(), 0).then(|| comparison().restored(tail.rows).unwrap());
         let present = comparison().present(rows).unwrap();
         let missing = self.record.booked_from(i64::MIN, 0, |key| oldest.iter().all(|row| row.key != key));
         let describe = |event: &Value| match event["voidsEventId"].as_str() {
@@ -76,7 +77,8 @@ impl Till {
             None => format!("{}={}", event["eventId"].as_str().unwrap(), event["qty"]),
         };
         let mut lines = Vec::new();
-        for outcome in [present, comparison().vanished(missing.unwrap()).unwrap()] {
+        for outcome in restored.into_iter().chain([present, comparison().vanished(missing.unwrap()).unwrap()])
+        {
             lines.extend(outcome.voids.iter().map(describe));
             lines.extend(outcome.rows.iter().map(|row| match row {
                 Row::Event(event) => describe(&event.to_json()),
@@ -88,6 +90,25 @@ impl Till {
     }
 }
 
+fn source(dir: &std::path::Path, settings: &str) -> Source {
+    let settings = format!(
+        "[[source]]\nname = 't'\nsqlite = 'pos.db'\n{settings}\n\
+         query = \"SELECT *, {NOW_MS} + minute * 60000 AS occurred_at, 'A' AS item_id FROM sale\""
+    );
+    std::fs::write(dir.join("sources.toml"), settings).unwrap();
+    SourcesFile::load(&dir.join("sources.toml")).unwrap().sources.remove(0)
+}
+
+/// A till with the ids 1 to `count`, each a receipt of one unit, a minute apart.
+async fn busy_till(count: i64) -> Till {
+    let rows = Vec::from_iter((1..=count).map(|id| format!("({id}, {}, 1)", id - 200)));
+    let mut till = Till::with(&rows.join(",")).await;
+    till.rules.max_voids = 50;
+    till.record.forget_positions().unwrap();
+    assert_eq!(till.run("UPDATE sale SET reference = id").await, "");
+    till
+}
+
 fn insert(rows: &str) -> String {
     format!("INSERT INTO sale (id, minute, qty) VALUES {rows};")
 }
@@ -96,8 +117,8 @@ fn insert(rows: &str) -> String {
 async fn each_revision_of_a_row_voids_the_previous_one() {
     let mut till = Till::with(THREE_SALES).await;
     assert_eq!(till.run("UPDATE sale SET note = 'exported'").await, "");
-    assert_eq!(till.run("UPDATE sale SET qty = 5 WHERE id = 2").await, "void t-2, t-2~1=5");
-    assert_eq!(till.run("UPDATE sale SET qty = 2 WHERE id = 2").await, "void t-2~1, t-2~2=2");
+    assert_eq!(till.run("UPDATE sale SET qty = 1 WHERE id = 2").await, "void t-2, t-2~1=1");
+    assert_eq!(till.run("UPDATE sale SET qty = -2 WHERE id = 2").await, "void t-2~1, t-2~2=2");
     assert_eq!(till.run("DELETE FROM sale WHERE id = 2").await, "void t-2~2");
     assert_eq!(till.run(&insert("(2, -40, 2)")).await, "t-2~3=2");
     let void = "INSERT INTO sale (id, minute, type, voids_event_id) VALUES (4, 0, 'VOID', 't-2')";
@@ -130,7 +151,12 @@ async fn a_purge_voids_nothing() {
         ("(1, -50, 1), (2, -40, 1), (3, -90, 1)", "id < 3", ""),
         ("(1, -10, 1), (2, -50, 1), (3, -40, 1)", "minute < -20", ""),
         ("('c', -50, 1), ('b', -40, 1), ('a', -30, 1)", "minute < -35", ""),
-        ("(1, -50, 1), (2, -40, 1), (3, -30, 1), (4, -20, 1)", "id > 1", "TooManyVanished"),
+        ("(1, -50, 1), (2, -40, 1), (3, -30, 1), (4, -20, 1)", "id > 1", "Restored"),
+        (
+            "(1, -50, 1), (2, -40, 1), (3, -30, 1), (4, -20, 1), (5, -10, 1)",
+            "id IN (2, 3, 4)",
+            "TooManyVanished",
+        ),
     ] {
         let booked = Till::with(rows).await.run(&format!("DELETE FROM sale WHERE {purge}")).await;
         assert_eq!(booked, expected, "{rows} without {purge}");
@@ -197,7 +223,7 @@ async fn a_second_row_with_an_event_id_does_not_replace_the_first() {
         till.run("INSERT INTO sale (id, minute, qty, event_id) VALUES (4, 0, 9, 't-2')").await,
         "t-2=9"
     );
-    assert_eq!(till.run("UPDATE sale SET qty = 5 WHERE id = 2").await, "void t-2, t-2~1=5");
+    assert_eq!(till.run("UPDATE sale SET qty = 1 WHERE id = 2").await, "void t-2, t-2~1=1");
 }
 
 #[tokio::test]
@@ -229,4 +255,81 @@ async fn pages_have_every_row_once_when_positions_are_equal() {
         keys.sort();
         assert_eq!(keys, ["t-a", "t-b", "t-c", "t-d'", "t-e"]);
     }
+}
+
+#[tokio::test]
+async fn units_that_an_edit_adds_are_an_event_of_their_own_at_the_time_of_the_edit() {
+    let mut till = Till::with(THREE_SALES).await;
+    assert_eq!(till.run("UPDATE sale SET qty = 5 WHERE id = 2").await, "t-2+1=3");
+    assert_eq!(till.record.get("t-2").unwrap().unwrap().additions[0].booked_ms, till.rules.now_ms);
+    assert_eq!(till.run("UPDATE sale SET qty = 6 WHERE id = 2").await, "t-2+2=1");
+    assert_eq!(till.run("UPDATE sale SET qty = 4 WHERE id = 2").await, "void t-2+2, void t-2+1, t-2+3=2");
+    assert_eq!(till.run("DELETE FROM sale WHERE id = 2").await, "void t-2, void t-2+3");
+}
+
+#[tokio::test]
+async fn a_restore_voids_nothing_and_its_reused_keys_are_new_sales() {
+    let mut till = busy_till(20).await;
+    assert_eq!(till.run("DELETE FROM sale WHERE id > 5").await, "Restored");
+    assert_eq!(till.run(&insert("(6, -1, 1), (7, -1, 4)")).await, "t-6~1=1, t-7~1=4");
+
+    // The agent was stopped meanwhile, and the till has reused its receipt numbers too.
+    let reuse = "UPDATE sale SET minute = minute + 100, qty = id - 16 WHERE id > 17";
+    assert_eq!(busy_till(20).await.run(reuse).await, "Restored, t-18~1=2, t-19~1=3, t-20~1=4");
+}
+
+#[tokio::test]
+async fn one_vanished_receipt_is_a_void_and_touched_receipts_are_no_restore() {
+    let mut till = busy_till(20).await;
+    assert_eq!(till.run("UPDATE sale SET minute = 0 WHERE id > 10").await, "");
+    let receipt = "INSERT INTO sale (id, minute, qty, reference) VALUES (21, 1, 1, 'R'), (22, 1, 1, 'R')";
+    assert_eq!(till.run(receipt).await, "t-21=1, t-22=1");
+    assert_eq!(till.run("DELETE FROM sale WHERE id IN (4, 21, 22)").await, "void t-4, void t-21, void t-22");
+}
+
+#[tokio::test]
+async fn changes_of_older_rows_are_notices_after_a_restore() {
+    let mut till = busy_till(9).await;
+    assert_eq!(till.run("DELETE FROM sale WHERE id = 2").await, "void t-2");
+    till.rules.restored_ms = Some(till.rules.now_ms);
+    let restore =
+        "DELETE FROM sale WHERE id = 4; INSERT INTO sale (id, minute, qty, reference) VALUES (2, -198, 1, 2)";
+    assert_eq!(till.run(restore).await, "Returned, Vanished");
+}
+
+#[tokio::test]
+async fn a_purge_that_spares_a_row_voids_nothing() {
+    for spared in [1, 2, 5, 10] {
+        let booked =
+            busy_till(20).await.run(&format!("DELETE FROM sale WHERE id <= 11 AND id != {spared}")).await;
+        assert!(booked.ends_with("NeighboursVanished") && !booked.contains("void"), "{spared}: {booked}");
+    }
+}
+
+#[tokio::test]
+async fn mapping_one_more_column_moves_nothing() {
+    for column in ["reason", "reference", "eventId"] {
+        let mut till = Till::with(THREE_SALES).await;
+        till.source = source(till.dir.path(), &format!("start_after = 0\ncolumns = {{ {column} = 'note' }}"));
+        till.record.forget_positions().unwrap();
+        assert_eq!(till.run("UPDATE sale SET note = 'R' || id").await, "", "{column}");
+        assert_eq!(till.run("DELETE FROM sale WHERE id = 2").await, "void t-2", "{column}");
+    }
+}
+
+#[tokio::test]
+async fn an_old_delivery_or_sale_with_a_new_time_is_a_notice() {
+    for row in ["(0, -90000, 24, 'RECEIPT')", "(0, -1500, 1, 'SALE')"] {
+        let mut till = Till::with(THREE_SALES).await;
+        till.source = source(till.dir.path(), "since = 2027-01-15T07:00:00Z");
+        assert_eq!(till.run(&format!("INSERT INTO sale (id, minute, qty, type) VALUES {row}")).await, "");
+        assert_eq!(till.run("UPDATE sale SET minute = 0 WHERE id = 0").await, "Redated");
+    }
+}
+
+#[tokio::test]
+async fn an_order_number_that_is_added_later_is_an_edit() {
+    let mut till = Till::with(THREE_SALES).await;
+    till.source = source(till.dir.path(), "start_after = 0\ncolumns = { orderReference = 'note' }");
+    assert_eq!(till.run("UPDATE sale SET note = 'WEB-1' WHERE id = 2").await, "void t-2, t-2~1=2");
 }

@@ -93,6 +93,10 @@ fn recorded_row(entry: &Entry) -> Option<RecordedRow> {
         ordinal: None,
         hash: 0,
         content: event.into(),
+        order_reference: None,
+        additions: Vec::new(),
+        addition_count: 0,
+        first_key: None,
     })
 }
 

@@ -203,6 +203,16 @@ impl View {
         Ok((item, units.and_then(|units| Quantity::new(units).ok()).unwrap_or(Quantity::ONE)))
     }
 
+    /// A number with its leading zeros, unless the store knows it only without them, as released agents read it.
+    pub fn with_or_without_zeros<'a>(&self, padded: &'a str, is_code: bool) -> rusqlite::Result<&'a str> {
+        let is_known = |text: &str| {
+            let (item, _) = self.identify(text, is_code, None)?;
+            Ok::<_, rusqlite::Error>(self.has_row(&item)? || self.catalog_item(&item)?.is_some())
+        };
+        let bare = padded.trim_start_matches('0');
+        Ok(if !is_known(padded)? && is_known(bare)? { bare } else { padded })
+    }
+
     /// Follows an alias. It keeps its own row until the merge reaches this store.
     pub(super) fn stocked_as(&self, mut item: ItemId) -> rusqlite::Result<ItemId> {
         for _ in 0..MAX_ALIAS_CHAIN {

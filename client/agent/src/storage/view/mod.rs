@@ -21,6 +21,7 @@ use serde::{Deserialize, Serialize};
 
 use self::changes::StreamPosition;
 use self::delivery::Delivery;
+pub use self::pending::ReportedChange;
 pub use self::report::Report;
 pub use self::rows::{LocalRow, StockRow};
 pub use self::warning::Warning;

@@ -9,7 +9,7 @@ use rusqlite::params;
 
 use super::report::{Report, Units};
 use super::rows::StockRow;
-use super::voids::Target;
+use super::voids::{Target, voided_goods};
 use super::warning::Warning;
 use super::{EVENT_WINDOW_MS, View, to_json};
 use crate::storage::{CountBasis, Entry, Outbox};
@@ -48,6 +48,18 @@ struct Change {
     occurred_ms: i64,
     effect: Effect,
     qty: i64,
+}
+
+/// What an event says about one item.
+pub struct ReportedChange {
+    pub item: String,
+    /// The event's type.
+    pub kind: String,
+    pub occurred_ms: i64,
+    /// The change to on hand, or the units that were counted.
+    pub qty: i64,
+    /// Whether the event states this item and quantity, as opposed to a kit, a case or a label.
+    pub is_direct: bool,
 }
 
 /// A row with pending changes applied.
@@ -219,6 +231,7 @@ impl View {
             "FULFILLMENT" => (Effect::Committed, -1),
             "WASTE" if report.block_id.is_some() => (Effect::Blocked, -1),
             "SALE" | "WASTE" => (Effect::Free, -1),
+            "ADJUSTMENT" => (Effect::Free, report.qty.unwrap_or(0).signum()),
             "SUBSTITUTION" => return Ok(Vec::new()),
             _ => (Effect::Free, 1),
         };
@@ -256,6 +269,32 @@ impl View {
             }
         }
         Ok(changes)
+    }
+
+    /// What an entry says has happened on the shelf, whether or not the cluster books it that way. A void of a count says nothing.
+    pub fn reported_changes(
+        &self,
+        entry: &Entry,
+        outbox: &mut Outbox,
+    ) -> rusqlite::Result<Vec<ReportedChange>> {
+        let Some(own) = Report::of(&entry.body).filter(|_| entry.fault.is_none()) else {
+            return Ok(Vec::new());
+        };
+        let (kind, occurred_ms) = (own.kind.clone(), own.occurred_at.get().0);
+        let Some((report, sign)) = voided_goods(own, outbox) else { return Ok(Vec::new()) };
+        let changes = self.changes(&report)?;
+        let is_whole_row = changes.len() == 1;
+        let stated = report.qty.or(report.counted).map(i64::abs);
+        let changes =
+            changes.into_iter().filter(|(_, change)| change.effect != Effect::Count || kind == "COUNT");
+        let reported = changes.map(|(item, change)| ReportedChange {
+            item,
+            kind: kind.clone(),
+            occurred_ms,
+            qty: sign * change.qty,
+            is_direct: is_whole_row && stated == Some(change.qty.abs()),
+        });
+        Ok(reported.collect())
     }
 
     /// Whether the event names a weighed item by a label, and leaves its weight open.
@@ -347,6 +386,7 @@ impl View {
                 epoch: cursor.epoch?,
                 seq: cursor.seq,
                 current_at_ms,
+                source: None,
             })
         }))
     }

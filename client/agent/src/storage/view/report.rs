@@ -13,6 +13,8 @@ pub struct Report {
     pub occurred_at: Timestamp,
     pub(super) item_id: Option<ItemId>,
     pub(super) code: Option<String>,
+    /// An adjustment's is signed.
+    #[serde(alias = "delta")]
     pub(super) qty: Option<i64>,
     pub(super) counted: Option<i64>,
     as_of_seq: Option<u64>,
@@ -79,7 +81,7 @@ impl Report {
         match (self.qty_counts, self.kind.as_str()) {
             (Some(stated), _) => QtyRule::Stated(stated),
             (None, "RECEIPT") if has_version_9 => QtyRule::Delivery,
-            (None, "WASTE") if has_version_9 => QtyRule::Waste,
+            (None, "WASTE" | "ADJUSTMENT") if has_version_9 => QtyRule::Waste,
             (None, _) => QtyRule::Till,
         }
     }

@@ -73,6 +73,17 @@ impl View {
     }
 }
 
+/// Follows a report to the first that is no void, and tells whether that one is booked (1) or taken back (-1).
+pub(super) fn voided_goods(mut report: Report, outbox: &mut Outbox) -> Option<(Report, i64)> {
+    let mut sign = 1;
+    for _ in 0..=MAX_VOID_CHAIN {
+        let Some(voided) = &report.voids_event_id else { return Some((report, sign)) };
+        report = Report::of(&outbox.find(voided.as_str())?.body)?;
+        sign = -sign;
+    }
+    None
+}
+
 /// The first event from `voided` on that is not a void, with its report if it has arrived. `None` if the cluster refuses the chain.
 fn end_of_chain(void: &Entry, voided: &str, outbox: &mut Outbox) -> Option<(String, Option<Report>)> {
     let mut event_id = voided.to_owned();

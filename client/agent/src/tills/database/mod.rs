@@ -32,6 +32,10 @@ pub enum Server {
 }
 
 impl Server {
+    pub const fn is_command(&self) -> bool {
+        matches!(self, Self::Command(_))
+    }
+
     pub const fn dialect(&self) -> Dialect {
         match self {
             Self::Sqlite(_) | Self::Command(_) => Dialect::Sqlite,
@@ -93,14 +97,14 @@ impl Connection {
         self.disconnect_on_error(result)
     }
 
-    /// Whether a statement changes the result of the query `probe`, as it can through a trigger. The statement is rolled back.
+    /// The rows that a statement adds to the result of the query `probe`, as it can through a trigger. The statement is rolled back.
     /// Returns `None` if it matched no row.
     pub async fn write_changes(
         &mut self,
         statement: &str,
         parameters: &Fields,
         probe: &str,
-    ) -> Result<Option<bool>, String> {
+    ) -> Result<Option<Vec<Fields>>, String> {
         let result = match self.driver().await? {
             Driver::Sqlite(connection) => {
                 return connection.write_changes(statement, parameters, probe).await;

@@ -1,16 +1,16 @@
 //! The driver for MySQL and MariaDB.
 
 use std::fmt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use mysql_async::consts::ColumnType;
+use mysql_async::consts::{ColumnFlags, ColumnType};
 use mysql_async::prelude::Queryable;
 use mysql_async::{Column, Conn, Opts, OptsBuilder, Row, SslOpts};
 use serde_json::Value;
 
 use super::password::Password;
-use super::sql::{Dialect, IDLE_WRITE_SECONDS, QUERY_TIMEOUT, at_most_one, binary, is_key, number};
-use crate::tills::mapping::Fields;
+use super::sql::{Dialect, IDLE_WRITE_SECONDS, QUERY_TIMEOUT, added, at_most_one, binary, is_key, number};
+use crate::tills::row::{Fields, ZERO_FILLED};
 
 pub(super) const PERMISSION_WARNINGS: &str = "
     SELECT 'the database user is an administrator; give the agent a user with only the grants that it needs' AS warning
@@ -20,6 +20,11 @@ pub(super) const PERMISSION_WARNINGS: &str = "
 const BINARY_CHARACTER_SET: u16 = 63;
 /// The server's error code for a setting that it does not have.
 const UNKNOWN_VARIABLE: u16 = 1193;
+/// Part of the name of the CA that a MySQL server generates for itself. Its one server certificate names no host.
+const GENERATED_AUTHORITY: &str = "_Auto_Generated_CA_Certificate";
+/// The library waives a name mismatch only if the error's text has this word, which rustls no longer prints. The error does quote the
+/// expected name, and no other error does.
+const WAIVED_NAME: &str = "NotValidForName";
 
 #[derive(Clone)]
 pub struct Settings {
@@ -44,12 +49,8 @@ impl Settings {
         let options = Opts::from_url(&url).map_err(|_| {
             "mysql must be a URL such as mysql://USER@HOST:3306/DATABASE, optionally with ?socket=PATH or ?require_ssl=true"
         })?;
-        // TLS always verifies the server's certificate and name.
         let tls = match ca {
-            Some(ca) => {
-                holdfast_tls::external_client_config(Some(&ca)).map_err(|error| format!("ca: {error}"))?;
-                Some(SslOpts::default().with_root_certs(vec![ca.into()]).with_disable_built_in_roots(true))
-            }
+            Some(ca) => Some(trusting(&ca)?),
             None => options.ssl_opts().map(|_| SslOpts::default()),
         };
         let builder = OptsBuilder::from_opts(options).ssl_opts(tls);
@@ -81,6 +82,17 @@ impl Settings {
     }
 }
 
+/// TLS that verifies the server's certificate, and its name unless the CA is the server's own, which identifies it already.
+fn trusting(ca: &Path) -> Result<SslOpts, String> {
+    let is_generated = holdfast_tls::has_only_authorities_named(ca, GENERATED_AUTHORITY)
+        .map_err(|error| format!("ca: {error}"))?;
+    Ok(SslOpts::default()
+        .with_root_certs(vec![ca.to_owned().into()])
+        .with_disable_built_in_roots(true)
+        .with_danger_skip_domain_validation(is_generated)
+        .with_danger_tls_hostname_override(is_generated.then_some(WAIVED_NAME)))
+}
+
 pub(super) struct Connection(Conn);
 
 impl Connection {
@@ -104,13 +116,13 @@ impl Connection {
         statement: &str,
         parameters: &Fields,
         probe: &str,
-    ) -> Result<Option<bool>, String> {
+    ) -> Result<Option<Vec<Fields>>, String> {
         self.begin().await?;
         let before = self.query(probe).await?;
         let matched = self.execute(statement, parameters).await?;
         let after = self.query(probe).await?;
         self.end("ROLLBACK").await?;
-        Ok(matched.then_some(after != before))
+        Ok(matched.then(|| added(&before, after)))
     }
 
     pub async fn explain(&mut self, sql: &str) -> Result<Vec<String>, String> {
@@ -161,15 +173,23 @@ pub(super) fn is_full_scan(step: &str) -> bool {
 }
 
 fn fields(row: &Row) -> Fields {
-    let cell = |(index, column): (usize, &Column)| {
+    let (mut fields, mut padded) = (Fields::new(), Fields::new());
+    for (index, column) in row.columns_ref().iter().enumerate() {
+        let name = column.name_str().into_owned();
         // The text protocol sends everything but NULL as bytes.
-        let value = match row.as_ref(index) {
-            Some(mysql_async::Value::Bytes(bytes)) => value(column, bytes),
-            _ => Value::Null,
+        let Some(mysql_async::Value::Bytes(bytes)) = row.as_ref(index) else {
+            fields.insert(name, Value::Null);
+            continue;
         };
-        (column.name_str().into_owned(), value)
-    };
-    row.columns_ref().iter().enumerate().map(cell).collect()
+        if column.flags().contains(ColumnFlags::ZEROFILL_FLAG) && bytes.starts_with(b"0") {
+            padded.insert(name.clone(), String::from_utf8_lossy(bytes).into());
+        }
+        fields.insert(name, value(column, bytes));
+    }
+    if !padded.is_empty() {
+        fields.insert(ZERO_FILLED.to_owned(), padded.into());
+    }
+    fields
 }
 
 fn value(column: &Column, bytes: &[u8]) -> Value {

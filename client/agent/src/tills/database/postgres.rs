@@ -11,7 +11,7 @@ use tokio_postgres::{Client, Config, NoTls, SimpleQueryMessage};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
 use super::password::Password;
-use super::sql::{Dialect, IDLE_WRITE_SECONDS, LOCK_TIMEOUT, QUERY_TIMEOUT, at_most_one, number};
+use super::sql::{Dialect, IDLE_WRITE_SECONDS, LOCK_TIMEOUT, QUERY_TIMEOUT, added, at_most_one, number};
 use crate::tills::mapping::Fields;
 
 pub(super) const PERMISSION_WARNINGS: &str = "
@@ -78,10 +78,7 @@ impl Drop for Connection {
 impl Connection {
     /// The server encodes each row as JSON, so columns of any type can be read.
     pub async fn select(&self, sql: &str) -> Result<Vec<Fields>, String> {
-        let rows = self.read(&format!("SELECT row_to_json(found) FROM ({sql}\n) AS found")).await?;
-        rows.iter()
-            .map(|json| fields(json).map_err(|error| format!("a row cannot be read: {error}")))
-            .collect()
+        decode(&self.read(&as_json(sql)).await?)
     }
 
     pub async fn write(&self, statement: &str, parameters: &Fields) -> Result<bool, String> {
@@ -96,12 +93,13 @@ impl Connection {
         statement: &str,
         parameters: &Fields,
         probe: &str,
-    ) -> Result<Option<bool>, String> {
-        let probe = format!("SET CONSTRAINTS ALL IMMEDIATE; SELECT found::text FROM ({probe}\n) AS found");
+    ) -> Result<Option<Vec<Fields>>, String> {
+        let probe = format!("SET CONSTRAINTS ALL IMMEDIATE; {}", as_json(probe));
         self.begin("REPEATABLE READ").await?;
-        let before = self.run(&probe).await?;
+        let before = decode(&self.run(&probe).await?)?;
         let matched = self.execute(statement, parameters).await?;
-        Ok(matched.then_some(self.run(&format!("{probe}; ROLLBACK")).await? != before))
+        let after = decode(&self.run(&format!("{probe}; ROLLBACK")).await?)?;
+        Ok(matched.then(|| added(&before, after)))
     }
 
     /// The planner prefers to scan and sort a small table. With both discouraged, either means that an index is missing.
@@ -147,6 +145,14 @@ impl Connection {
 
 pub(super) fn is_full_scan(step: &str) -> bool {
     step.contains("Seq Scan on ") || step.ends_with("->  Sort")
+}
+
+fn as_json(sql: &str) -> String {
+    format!("SELECT row_to_json(found) FROM ({sql}\n) AS found")
+}
+
+fn decode(rows: &[String]) -> Result<Vec<Fields>, String> {
+    rows.iter().map(|json| fields(json).map_err(|error| format!("a row cannot be read: {error}"))).collect()
 }
 
 fn fields(json: &str) -> serde_json::Result<Fields> {

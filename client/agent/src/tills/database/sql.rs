@@ -128,6 +128,12 @@ pub fn at_most_one(matched: u64) -> Result<bool, String> {
     Ok(matched == 1)
 }
 
+/// The rows that were not there before.
+pub fn added(before: &[Fields], mut after: Vec<Fields>) -> Vec<Fields> {
+    after.retain(|row| !before.contains(row));
+    after
+}
+
 /// Whether a column is the key of a source's rows, which must be read without loss.
 pub fn is_key(column: &str) -> bool {
     column.eq_ignore_ascii_case("id")

@@ -64,3 +64,40 @@ async fn an_agent_speaks_tls_to_its_tills_and_to_the_cluster() {
     agent.http().post("/stores/S1/events", sale("1", 2)).await.expect(200);
     until(&centre, "/inventory/S1/items/A", |row| row["sold"] == 2).await;
 }
+
+#[tokio::test]
+async fn an_agent_enrols_with_a_code_that_works_once_and_names_its_store() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let centre = cluster.leader_http().await;
+    stock(&centre).await;
+    let code = centre
+        .post("/enrolments", json!({"name": "agent-S1", "storeId": "S1"}))
+        .await
+        .expect(201)
+        .body["code"]
+        .take();
+    let (link, endpoints) =
+        (format!("https://stock.example/#enrol={}", code.as_str().unwrap()), cluster.endpoints().join(","));
+    let run = async |dir: &std::path::Path, args: &[&str]| {
+        let mut agent = tokio::process::Command::new(holdfast_kit::binary("holdfast-agent"));
+        let output =
+            agent.arg("--dir").arg(dir).args(["--endpoints", &endpoints]).args(args).output().await.unwrap();
+        (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
+    };
+    let (dir, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    assert_eq!(run(dir.path(), &["--enrol", &link]).await, (Some(0), String::new()));
+    assert_eq!(run(other.path(), &["--enrol", &link]).await.0, Some(2));
+    assert!(run(dir.path(), &["--store", "S2"]).await.1.contains("enrolled for S1"));
+
+    let key = std::fs::read_to_string(dir.path().join("api.key")).unwrap();
+    let own = centre.with_key(Some(key.trim()));
+    let heartbeat = json!({"completeThrough": "2099-01-05T08:00:00Z"});
+    own.post("/stores/S1/heartbeat", heartbeat.clone()).await.expect(200);
+    own.post("/stores/S2/heartbeat", heartbeat).await.expect_problem(403, "forbidden");
+    let pause = Some(json!({"paused": true}));
+    own.send(Method::PUT, "/stores/S1/write-back", &[], pause.clone()).await.expect_problem(403, "forbidden");
+    centre
+        .send(Method::PUT, "/stores/S2/write-back", &[], pause)
+        .await
+        .expect_problem(409, "store_not_monitored");
+}

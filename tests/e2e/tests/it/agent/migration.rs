@@ -1,4 +1,4 @@
-//! Follows docs/guides/migrate-a-store.md, with its settings, commands and output.
+//! Follows docs/guides/connect-a-till.md, with its settings, commands and output.
 
 use holdfast_kit::scenario::store::{Store, until};
 use holdfast_kit::{Cli, binary, eventually};
@@ -7,7 +7,7 @@ use tokio::process::Command;
 use super::folders::Sources;
 use super::write_back::{collect, paid_order};
 
-const GUIDE: &str = include_str!("../../../../../docs/guides/migrate-a-store.md");
+const GUIDE: &str = include_str!("../../../../../docs/guides/connect-a-till.md");
 const NO_DIFFERENCES: &str = "itemId,till,holdfast,skipped\n";
 
 fn blocks(language: &str) -> Vec<&'static str> {
@@ -28,16 +28,19 @@ async fn until_differences(store: &Store, expected: &str) {
 
 #[tokio::test]
 async fn a_store_runs_in_shadow_is_cut_over_and_is_rolled_back() {
-    let [import, preview, compare, unmonitor] = blocks("sh")[..] else {
+    let [_enrol, _redeem, import, preview, _start, status, compare, book, pause, unmonitor] =
+        blocks("sh")[..]
+    else {
         panic!("the guide has other commands")
     };
-    let (dir, shadow) = (Sources::new(), format!("{}interval_ms = 50\n", blocks("toml")[0]));
+    let (dir, shadow) =
+        (Sources::new(), format!("{}interval_ms = 50\nready_after_seconds = 0\n", blocks("toml")[1]));
     let (settings, till) =
         (dir.path("sources.toml"), rusqlite::Connection::open(dir.path("pos.db")).unwrap());
     till.execute_batch(
         "CREATE TABLE sales (id INTEGER PRIMARY KEY, sold_at DEFAULT CURRENT_TIMESTAMP, product, units, note);
          CREATE TABLE stock (product TEXT PRIMARY KEY, units INTEGER);
-         INSERT INTO stock VALUES ('MUG', 20), ('POT', 20);
+         INSERT INTO stock VALUES ('MUG', 20), ('POT', 20), ('A', 10000), ('B', 10000);
          INSERT INTO sales (id, product, units) VALUES (48210, 'MUG', 5);
          CREATE TRIGGER sell AFTER INSERT ON sales
          BEGIN UPDATE stock SET units = units - new.units WHERE product = new.product; END",
@@ -67,9 +70,14 @@ async fn a_store_runs_in_shadow_is_cut_over_and_is_rolled_back() {
     store.start().await;
 
     till.execute("UPDATE stock SET units = 26 WHERE product = 'POT'", []).unwrap();
-    until_differences(&store, blocks("csv")[0]).await;
+    until(&store.centre, "/stores/S1", |status| status["agent"]["comparison"]["largest"][0]["till"] == "26")
+        .await;
+    let status = Vec::from_iter(status.split_whitespace().skip(1));
+    assert!(cli.text(&status).await.contains(blocks("text")[0].trim()));
     run(&cli, compare).await;
     until_differences(&store, NO_DIFFERENCES).await;
+    until(&store.centre, "/stores/S1", |status| status["readyToCutOver"] == true).await;
+    assert!(cli.text(&status).await.contains("ready to cut over"));
 
     std::fs::write(&settings, shadow.replace("shadow = true", "")).unwrap();
     store.crash_and_restart().await;
@@ -78,6 +86,15 @@ async fn a_store_runs_in_shadow_is_cut_over_and_is_rolled_back() {
     until(&store.centre, &rung_up, |order| order["status"] == "FULFILLED").await;
     collect(&store.centre, &paid_order(&store.centre, "WEB-2", "DEFERRED", "MUG", 3).await).await;
     eventually("the till has 13 mugs", || async { (mugs() == 13).then_some(()) }).await;
+
+    till.execute("UPDATE stock SET units = 30 WHERE product = 'POT'", []).unwrap();
+    until(&store.centre, "/dead-letters", |page| page["deadLetters"][0].is_object()).await;
+    run(&cli, book).await;
+    assert_eq!(store.centre.get("/inventory/S1/items/POT").await.body["onHand"], 30);
+    for (command, mode) in pause.lines().zip(["PAUSED", "LIVE"]) {
+        run(&cli, command).await;
+        until(&store.centre, "/stores/S1", |status| status["agent"]["mode"] == mode).await;
+    }
 
     std::fs::write(&settings, &shadow).unwrap();
     store.crash_and_restart().await;

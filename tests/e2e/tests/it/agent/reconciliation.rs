@@ -217,7 +217,7 @@ async fn without_its_record_an_agent_books_only_the_rows_that_it_can_prove_were_
 
 #[tokio::test]
 async fn the_guides_queries_book_the_layouts_of_common_tills() {
-    let guide = include_str!("../../../../../docs/guides/till-databases.md");
+    let guide = include_str!("../../../../../docs/reference/store-agent.md");
     let unicenta = "
         CREATE TABLE products (id varchar(255) PRIMARY KEY, reference varchar(255));
         CREATE TABLE stockdiary (
@@ -233,25 +233,32 @@ async fn the_guides_queries_book_the_layouts_of_common_tills() {
         INSERT INTO pos_order_line VALUES (1, 1, 1, 5.00), (2, 2, 1, 1.00)";
     let ospos = format!("
         CREATE TABLE ospos_items (item_id int PRIMARY KEY, item_number varchar(255));
-        CREATE TABLE ospos_sales (sale_id int PRIMARY KEY, sale_time timestamp DEFAULT now(), sale_status tinyint);
-        CREATE TABLE ospos_sales_items (sale_id int, item_id int, line int, quantity_purchased decimal(15, 3), PRIMARY KEY (sale_id, item_id, line));
+        CREATE TABLE ospos_sales (sale_id int PRIMARY KEY, comment text);
+        CREATE TABLE ospos_sales_items (sale_id int, item_id int);
+        CREATE TABLE ospos_inventory (trans_id int PRIMARY KEY, trans_items int, trans_date timestamp DEFAULT now(),
+            trans_comment text, trans_location int, trans_inventory decimal(15, 3));
         INSERT INTO ospos_items VALUES (1, '{EAN}');
-        INSERT INTO ospos_sales VALUES (1, now(), 1), (2, now(), 0);
-        INSERT INTO ospos_sales_items VALUES (1, 1, 1, 2), (1, 1, 2, 3), (2, 1, 1, 1)");
-    for (heading, engine, tables, late_sale) in [
+        INSERT INTO ospos_inventory VALUES (1, 1, now(), 'POS 1', 1, -25), (2, 1, now(), 'RECV 1', 1, 24), (3, 1, now(), 'POS 2', 2, -9)");
+    let recipe = |heading| {
+        guide.split_once(heading).unwrap().1.split("```").nth(1).unwrap().trim_start_matches("toml")
+    };
+    for (settings, engine, tables, late_sale) in [
         (
-            "### uniCenta",
+            recipe("### uniCenta"),
             Engine::Mariadb,
             unicenta,
             "INSERT INTO stockdiary VALUES (uuid(), now() - INTERVAL 1 HOUR, -1, '0', 'p', -5)",
         ),
-        ("### Odoo", Engine::Postgres, odoo, "UPDATE pos_order SET state = 'done'"),
-        ("### opensourcepos", Engine::Mariadb, &ospos, "UPDATE ospos_sales SET sale_status = 0"),
+        (recipe("### Odoo"), Engine::Postgres, odoo, "UPDATE pos_order SET state = 'done'"),
+        (
+            "\npreset = 'opensourcepos'\ntime_zone = 'UTC'",
+            Engine::Mariadb,
+            &ospos,
+            "INSERT INTO ospos_inventory VALUES (4, 1, now(), 'Deleting receiving 1', 1, -5)",
+        ),
     ] {
         let Some(till) = TillDatabase::start(engine).await else { continue };
         till.execute(tables).await;
-        let settings =
-            guide.split_once(heading).unwrap().1.split("```").nth(1).unwrap().trim_start_matches("toml");
         let (sources, since) = (Sources::new(), time(now_ms() - DAY_MS));
         let file =
             sources.write(&format!("{}since = {since}\nreconcile_seconds = 1{settings}", till.settings()));

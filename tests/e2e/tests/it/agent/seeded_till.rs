@@ -1,9 +1,12 @@
 //! A till with UUID keys parks, edits, deletes, back-dates and purges receipts, while web orders are collected and the link and the agent
 //! fail. The cluster and the till's own stock must end up equal to the simulated shelf. `HOLDFAST_TILL_SEED` selects another day.
+//!
+//! Then its database is restored, staff key in stock that no source reports, and its zone is wrong. Each row must equal the shelf, or be
+//! named at the centre.
 
 use std::time::{Duration, Instant};
 
-use holdfast_kit::scenario::store::{OPENING, Store, now_ms, time};
+use holdfast_kit::scenario::store::{OPENING, Store, now_ms, time, until};
 use holdfast_kit::{Engine, TillDatabase, WAIT_LIMIT};
 use reqwest::Method;
 use serde_json::json;
@@ -160,15 +163,57 @@ impl Shop {
         }
     }
 
+    /// Trades, and then goes back to a copy of the database from before that.
+    async fn restore(&mut self) {
+        let each = |sql: &str| {
+            ["receipts", "receipt_lines", "stock"].map(|table| sql.replace('@', table)).join("; ")
+        };
+        self.till.execute(&each("CREATE TABLE old_@ AS SELECT * FROM @")).await;
+        for _ in 0..8 {
+            let kind = self.random.choice([1, 2, 5, 11, 12]).unwrap();
+            self.step(kind).await;
+        }
+        for _ in 0..2 {
+            self.sell(-1000).await;
+        }
+        self.until_all_agree().await;
+        self.till
+            .execute(&format!("BEGIN; {}; COMMIT", each("DELETE FROM @; INSERT INTO @ SELECT * FROM old_@")))
+            .await;
+        self.paid.clear();
+        self.parked.clear();
+    }
+
+    /// The units of each item that have gone according to the cluster, and according to the till.
+    async fn books(&self) -> (Vec<i64>, Vec<i64>) {
+        let stock = self.till.rows("SELECT units FROM stock ORDER BY product").await.concat();
+        let (mut cluster, mut till) = (Vec::new(), Vec::new());
+        for ((item, per_unit), units) in ITEMS.into_iter().zip(stock) {
+            cluster.push(self.store.gone(item).await);
+            till.push(OPENING - (units.parse::<f64>().unwrap() * per_unit).round() as i64);
+        }
+        (cluster, till)
+    }
+
+    async fn until_each_wrong_row_is_named(&self) {
+        holdfast_kit::eventually("each row equals the shelf or has a notice and is listed", || async {
+            let ((cluster, till), letters) = (self.books().await, self.store.letters().await);
+            let listed =
+                self.store.centre.get("/stores/S1").await.body["agent"]["comparison"]["largest"].take();
+            let is_accounted_for = |at: usize| {
+                let names = |it: &serde_json::Value| it["itemId"] == ITEMS[at].0;
+                let is_listed = listed.as_array().is_some_and(|all| all.iter().any(names));
+                [cluster[at], till[at]] == [self.gone[at]; 2] || (is_listed && letters.iter().any(names))
+            };
+            (0..ITEMS.len()).all(is_accounted_for).then_some(())
+        })
+        .await;
+    }
+
     async fn until_all_agree(&self) {
         let deadline = Instant::now() + WAIT_LIMIT;
         loop {
-            let stock = self.till.rows("SELECT units FROM stock ORDER BY product").await.concat();
-            let (mut cluster, mut till) = (Vec::new(), Vec::new());
-            for ((item, per_unit), units) in ITEMS.into_iter().zip(stock) {
-                cluster.push(self.store.gone(item).await);
-                till.push(OPENING - (units.parse::<f64>().unwrap() * per_unit).round() as i64);
-            }
+            let (cluster, till) = self.books().await;
             if cluster == self.gone && till == self.gone {
                 return;
             }
@@ -196,6 +241,7 @@ async fn trade_on(engine: Engine) {
     }
     shop.until_all_agree().await;
 
+    until(&shop.store.centre, "/stores/S1", |status| status["agreesSince"].is_string()).await;
     let mut kinds = Vec::from_iter((0..STEPS).map(|step| step % 16));
     shop.random.shuffle(&mut kinds);
     for (step, kind) in kinds.into_iter().enumerate() {
@@ -213,6 +259,21 @@ async fn trade_on(engine: Engine) {
     shop.sell(29 * HOUR_MS).await;
     shop.until_all_agree().await;
     assert_eq!(json!(shop.store.letters().await), json!([]));
+    let status = until(&shop.store.centre, "/stores/S1", |status| status["agreesSince"].is_string()).await;
+    assert_eq!([&status["warning"], &status["agent"]["mode"]], [&json!(null), &json!("LIVE")]);
+
+    shop.restore().await;
+    let (keyed_item, keyed_qty) = (shop.random.usize(..3), shop.random.i64(100..200));
+    shop.take(keyed_item, -keyed_qty, "DELETE FROM old_stock").await;
+    for seconds in 0..3 {
+        shop.sell(3 * HOUR_MS + seconds * 5000).await;
+    }
+    until(&shop.store.centre, "/stores/S1", |status| status["warning"].to_string().contains("-03:00")).await;
+    shop.until_each_wrong_row_is_named().await;
+    let mut reported = shop.gone;
+    reported[keyed_item] += keyed_qty;
+    assert_eq!(shop.books().await.0, reported, "only the keyed stock is missing from the cluster");
+    assert!(shop.store.letters().await.iter().any(|letter| letter["cause"] == "till_restored"));
     shop.store.cluster.audit().await;
 }
 

@@ -1,6 +1,6 @@
 //! The guards of write-back. `seeded_till` shows that it converges.
 
-use holdfast_kit::scenario::store::{OPENING, Store, event, sale, until};
+use holdfast_kit::scenario::store::{OPENING, Store, event, now_ms, sale, time, until};
 use holdfast_kit::{Cli, Engine, Http, TillDatabase, binary, eventually};
 use serde_json::json;
 use uuid::Uuid;
@@ -28,6 +28,13 @@ pub async fn collect(centre: &Http, order: &str) {
 }
 
 async fn open(sources: &Sources, set_up: &str) -> (TillDatabase, Store) {
+    let (till, store) = start(sources, set_up, "").await;
+    until(&store.agent.http(), "/status", |status| status["writeBack"]["agreeing"] == 2).await;
+    (till, store)
+}
+
+/// `more` follows the settings of write-back.
+async fn start(sources: &Sources, set_up: &str, more: &str) -> (TillDatabase, Store) {
     let till = TillDatabase::start(Engine::Sqlite).await.unwrap();
     till.execute(&format!(
         "CREATE TABLE sales (id INTEGER PRIMARY KEY, occurred_at DEFAULT CURRENT_TIMESTAMP, item_id, qty);
@@ -36,11 +43,22 @@ async fn open(sources: &Sources, set_up: &str) -> (TillDatabase, Store) {
     ))
     .await;
     let source = "start_after = 0\ntime_zone = 'UTC'\nquery = 'SELECT * FROM sales'";
-    let store =
-        Store::open(&["--sources", &sources.write(&format!("{}{source}\n{WRITE_BACK}", till.settings()))])
-            .await;
-    until(&store.agent.http(), "/status", |status| status["writeBack"]["agreeing"] == 2).await;
-    (till, store)
+    let file = sources.write(&format!("{}{source}\n{WRITE_BACK}{more}", till.settings()));
+    (till, Store::open(&["--sources", &file]).await)
+}
+
+fn cli(store: &Store, sources: &Sources) -> Cli {
+    Cli::new(binary("holdfast").parent().unwrap(), &store.cluster, &sources.path(""))
+}
+
+async fn until_gone(till: &TillDatabase, expected: [&str; 2]) {
+    eventually(&format!("{expected:?} are gone"), || async { (gone(till).await == expected).then_some(()) })
+        .await;
+}
+
+async fn until_letters(store: &Store, count: usize) {
+    until(&store.centre, "/dead-letters", |page| page["deadLetters"].as_array().unwrap().len() == count)
+        .await;
 }
 
 /// How far the till's stock of `A` and `B` is below the opening.
@@ -76,12 +94,97 @@ async fn a_statement_whose_trigger_feeds_the_source_is_refused() {
 }
 
 #[tokio::test]
+async fn a_second_source_that_would_read_the_writes_is_refused() {
+    let sources = Sources::new();
+    let set_up = "CREATE TABLE moves (id INTEGER PRIMARY KEY, occurred_at DEFAULT CURRENT_TIMESTAMP, item_id, qty, type);
+                  CREATE TRIGGER diary AFTER UPDATE ON stock
+                  BEGIN INSERT INTO moves (item_id, qty, type) VALUES (new.product, new.units - old.units, 'ADJUSTMENT'); END";
+    let (till, mut store) = open(&sources, set_up).await;
+    let first = std::fs::read_to_string(sources.path("sources.toml")).unwrap();
+    let second = first
+        .split("[write_back]")
+        .next()
+        .unwrap()
+        .replace("'till'", "'moves'")
+        .replace("FROM sales", "FROM moves");
+    std::fs::write(sources.path("sources.toml"), first + &second).unwrap();
+    store.crash_and_restart().await;
+    paid_order(&store.centre, "WEB-1", "IMMEDIATE", "A", 2).await;
+    store.until_problem("changes the rows of source moves").await;
+    assert_eq!((gone(&till).await, store.gone("A").await), (vec!["0".to_owned(); 2], 2));
+}
+
+#[tokio::test]
+async fn stock_that_staff_key_in_is_kept_until_it_is_booked_discarded_or_matched() {
+    let sources = Sources::new();
+    let (till, mut store) = open(&sources, "").await;
+    let (cli, settle) =
+        (cli(&store, &sources), ["dead-letter", "settle", "--cause", "unexplained_stock", "--item"]);
+    till.execute("UPDATE stock SET units = units + 24").await;
+    paid_order(&store.centre, "WEB-1", "IMMEDIATE", "A", 2).await;
+    until_letters(&store, 2).await;
+    store.crash_and_restart().await;
+    until(&store.agent.http(), "/status", |status| status["writeBack"]["unexplained"] == 2).await;
+    assert_eq!(gone(&till).await, ["-24", "-24"]);
+    cli.text(&[&settle[..], &["A", "--book"]].concat()).await;
+    cli.text(&[&settle[..], &["B", "--discard", "--yes"]].concat()).await;
+    until_gone(&till, ["-22", "0"]).await;
+    assert_eq!(store.gone("A").await, -22);
+
+    till.execute("UPDATE stock SET units = units - 7 WHERE product = 'B'").await;
+    until_letters(&store, 1).await;
+    cli.text(&["sku", "count", "S1", "B", &(OPENING - 7).to_string()]).await;
+    until_letters(&store, 0).await;
+}
+
+#[tokio::test]
+async fn the_till_of_another_store_is_not_written_until_that_is_approved_and_can_be_rolled_back() {
+    let (sources, started) = (Sources::new(), time(now_ms()));
+    let (till, mut store) = start(&sources, "UPDATE stock SET units = units - 50", "").await;
+    let cli = cli(&store, &sources);
+    until_letters(&store, 1).await;
+    let status = until(&store.centre, "/stores/S1", |status| {
+        status["agent"]["mode"] == "PAUSED" && status["warning"].is_string()
+    })
+    .await;
+    assert!(status["warning"].to_string().contains("2 of 2 rows"), "{status}");
+    assert_eq!(gone(&till).await, ["50", "50"]);
+    cli.text(&["store", "resume-write-back", "S1"]).await;
+    until(&store.agent.http(), "/status", |status| status["writeBack"]["written"] == 2).await;
+
+    store.agent.kill().await;
+    till.execute("UPDATE stock SET units = units - 3 WHERE product = 'A'").await;
+    for _ in 0..2 {
+        let mut agent = tokio::process::Command::new(binary("holdfast-agent"));
+        agent.args(["--store", "S1", "--roll-back", &started, "--dir"]).arg(&store.agent.dir);
+        let output = agent.arg("--sources").arg(sources.path("sources.toml")).output().await.unwrap();
+        assert!(output.status.success(), "{output:?}");
+        assert_eq!(gone(&till).await, ["53", "50"]);
+    }
+}
+
+#[tokio::test]
+async fn a_correction_of_a_row_whose_reserved_units_the_till_lacks_is_a_notice() {
+    let sources = Sources::new();
+    let (till, store) = start(&sources, "ALTER TABLE sales ADD type", "balance = 'available'").await;
+    paid_order(&store.centre, "WEB-1", "DEFERRED", "A", 5).await;
+    until_gone(&till, ["5", "0"]).await;
+    till.execute(
+        "BEGIN; INSERT INTO sales (item_id, qty, type) VALUES ('A', -7, 'ADJUSTMENT');
+         UPDATE stock SET units = units - 7 WHERE product = 'A'; COMMIT",
+    )
+    .await;
+    until_letters(&store, 1).await;
+    assert_eq!(store.letters().await[0]["cause"], "count_of_available");
+    assert_eq!(store.gone("A").await, 7);
+}
+
+#[tokio::test]
 async fn an_upload_job_pauses_write_back() {
     let sources = Sources::new();
     let (till, store) = open(&sources, "").await;
     std::fs::write(sources.path("upload.csv"), "storeId,itemId,onHand\nS1,A,9990\n").unwrap();
-    let cli = Cli::new(binary("holdfast").parent().unwrap(), &store.cluster, &sources.path(""));
-    cli.text(&["import", "upload.csv", "--mode", "set", "--as-of", "now"]).await;
+    cli(&store, &sources).text(&["import", "upload.csv", "--mode", "set", "--as-of", "now"]).await;
     let status = until(&store.agent.http(), "/status", |status| status["writeBack"]["differing"] == 1).await;
     assert!(status["writeBack"]["paused"].to_string().contains("upload job"), "{status}");
     assert_eq!(gone(&till).await, ["0", "0"]);

@@ -80,14 +80,14 @@ impl Connection {
         statement: &str,
         parameters: &Fields,
         probe: &str,
-    ) -> Result<Option<bool>, String> {
+    ) -> Result<Option<Vec<Fields>>, String> {
         let (statement, parameters, probe) = (statement.to_owned(), parameters.clone(), probe.to_owned());
         self.exclusively(move |file, copy| {
             let connection = copy.take(file)?;
             connection.execute_batch("PRAGMA query_only = off; BEGIN").map_err(describe)?;
             let before = select(&connection, &probe)?;
             let matched = execute(&connection, &statement, &parameters)?;
-            Ok(matched.then_some(select(&connection, &probe)? != before))
+            Ok(matched.then_some(super::sql::added(&before, select(&connection, &probe)?)))
         })
         .await
     }

@@ -80,7 +80,7 @@ async fn a_write_that_matches_several_rows_is_rolled_back() {
     assert!(connection.write(statement, &runs[2]).await.unwrap_err().contains("matched 2 rows"));
     assert_eq!(
         connection.write_changes(statement, &runs[1], "SELECT units FROM stock").await,
-        Ok(Some(true))
+        Ok(Some(vec![Fields::from_iter([("units".to_owned(), json!(0))])]))
     );
     connection.check_write("UPDATE stock SET units = 0").await.unwrap();
     assert_eq!(total(&mut connection).await, 200_000);

@@ -1,0 +1,298 @@
+//! One round of write-back.
+//!
+//! It reads the till's stock, then drains the sources, and then reads the balances. Those therefore include every sale that the
+//! stock included. A later sale changes the stock, so that the compare-and-set of its row fails until the next round.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_api::time::rfc3339;
+use holdfast_sdk::model::{MAX_CLOSED_NOTICES, UtcMillis};
+use parking_lot::Mutex;
+
+use super::comparison::{ComparedRow, Finding, cell, compare, till_name};
+use super::files;
+use super::memory::{Marks, Memory};
+use super::notices::Listing;
+use super::plan::Round;
+use super::stock_table::TillStock;
+use super::summary::Summary;
+use crate::app::App;
+use crate::link::{Balance, Balances};
+use crate::sources;
+use crate::storage::JournalledWrite;
+use crate::tills::row::Fields;
+use crate::tills::write_back::{WriteBack, WriteBackStatus};
+
+/// The file in the agent's directory that lists the rows which differ or are skipped.
+const DIFFERENCES_FILE: &str = "differences.csv";
+/// The pause after each write, in which a till that waits for a lock gets it.
+const PAUSE: Duration = Duration::from_millis(5);
+/// A round ends after this many writes have failed in succession, because the cause is then not one row.
+const MAX_SUCCESSIVE_FAILURES: usize = 10;
+/// The writes that share one fsync of the journal. An operator's pause takes effect between two such groups.
+const WRITES_AT_ONCE: usize = 20;
+const PAUSED_BY_OPERATOR: &str = "an operator has paused it; holdfast store resume-write-back resumes it";
+
+pub struct Writer<'a> {
+    app: &'a App,
+    settings: &'a WriteBack,
+    till: Option<TillStock<'a>>,
+    balances: Balances,
+    /// Open from the first round that reads the till.
+    memory: Option<Arc<Mutex<Memory>>>,
+    summary: Summary,
+    needs_sweep: bool,
+    pub status: WriteBackStatus,
+}
+
+impl<'a> Writer<'a> {
+    pub fn new(app: &'a App, settings: &'a WriteBack) -> Self {
+        Self {
+            app,
+            settings,
+            till: settings.stock_table.as_ref().map(|table| TillStock::new(table, &app.config.dir)),
+            balances: Balances::default(),
+            memory: None,
+            summary: Summary::default(),
+            needs_sweep: false,
+            status: WriteBackStatus::default(),
+        }
+    }
+
+    pub async fn run_round(&mut self) -> Result<(), String> {
+        let (app, settings) = (self.app, self.settings);
+        self.status.comparison = None;
+        if self.till.is_some() && self.memory.is_none() {
+            // The first reading includes the sources' backlog and their recent edits, so those must not be reported after it.
+            sources::request_sweep(app);
+            sources::drained(app).await?;
+            self.memory = Some(Arc::new(Mutex::new(app.blocking(Memory::open).await?)));
+        }
+        let started_ms = app.clock.now_ms();
+        let before_stock = last_number(app).await;
+        let stock = match &mut self.till {
+            Some(till) => till.read().await?,
+            None => Vec::new(),
+        };
+        if self.needs_sweep {
+            sources::request_sweep(app);
+        }
+        sources::drained(app).await?;
+        let marks = Marks { before_stock, started_ms, before_balances: last_number(app).await };
+        let Some(balances) = self.balances.read(app).await? else {
+            self.status.paused = Some(
+                "the store's balances are incomplete: they are loading, or an outbox_lost or cluster_restored notice is open".to_owned(),
+            );
+            return Ok(());
+        };
+        self.status.paused = reason_to_pause(app, settings).await?;
+        if let Some(path) =
+            settings.file.clone().filter(|_| self.status.paused.is_none() && !balances.is_empty())
+        {
+            let text = files::balances(&balances, settings.balance);
+            app.blocking(move |_| files::replace(&path, &text)).await?;
+        }
+        if self.till.is_some() { self.reconcile(stock, balances, marks).await } else { Ok(()) }
+    }
+
+    async fn reconcile(
+        &mut self,
+        stock: Vec<Fields>,
+        balances: Vec<Balance>,
+        marks: Marks,
+    ) -> Result<(), String> {
+        let (may_write, is_swept) = (self.status.paused.is_none(), self.needs_sweep);
+        let judge = move |app: &App, memory: &mut Memory| {
+            let settings = app.config.write_back.as_ref().ok_or("it has no settings")?;
+            let rows = compare(app, settings, stock, &balances)?;
+            let is_first = memory.state.through.is_none();
+            let activities = memory.catch_up(app, marks)?;
+            memory.state.through.get_or_insert(marks.before_stock);
+            let round = Round {
+                settings,
+                rows: &rows,
+                activities: &activities,
+                is_first,
+                is_swept,
+                started_ms: marks.started_ms,
+                may_write,
+            };
+            let plan = round.plan(app, memory)?;
+            memory.send_notices(app)?;
+            let pause = memory.state.pause.as_ref().map(|pause| pause.reason.clone());
+            Ok((rows, balances, activities, plan, pause))
+        };
+        let (mut rows, balances, activities, plan, pause) = self.with_memory(judge).await?;
+        self.needs_sweep = plan.needs_sweep;
+        self.app.set_warning(
+            "write_back/pause",
+            pause.as_ref().map(|reason| format!("write-back is paused until it is resumed: {reason}")),
+        );
+        self.status.paused = pause.or(self.status.paused.take());
+        let result = self.write(&mut rows, &plan.writes).await;
+        let count = |has: fn(&Finding) -> bool| rows.iter().filter(|row| has(&row.finding)).count() as u64;
+        self.status.agreeing = count(|it| *it == Finding::Agrees);
+        self.status.differing = count(|it| matches!(it, Finding::Differs { .. }));
+        self.status.skipped = count(|it| matches!(it, Finding::Skipped(_)));
+        self.status.unexplained = plan.unexplained_rows;
+        self.status.comparison =
+            Some(self.summary.of_round(&rows, &balances, self.settings.balance, &activities));
+        let kind = self.settings.balance;
+        let list = move |app: &App| {
+            files::replace(
+                &app.config.dir.join(DIFFERENCES_FILE),
+                &files::differences(&rows, &balances, kind),
+            )
+        };
+        self.app.blocking(list).await?;
+        // This comes last, so that the balances of the next round include what a person has booked.
+        self.settle_notices().await.and(result)
+    }
+
+    /// Each row has its own transaction in the till, so the agent never holds one row's lock while it waits for another, and cannot
+    /// deadlock with a sale.
+    async fn write(&mut self, rows: &mut [ComparedRow], positions: &[usize]) -> Result<(), String> {
+        let (mut result, mut failures) = (Ok(()), 0);
+        for group in positions.chunks(WRITES_AT_ONCE) {
+            if failures >= MAX_SUCCESSIVE_FAILURES || self.app.link.lock().is_write_back_paused {
+                break;
+            }
+            let writes = Vec::from_iter(group.iter().filter_map(|&at| Some((at, planned_write(&rows[at])?))));
+            if !self.try_statement(rows, &writes).await? {
+                continue;
+            }
+            let numbers = self.begin_writes(writes.iter().map(|(_, write)| write.clone()).collect()).await?;
+            let mut outcomes = Vec::new();
+            for ((at, (write, _)), number) in writes.into_iter().zip(numbers) {
+                let outcome = match self.till.as_mut().filter(|_| failures < MAX_SUCCESSIVE_FAILURES) {
+                    Some(till) => till.write(&rows[at].fields, &write.new).await,
+                    None => Ok(false),
+                };
+                if outcome == Ok(true) {
+                    tracing::info!(
+                        item = write.item,
+                        old = write.old,
+                        new = write.new,
+                        "wrote a balance to the till"
+                    );
+                    rows[at].finding = Finding::Agrees;
+                    self.status.written += 1;
+                    failures = 0;
+                }
+                match outcome {
+                    Ok(is_applied) => outcomes.push((write.item, number, is_applied)),
+                    // The next reading of the row shows whether it was written.
+                    Err(error) => {
+                        (result, failures) = (Err(format!("item {}: {error}", write.item)), failures + 1)
+                    }
+                }
+                tokio::time::sleep(PAUSE).await;
+            }
+            self.end_writes(outcomes).await?;
+        }
+        result
+    }
+
+    /// Tries the statement on the first row that it matches. Returns false if it matches none.
+    async fn try_statement(
+        &mut self,
+        rows: &[ComparedRow],
+        writes: &[(usize, (JournalledWrite, i64))],
+    ) -> Result<bool, String> {
+        let Some(till) = &mut self.till else { return Ok(false) };
+        for (at, (write, _)) in writes {
+            if till.try_statement(&self.app.config.sources, &rows[*at].fields, &write.new).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    async fn begin_writes(&mut self, writes: Vec<(JournalledWrite, i64)>) -> Result<Vec<i64>, String> {
+        self.with_memory(move |app, memory| {
+            let now_ms = app.clock.now_ms();
+            memory.forget_old_writes(now_ms)?;
+            memory.changed.extend(writes.iter().map(|(write, _)| write.item.clone()));
+            memory.save_with(|record, baselines| {
+                let begin = |(write, balance): &(JournalledWrite, i64)| {
+                    let number = record.begin_write(write, now_ms)?;
+                    baselines.entry(write.item.clone()).or_default().begin_write(number, *balance, now_ms);
+                    Ok(number)
+                };
+                writes.iter().map(begin).collect()
+            })
+        })
+        .await
+    }
+
+    async fn end_writes(&mut self, outcomes: Vec<(String, i64, bool)>) -> Result<(), String> {
+        self.with_memory(move |_, memory| {
+            memory.changed.extend(outcomes.iter().map(|(item, ..)| item.clone()));
+            memory.save_with(|record, baselines| {
+                outcomes.into_iter().try_for_each(|(item, number, is_applied)| {
+                    baselines.entry(item).or_default().end_write(is_applied);
+                    record.end_write(number, is_applied)
+                })
+            })
+        })
+        .await
+    }
+
+    async fn settle_notices(&mut self) -> Result<(), String> {
+        let notices = self.with_memory(|_, memory| Ok(memory.notices())).await?;
+        let listing = Listing::read(self.app, notices).await?;
+        let settle = move |_: &App, memory: &mut Memory| {
+            memory.settle(&listing);
+            memory.save()?;
+            let open = memory.state.closed.iter().filter(|notice| listing.is_open(notice));
+            Ok(open.filter_map(|notice| notice.id()).take(MAX_CLOSED_NOTICES).collect())
+        };
+        self.status.closed_notices = self.with_memory(settle).await?;
+        Ok(())
+    }
+
+    async fn with_memory<T: Send + 'static>(
+        &mut self,
+        work: impl FnOnce(&App, &mut Memory) -> Result<T, String> + Send + 'static,
+    ) -> Result<T, String> {
+        let memory = self.memory.clone().ok_or("its record is not open")?;
+        self.app.blocking(move |app| work(app, &mut memory.lock())).await
+    }
+}
+
+/// The journal's entry for a row that differs, and its balance in the item's smallest unit.
+fn planned_write(row: &ComparedRow) -> Option<(JournalledWrite, i64)> {
+    let Finding::Differs { balance } = &row.finding else { return None };
+    let write = JournalledWrite {
+        item: row.item.clone(),
+        name: till_name(&row.fields),
+        old: cell(&row.fields, "qty")?,
+        new: balance.clone(),
+    };
+    Some((write, row.quantities?.balance))
+}
+
+async fn last_number(app: &App) -> u64 {
+    app.blocking(|app| app.outbox.lock().last_number()).await
+}
+
+/// An upload job copies the till's stock to the cluster. With write-back, each would overwrite the other's changes.
+async fn reason_to_pause(app: &App, settings: &WriteBack) -> Result<Option<String>, String> {
+    if settings.is_shadow {
+        return Ok(Some("shadow mode".to_owned()));
+    }
+    if app.link.lock().is_write_back_paused {
+        return Ok(Some(PAUSED_BY_OPERATOR.to_owned()));
+    }
+    let imported_ms =
+        app.with_view(|view| Ok(view.state().imported_at_ms)).await.map_err(|error| error.to_string())?;
+    let resume_ms =
+        imported_ms.map(|at| at.saturating_add_unsigned(settings.pause_after_import.as_secs() * 1000));
+    Ok(resume_ms.filter(|at| *at > app.clock.now_ms()).map(|at| {
+        format!(
+            "an import has set this store's balances, as an upload job does; write-back resumes at {}",
+            rfc3339(UtcMillis(at))
+        )
+    }))
+}
