@@ -37,6 +37,8 @@ export interface components {
       comparison?: TillComparison | null;
       /** Whether it writes balances to its till. Absent for an agent without write-back. */
       mode?: WriteBackMode | null;
+      /** Why its mode is `PAUSED`. */
+      pauseReason?: Reference | null;
       /** How long the store must agree with its till in shadow mode before it is ready to cut over. */
       readyAfterSeconds?: number | null;
       /** A hash of its settings, which is equal for stores that are set up alike. */

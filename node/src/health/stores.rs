@@ -59,7 +59,10 @@ pub fn check(inventory: &Inventory) -> Vec<HealthFinding> {
         inventory,
         HealthCheck::WriteBackPaused,
         |store, _| inventory.till_state(store).report.filter(|it| it.mode == Some(WriteBackMode::Paused)),
-        |_| "writes no balances to its till".to_owned(),
+        |report| {
+            let reason = report.pause_reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
+            format!("writes no balances to its till{reason}")
+        },
     );
     [silent, behind, warned, differing, paused, duplicated].concat()
 }

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use holdfast_api::CatalogItem;
-use holdfast_sdk::model::UNEXPLAINED_STOCK;
+use holdfast_sdk::model::{UNEXPLAINED_STOCK, Unit};
 use serde_json::Value;
 use tokio::time::Instant;
 
@@ -24,6 +24,13 @@ pub struct Balance {
     pub entry: Option<CatalogItem>,
     /// Whether a dead letter names the item, or a pending event whose effect only the cluster can tell.
     pub is_estimate: bool,
+}
+
+impl Balance {
+    /// The decimals of the item's unit.
+    pub fn decimals(&self) -> u8 {
+        self.entry.as_ref().and_then(|entry| entry.unit.as_ref()).map_or(0, Unit::decimals)
+    }
 }
 
 /// Reads balances, and remembers the store's dead letters in between.

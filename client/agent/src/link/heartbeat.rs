@@ -126,8 +126,9 @@ fn add_report(app: &App, heartbeat: &mut Heartbeat) {
     report.settings_hash = Reference::new(app.config.settings_hash.as_str()).ok();
     if let Some(settings) = &app.config.write_back {
         let status = app.write_back.lock().clone().unwrap_or_default();
-        let is_stopped =
-            status.paused.is_some() || status.error.is_some() || app.link.lock().is_write_back_paused;
+        let reason = status.error.or(status.paused).filter(|_| !settings.is_shadow);
+        report.pause_reason = reason.and_then(|text| Reference::new(letters::reason(&text).as_str()).ok());
+        let is_stopped = report.pause_reason.is_some() || app.link.lock().is_write_back_paused;
         report.mode = Some(match (settings.is_shadow, is_stopped) {
             (true, _) => WriteBackMode::Shadow,
             (false, true) => WriteBackMode::Paused,

@@ -62,6 +62,8 @@ pub struct Database {
     pub follow_changes: bool,
     /// The most vanished rows that one pass voids. More than that are taken for a purge.
     pub max_voids: usize,
+    /// Whether the query never loses a row in ordinary trade, so that a missing one is no void.
+    pub keeps_cancelled_rows: bool,
     /// A hash of the connection, which is equal for the sources of one database.
     pub address: u64,
     pub is_preset: bool,
@@ -101,6 +103,7 @@ pub(super) struct Table {
     reconcile_days: Option<u32>,
     follow_changes: Option<bool>,
     max_voids: Option<usize>,
+    keeps_cancelled_rows: Option<bool>,
 
     since: Option<toml::Value>,
     time_zone: Option<String>,
@@ -197,6 +200,7 @@ impl Table {
             ("reconcile_days", self.reconcile_days.is_some()),
             ("follow_changes", self.follow_changes.is_some()),
             ("max_voids", self.max_voids.is_some()),
+            ("keeps_cancelled_rows", self.keeps_cancelled_rows.is_some()),
         ];
         check_unset(&of_database, "a database")?;
         let defaults = || [".csv", ".tsv", ".jsonl", ".ndjson"].map(str::to_owned).to_vec();
@@ -245,6 +249,7 @@ impl Table {
             reconcile_days: within("reconcile_days", self.reconcile_days.unwrap_or(28), 1..=366)?,
             follow_changes: self.follow_changes.unwrap_or(false),
             max_voids: self.max_voids.unwrap_or(50),
+            keeps_cancelled_rows: self.keeps_cancelled_rows.unwrap_or(false),
             address: xxh3_64(
                 format!("{:?}", (&self.sqlite, &self.postgres, &self.mysql, &self.command)).as_bytes(),
             ),

@@ -118,7 +118,8 @@ impl Baseline {
     /// Takes in an event of a source, or one that was posted.
     pub fn note(&mut self, source: Option<&str>, change: &ReportedChange) {
         let is_count = change.kind == "COUNT";
-        if source.is_some() && change.kind != "VOID" && Some(change.occurred_ms) < self.counted_ms {
+        // The cluster books nothing for an event that a count absorbs, so it explains no later change of the till.
+        if source.is_some() && (change.is_absorbed || Some(change.occurred_ms) < self.counted_ms) {
             return;
         }
         let origin = match source.filter(|_| change.is_direct) {
@@ -201,7 +202,7 @@ impl Baseline {
 
     /// The most origins whose events add up to `change`. One that is known to move the stock cannot be left out.
     fn explain(&self, change: i64, origins: &Origins) -> Option<Explanation> {
-        let uncertain = self.reported.keys().filter(|origin| origins.get(*origin) != Some(&true));
+        let uncertain = self.reported.keys().filter(|origin| moves_stock(origins, origin) != Some(true));
         let uncertain = Vec::from_iter(uncertain.take(MAX_UNCERTAIN_ORIGINS));
         let without = |choice: u32| {
             self.explanation(|origin| {
@@ -216,7 +217,9 @@ impl Baseline {
 
     /// The origins of the sources, except those that have been seen to leave the stock as it is.
     fn likeliest(&self, origins: &Origins) -> Explanation {
-        self.explanation(|origin| !origin.starts_with(OPTIONAL) && origins.get(origin) != Some(&false))
+        self.explanation(|origin| {
+            !origin.starts_with(OPTIONAL) && moves_stock(origins, origin) != Some(false)
+        })
     }
 
     fn explanation(&self, includes: impl Fn(&String) -> bool) -> Explanation {
@@ -265,6 +268,14 @@ impl Baseline {
     }
 }
 
+/// A source's voids move the stock unless its sales do not, so one that leaves the stock as it is was a purge.
+fn moves_stock(origins: &Origins, origin: &str) -> Option<bool> {
+    match origin.strip_suffix(" VOID").filter(|_| !origin.starts_with(OPTIONAL)) {
+        Some(source) => Some(origins.get(&format!("{source} SALE")) != Some(&false)),
+        None => origins.get(origin).copied(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -288,6 +299,7 @@ mod tests {
                 occurred_ms: 0,
                 qty,
                 is_direct: true,
+                is_absorbed: false,
             };
             self.baseline.note(Some(source).filter(|name| !name.is_empty()), &change);
         }
@@ -332,6 +344,25 @@ mod tests {
         assert_eq!(row.judge(99, 99), Verdict::Explained);
         row.report("pos", "SALE", -24);
         assert_eq!(row.judge(99, 75), Verdict::Unexplained { unnoticed: 24 });
+    }
+
+    #[test]
+    fn a_void_that_leaves_the_stock_as_it_is_and_one_that_a_count_absorbs_are_unexplained() {
+        let mut row = Row::new();
+        row.report("pos", "VOID", 2);
+        assert_eq!(row.judge(100, 102), Verdict::Unexplained { unnoticed: -2 });
+
+        let mut row = Row::new();
+        let void = ReportedChange {
+            item: "A".to_owned(),
+            kind: "VOID".to_owned(),
+            occurred_ms: 0,
+            qty: 2,
+            is_direct: true,
+            is_absorbed: true,
+        };
+        row.baseline.note(Some("pos"), &void);
+        assert_eq!(row.judge(102, 100), Verdict::Unexplained { unnoticed: 2 });
     }
 
     #[test]

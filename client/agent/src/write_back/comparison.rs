@@ -31,6 +31,8 @@ pub struct Quantities {
     pub till: i64,
     pub balance: i64,
     pub is_estimate: bool,
+    /// The last movement that `balance` includes.
+    pub last_seq: u64,
     /// The reserved units that `balance` leaves out.
     pub left_out: i64,
     /// The decimals with which the till counts the item.
@@ -128,6 +130,7 @@ pub fn compare(
                     till: units.round() as i64,
                     balance: balance_of(balance, kind),
                     is_estimate: balance.is_estimate,
+                    last_seq: balance.row.last_seq,
                     left_out: balance.row.on_hand() - balance_of(balance, kind),
                     decimals,
                 }

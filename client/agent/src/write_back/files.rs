@@ -12,6 +12,9 @@ use super::comparison::{ComparedRow, Finding, balance_of, cell, quantity};
 use crate::link::Balance;
 use crate::tills::write_back::BalanceKind;
 
+/// The file in the agent's directory that lists the rows which differ or are skipped.
+pub const DIFFERENCES_FILE: &str = "differences.csv";
+
 pub fn balances(balances: &[Balance], kind: BalanceKind) -> Vec<u8> {
     let record = |balance: &Balance| {
         let unit = balance.entry.as_ref().and_then(|entry| entry.unit.as_ref());
@@ -39,12 +42,7 @@ pub fn differences(rows: &[ComparedRow], balances: &[Balance], kind: BalanceKind
     let in_till: HashSet<&String> = rows.iter().map(|row| &row.item).collect();
     let lacking = balances.iter().filter(|it| balance_of(it, kind) != 0 && !in_till.contains(&it.item)).map(
         |balance| {
-            let decimals = balance
-                .entry
-                .as_ref()
-                .and_then(|entry| entry.unit.as_ref())
-                .map_or(0, |unit| unit.decimals());
-            let qty = to_decimal(balance_of(balance, kind), decimals);
+            let qty = to_decimal(balance_of(balance, kind), balance.decimals());
             [escape(&balance.item).into(), String::new(), qty, "the till has no row for this item".to_owned()]
         },
     );

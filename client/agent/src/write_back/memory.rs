@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
 
 use super::baseline::{Arrival, Baseline, Origins};
+use super::files::DIFFERENCES_FILE;
 use super::notices::{Listing, Raised};
 use crate::app::App;
 use crate::storage::{ReportedChange, WriteBackRecord};
@@ -61,6 +62,8 @@ pub struct Memory {
     pub record: WriteBackRecord,
     pub state: State,
     pub baselines: HashMap<String, Baseline>,
+    /// Whether a release without this record has compared the till before.
+    pub is_upgraded: bool,
     stored_state: State,
     /// The items whose baselines the record lacks.
     pub changed: HashSet<String>,
@@ -76,8 +79,15 @@ impl Memory {
         let record = WriteBackRecord::open(&app.config.dir)?;
         let stored_state: State = record.state().map_err(record_error)?.unwrap_or_default();
         let baselines = record.baselines().map_err(record_error)?;
-        let mut memory =
-            Self { record, state: stored_state.clone(), baselines, stored_state, changed: HashSet::new() };
+        let is_upgraded = stored_state.store.is_empty() && app.config.dir.join(DIFFERENCES_FILE).exists();
+        let mut memory = Self {
+            record,
+            state: stored_state.clone(),
+            baselines,
+            is_upgraded,
+            stored_state,
+            changed: HashSet::new(),
+        };
         let (store, last_number) = (app.config.store.to_string(), app.outbox.lock().last_number());
         if memory.state.store != store {
             memory.state = State { store, ..State::default() };

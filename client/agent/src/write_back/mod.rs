@@ -3,6 +3,7 @@
 mod baseline;
 mod comparison;
 mod files;
+mod lags;
 mod memory;
 mod notices;
 mod plan;

@@ -7,6 +7,7 @@ use serde_json::json;
 
 use super::baseline::{Baseline, Reading, Settled, Verdict};
 use super::comparison::{ComparedRow, Finding, Quantities};
+use super::lags::Lags;
 use super::memory::{Activity, Memory, Pause, record_error};
 use super::notices::{COUNT_OF_AVAILABLE, Raised};
 use crate::app::App;
@@ -22,6 +23,7 @@ pub struct Round<'a> {
     pub settings: &'a WriteBack,
     pub rows: &'a [ComparedRow],
     pub activities: &'a HashMap<String, Activity>,
+    pub lags: &'a Lags,
     /// Whether this is the record's first reading of the till.
     pub is_first: bool,
     pub is_swept: bool,
@@ -50,7 +52,7 @@ impl Round<'_> {
             stocked_rows += usize::from(quantities.till != 0 || quantities.balance != 0);
             match self.judge(row, quantities, memory, &mut settled) {
                 Verdict::Explained => {
-                    plan.writes.extend(matches!(row.finding, Finding::Differs { .. }).then_some(index))
+                    plan.writes.extend(matches!(row.finding, Finding::Differs { .. }).then_some(index));
                 }
                 Verdict::Undecided => {}
                 Verdict::Doubtful => plan.needs_sweep = true,
@@ -98,7 +100,10 @@ impl Round<'_> {
     ) -> Verdict {
         let activity = self.activities.get(&row.item).copied().unwrap_or_default();
         let before = memory.baselines.get(&row.item).cloned();
-        let Some(mut baseline) = before.clone().or_else(|| self.first_baseline(quantities, activity)) else {
+        let Some(mut baseline) = before
+            .clone()
+            .or_else(|| self.first_baseline(&row.item, quantities, activity, memory.is_upgraded))
+        else {
             return Verdict::Undecided;
         };
         let balance = (!quantities.is_estimate).then_some(quantities.balance);
@@ -117,10 +122,19 @@ impl Round<'_> {
         verdict
     }
 
-    /// An agent that has been writing takes its first reading as agreed. Any other row has never agreed, so all of its difference is
-    /// unexplained, unless it is new and empty.
-    fn first_baseline(&self, row: Quantities, activity: Activity) -> Option<Baseline> {
-        if if self.is_first { !self.settings.is_shadow } else { row.till == 0 } {
+    /// An upgraded agent that has been writing takes its first reading as agreed. So does any agent for a row that is new and empty, or
+    /// that only lags. The whole difference of any other row is unexplained.
+    fn first_baseline(
+        &self,
+        item: &str,
+        row: Quantities,
+        activity: Activity,
+        is_upgraded: bool,
+    ) -> Option<Baseline> {
+        let gaps = [row.balance - row.till, row.balance - row.till - activity.racing];
+        let is_lagging = self.lags.get(item).is_some_and(|lags| gaps.iter().any(|gap| lags.contains(gap)));
+        let is_agreed = if self.is_first { is_upgraded && !self.settings.is_shadow } else { row.till == 0 };
+        if is_agreed || is_lagging {
             return Some(Baseline::new(row.till, activity.racing));
         }
         (!row.is_estimate).then(|| Baseline::new(row.balance, 0))
@@ -143,7 +157,7 @@ impl Round<'_> {
             || (!memory.state.is_trusted && changes > 1 && changes * 100 > rows * percent.max(50));
         (is_unusual && !memory.state.is_approved).then(|| {
             format!(
-                "{changes} of {rows} rows would change at once, so check that this is the till of store {} and that its balances are right",
+                "{changes} of {rows} rows would change at once, so check that this is the till of store {}, that it was not restored, and that the balances are right",
                 app.config.store
             )
         })
@@ -189,6 +203,6 @@ impl Round<'_> {
 fn echo_reason(origin: &str, item: &str) -> String {
     let (source, kind) = origin.split_once(' ').unwrap_or_default();
     format!(
-        "source {source} has booked the last write to {item} as a {kind}, so leave such rows out of it and count the items just written"
+        "source {source} has booked the last write to {item} as an event of type {kind}, so leave such rows out of it and count the items just written"
     )
 }

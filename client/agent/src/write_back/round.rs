@@ -11,9 +11,10 @@ use holdfast_sdk::model::{MAX_CLOSED_NOTICES, UtcMillis};
 use parking_lot::Mutex;
 
 use super::comparison::{ComparedRow, Finding, cell, compare, till_name};
-use super::files;
+use super::files::{self, DIFFERENCES_FILE};
+use super::lags;
 use super::memory::{Marks, Memory};
-use super::notices::Listing;
+use super::notices::{Listing, Raised};
 use super::plan::Round;
 use super::stock_table::TillStock;
 use super::summary::Summary;
@@ -24,8 +25,6 @@ use crate::storage::JournalledWrite;
 use crate::tills::row::Fields;
 use crate::tills::write_back::{WriteBack, WriteBackStatus};
 
-/// The file in the agent's directory that lists the rows which differ or are skipped.
-const DIFFERENCES_FILE: &str = "differences.csv";
 /// The pause after each write, in which a till that waits for a lock gets it.
 const PAUSE: Duration = Duration::from_millis(5);
 /// A round ends after this many writes have failed in succession, because the cause is then not one row.
@@ -103,14 +102,24 @@ impl<'a> Writer<'a> {
         marks: Marks,
     ) -> Result<(), String> {
         let (may_write, is_swept) = (self.status.paused.is_none(), self.needs_sweep);
+        let read = move |app: &App, memory: &mut Memory| {
+            let rows = compare(app, settings_of(app)?, stock, &balances)?;
+            let never_agreed =
+                rows.iter().filter(|row| !memory.baselines.contains_key(&row.item)).filter_map(|row| {
+                    let sides = row.quantities.filter(|it| it.till != it.balance && !it.is_estimate)?;
+                    Some((row.item.clone(), sides.last_seq))
+                });
+            Ok((never_agreed.collect(), rows, balances))
+        };
+        let (never_agreed, rows, balances) = self.with_memory(read).await?;
+        let lags = lags::read(self.app, never_agreed, self.settings.balance).await?;
         let judge = move |app: &App, memory: &mut Memory| {
-            let settings = app.config.write_back.as_ref().ok_or("it has no settings")?;
-            let rows = compare(app, settings, stock, &balances)?;
             let is_first = memory.state.through.is_none();
             let activities = memory.catch_up(app, marks)?;
             memory.state.through.get_or_insert(marks.before_stock);
             let round = Round {
-                settings,
+                settings: settings_of(app)?,
+                lags: &lags,
                 rows: &rows,
                 activities: &activities,
                 is_first,
@@ -121,9 +130,9 @@ impl<'a> Writer<'a> {
             let plan = round.plan(app, memory)?;
             memory.send_notices(app)?;
             let pause = memory.state.pause.as_ref().map(|pause| pause.reason.clone());
-            Ok((rows, balances, activities, plan, pause))
+            Ok((rows, activities, plan, pause))
         };
-        let (mut rows, balances, activities, plan, pause) = self.with_memory(judge).await?;
+        let (mut rows, activities, plan, pause) = self.with_memory(judge).await?;
         self.needs_sweep = plan.needs_sweep;
         self.app.set_warning(
             "write_back/pause",
@@ -184,7 +193,7 @@ impl<'a> Writer<'a> {
                     Ok(is_applied) => outcomes.push((write.item, number, is_applied)),
                     // The next reading of the row shows whether it was written.
                     Err(error) => {
-                        (result, failures) = (Err(format!("item {}: {error}", write.item)), failures + 1)
+                        (result, failures) = (Err(format!("item {}: {error}", write.item)), failures + 1);
                     }
                 }
                 tokio::time::sleep(PAUSE).await;
@@ -246,7 +255,7 @@ impl<'a> Writer<'a> {
             memory.settle(&listing);
             memory.save()?;
             let open = memory.state.closed.iter().filter(|notice| listing.is_open(notice));
-            Ok(open.filter_map(|notice| notice.id()).take(MAX_CLOSED_NOTICES).collect())
+            Ok(open.filter_map(Raised::id).take(MAX_CLOSED_NOTICES).collect())
         };
         self.status.closed_notices = self.with_memory(settle).await?;
         Ok(())
@@ -271,6 +280,11 @@ fn planned_write(row: &ComparedRow) -> Option<(JournalledWrite, i64)> {
         new: balance.clone(),
     };
     Some((write, row.quantities?.balance))
+}
+
+/// The settings, for work on a blocking thread.
+fn settings_of(app: &App) -> Result<&WriteBack, &'static str> {
+    app.config.write_back.as_ref().ok_or("it has no settings")
 }
 
 async fn last_number(app: &App) -> u64 {

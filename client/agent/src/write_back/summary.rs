@@ -81,9 +81,8 @@ fn sides<'a>(
         till_decimals.extend(row.quantities.map(|it| (row.item.as_str(), it.decimals)));
     }
     for balance in balances {
-        let of_unit =
-            balance.entry.as_ref().and_then(|entry| entry.unit.as_ref()).map_or(0, |unit| unit.decimals());
-        let decimals = till_decimals.get(balance.item.as_str()).copied().unwrap_or(of_unit);
+        let decimals =
+            till_decimals.get(balance.item.as_str()).copied().unwrap_or_else(|| balance.decimals());
         items.entry(&balance.item).or_default().balance =
             to_decimal(balance_of(balance, kind), decimals).parse().ok();
     }

@@ -1350,6 +1350,8 @@ class AgentReport(TypedDict):
     """Its last comparison of the till's stock with the balances. Absent if it has none."""
     mode: NotRequired[WriteBackMode | None]
     """Whether it writes balances to its till. Absent for an agent without write-back."""
+    pauseReason: NotRequired[Reference | None]
+    """Why its mode is `PAUSED`."""
     readyAfterSeconds: NotRequired[int | None]
     """How long the store must agree with its till in shadow mode before it is ready to cut over."""
     settingsHash: NotRequired[Reference | None]

@@ -149,7 +149,7 @@ checks! {
         "`holdfast store status` with the store's id lists the largest differences. Count those items, or settle their `unexplained_stock` notices.";
     WriteBackPaused: "write_back_paused", Warning,
         "A store's till gets no balances, because an operator or its agent has paused write-back.",
-        "`holdfast store status` with the store's id says why. Remove the cause, and run `holdfast store resume-write-back`.";
+        "Remove the cause. After an operator's pause or a `write_back_paused` notice, run `holdfast store resume-write-back`.";
     DuplicateAgents: "duplicate_agents", Warning,
         "Several agents send heartbeats for one store.",
         "Stop all but one. `holdfast store status` with the store's id names their hosts.";

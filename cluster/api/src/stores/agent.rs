@@ -27,6 +27,9 @@ open_responses! {
         /// Whether it writes balances to its till. Absent for an agent without write-back.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         mode: Option<WriteBackMode>,
+        /// Why its mode is `PAUSED`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pause_reason: Option<Reference>,
         /// Its last comparison of the till's stock with the balances. Absent if it has none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         comparison: Option<TillComparison>,
@@ -85,6 +88,7 @@ impl From<AgentReport> for model::AgentReport {
         report.version = body.version;
         report.settings_hash = body.settings_hash;
         report.mode = body.mode;
+        report.pause_reason = body.pause_reason;
         report.ready_after_ms = body.ready_after_seconds.unwrap_or(0).saturating_mul(1000);
         if let Some(comparison) = body.comparison {
             report.compared_rows = Some(comparison.rows);
@@ -111,6 +115,7 @@ impl From<&model::AgentReport> for AgentReport {
             version: report.version.clone(),
             settings_hash: report.settings_hash.clone(),
             mode: report.mode,
+            pause_reason: report.pause_reason.clone(),
             comparison: report.compared_rows.map(|rows| TillComparison {
                 rows: rows.min(MAX_TOTAL),
                 differing_rows: report.differing_rows.min(MAX_TOTAL),

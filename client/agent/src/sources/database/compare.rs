@@ -1,6 +1,6 @@
 //! The rules of reconciliation: what a new, changed or vanished row books. They update the record and return the events.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Result;
 use serde_json::{Value, json};
@@ -28,6 +28,7 @@ pub struct Rules {
     pub window_from_ms: i64,
     pub follow_changes: bool,
     pub max_voids: usize,
+    pub keeps_cancelled_rows: bool,
     /// An invalid row from this time on is booked if the settings have been corrected. An operator may have booked an older one.
     pub retry_from_ms: i64,
     /// The record has dropped the rows up to this time, so their absence proves nothing.
@@ -262,8 +263,9 @@ impl<'a> Comparison<'a> {
         Ok((is_emptied && was_booked).then_some(oldest_ms))
     }
 
-    /// Judges the booked rows that one pass has found to be missing from the till.
-    pub fn vanished(mut self, rows: Vec<RecordedRow>) -> Result<Outcome> {
+    /// Judges the booked rows that one pass has found to be missing from the till. It still has those with `cancelled` keys, as rows
+    /// that are skipped.
+    pub fn vanished(mut self, rows: Vec<RecordedRow>, cancelled: &BTreeSet<String>) -> Result<Outcome> {
         let mut remaining = Vec::new();
         for row in self.oldest.iter().filter(|row| row.occurred_ms.is_some()) {
             match self.record.get(&row.key)?.filter(|known| known.occurred_ms == row.occurred_ms) {
@@ -275,13 +277,17 @@ impl<'a> Comparison<'a> {
         // A till may purge by key or by time, so a row must be older in both. One that was read later proves nothing: it may have
         // been parked during the purge, or back-dated after it.
         let has_older_row = |gone: &RecordedRow| {
-            remaining.iter().any(|(row, read_ms)| {
-                row.ordinal <= gone.ordinal && row.occurred_ms <= gone.occurred_ms && *read_ms <= gone.read_ms
-            })
+            cancelled.contains(&gone.key)
+                || remaining.iter().any(|(row, read_ms)| {
+                    row.ordinal <= gone.ordinal
+                        && row.occurred_ms <= gone.occurred_ms
+                        && *read_ms <= gone.read_ms
+                })
         };
+        let absent = Vec::from_iter(rows.iter().filter(|row| !cancelled.contains(&row.key)).cloned());
         let is_purge = self.rules.follow_changes
             && (1..=self.rules.max_voids).contains(&rows.iter().filter(|row| has_older_row(row)).count())
-            && is_sparing_purge(self.record, &rows, has_older_row)?;
+            && is_sparing_purge(self.record, &absent, has_older_row, self.rules.now_ms)?;
         let (mut deleted, mut kept): (Vec<_>, Vec<_>) = rows.into_iter().partition(has_older_row);
         let summary = |cause, rows: &[RecordedRow]| {
             Notice::of_rows(cause, rows.len(), rows.iter().map(|row| &row.content))
@@ -296,7 +302,7 @@ impl<'a> Comparison<'a> {
             kept.append(&mut deleted);
         }
         for row in deleted {
-            if self.follows(&row) {
+            if self.follows(&row) && (!self.rules.keeps_cancelled_rows || cancelled.contains(&row.key)) {
                 self.void(&row);
                 self.record.put(&RecordedRow { standing: Standing::Voided, ..row })?;
             } else {

@@ -10,7 +10,7 @@ use super::query::TillRow;
 use crate::storage::{RecordedRow, SourceRecord};
 use crate::tills::row::Row;
 
-/// More rows than this with one time and no reference may be several receipts, so their loss is not taken for one void.
+/// More sales than this with one time and no reference may be several receipts, so their loss is not taken for one void.
 const MAX_UNNAMED_LINES: usize = 6;
 /// Rows with one reference are one receipt only if they are this close, because tills reuse numbers and cashiers reuse notes.
 const MAX_RECEIPT_MS: i64 = 300_000;
@@ -18,6 +18,8 @@ const MIN_RESTORED_RECEIPTS: usize = 2;
 /// Receipts that only have later times may have been closed again, so it takes more of them.
 const MIN_REDATED_RECEIPTS: usize = 3;
 const MIN_PURGED_RECEIPTS: usize = 3;
+/// Few receipts are cancelled this long after their sale, so two of them at once are a purge.
+const OLD_RECEIPT_MS: i64 = 48 * 3_600_000;
 /// A purge may spare one row for this many that it takes.
 const PURGED_PER_SPARED: usize = 5;
 
@@ -25,11 +27,15 @@ const PURGED_PER_SPARED: usize = 5;
 #[derive(Default)]
 pub struct Tail {
     pub rows: Vec<RecordedRow>,
+    /// The number of booked rows that have been looked at. A cancelled one is not lost, and shows nothing about older ones.
+    pub examined: usize,
     /// The newest row that is as it was booked.
     pub survivor: Option<RecordedRow>,
     /// Those of `rows` that are missing, or whose keys have another item or receipt.
     replaced: Vec<RecordedRow>,
     has_other_quantity: bool,
+    /// Whether one of `rows` is missing, or its key has another item.
+    pub has_missing_row: bool,
 }
 
 impl Tail {
@@ -43,6 +49,10 @@ impl Tail {
                 self.survivor = Some(known);
                 return;
             }
+            self.examined += 1;
+            if row.is_some_and(|row| row.is_skipped()) {
+                continue;
+            }
             let current = match row.map(|row| &row.mapped) {
                 Some(Row::Event(event)) => event.to_json(),
                 _ => Value::Null,
@@ -51,6 +61,7 @@ impl Tail {
             if !["type", "itemId", "code", "reference"].into_iter().all(is_equal) {
                 self.replaced.push(known.clone());
             }
+            self.has_missing_row |= !["itemId", "code"].into_iter().all(is_equal);
             self.has_other_quantity |= !["qty", "counted", "delta"].into_iter().all(is_equal);
             self.rows.push(known);
         }
@@ -85,12 +96,18 @@ impl Tail {
     }
 }
 
-/// Whether several neighbouring receipts have vanished, among them one for which the till has an older row. `rows` are in order.
+/// Whether several old or neighbouring receipts have vanished, among them one for which the till has an older row. `rows` are in order.
 pub fn is_sparing_purge(
     record: &SourceRecord,
     rows: &[RecordedRow],
     has_older_row: impl Fn(&RecordedRow) -> bool,
+    now_ms: i64,
 ) -> rusqlite::Result<bool> {
+    let old =
+        Vec::from_iter(rows.iter().filter(|row| row.occurred_ms < Some(now_ms - OLD_RECEIPT_MS)).cloned());
+    if receipts(&old) > 1 && old.iter().any(&has_older_row) {
+        return Ok(true);
+    }
     let mut first = 0;
     for end in 1..=rows.len() {
         let spared = (end - first) / PURGED_PER_SPARED;
@@ -127,10 +144,13 @@ fn receipts(rows: &[RecordedRow]) -> usize {
         rows.iter().map(|row| (row.content["reference"].as_str(), row.occurred_ms.unwrap_or(0))),
     );
     lines.sort_unstable();
+    let has_sales = rows.iter().any(|row| row.content["type"] == "SALE");
     let groups = lines.chunk_by(|(one, one_ms), (next, next_ms)| {
         one == next && next_ms - one_ms <= if one.is_some() { MAX_RECEIPT_MS } else { 0 }
     });
     groups
-        .map(|group| if group[0].0.is_none() && group.len() > MAX_UNNAMED_LINES { group.len() } else { 1 })
+        .map(|group| {
+            if has_sales && group[0].0.is_none() && group.len() > MAX_UNNAMED_LINES { group.len() } else { 1 }
+        })
         .sum()
 }

@@ -52,8 +52,8 @@ impl Cause {
             ),
             Self::Restored => (
                 "till_restored",
-                "the newest receipts are gone, as after a restore; they stay booked, so void any that were cancelled, and \
-                 discard the unexplained_stock notices that the till's old stock causes",
+                "the newest receipts are gone, as after a restore; they stay booked; discard any unexplained_stock notices \
+                 that follow, or if the receipts were cancelled, delete this notice and book those",
             ),
             Self::Redated => (
                 "row_redated",
@@ -61,7 +61,7 @@ impl Cause {
             ),
             Self::NeighboursVanished => (
                 "rows_vanished",
-                "several neighbouring receipts vanished at once, so none was voided; void their events unless this was a purge",
+                "several old or neighbouring receipts vanished at once, so none was voided; void their events unless this was a purge",
             ),
             Self::KeysReused => (
                 "keys_reused",

@@ -272,7 +272,8 @@ impl<'a> Reader<'a> {
         let mut is_restore = false;
         if !tail.rows.is_empty() {
             let oldest = self.query.page(Direction::Forward, None, 1).await?.rows;
-            is_restore = tail.is_restore(oldest.first(), 0)
+            is_restore = (self.database.keeps_cancelled_rows && tail.has_missing_row)
+                || tail.is_restore(oldest.first(), 0)
                 || tail.is_restore(oldest.first(), self.siblings.lost_receipts(&period).await?);
         }
         // This is read last, because a source that has dealt with a restore shows no lost receipts.
@@ -302,13 +303,14 @@ impl<'a> Reader<'a> {
         let unseen = move |record: &SourceRecord| {
             record.booked_from(ordinal, rules.window_from_ms, |key| !seen.contains(key))
         };
-        let mut missing = Vec::new();
+        let (mut missing, mut cancelled) = (Vec::new(), BTreeSet::new());
         // A pass is no snapshot, so each row is looked up where it was last read.
         for unseen in self.journal.read(unseen).await?.chunks(PAGE_ROWS) {
             let rows = self.query.at(&Vec::from_iter(unseen.iter().map(|row| row.position.clone()))).await?;
             // A row that is now skipped has vanished, unless it is only the settings that exclude it.
             let is_sale = |row: &&TillRow| !row.is_skipped() || row.is_before_since();
             let keys: BTreeSet<&String> = rows.iter().filter(is_sale).map(|row| &row.key).collect();
+            cancelled.extend(rows.iter().filter(|row| !is_sale(row)).map(|row| row.key.clone()));
             let hashes: BTreeSet<u64> = rows.iter().map(|row| row.hash).collect();
             missing.extend(
                 unseen.iter().filter(|row| !keys.contains(&row.key) && !hashes.contains(&row.hash)).cloned(),
@@ -330,7 +332,9 @@ impl<'a> Reader<'a> {
         }
         // This is read last, so it shows any purge that took the missing rows.
         let (oldest, rules) = (self.query.first_rows().await?, self.current_rules().await);
-        self.journal.write(move |record| Ok(Comparison::new(record, rules, &oldest).vanished(missing)?)).await
+        self.journal
+            .write(move |record| Ok(Comparison::new(record, rules, &oldest).vanished(missing, &cancelled)?))
+            .await
     }
 
     async fn forget_old_rows(&mut self) -> Result<(), Error> {
@@ -395,6 +399,7 @@ impl<'a> Reader<'a> {
             window_from_ms: now_ms - window_ms,
             follow_changes: database.follow_changes,
             max_voids: database.max_voids,
+            keeps_cancelled_rows: database.keeps_cancelled_rows,
             retry_from_ms: now_ms - database.overlap.as_secs().cast_signed() * 1000,
             forgotten_through_ms: progress.forgotten_through_ms,
             start_ms: progress.start.latest_ms.unwrap_or(0).max(progress.started_ms),

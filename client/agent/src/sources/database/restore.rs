@@ -96,7 +96,7 @@ async fn extend(
     (period, limit): (&RangeInclusive<i64>, usize),
     newest: &[TillRow],
 ) -> Result<bool, Error> {
-    let (period, offset) = (period.clone(), tail.rows.len());
+    let (period, offset) = (period.clone(), tail.examined);
     let known = journal.read(move |record| record.newest_booked(period, offset, limit)).await?;
     if known.is_empty() {
         return Ok(false);

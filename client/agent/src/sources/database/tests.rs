@@ -1,11 +1,13 @@
 //! The rules of reconciliation, on a SQLite till that is read whole after each change.
 
+use std::collections::BTreeSet;
+
 use serde_json::Value;
 
 use super::compare::{Comparison, Rules};
 use super::losses::Tail;
 use super::notice::condense;
-use super::query::{Direction, Query};
+use super::query::{Direction, Query, TillRow};
 use crate::storage::SourceRecord;
 use crate::tills::config::{Origin, Source};
 use crate::tills::row::Row;
@@ -32,6 +34,7 @@ impl Till {
             window_from_ms: 0,
             follow_changes: true,
             max_voids: 2,
+            keeps_cancelled_rows: false,
             retry_from_ms: NOW_MS,
             forgotten_through_ms: None,
             start_ms: 0,
@@ -67,17 +70,23 @@ impl Till {
         let mut query = self.query().await;
         let (rows, oldest) = (query.first_rows().await.unwrap(), query.first_rows().await.unwrap());
         let comparison = || Comparison::new(&self.record, self.rules, &oldest);
+        let is_cancelled = |row: &&TillRow| row.is_skipped() && !row.is_before_since();
+        let cancelled = BTreeSet::from_iter(oldest.iter().filter(is_cancelled).map(|row| row.key.clone()));
         let mut tail = Tail::default();
         tail.extend(self.record.newest_booked(0..=i64::MAX, 0, 1000).unwrap(), &rows);
         let restored = tail.is_restore(oldest.first(), 0).then(|| comparison().restored(tail.rows).unwrap());
         let present = comparison().present(rows).unwrap();
-        let missing = self.record.booked_from(i64::MIN, 0, |key| oldest.iter().all(|row| row.key != key));
+        let missing = self.record.booked_from(i64::MIN, 0, |key| {
+            oldest.iter().all(|row| row.key != key || cancelled.contains(key))
+        });
         let describe = |event: &Value| match event["voidsEventId"].as_str() {
             Some(voided) => format!("void {voided}"),
             None => format!("{}={}", event["eventId"].as_str().unwrap(), event["qty"]),
         };
         let mut lines = Vec::new();
-        for outcome in restored.into_iter().chain([present, comparison().vanished(missing.unwrap()).unwrap()])
+        for outcome in restored
+            .into_iter()
+            .chain([present, comparison().vanished(missing.unwrap(), &cancelled).unwrap()])
         {
             lines.extend(outcome.voids.iter().map(describe));
             lines.extend(outcome.rows.iter().map(|row| match row {
@@ -332,4 +341,26 @@ async fn an_order_number_that_is_added_later_is_an_edit() {
     let mut till = Till::with(THREE_SALES).await;
     till.source = source(till.dir.path(), "start_after = 0\ncolumns = { orderReference = 'note' }");
     assert_eq!(till.run("UPDATE sale SET note = 'WEB-1' WHERE id = 2").await, "void t-2, t-2~1=2");
+}
+
+#[tokio::test]
+async fn receipts_that_the_query_shows_as_cancelled_are_voided_however_they_lie() {
+    let cancel = "UPDATE sale SET type = 'SKIP', minute = 0 WHERE id > 6";
+    assert_eq!(busy_till(9).await.run(cancel).await, "void t-7, void t-8, void t-9");
+}
+
+#[tokio::test]
+async fn two_old_receipts_are_a_purge_and_so_is_any_row_of_a_till_that_keeps_cancelled_ones() {
+    let old = "(1, -9005, 1), (2, -9004, 1), (3, -9003, 1), (4, -9002, 1), (5, -1, 1)";
+    let mut till = Till::with(old).await;
+    till.record.forget_positions().unwrap();
+    till.run("UPDATE sale SET reference = id").await;
+    assert_eq!(till.run("DELETE FROM sale WHERE id IN (2, 4)").await, "NeighboursVanished");
+
+    let mut till = busy_till(9).await;
+    till.rules.keeps_cancelled_rows = true;
+    assert_eq!(
+        till.run("DELETE FROM sale WHERE id = 2; UPDATE sale SET type = 'SKIP' WHERE id = 4").await,
+        "void t-4, Vanished"
+    );
 }

@@ -60,6 +60,8 @@ pub struct ReportedChange {
     pub qty: i64,
     /// Whether the event states this item and quantity, as opposed to a kit, a case or a label.
     pub is_direct: bool,
+    /// Whether the goods moved before the row's last count, and were reported after it.
+    pub is_absorbed: bool,
 }
 
 /// A row with pending changes applied.
@@ -280,21 +282,25 @@ impl View {
         let Some(own) = Report::of(&entry.body).filter(|_| entry.fault.is_none()) else {
             return Ok(Vec::new());
         };
-        let (kind, occurred_ms) = (own.kind.clone(), own.occurred_at.get().0);
+        let kind = own.kind.clone();
         let Some((report, sign)) = voided_goods(own, outbox) else { return Ok(Vec::new()) };
         let changes = self.changes(&report)?;
         let is_whole_row = changes.len() == 1;
         let stated = report.qty.or(report.counted).map(i64::abs);
         let changes =
             changes.into_iter().filter(|(_, change)| change.effect != Effect::Count || kind == "COUNT");
-        let reported = changes.map(|(item, change)| ReportedChange {
-            item,
-            kind: kind.clone(),
-            occurred_ms,
-            qty: sign * change.qty,
-            is_direct: is_whole_row && stated == Some(change.qty.abs()),
+        let reported = changes.map(|(item, change)| {
+            let counted_ms = self.counted_ms(&item)?.filter(|_| change.effect != Effect::Count);
+            Ok(ReportedChange {
+                item,
+                kind: kind.clone(),
+                occurred_ms: change.occurred_ms,
+                qty: sign * change.qty,
+                is_direct: is_whole_row && stated == Some(change.qty.abs()),
+                is_absorbed: counted_ms.is_some_and(|ms| change.occurred_ms <= ms && ms < entry.accepted_ms),
+            })
         });
-        Ok(reported.collect())
+        reported.collect()
     }
 
     /// Whether the event names a weighed item by a label, and leaves its weight open.

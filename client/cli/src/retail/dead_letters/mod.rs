@@ -5,6 +5,7 @@
 
 pub mod groups;
 mod settle;
+mod unexplained;
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};

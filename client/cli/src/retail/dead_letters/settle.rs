@@ -11,9 +11,7 @@ use holdfast_engines::cluster::model_version;
 use holdfast_engines::output::confirm::Loss;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, quantity};
-use holdfast_sdk::api::{
-    BatchCommand, CatalogEntry, DeadLetterDetails, ErrorCode, ItemCode, ItemMerge, Problem,
-};
+use holdfast_sdk::api::{BatchCommand, CatalogEntry, ErrorCode, ItemCode, ItemMerge, Problem};
 use holdfast_sdk::model::{
     Command, DeadLetterId, ItemId, LetterAction, QtyCounts, Quantity, Refusal, StoreId, UNEXPLAINED_STOCK,
     VERSION_8,
@@ -25,6 +23,7 @@ use serde_json::json;
 use serde_json::value::{RawValue, to_raw_value};
 
 use super::groups::{Filter, Summarized, describe_deletion};
+use super::unexplained;
 use crate::confirmation::Confirmation;
 use crate::retail::args::reporting::QtyMeaning;
 
@@ -59,7 +58,8 @@ pub struct SettleArgs {
     /// Book events whose IDs a reinstalled till has reused, under new IDs
     #[arg(long, group = "action")]
     as_new: bool,
-    /// Book the differences that `unexplained_stock` notices report from a till's stock, as adjustments
+    /// Book the differences that `unexplained_stock` notices report from a till's stock, as adjustments. A notice stays if its
+    /// row has just had a movement of the same size, or if its till may have been restored
     #[arg(long, group = "action", conflicts_with_all = ["quantities", "qty_counts"])]
     book: bool,
     /// Delete the letters and use up their event IDs. Notices are included only with --cause
@@ -188,13 +188,12 @@ impl SettleArgs {
     /// Settles letters of one store, and returns those that fail again.
     async fn settle(&self, client: &Client, letters: &[Summarized]) -> Result<Vec<Failed>, Error> {
         let (mut failed, mut removals) = (Vec::new(), Vec::new());
-        let problems =
+        let reasons =
             if self.discard { vec![None; letters.len()] } else { self.book(client, letters).await? };
-        for (it, problem) in letters.iter().zip(problems) {
+        for (it, reason) in letters.iter().zip(reasons) {
             let letter = it.id()?;
-            if let Some(Problem { code, detail, .. }) = problem {
-                failed
-                    .push(Failed { dead_letter_id: letter, reason: format!("{}: {detail}", code.as_str()) });
+            if let Some(reason) = reason {
+                failed.push(Failed { dead_letter_id: letter, reason });
             } else {
                 let command = Command::DeadLetter { letter, action: LetterAction::Remove };
                 removals.push(BatchCommand { command, idempotency_key: None });
@@ -209,20 +208,25 @@ impl SettleArgs {
     }
 
     /// Books the events of one store's letters. Returns for each letter why it must stay, if it must.
-    async fn book(&self, client: &Client, letters: &[Summarized]) -> Result<Vec<Option<Problem>>, Error> {
+    async fn book(&self, client: &Client, letters: &[Summarized]) -> Result<Vec<Option<String>>, Error> {
         let store =
             StoreId::new(&letters[0].letter.store_id).map_err(|error| Error::Protocol(error.to_string()))?;
         let to = Destination { store: &store, client, letters: client, is_backlog: true };
         let (mut parsed, mut openings) = (Vec::new(), Openings::default());
+        if self.book
+            && let Some(obstacle) = unexplained::obstacle(client, &store).await?
+        {
+            return Ok(vec![Some(obstacle); letters.len()]);
+        }
         for Summarized { letter, .. } in letters {
             if self.book {
-                parsed.push(proposed_event(letter));
+                parsed.push(unexplained::event(client, &store, letter).await?);
                 continue;
             }
             parsed.push(match events::prepare_replay(to, letter, &mut openings, self.quantities).await {
                 Err(problem) if problem.retryable => return Err(of_problem(problem)),
                 Ok(event) if self.as_new => Ok(reused::as_new(&event).unwrap_or(event)),
-                event => event,
+                event => event.map_err(describe),
             });
         }
         if let Some(counts) = self.meaning.qty_counts {
@@ -236,17 +240,17 @@ impl SettleArgs {
         let mut results = events::apply(to, &valid).await.map_err(of_problem)?.into_iter();
         let mut next_problem = || {
             let result = results.next().expect("each event has a result");
-            result.problem.filter(|_| !matches!(result.status, EventStatus::Applied | EventStatus::Repeated))
+            result
+                .problem
+                .filter(|_| !matches!(result.status, EventStatus::Applied | EventStatus::Repeated))
+                .map(describe)
         };
         Ok(parsed.into_iter().map(|event| event.err().or_else(&mut next_problem)).collect())
     }
 }
 
-/// The event that a notice proposes. One whose difference could mean two things has none.
-fn proposed_event(letter: &DeadLetterDetails) -> Result<Box<RawValue>, Problem> {
-    let body = letter.body().unwrap_or_default();
-    let mut members: BTreeMap<String, Box<RawValue>> = serde_json::from_slice(&body).unwrap_or_default();
-    members.remove("event").ok_or_else(|| Problem::new(ErrorCode::Malformed, letter.reason.clone()))
+fn describe(Problem { code, detail, .. }: Problem) -> String {
+    format!("{}: {detail}", code.as_str())
 }
 
 /// States what the quantities of an event count. Returns `None` if it has none.

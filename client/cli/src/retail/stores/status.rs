@@ -81,6 +81,9 @@ fn print_details(out: &Output, status: &StoreStatus) -> CliResult {
         ));
     }
     out.print(status, |status| table(std::slice::from_ref(status)))?;
+    if let Some(reason) = status.agent.as_ref().and_then(|agent| agent.pause_reason.as_ref()) {
+        out.line(&format!("write-back is paused: {reason}"))?;
+    }
     for difference in tills::comparison(status).iter().flat_map(|it| &it.largest) {
         out.line(&format!("differs in {difference}"))?;
     }

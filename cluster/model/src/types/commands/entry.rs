@@ -98,6 +98,11 @@ impl Request {
             extra += options.tagged.staff.as_ref().map_or(0, |name| name.as_str().len());
             extra +=
                 options.tagged.letter_cause.as_ref().map_or(0, |cause| crate::codec::encode(cause).len());
+            extra +=
+                options.tagged.agent_report.as_ref().map_or(0, |report| {
+                    crate::codec::encode(report).len() + report.largest.len() * LINE_BYTES
+                });
+            extra += options.tagged.closed_notices.len() * LINE_BYTES;
         }
         self.command.for_each_id(|id| extra += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
         if let Command::Stocktake { action, .. } = self.command.plain() {

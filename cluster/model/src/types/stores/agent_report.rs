@@ -60,6 +60,8 @@ tagged! {
         6 => pub largest: Vec<TillDifference>,
         /// How long the store must agree with its till in shadow mode before it is ready to cut over.
         7 => pub ready_after_ms: u64,
+        /// Why its mode is [`WriteBackMode::Paused`].
+        8 => pub pause_reason: Option<Reference>,
     }
 }
 

@@ -135,12 +135,42 @@ async fn stock_that_staff_key_in_is_kept_until_it_is_booked_discarded_or_matched
     until_letters(&store, 1).await;
     cli.text(&["sku", "count", "S1", "B", &(OPENING - 7).to_string()]).await;
     until_letters(&store, 0).await;
+
+    // Staff receive the same delivery in Holdfast too, and a web order keeps the two sides apart.
+    till.execute("UPDATE stock SET units = units + 6 WHERE product = 'A'").await;
+    until_letters(&store, 1).await;
+    paid_order(&store.centre, "WEB-2", "IMMEDIATE", "A", 1).await;
+    cli.text(&["sku", "receive", "S1", "A", "6"]).await;
+    let refused = cli.command(&[&settle[..], &["A", "--book"]].concat()).output().await.unwrap();
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("already changed by 6"), "{refused:?}");
+    assert_eq!(store.gone("A").await, -27);
+}
+
+#[tokio::test]
+async fn only_an_upgraded_agent_overwrites_a_first_reading_that_the_ledger_does_not_explain() {
+    let sources = Sources::new();
+    let (till, mut store) = open(&sources, "").await;
+    let dir = store.agent.dir.clone();
+    let remove = |names: &[&str]| names.iter().for_each(|name| std::fs::remove_file(dir.join(name)).unwrap());
+    store.agent.kill().await;
+    remove(&["write-back.db", "write-back.db-wal", "differences.csv"]);
+    paid_order(&store.centre, "WEB-1", "IMMEDIATE", "A", 2).await;
+    till.execute("UPDATE stock SET units = units + 24 WHERE product = 'B'").await;
+    store.agent.run();
+    until_letters(&store, 1).await;
+    until_gone(&till, ["2", "-24"]).await;
+
+    store.agent.kill().await;
+    remove(&["write-back.db", "write-back.db-wal"]);
+    store.agent.run();
+    until_gone(&till, ["2", "0"]).await;
 }
 
 #[tokio::test]
 async fn the_till_of_another_store_is_not_written_until_that_is_approved_and_can_be_rolled_back() {
     let (sources, started) = (Sources::new(), time(now_ms()));
-    let (till, mut store) = start(&sources, "UPDATE stock SET units = units - 50", "").await;
+    let (till, mut store) =
+        start(&sources, "UPDATE stock SET units = units - 50", "unexplained = 'overwrite'").await;
     let cli = cli(&store, &sources);
     until_letters(&store, 1).await;
     let status = until(&store.centre, "/stores/S1", |status| {

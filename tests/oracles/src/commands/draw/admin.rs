@@ -19,6 +19,7 @@ impl Draw<'_> {
     pub fn agent_report(&mut self) -> AgentReport {
         let mut report = AgentReport::default();
         report.version = self.maybe(2, Self::text);
+        report.pause_reason = self.maybe(2, Self::text);
         report.settings_hash = self.maybe(2, Self::text);
         report.mode = self.maybe(2, |draw| {
             draw.one_of(&[WriteBackMode::Shadow, WriteBackMode::Live, WriteBackMode::Paused])

@@ -21,6 +21,9 @@ public final class AgentReport extends JsonModel {
   /** Whether it writes balances to its till. Absent for an agent without write-back. May be null. */
   public String mode() { return read("mode", JsonNode::asText); }
 
+  /** Why its mode is <code>PAUSED</code>. May be null. */
+  public String pauseReason() { return read("pauseReason", JsonNode::asText); }
+
   /** How long the store must agree with its till in shadow mode before it is ready to cut over. May be null. */
   public Long readyAfterSeconds() { return read("readyAfterSeconds", JsonNode::asLong); }
 
@@ -42,6 +45,9 @@ public final class AgentReport extends JsonModel {
 
     /** Whether it writes balances to its till. Absent for an agent without write-back. */
     public Builder mode(Mode value) { set("mode", value, true); return this; }
+
+    /** Why its mode is <code>PAUSED</code>. */
+    public Builder pauseReason(String value) { set("pauseReason", value, true); return this; }
 
     /** How long the store must agree with its till in shadow mode before it is ready to cut over. */
     public Builder readyAfterSeconds(long value) { set("readyAfterSeconds", value, true); return this; }
