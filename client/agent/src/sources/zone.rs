@@ -1,8 +1,12 @@
 //! Notices a wrong `time_zone`: the till's new rows are then dated whole half hours from the moment at which they appear.
 
+use holdfast_api::time::rfc3339;
+use holdfast_sdk::model::UtcMillis;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 use crate::app::App;
+use crate::input::Input;
 use crate::tills::config::Source;
 
 /// The part of a source under which the view keeps the result. No file has this name.
@@ -25,6 +29,8 @@ struct Finding {
     zone: Option<String>,
     /// How far ahead the till's times are read. `None` until a row has shown it.
     offset_ms: Option<i64>,
+    /// When that offset was found.
+    since_ms: i64,
 }
 
 #[derive(Default)]
@@ -41,7 +47,13 @@ impl ZoneWatch {
         let zone = source.mapping.zone_name();
         if self.stored.is_none() {
             let known = app.view.lock().source_position::<Finding>(&source.name, PART).ok().flatten();
-            let new = Finding { zone: zone.map(str::to_owned), offset_ms: None };
+            let new = Finding { zone: zone.map(str::to_owned), ..Finding::default() };
+            if let Some(known) =
+                known.as_ref().filter(|it| it.zone != new.zone && it.offset_ms.is_some_and(|ms| ms != 0))
+                && super::append(app, &source.name, vec![correction_notice(source, known)]).is_err()
+            {
+                return;
+            }
             self.finding = known.filter(|known| known.zone == new.zone).unwrap_or(new);
         }
         if app.clock.is_synchronised() && source.mapping.has_clock_times() {
@@ -63,7 +75,9 @@ impl ZoneWatch {
         };
         let rows = if offset_ms == self.run.0 { self.run.1 + 1 } else { 1 };
         self.run = (offset_ms, rows, time_ms);
-        if offset_ms == 0 || self.finding.offset_ms.is_none() || rows >= ROWS_TO_DOUBT {
+        let is_shown = offset_ms == 0 || self.finding.offset_ms.is_none() || rows >= ROWS_TO_DOUBT;
+        if is_shown && self.finding.offset_ms != Some(offset_ms) {
+            self.finding.since_ms = now_ms;
             self.finding.offset_ms = Some(offset_ms);
         }
     }
@@ -71,6 +85,20 @@ impl ZoneWatch {
     fn warning(&self, source: &Source) -> Option<String> {
         let offset_ms = self.finding.offset_ms.filter(|ms| *ms != 0)?;
         Some(format!("source {}: {}", source.name, describe(offset_ms, source)))
+    }
+}
+
+/// The warning ends when the setting is corrected, but the rows that were booked meanwhile keep their wrong times.
+fn correction_notice(source: &Source, finding: &Finding) -> Input {
+    let since = rfc3339(UtcMillis(finding.since_ms));
+    Input::Notice {
+        cause: "rows_misdated",
+        body: json!({"source": source.name, "since": since, "offsetMs": finding.offset_ms}),
+        detail: format!(
+            "source {}: its rows had a wrong time_zone from {since} until now, so a count in that period may have missed or \
+             absorbed sales; count those items again, then delete this notice",
+            source.name
+        ),
     }
 }
 

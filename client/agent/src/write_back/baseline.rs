@@ -32,6 +32,8 @@ pub type Origins = BTreeMap<String, bool>;
 pub struct Baseline {
     /// The till's stock when it was last explained.
     till: i64,
+    /// The row's last movement when its two sides were last equal.
+    pub agreed_seq: u64,
     /// What has been reported since, by origin.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     reported: BTreeMap<String, i64>,
@@ -71,6 +73,8 @@ pub struct Reading {
     pub till: i64,
     /// `None` while the balance is an estimate.
     pub balance: Option<i64>,
+    /// The last movement that the balance includes.
+    pub last_seq: u64,
     pub arrival: Arrival,
     /// Whether the sources have compared their recent rows in this round.
     pub is_swept: bool,
@@ -189,6 +193,9 @@ impl Baseline {
     fn agree(&mut self, reading: Reading, unexplained: i64) -> Verdict {
         self.till = reading.till;
         self.doubt = None;
+        if reading.balance == Some(reading.till) {
+            self.agreed_seq = reading.last_seq;
+        }
         if unexplained != 0 {
             let has_returned = self.last_write.is_some_and(|(old, new)| unexplained == old - new);
             self.returns = if has_returned { self.returns + 1 } else { 0 };
@@ -305,7 +312,8 @@ mod tests {
         }
 
         fn judge_once(&mut self, till: i64, balance: i64, arrival: Arrival) -> Verdict {
-            let reading = Reading { till, balance: Some(balance), arrival, is_swept: true, read_ms: 0 };
+            let reading =
+                Reading { till, balance: Some(balance), last_seq: 0, arrival, is_swept: true, read_ms: 0 };
             self.baseline.judge(reading, self.policy, &mut self.origins, &mut Settled::default())
         }
 
@@ -405,6 +413,7 @@ mod tests {
                 till,
                 balance: Some(97),
                 arrival: Arrival::BeforeStock,
+                last_seq: 0,
                 is_swept: false,
                 read_ms: COMMIT_MS,
             };

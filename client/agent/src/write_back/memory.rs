@@ -64,6 +64,8 @@ pub struct Memory {
     pub baselines: HashMap<String, Baseline>,
     /// Whether a release without this record has compared the till before.
     pub is_upgraded: bool,
+    /// The items whose notices a person has settled, so that their next write needs no approval.
+    pub settled_items: HashSet<String>,
     stored_state: State,
     /// The items whose baselines the record lacks.
     pub changed: HashSet<String>,
@@ -85,6 +87,7 @@ impl Memory {
             state: stored_state.clone(),
             baselines,
             is_upgraded,
+            settled_items: HashSet::new(),
             stored_state,
             changed: HashSet::new(),
         };
@@ -144,6 +147,7 @@ impl Memory {
                 Vec::from_iter(baseline.notices.extract_if(.., |(notice, _)| listing.is_settled(notice)));
             for (_, change) in settled {
                 baseline.accept(change);
+                self.settled_items.insert(item.clone());
                 self.changed.insert(item.clone());
             }
         }

@@ -34,10 +34,17 @@ enum Cause {
 
 impl Raised {
     /// Says that the till's stock of an item has changed by `change` without an event.
-    pub fn unexplained(item: &str, row: Quantities, change: i64, now_ms: i64) -> Self {
+    pub fn unexplained(item: &str, row: Quantities, change: i64, agreed_seq: u64, now_ms: i64) -> Self {
         let decimal = |units| to_decimal(units, row.decimals);
         let (till, holdfast, difference) = (decimal(row.till), decimal(row.balance), decimal(change));
-        let mut body = json!({"itemId": item, "till": till, "holdfast": holdfast, "difference": difference, "noticedAtMs": now_ms});
+        let mut body = json!({
+            "itemId": item,
+            "till": till,
+            "holdfast": holdfast,
+            "difference": difference,
+            "agreedSeq": agreed_seq,
+            "noticedAtMs": now_ms,
+        });
         let advice = if row.left_out > 0 {
             format!(
                 "its stock leaves out {} reserved, so count or receive the item, then discard this notice",

@@ -74,7 +74,9 @@ impl Round<'_> {
         for (number, is_applied) in settled.writes {
             memory.record.end_write(number, is_applied).map_err(record_error)?;
         }
-        let changes = plan.writes.len() + unnoticed.len();
+        let to_write = HashSet::<&String>::from_iter(plan.writes.iter().map(|&at| &self.rows[at].item));
+        memory.settled_items.retain(|item| to_write.contains(item));
+        let changes = plan.writes.len() - memory.settled_items.len() + unnoticed.len();
         let share = self.unusual_share(app, memory, changes, stocked_rows);
         memory.state.is_trusted |= share.is_none() && !plan.needs_sweep && stocked_rows > 0;
         self.guard(memory, fault, share, app.clock.now_ms());
@@ -84,8 +86,10 @@ impl Round<'_> {
         }
         memory.state.is_approved &= changes > 0 || plan.needs_sweep;
         for (item, quantities, change) in unnoticed {
-            let notice = Raised::unexplained(item, quantities, change, app.clock.now_ms());
-            memory.baselines.entry(item.clone()).or_default().notices.push((notice, change));
+            let baseline = memory.baselines.entry(item.clone()).or_default();
+            let notice =
+                Raised::unexplained(item, quantities, change, baseline.agreed_seq, app.clock.now_ms());
+            baseline.notices.push((notice, change));
             memory.changed.insert(item.clone());
         }
         self.notify_of_possible_counts(app).map(|()| plan)
@@ -110,6 +114,7 @@ impl Round<'_> {
         let reading = Reading {
             till: quantities.till,
             balance,
+            last_seq: quantities.last_seq,
             arrival: activity.arrival,
             is_swept: self.is_swept,
             read_ms: self.started_ms,
@@ -157,7 +162,7 @@ impl Round<'_> {
             || (!memory.state.is_trusted && changes > 1 && changes * 100 > rows * percent.max(50));
         (is_unusual && !memory.state.is_approved).then(|| {
             format!(
-                "{changes} of {rows} rows would change at once, so check that this is the till of store {}, that it was not restored, and that the balances are right",
+                "{changes} of {rows} rows would change at once, so resume only if this is the till of store {} and Holdfast's balances are right, as they are after a restore of the till",
                 app.config.store
             )
         })

@@ -5,7 +5,6 @@ use std::path::Path;
 
 use holdfast_sdk::model::to_decimal;
 
-use super::baseline::Baseline;
 use super::comparison::{cell, till_name};
 use super::files::to_csv;
 use super::memory::record_error;
@@ -18,7 +17,6 @@ use crate::tills::write_back::WriteBack;
 /// The writes to one row of the till.
 #[derive(Default)]
 struct Writes {
-    item: String,
     numbers: Vec<i64>,
     /// What they have added to the stock.
     millionths: i64,
@@ -70,7 +68,6 @@ fn writes_by_row(record: &WriteBackRecord, since_ms: i64) -> Result<BTreeMap<Str
     for (number, is_applied, write) in record.writes_since(since_ms).map_err(record_error)? {
         let change = millionths(&write.new).zip(millionths(&write.old)).map(|(new, old)| new - old);
         let writes = rows.entry(write.name).or_default();
-        writes.item = write.item;
         writes.numbers.push(number);
         writes.millionths += change.unwrap_or(0);
         writes.is_uncertain |= !is_applied || change.is_none();
@@ -78,7 +75,7 @@ fn writes_by_row(record: &WriteBackRecord, since_ms: i64) -> Result<BTreeMap<Str
     Ok(rows)
 }
 
-/// The row loses its baseline, so that write-back takes its difference as unexplained instead of writing it again.
+/// The row keeps its baseline, so that write-back takes this change as unexplained instead of writing the row again.
 async fn roll_back_row(
     till: &mut TillStock<'_>,
     record: &WriteBackRecord,
@@ -92,7 +89,6 @@ async fn roll_back_row(
     let forget = || {
         let transaction = record.transaction()?;
         writes.numbers.iter().try_for_each(|number| record.end_write(*number, false))?;
-        record.set_baseline(&writes.item, None::<&Baseline>)?;
         transaction.commit()
     };
     forget().map_err(|error| {

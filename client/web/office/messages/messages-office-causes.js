@@ -36,6 +36,7 @@ export const causes = messages({
   keys_reused: { en: "A till started its numbers again", es: "Una caja reinició su numeración", pt: "Um caixa reiniciou a numeração" },
   outbox_lost: { en: "A store lost unsent events", es: "Una tienda perdió eventos sin enviar", pt: "Uma loja perdeu eventos não enviados" },
   cluster_restored: { en: "The cluster was restored", es: "Se restauró el clúster", pt: "O cluster foi restaurado" },
+  rows_misdated: { en: "A till's rows had wrong times", es: "Las filas de una caja tenían horas erróneas", pt: "As linhas de um caixa tinham horários errados" },
   other: { en: "Other", es: "Otra", pt: "Outra" },
   reports_differ: {
     en: "Reports of the same goods differ",
@@ -255,8 +256,13 @@ export const remedies = messages({
   },
   cluster_restored: {
     en: "Repeat the lost deliveries and hand-overs, or import the till's stock. Dismissing this notice resumes write-back.",
-    es: "Repita las recepciones y entregas perdidas o importe el stock de la caja. Al descartar este aviso se reanuda la escritura en la caja.",
+    es: "Repita las recepciones y entregas perdidas o importe el stock de la caja. Descartar este aviso reanuda la escritura en caja.",
     pt: "Repita os recebimentos e as entregas perdidos ou importe o estoque do caixa. Descartar este aviso retoma a gravação no caixa.",
+  },
+  rows_misdated: {
+    en: "Count the items again that were counted while the till's time zone was wrong.",
+    es: "Vuelva a contar los artículos que se contaron mientras la zona horaria de la caja era incorrecta.",
+    pt: "Conte novamente os itens que foram contados enquanto o fuso horário do caixa estava errado.",
   },
   outbox_lost: {
     en: "Have the store send its recent events again, or count its stock.",
@@ -355,9 +361,9 @@ export const remedies = messages({
     pt: "Peça à loja para conferir o documento e decidir de novo.",
   },
   unexplained_stock: {
-    en: "Ask the store whether a delivery or a count was keyed into the till. If so, book the difference. Otherwise overwrite the till.",
-    es: "Pregunte a la tienda si ingresaron una recepción o un conteo en la caja. Si es así, registre la diferencia. Si no, sobrescriba la caja.",
-    pt: "Pergunte à loja se um recebimento ou uma contagem foi lançado no caixa. Se sim, registre a diferença. Se não, sobrescreva o caixa.",
+    en: "Ask the store whether a delivery or a count was keyed into the till. If so, book it unless Holdfast has it already. Otherwise overwrite the till.",
+    es: "Pregunte a la tienda si ingresaron una recepción o un conteo en la caja. Si es así y Holdfast aún no lo tiene, regístrelo. Si no, sobrescriba la caja.",
+    pt: "Pergunte à loja se um recebimento ou uma contagem foi lançado no caixa. Se sim e o Holdfast ainda não o tem, registre-o. Se não, sobrescreva o caixa.",
   },
   write_back_paused: {
     en: "Read each agent's warning, and have its cause checked. Resume write-back only if the store's balances are right.",

@@ -15,8 +15,6 @@ const MAX_UNNAMED_LINES: usize = 6;
 /// Rows with one reference are one receipt only if they are this close, because tills reuse numbers and cashiers reuse notes.
 const MAX_RECEIPT_MS: i64 = 300_000;
 const MIN_RESTORED_RECEIPTS: usize = 2;
-/// Receipts that only have later times may have been closed again, so it takes more of them.
-const MIN_REDATED_RECEIPTS: usize = 3;
 const MIN_PURGED_RECEIPTS: usize = 3;
 /// Few receipts are cancelled this long after their sale, so two of them at once are a purge.
 const OLD_RECEIPT_MS: i64 = 48 * 3_600_000;
@@ -92,7 +90,7 @@ impl Tail {
         let may_be_reused = first.position.is_i64() && !is_touched;
         has_older_row
             && (self.lost_receipts() >= MIN_RESTORED_RECEIPTS
-                || (may_be_reused && receipts(&self.rows) >= MIN_REDATED_RECEIPTS))
+                || (may_be_reused && receipts(&self.rows) >= MIN_RESTORED_RECEIPTS))
     }
 }
 

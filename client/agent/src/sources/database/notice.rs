@@ -52,8 +52,8 @@ impl Cause {
             ),
             Self::Restored => (
                 "till_restored",
-                "the newest receipts are gone, as after a restore; they stay booked; discard any unexplained_stock notices \
-                 that follow, or if the receipts were cancelled, delete this notice and book those",
+                "the newest rows are gone, as after a restore, and stay booked: do not key them in again, and discard the \
+                 unexplained_stock notices; if they were cancelled, delete this notice and book those",
             ),
             Self::Redated => (
                 "row_redated",

@@ -283,8 +283,8 @@ async fn a_restore_voids_nothing_and_its_reused_keys_are_new_sales() {
     assert_eq!(till.run(&insert("(6, -1, 1), (7, -1, 4)")).await, "t-6~1=1, t-7~1=4");
 
     // The agent was stopped meanwhile, and the till has reused its receipt numbers too.
-    let reuse = "UPDATE sale SET minute = minute + 100, qty = id - 16 WHERE id > 17";
-    assert_eq!(busy_till(20).await.run(reuse).await, "Restored, t-18~1=2, t-19~1=3, t-20~1=4");
+    let reuse = "UPDATE sale SET minute = minute + 100, qty = id - 18 WHERE id > 18";
+    assert_eq!(busy_till(20).await.run(reuse).await, "Restored, t-19~1=1, t-20~1=2");
 }
 
 #[tokio::test]

@@ -59,7 +59,7 @@ pub struct SettleArgs {
     #[arg(long, group = "action")]
     as_new: bool,
     /// Book the differences that `unexplained_stock` notices report from a till's stock, as adjustments. A notice stays if its
-    /// row has just had a movement of the same size, or if its till may have been restored
+    /// row has just had a delivery or a count that may include the change, or if its till may have been restored
     #[arg(long, group = "action", conflicts_with_all = ["quantities", "qty_counts"])]
     book: bool,
     /// Delete the letters and use up their event IDs. Notices are included only with --cause
@@ -126,7 +126,8 @@ impl SettleArgs {
         }
         let reasons = BTreeSet::from_iter(failed.iter().map(|it| it.reason.as_str()));
         let reasons = Vec::from_iter(reasons.into_iter().take(MAX_NAMED_REASONS)).join("\n");
-        Err(Failure::Check(format!("{} of {total} failed again:\n{reasons}", failed.len())))
+        let result = if self.book { "were not booked" } else { "failed again" };
+        Err(Failure::Check(format!("{} of {total} {result}:\n{reasons}", failed.len())))
     }
 
     fn applies_to(&self, it: &Summarized) -> bool {

@@ -144,6 +144,14 @@ async fn stock_that_staff_key_in_is_kept_until_it_is_booked_discarded_or_matched
     let refused = cli.command(&[&settle[..], &["A", "--book"]].concat()).output().await.unwrap();
     assert!(String::from_utf8_lossy(&refused.stderr).contains("already changed by 6"), "{refused:?}");
     assert_eq!(store.gone("A").await, -27);
+
+    // A count in Holdfast has found the same loss.
+    cli.text(&["sku", "count", "S1", "B", &(OPENING - 10).to_string()]).await;
+    until_gone(&till, ["-28", "10"]).await;
+    till.execute("UPDATE stock SET units = units - 3 WHERE product = 'B'").await;
+    until_letters(&store, 2).await;
+    let refused = cli.command(&[&settle[..], &["B", "--book"]].concat()).output().await.unwrap();
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("a count found -3"), "{refused:?}");
 }
 
 #[tokio::test]
