@@ -36,7 +36,11 @@ export const causes = messages({
   keys_reused: { en: "A till started its numbers again", es: "Una caja reinició su numeración", pt: "Um caixa reiniciou a numeração" },
   outbox_lost: { en: "A store lost unsent events", es: "Una tienda perdió eventos sin enviar", pt: "Uma loja perdeu eventos não enviados" },
   cluster_restored: { en: "The cluster was restored", es: "Se restauró el clúster", pt: "O cluster foi restaurado" },
-  rows_misdated: { en: "A till's rows had wrong times", es: "Las filas de una caja tenían horas erróneas", pt: "As linhas de um caixa tinham horários errados" },
+  rows_misdated: {
+    en: "A till's rows had wrong times",
+    es: "Las filas de una caja tenían horas erróneas",
+    pt: "As linhas de um caixa tinham horários errados",
+  },
   other: { en: "Other", es: "Otra", pt: "Outra" },
   reports_differ: {
     en: "Reports of the same goods differ",
