@@ -34,6 +34,9 @@ pub struct Baseline {
     till: i64,
     /// The row's last movement when its two sides were last equal.
     pub agreed_seq: u64,
+    /// The last movement in the balance that is about to be written.
+    #[serde(skip)]
+    writable_seq: u64,
     /// What has been reported since, by origin.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     reported: BTreeMap<String, i64>,
@@ -75,6 +78,8 @@ pub struct Reading {
     pub balance: Option<i64>,
     /// The last movement that the balance includes.
     pub last_seq: u64,
+    /// Whether orders have made the balance equal to the till's unexplained stock. `None` while that is unknown.
+    pub is_coincidence: Option<bool>,
     pub arrival: Arrival,
     /// Whether the sources have compared their recent rows in this round.
     pub is_swept: bool,
@@ -178,16 +183,22 @@ impl Baseline {
                 return Verdict::Doubtful;
             }
         }
-        if unexplained == 0 || is_overwritten || reading.balance == Some(reading.till) {
+        let is_equal = reading.balance == Some(reading.till);
+        if unexplained == 0 || is_overwritten || (is_equal && reading.is_coincidence == Some(false)) {
             self.advance(&explanation, settled);
             settled.notices.extend(self.notices.drain(..).map(|(notice, _)| notice));
             return self.agree(reading, unexplained);
         }
-        if reading.balance.is_none() {
+        if reading.balance.is_none() || (is_equal && reading.is_coincidence.is_none()) {
             return Verdict::Undecided;
         }
         self.advance(&explanation, settled);
         Verdict::Unexplained { unnoticed: unexplained - noticed }
+    }
+
+    /// Whether an earlier round has found a change that is still unexplained.
+    pub const fn is_in_doubt(&self) -> bool {
+        self.doubt.is_some() || !self.notices.is_empty()
     }
 
     fn agree(&mut self, reading: Reading, unexplained: i64) -> Verdict {
@@ -195,6 +206,8 @@ impl Baseline {
         self.doubt = None;
         if reading.balance == Some(reading.till) {
             self.agreed_seq = reading.last_seq;
+        } else {
+            self.writable_seq = reading.last_seq;
         }
         if unexplained != 0 {
             let has_returned = self.last_write.is_some_and(|(old, new)| unexplained == old - new);
@@ -271,6 +284,7 @@ impl Baseline {
         if let Some(change) = self.reported.remove(UNKNOWN_WRITE).filter(|_| is_applied) {
             self.last_write = Some((self.till, self.till + change));
             self.till += change;
+            self.agreed_seq = self.writable_seq;
         }
     }
 }
@@ -292,11 +306,17 @@ mod tests {
         baseline: Baseline,
         origins: Origins,
         policy: Unexplained,
+        is_coincidence: Option<bool>,
     }
 
     impl Row {
         fn new() -> Self {
-            Self { baseline: Baseline::new(100, 0), origins: Origins::new(), policy: Unexplained::Keep }
+            Self {
+                baseline: Baseline::new(100, 0),
+                origins: Origins::new(),
+                policy: Unexplained::Keep,
+                is_coincidence: Some(false),
+            }
         }
 
         fn report(&mut self, source: &str, kind: &str, qty: i64) {
@@ -312,8 +332,15 @@ mod tests {
         }
 
         fn judge_once(&mut self, till: i64, balance: i64, arrival: Arrival) -> Verdict {
-            let reading =
-                Reading { till, balance: Some(balance), last_seq: 0, arrival, is_swept: true, read_ms: 0 };
+            let reading = Reading {
+                till,
+                balance: Some(balance),
+                last_seq: 0,
+                is_coincidence: self.is_coincidence,
+                arrival,
+                is_swept: true,
+                read_ms: 0,
+            };
             self.baseline.judge(reading, self.policy, &mut self.origins, &mut Settled::default())
         }
 
@@ -383,6 +410,17 @@ mod tests {
     }
 
     #[test]
+    fn values_that_a_web_order_has_made_equal_keep_the_notice() {
+        let mut row = Row { is_coincidence: None, ..Row::new() };
+        assert_eq!(row.judge(99, 99), Verdict::Undecided);
+        row.is_coincidence = Some(true);
+        assert_eq!(row.judge(99, 99), Verdict::Unexplained { unnoticed: -1 });
+        row.baseline.notices.push((Raised::default(), -1));
+        assert_eq!(row.judge(99, 99), Verdict::Unexplained { unnoticed: 0 });
+        assert_eq!(row.baseline.notices.len(), 1);
+    }
+
+    #[test]
     fn events_from_elsewhere_and_reported_counts_explain_the_row() {
         let mut row = Row::new();
         row.report("", "RECEIPT", 10);
@@ -414,6 +452,7 @@ mod tests {
                 balance: Some(97),
                 arrival: Arrival::BeforeStock,
                 last_seq: 0,
+                is_coincidence: None,
                 is_swept: false,
                 read_ms: COMMIT_MS,
             };

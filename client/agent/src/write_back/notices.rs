@@ -63,7 +63,7 @@ impl Raised {
         };
         let sign = if change > 0 { "+" } else { "" };
         let detail = format!(
-            "{item} changed by {sign}{difference} in the till without an event (till {till}, Holdfast {holdfast}); {advice}"
+            "{item} changed by {sign}{difference} in the till without an event (then: till {till}, Holdfast {holdfast}); {advice}"
         );
         Self { unsent: Some((Cause::Unexplained, body, detail)), sent: None }
     }

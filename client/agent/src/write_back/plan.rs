@@ -13,7 +13,7 @@ use super::notices::{COUNT_OF_AVAILABLE, Raised};
 use crate::app::App;
 use crate::input::Input;
 use crate::intake::accept;
-use crate::tills::write_back::WriteBack;
+use crate::tills::write_back::{Unexplained, WriteBack};
 
 /// A share of fewer rows than this is never unusual, once the till is known to be the store's.
 const MIN_UNUSUAL_ROWS: usize = 10;
@@ -24,6 +24,8 @@ pub struct Round<'a> {
     pub rows: &'a [ComparedRow],
     pub activities: &'a HashMap<String, Activity>,
     pub lags: &'a Lags,
+    /// By item in doubt whose two sides are equal, whether orders have made them so.
+    pub coincidences: &'a HashMap<String, bool>,
     /// Whether this is the record's first reading of the till.
     pub is_first: bool,
     pub is_swept: bool,
@@ -115,6 +117,12 @@ impl Round<'_> {
             till: quantities.till,
             balance,
             last_seq: quantities.last_seq,
+            // In shadow mode, the old job or a person brings web orders to the till.
+            is_coincidence: if self.settings.is_shadow {
+                Some(false)
+            } else {
+                self.coincidences.get(&row.item).copied()
+            },
             arrival: activity.arrival,
             is_swept: self.is_swept,
             read_ms: self.started_ms,
@@ -160,9 +168,15 @@ impl Round<'_> {
         let percent = usize::from(self.settings.max_changed_percent);
         let is_unusual = (changes >= MIN_UNUSUAL_ROWS && changes * 100 > rows * percent)
             || (!memory.state.is_trusted && changes > 1 && changes * 100 > rows * percent.max(50));
+        let effect = match self.settings.unexplained {
+            Unexplained::Keep => {
+                "rows that have changed in the till then get notices, and the others get Holdfast's balances"
+            }
+            Unexplained::Overwrite => "they are then overwritten with Holdfast's balances",
+        };
         (is_unusual && !memory.state.is_approved).then(|| {
             format!(
-                "{changes} of {rows} rows would change at once, so resume only if this is the till of store {} and Holdfast's balances are right, as they are after a restore of the till",
+                "{changes} of {rows} rows would change at once, so resume only if this is the till of store {}; {effect}",
                 app.config.store
             )
         })

@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 
 use super::comparison::{ComparedRow, Finding, cell, compare, till_name};
 use super::files::{self, DIFFERENCES_FILE};
-use super::lags;
+use super::lags::{self, EqualRow};
 use super::memory::{Marks, Memory};
 use super::notices::{Listing, Raised};
 use super::plan::Round;
@@ -109,10 +109,20 @@ impl<'a> Writer<'a> {
                     let sides = row.quantities.filter(|it| it.till != it.balance && !it.is_estimate)?;
                     Some((row.item.clone(), sides.last_seq))
                 });
-            Ok((never_agreed.collect(), rows, balances))
+            let equal = rows.iter().filter_map(|row| {
+                let sides = row.quantities.filter(|it| it.till == it.balance && !it.is_estimate)?;
+                let baseline = memory.baselines.get(&row.item).filter(|it| it.is_in_doubt())?;
+                Some(EqualRow {
+                    item: row.item.clone(),
+                    agreed_seq: baseline.agreed_seq,
+                    last_seq: sides.last_seq,
+                })
+            });
+            Ok((never_agreed.collect(), equal.collect(), rows, balances))
         };
-        let (never_agreed, rows, balances) = self.with_memory(read).await?;
+        let (never_agreed, equal, rows, balances) = self.with_memory(read).await?;
         let lags = lags::read(self.app, never_agreed, self.settings.balance).await?;
+        let coincidences = lags::coincidences(self.app, equal, self.settings.balance).await?;
         let judge = move |app: &App, memory: &mut Memory| {
             let is_first = memory.state.through.is_none();
             let activities = memory.catch_up(app, marks)?;
@@ -120,6 +130,7 @@ impl<'a> Writer<'a> {
             let round = Round {
                 settings: settings_of(app)?,
                 lags: &lags,
+                coincidences: &coincidences,
                 rows: &rows,
                 activities: &activities,
                 is_first,

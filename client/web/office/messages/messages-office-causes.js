@@ -370,9 +370,9 @@ export const remedies = messages({
     pt: "Pergunte à loja se um recebimento ou uma contagem foi lançado no caixa. Se sim e o Holdfast ainda não o tem, registre-o. Se não, sobrescreva o caixa.",
   },
   write_back_paused: {
-    en: "Read each agent's warning, and have its cause checked. Resume write-back only if the store's balances are right.",
-    es: "Lea la advertencia de cada agente y pida que revisen la causa. Reanude la escritura solo si los saldos de la tienda son correctos.",
-    pt: "Leia o alerta de cada agente e peça para verificar a causa. Retome a gravação só se os saldos da loja estiverem certos.",
+    en: "Read each agent's warning, and have its cause checked. Resume write-back only if it is this store's till.",
+    es: "Lea la advertencia de cada agente y pida que revisen la causa. Reanude la escritura solo si es la caja de esta tienda.",
+    pt: "Leia o alerta de cada agente e peça para verificar a causa. Retome a gravação só se for o caixa desta loja.",
   },
   count_of_available: {
     en: "If the till's correction was a count, on hand is too high by the reserved units. Have the item counted in Holdfast.",
@@ -380,9 +380,9 @@ export const remedies = messages({
     pt: "Se a correção do caixa foi uma contagem, o estoque tem a mais as unidades reservadas. Peça uma contagem do item no Holdfast.",
   },
   till_restored: {
-    en: "The till was probably restored from a backup. The sales are still booked, so have any cancelled ones voided. Where its old stock causes notices, overwrite the till.",
-    es: "Es probable que la caja se haya restaurado de un respaldo. Las ventas siguen registradas: pida que anulen las canceladas. Si su stock antiguo genera avisos, sobrescriba la caja.",
-    pt: "O caixa provavelmente foi restaurado de um backup. As vendas continuam registradas: peça para anular as canceladas. Se o estoque antigo gerar avisos, sobrescreva o caixa.",
+    en: "The till was probably restored from a backup. The sales are still booked, so have any cancelled ones voided. Count the items whose stock was keyed in since; then overwrite the till where it has notices.",
+    es: "Es probable que la caja se haya restaurado de un respaldo. Las ventas siguen registradas: pida que anulen las canceladas. Cuente los artículos cuyo stock se ingresó después; luego sobrescriba la caja donde haya avisos.",
+    pt: "O caixa provavelmente foi restaurado de um backup. As vendas continuam registradas: peça para anular as canceladas. Conte os itens cujo estoque foi lançado depois; em seguida, sobrescreva o caixa onde houver avisos.",
   },
   row_redated: {
     en: "The record is from before the till was connected, and was not booked. Have it entered only if its goods have moved just now.",

@@ -52,8 +52,8 @@ impl Cause {
             ),
             Self::Restored => (
                 "till_restored",
-                "the newest rows are gone, as after a restore, and stay booked: do not key them in again, and discard the \
-                 unexplained_stock notices; if they were cancelled, delete this notice and book those",
+                "the newest rows are gone, as after a restore, and stay booked: do not key them in again. Count the items whose stock \
+                 staff have keyed in since, then discard the unexplained_stock notices",
             ),
             Self::Redated => (
                 "row_redated",

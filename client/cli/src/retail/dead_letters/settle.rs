@@ -59,7 +59,7 @@ pub struct SettleArgs {
     #[arg(long, group = "action")]
     as_new: bool,
     /// Book the differences that `unexplained_stock` notices report from a till's stock, as adjustments. A notice stays if its
-    /// row has just had a delivery or a count that may include the change, or if its till may have been restored
+    /// row has just had a delivery, a count or an order that the change may repeat, or if its till may have been restored
     #[arg(long, group = "action", conflicts_with_all = ["quantities", "qty_counts"])]
     book: bool,
     /// Delete the letters and use up their event IDs. Notices are included only with --cause
@@ -126,7 +126,7 @@ impl SettleArgs {
         }
         let reasons = BTreeSet::from_iter(failed.iter().map(|it| it.reason.as_str()));
         let reasons = Vec::from_iter(reasons.into_iter().take(MAX_NAMED_REASONS)).join("\n");
-        let result = if self.book { "were not booked" } else { "failed again" };
+        let result = if self.book { "could not be booked" } else { "failed again" };
         Err(Failure::Check(format!("{} of {total} {result}:\n{reasons}", failed.len())))
     }
 

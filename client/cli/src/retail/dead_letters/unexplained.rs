@@ -13,7 +13,7 @@ use super::groups::Filter;
 const RECEIVED_WITHIN_MS: i64 = 12 * 3_600_000;
 /// How long before a notice a count may have found the same change. It covers an agent that was stopped for a weekend.
 const COUNTED_WITHIN_MS: i64 = 72 * 3_600_000;
-/// The most of a row's movements that are searched for either.
+/// The most of a row's movements that are searched.
 const MAX_MOVEMENTS: usize = 2000;
 /// The start of the ids of the events that notices propose.
 const EVENT_PREFIX: &str = "unexplained-";
@@ -41,8 +41,8 @@ pub async fn obstacle(client: &Client, store: &StoreId) -> Result<Option<String>
         Filter { store: Some(store.clone()), cause: Some("till_restored".to_owned()), ..Filter::default() };
     Ok((!filter.read(client, 1, |_| true).await?.is_empty()).then(|| {
         format!(
-            "{store} has a till_restored notice. If its till was restored, discard these notices instead; if its receipts were \
-             cancelled, delete that notice first"
+            "{store} has a till_restored notice. If its till was restored, count the items whose stock staff have keyed in \
+             since, and discard these notices. If its receipts were cancelled, delete that notice first"
         )
     }))
 }
@@ -61,32 +61,42 @@ pub async fn event(
     };
     let noticed_ms = time::parse(&occurred_at).map_or(0, |at| at.0);
     let mut history = client.history(store, &item_id).take(MAX_MOVEMENTS);
-    let mut total = 0;
     while let Some(record) = history.try_next().await? {
         let Record::Movement(movement) = record else { continue };
         let age_ms = time::parse(&movement.at).map_or(i64::MAX, |at| noticed_ms - at.0);
         if age_ms > COUNTED_WITHIN_MS {
             break;
         }
-        let change = Some(goods_moved(&movement))
-            .filter(|it| it.signum() == delta.signum() && age_ms <= RECEIVED_WITHIN_MS);
-        total += change.unwrap_or(0);
-        let may_include =
-            movement.qty == delta || (movement.seq > agreed_seq && movement.qty.signum() == delta.signum());
-        let found = if movement.kind == "COUNTED" && may_include {
-            format!("a count found {:+}", movement.qty)
-        } else if change == Some(delta) || total == delta {
-            format!("it already changed by {delta}")
-        } else {
-            continue;
-        };
-        return Ok(Err(format!(
-            "{item_id} in {store}: {found} at {} (ledger record {}). If that includes the till's change, discard the notice; \
-             otherwise count or adjust the item first",
-            movement.at, movement.seq
-        )));
+        if let Some(doubt) = doubt(&movement, age_ms, delta, agreed_seq) {
+            return Ok(Err(format!(
+                "{item_id} in {store}: {doubt} at {} (ledger record {}), which the till's {delta:+} may include. Unless Holdfast is \
+                 right already, count the item with `holdfast sku count`; then discard the notice",
+                movement.at, movement.seq
+            )));
+        }
     }
     Ok(Ok(event))
+}
+
+/// Describes a movement from `age_ms` before the notice if the till's change may repeat it. Their sizes need not match, because a
+/// delivery can be short or be keyed in parts.
+fn doubt(movement: &Movement, age_ms: i64, delta: i64, agreed_seq: u64) -> Option<String> {
+    let moved = goods_moved(movement);
+    match movement.kind.as_str() {
+        "COUNTED" if movement.qty.signum() == delta.signum() => {
+            Some(format!("a count found {:+}", movement.qty))
+        }
+        // A count in the till finds the units of an order missing, if write-back had not yet subtracted them.
+        "CONFIRMED"
+            if delta < 0 && age_ms >= 0 && movement.seq > agreed_seq && movement.event_id.is_none() =>
+        {
+            Some(format!("an order took {}", movement.qty))
+        }
+        _ if moved.signum() == delta.signum() && age_ms <= RECEIVED_WITHIN_MS => {
+            Some(format!("it already changed by {moved}"))
+        }
+        _ => None,
+    }
 }
 
 /// The units of a delivery, a transfer, a loss or an adjustment, unless another notice has proposed it.

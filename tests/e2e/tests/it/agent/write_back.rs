@@ -136,14 +136,14 @@ async fn stock_that_staff_key_in_is_kept_until_it_is_booked_discarded_or_matched
     cli.text(&["sku", "count", "S1", "B", &(OPENING - 7).to_string()]).await;
     until_letters(&store, 0).await;
 
-    // Staff receive the same delivery in Holdfast too, and a web order keeps the two sides apart.
+    // Staff receive the same delivery in Holdfast too, and find it short.
     till.execute("UPDATE stock SET units = units + 6 WHERE product = 'A'").await;
     until_letters(&store, 1).await;
     paid_order(&store.centre, "WEB-2", "IMMEDIATE", "A", 1).await;
-    cli.text(&["sku", "receive", "S1", "A", "6"]).await;
+    cli.text(&["sku", "receive", "S1", "A", "5"]).await;
     let refused = cli.command(&[&settle[..], &["A", "--book"]].concat()).output().await.unwrap();
-    assert!(String::from_utf8_lossy(&refused.stderr).contains("already changed by 6"), "{refused:?}");
-    assert_eq!(store.gone("A").await, -27);
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("already changed by 5"), "{refused:?}");
+    assert_eq!(store.gone("A").await, -26);
 
     // A count in Holdfast has found the same loss.
     cli.text(&["sku", "count", "S1", "B", &(OPENING - 10).to_string()]).await;
@@ -152,6 +152,32 @@ async fn stock_that_staff_key_in_is_kept_until_it_is_booked_discarded_or_matched
     until_letters(&store, 2).await;
     let refused = cli.command(&[&settle[..], &["B", "--book"]].concat()).output().await.unwrap();
     assert!(String::from_utf8_lossy(&refused.stderr).contains("a count found -3"), "{refused:?}");
+}
+
+#[tokio::test]
+async fn a_web_order_neither_hides_keyed_waste_nor_is_booked_again_with_a_keyed_count() {
+    let sources = Sources::new();
+    let (till, mut store) = open(&sources, "").await;
+    let cli = cli(&store, &sources);
+    let book = |item| ["dead-letter", "settle", "--cause", "unexplained_stock", "--book", "--item", item];
+    till.execute("UPDATE stock SET units = units - 1 WHERE product = 'A'").await;
+    until_letters(&store, 1).await;
+
+    // The order of A equals its waste. The count of B finds its order and three lost units.
+    store.agent.kill().await;
+    paid_order(&store.centre, "WEB-1", "IMMEDIATE", "A", 1).await;
+    paid_order(&store.centre, "WEB-2", "IMMEDIATE", "B", 2).await;
+    till.execute("UPDATE stock SET units = units - 5 WHERE product = 'B'").await;
+    store.agent.run();
+    until(&store.agent.http(), "/status", |status| status["writeBack"]["unexplained"] == 2).await;
+    until_letters(&store, 2).await;
+    cli.text(&book("A")).await;
+    until_gone(&till, ["2", "5"]).await;
+    let refused = cli.command(&book("B")).output().await.unwrap();
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("an order took 2"), "{refused:?}");
+    cli.text(&["sku", "count", "S1", "B", &(OPENING - 5).to_string()]).await;
+    until_letters(&store, 0).await;
+    assert_eq!((store.gone("A").await, store.gone("B").await), (2, 5));
 }
 
 #[tokio::test]
