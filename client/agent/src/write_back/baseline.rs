@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::notices::Raised;
+use super::repeats::Watch;
 use crate::storage::ReportedChange;
 use crate::tills::write_back::Unexplained;
 
@@ -54,6 +55,8 @@ pub struct Baseline {
     /// The open notices, each with the change that it reports.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notices: Vec<(Raised, i64)>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub watch: Option<Watch>,
     /// The unexplained change of the last round, and whether a sweep of the sources has failed to explain it.
     #[serde(skip)]
     doubt: Option<(i64, bool)>,

@@ -9,7 +9,7 @@ use crate::app::App;
 use crate::tills::write_back::BalanceKind;
 
 /// More rows than this do not differ because of a few web orders, and each takes a request.
-const MAX_ROWS: usize = 200;
+pub const MAX_ROWS: usize = 200;
 const MAX_MOVEMENTS: usize = 50;
 
 /// By item, what its last movement has changed, its last two, and so on. Store events are left out, because the till has them too.
@@ -62,7 +62,7 @@ pub async fn coincidences(
 }
 
 /// A row's latest movements up to `last_seq`, newest first.
-async fn history(app: &App, item: &str, last_seq: u64) -> Result<Vec<Movement>, String> {
+pub async fn history(app: &App, item: &str, last_seq: u64) -> Result<Vec<Movement>, String> {
     let Ok(id) = item.parse() else { return Ok(Vec::new()) };
     let history = app.client.history_in_pages(&app.config.store, &id, MAX_MOVEMENTS).take(MAX_MOVEMENTS);
     let records: Vec<Record> =

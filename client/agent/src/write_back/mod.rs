@@ -7,6 +7,7 @@ mod lags;
 mod memory;
 mod notices;
 mod plan;
+mod repeats;
 mod rollback;
 mod round;
 mod stock_table;

@@ -17,6 +17,9 @@ use crate::link::visit_letters;
 /// The cause of the notice that a till's change may be a count of a stock which leaves out reserved units.
 pub const COUNT_OF_AVAILABLE: &str = "count_of_available";
 
+/// The start of the ids of the events that notices propose.
+pub const EVENT_PREFIX: &str = "unexplained-";
+
 /// A notice. It is recorded before it enters the outbox, so that a crash cannot raise it twice, and a person book it twice.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Raised {
@@ -52,7 +55,7 @@ impl Raised {
             )
         } else {
             body["event"] = json!({
-                "eventId": format!("unexplained-{now_ms}-{:016x}", xxh3_64(item.as_bytes())),
+                "eventId": format!("{EVENT_PREFIX}{now_ms}-{:016x}", xxh3_64(item.as_bytes())),
                 "occurredAt": rfc3339(UtcMillis(now_ms)),
                 "type": "ADJUSTMENT",
                 "itemId": item,

@@ -10,6 +10,7 @@ use super::comparison::{ComparedRow, Finding, Quantities};
 use super::lags::Lags;
 use super::memory::{Activity, Memory, Pause, record_error};
 use super::notices::{COUNT_OF_AVAILABLE, Raised};
+use super::repeats::Watch;
 use crate::app::App;
 use crate::input::Input;
 use crate::intake::accept;
@@ -92,6 +93,7 @@ impl Round<'_> {
             let notice =
                 Raised::unexplained(item, quantities, change, baseline.agreed_seq, app.clock.now_ms());
             baseline.notices.push((notice, change));
+            baseline.watch.get_or_insert_with(|| Watch::new(quantities.last_seq));
             memory.changed.insert(item.clone());
         }
         self.notify_of_possible_counts(app).map(|()| plan)

@@ -19,6 +19,7 @@ use super::plan::Round;
 use super::stock_table::TillStock;
 use super::summary::Summary;
 use crate::app::App;
+use crate::intake::accept;
 use crate::link::{Balance, Balances};
 use crate::sources;
 use crate::storage::JournalledWrite;
@@ -123,6 +124,7 @@ impl<'a> Writer<'a> {
         let (never_agreed, equal, rows, balances) = self.with_memory(read).await?;
         let lags = lags::read(self.app, never_agreed, self.settings.balance).await?;
         let coincidences = lags::coincidences(self.app, equal, self.settings.balance).await?;
+        let rows = self.search_for_repeats(rows).await?;
         let judge = move |app: &App, memory: &mut Memory| {
             let is_first = memory.state.through.is_none();
             let activities = memory.catch_up(app, marks)?;
@@ -168,6 +170,45 @@ impl<'a> Writer<'a> {
         self.app.blocking(list).await?;
         // This comes last, so that the balances of the next round include what a person has booked.
         self.settle_notices().await.and(result)
+    }
+
+    /// Reads the new movements of the rows that have had a notice, and returns `rows`.
+    async fn search_for_repeats(&mut self, rows: Vec<ComparedRow>) -> Result<Vec<ComparedRow>, String> {
+        let find_moved = move |app: &App, memory: &mut Memory| {
+            let mut moved = Vec::new();
+            for (item, sides) in rows.iter().filter_map(|row| Some((&row.item, row.quantities?))) {
+                let Some(baseline) = memory.baselines.get_mut(item) else { continue };
+                let Some(watch) = &baseline.watch else { continue };
+                if watch.seq < sides.last_seq {
+                    moved.push((item.clone(), sides));
+                } else if baseline.notices.is_empty() && watch.is_over(app.clock.now_ms()) {
+                    baseline.watch = None;
+                    memory.changed.insert(item.clone());
+                }
+            }
+            moved.truncate(if app.is_online() { lags::MAX_ROWS } else { 0 });
+            Ok((rows, moved))
+        };
+        let (rows, moved) = self.with_memory(find_moved).await?;
+        for (item, sides) in moved {
+            let movements = lags::history(self.app, &item, sides.last_seq).await?;
+            self.with_memory(move |app, memory| {
+                let Some(watch) = memory.baselines.get_mut(&item).and_then(|it| it.watch.as_mut()) else {
+                    return Ok(());
+                };
+                let mut searched = watch.clone();
+                let notices = searched.search(&movements, sides.decimals, app.clock.now_ms());
+                if !notices.is_empty() {
+                    accept(app, notices).map_err(|problem| problem.detail)?;
+                }
+                searched.seq = sides.last_seq;
+                *watch = searched;
+                memory.changed.insert(item);
+                Ok(())
+            })
+            .await?;
+        }
+        Ok(rows)
     }
 
     /// Each row has its own transaction in the till, so the agent never holds one row's lock while it waits for another, and cannot

@@ -130,6 +130,11 @@ export const causes = messages({
     es: "Un agente pausó la escritura en caja",
     pt: "Um agente pausou a gravação no caixa",
   },
+  possible_duplicate: {
+    en: "Goods may have been entered twice",
+    es: "Es posible que la mercancía se haya ingresado dos veces",
+    pt: "A mercadoria pode ter sido lançada duas vezes",
+  },
   count_of_available: {
     en: "A till's count may be off by the reserved units",
     es: "El conteo de una caja puede diferir en las unidades reservadas",
@@ -373,6 +378,11 @@ export const remedies = messages({
     en: "Read each agent's warning, and have its cause checked. Resume write-back only if it is this store's till.",
     es: "Lea la advertencia de cada agente y pida que revisen la causa. Reanude la escritura solo si es la caja de esta tienda.",
     pt: "Leia o alerta de cada agente e peça para verificar a causa. Retome a gravação só se for o caixa desta loja.",
+  },
+  possible_duplicate: {
+    en: "A change in the till was booked, and a similar one was then entered in Holdfast. If they are the same goods, have the item counted.",
+    es: "Se registró un cambio de la caja y luego se ingresó uno parecido en Holdfast. Si es la misma mercancía, pida un conteo del artículo.",
+    pt: "Uma alteração do caixa foi registrada e depois outra parecida foi lançada no Holdfast. Se for a mesma mercadoria, peça uma contagem.",
   },
   count_of_available: {
     en: "If the till's correction was a count, on hand is too high by the reserved units. Have the item counted in Holdfast.",

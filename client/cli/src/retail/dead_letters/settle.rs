@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{ArgGroup, Args};
 use futures_util::TryStreamExt;
-use holdfast_engines::cluster::model_version;
+use holdfast_engines::cluster::{model_version, open_stocktakes};
 use holdfast_engines::output::confirm::Loss;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, quantity};
@@ -219,9 +219,11 @@ impl SettleArgs {
         {
             return Ok(vec![Some(obstacle); letters.len()]);
         }
+        let stocktakes =
+            if self.book { open_stocktakes::unfinished(client, Some(&store)).await? } else { Vec::new() };
         for Summarized { letter, .. } in letters {
             if self.book {
-                parsed.push(unexplained::event(client, &store, letter).await?);
+                parsed.push(unexplained::event(client, &store, &stocktakes, letter).await?);
                 continue;
             }
             parsed.push(match events::prepare_replay(to, letter, &mut openings, self.quantities).await {

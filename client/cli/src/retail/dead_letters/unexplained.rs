@@ -1,7 +1,7 @@
 //! `settle --book`: the adjustment that an `unexplained_stock` notice proposes, unless booking it would probably be wrong.
 
 use futures_util::{StreamExt, TryStreamExt};
-use holdfast_sdk::api::{DeadLetterDetails, Movement, Record, time};
+use holdfast_sdk::api::{DeadLetterDetails, Movement, Record, Stocktake, time};
 use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{Client, Error};
 use serde::Deserialize;
@@ -47,10 +47,11 @@ pub async fn obstacle(client: &Client, store: &StoreId) -> Result<Option<String>
     }))
 }
 
-/// The event to book, or why the notice must stay.
+/// The event to book, or why the notice must stay. `stocktakes` are the store's unfinished ones.
 pub async fn event(
     client: &Client,
     store: &StoreId,
+    stocktakes: &[Stocktake],
     letter: &DeadLetterDetails,
 ) -> Result<Result<Box<RawValue>, String>, Error> {
     let body = serde_json::from_slice::<Body>(&letter.body().unwrap_or_default()).ok();
@@ -59,6 +60,15 @@ pub async fn event(
     let Some((Proposal { item_id, occurred_at, delta }, Body { agreed_seq, event })) = proposal else {
         return Ok(Err(letter.reason.clone()));
     };
+    for stocktake in stocktakes {
+        let line = client.stocktake_line(stocktake.stocktake_id, &item_id).await?;
+        if line.is_some_and(|line| !line.tallies.is_empty()) {
+            return Ok(Err(format!(
+                "{item_id} in {store} is tallied in stocktake {}, which may find the same change. Post or cancel that first",
+                stocktake.stocktake_id
+            )));
+        }
+    }
     let noticed_ms = time::parse(&occurred_at).map_or(0, |at| at.0);
     let mut history = client.history(store, &item_id).take(MAX_MOVEMENTS);
     while let Some(record) = history.try_next().await? {
@@ -82,19 +92,17 @@ pub async fn event(
 /// delivery can be short or be keyed in parts.
 fn doubt(movement: &Movement, age_ms: i64, delta: i64, agreed_seq: u64) -> Option<String> {
     let moved = goods_moved(movement);
+    // The till's change may be a count, which includes whatever write-back had not yet brought to it.
+    let was_unwritten = age_ms >= 0 && movement.seq > agreed_seq;
+    let is_repeated = moved.signum() == delta.signum() && age_ms <= RECEIVED_WITHIN_MS;
     match movement.kind.as_str() {
-        "COUNTED" if movement.qty.signum() == delta.signum() => {
+        "COUNTED" if was_unwritten || movement.qty.signum() == delta.signum() => {
             Some(format!("a count found {:+}", movement.qty))
         }
-        // A count in the till finds the units of an order missing, if write-back had not yet subtracted them.
-        "CONFIRMED"
-            if delta < 0 && age_ms >= 0 && movement.seq > agreed_seq && movement.event_id.is_none() =>
-        {
+        "CONFIRMED" if was_unwritten && delta < 0 && movement.event_id.is_none() => {
             Some(format!("an order took {}", movement.qty))
         }
-        _ if moved.signum() == delta.signum() && age_ms <= RECEIVED_WITHIN_MS => {
-            Some(format!("it already changed by {moved}"))
-        }
+        _ if is_repeated || (was_unwritten && moved != 0) => Some(format!("it already changed by {moved}")),
         _ => None,
     }
 }

@@ -87,10 +87,10 @@ async fn a_store_runs_in_shadow_is_cut_over_and_is_rolled_back() {
     collect(&store.centre, &paid_order(&store.centre, "WEB-2", "DEFERRED", "MUG", 3).await).await;
     eventually("the till has 13 mugs", || async { (mugs() == 13).then_some(()) }).await;
 
-    till.execute("UPDATE stock SET units = 30 WHERE product = 'POT'", []).unwrap();
+    till.execute("UPDATE stock SET units = 22 WHERE product = 'POT'", []).unwrap();
     until(&store.centre, "/dead-letters", |page| page["deadLetters"][0].is_object()).await;
     run(&cli, book).await;
-    assert_eq!(store.centre.get("/inventory/S1/items/POT").await.body["onHand"], 30);
+    assert_eq!(store.centre.get("/inventory/S1/items/POT").await.body["onHand"], 22);
     for (command, mode) in pause.lines().zip(["PAUSED", "LIVE"]) {
         run(&cli, command).await;
         until(&store.centre, "/stores/S1", |status| status["agent"]["mode"] == mode).await;

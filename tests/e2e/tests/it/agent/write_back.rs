@@ -136,6 +136,15 @@ async fn stock_that_staff_key_in_is_kept_until_it_is_booked_discarded_or_matched
     cli.text(&["sku", "count", "S1", "B", &(OPENING - 7).to_string()]).await;
     until_letters(&store, 0).await;
 
+    // The office enters the note of the booked delivery, and a count corrects that.
+    cli.text(&["sku", "receive", "S1", "A", "24"]).await;
+    until_letters(&store, 1).await;
+    assert_eq!(store.letters().await[0]["cause"], "possible_duplicate");
+    cli.text(&["sku", "count", "S1", "A", &(OPENING + 22).to_string()]).await;
+    cli.text(&["dead-letter", "settle", "--cause", "possible_duplicate", "--discard", "--yes"]).await;
+    store.crash_and_restart().await;
+    until(&store.agent.http(), "/status", |status| status["writeBack"]["agreeing"] == 2).await;
+
     // Staff receive the same delivery in Holdfast too, and find it short.
     till.execute("UPDATE stock SET units = units + 6 WHERE product = 'A'").await;
     until_letters(&store, 1).await;
@@ -178,6 +187,26 @@ async fn a_web_order_neither_hides_keyed_waste_nor_is_booked_again_with_a_keyed_
     cli.text(&["sku", "count", "S1", "B", &(OPENING - 5).to_string()]).await;
     until_letters(&store, 0).await;
     assert_eq!((store.gone("A").await, store.gone("B").await), (2, 5));
+}
+
+#[tokio::test]
+async fn a_keyed_change_is_not_booked_beside_a_tally_or_what_the_till_had_not_received() {
+    let sources = Sources::new();
+    let (till, mut store) = open(&sources, "").await;
+    let cli = cli(&store, &sources);
+    store.agent.kill().await;
+    let opened = cli.text(&["stocktake", "open", "S1", "-o", "json"]).await;
+    let opened: serde_json::Value = serde_json::from_str(&opened).unwrap();
+    let stocktake = opened["stocktakeId"].as_str().unwrap();
+    cli.text(&["stocktake", "tally", stocktake, "A", &(OPENING - 3).to_string()]).await;
+    cli.text(&["sku", "count", "S1", "B", &(OPENING + 10).to_string()]).await;
+    till.execute("UPDATE stock SET units = units - 3").await;
+    store.agent.run();
+    until_letters(&store, 2).await;
+    let book = ["dead-letter", "settle", "--cause", "unexplained_stock", "--book"];
+    let refused = String::from_utf8(cli.command(&book).output().await.unwrap().stderr).unwrap();
+    assert!(refused.contains("A in S1 is tallied") && refused.contains("a count found +10"), "{refused}");
+    assert_eq!((store.gone("A").await, store.gone("B").await), (0, -10));
 }
 
 #[tokio::test]
