@@ -62,7 +62,7 @@ impl Raised {
                 "delta": change,
                 "reason": "changed in the till",
             });
-            "book the difference, or discard this notice to overwrite it".to_owned()
+            "book the difference or count the item, or discard this notice to overwrite it".to_owned()
         };
         let sign = if change > 0 { "+" } else { "" };
         let detail = format!(

@@ -42,12 +42,16 @@ impl Watch {
         }
         for pair in newest_first.windows(2).rev().filter(|pair| pair[0].seq > searched) {
             let (movement, change) = (&pair[0], pair[0].on_hand.saturating_sub(pair[1].on_hand));
-            let booked = match change.cmp(&0) {
-                Ordering::Greater => &mut self.booked[0],
-                Ordering::Less => &mut self.booked[1],
+            let direction = match change.cmp(&0) {
+                Ordering::Greater => 0,
+                Ordering::Less => 1,
                 Ordering::Equal => continue,
             };
-            if movement.event_id.as_ref().is_some_and(|id| id.starts_with(EVENT_PREFIX)) {
+            // A notice is settled by booking its event, or else by a count.
+            let is_settling_count = movement.kind == "COUNTED" && self.is_over(now_ms);
+            let booked = &mut self.booked[direction];
+            if is_settling_count || movement.event_id.as_ref().is_some_and(|id| id.starts_with(EVENT_PREFIX))
+            {
                 *booked = booked.saturating_add(change);
                 self.until_ms = now_ms + WATCHED_MS;
             } else if *booked != 0 && is_entry(movement) {
@@ -74,7 +78,7 @@ fn notice(movement: &Movement, change: i64, booked: i64, decimals: u8) -> Input 
         cause: POSSIBLE_DUPLICATE,
         body: json!({"itemId": item, "change": change, "booked": booked, "seq": movement.seq}),
         detail: format!(
-            "{item} changed by {change} (ledger record {}) after the till's change of {booked} was booked; if those are the same \
+            "{item} changed by {change} (ledger record {}) after the till's change of {booked} was booked or counted; if those are the same \
              goods, count the item; then delete this notice",
             movement.seq
         ),

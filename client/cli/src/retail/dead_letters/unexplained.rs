@@ -71,16 +71,23 @@ pub async fn event(
     }
     let noticed_ms = time::parse(&occurred_at).map_or(0, |at| at.0);
     let mut history = client.history(store, &item_id).take(MAX_MOVEMENTS);
+    let mut is_past_notice = false;
     while let Some(record) = history.try_next().await? {
         let Record::Movement(movement) = record else { continue };
         let age_ms = time::parse(&movement.at).map_or(i64::MAX, |at| noticed_ms - at.0);
-        if age_ms > COUNTED_WITHIN_MS {
+        let is_last_before_notice = age_ms >= 0 && !std::mem::replace(&mut is_past_notice, true);
+        let committed = movement.committed.unwrap_or(0);
+        let found = if is_last_before_notice && committed > 0 && delta < 0 {
+            Some(format!("{committed} were set aside for paid orders"))
+        } else if age_ms > COUNTED_WITHIN_MS {
             break;
-        }
-        if let Some(doubt) = doubt(&movement, age_ms, delta, agreed_seq) {
+        } else {
+            doubt(&movement, age_ms, delta, agreed_seq)
+        };
+        if let Some(found) = found {
             return Ok(Err(format!(
-                "{item_id} in {store}: {doubt} at {} (ledger record {}), which the till's {delta:+} may include. Unless Holdfast is \
-                 right already, count the item with `holdfast sku count`; then discard the notice",
+                "{item_id} in {store}: {found} at {} (ledger record {}), which the till's {delta:+} may include. Unless Holdfast is \
+                 right already, count the item with `holdfast sku count`, including units that are set aside; then discard the notice",
                 movement.at, movement.seq
             )));
         }
@@ -91,18 +98,23 @@ pub async fn event(
 /// Describes a movement from `age_ms` before the notice if the till's change may repeat it. Their sizes need not match, because a
 /// delivery can be short or be keyed in parts.
 fn doubt(movement: &Movement, age_ms: i64, delta: i64, agreed_seq: u64) -> Option<String> {
-    let moved = goods_moved(movement);
+    let (moved, qty) = (goods_moved(movement), movement.qty);
     // The till's change may be a count, which includes whatever write-back had not yet brought to it.
     let was_unwritten = age_ms >= 0 && movement.seq > agreed_seq;
-    let is_repeated = moved.signum() == delta.signum() && age_ms <= RECEIVED_WITHIN_MS;
+    let is_recent = age_ms <= RECEIVED_WITHIN_MS;
     match movement.kind.as_str() {
-        "COUNTED" if was_unwritten || movement.qty.signum() == delta.signum() => {
-            Some(format!("a count found {:+}", movement.qty))
+        "COUNTED" if was_unwritten || qty.signum() == delta.signum() => {
+            Some(if qty == 0 { "it was counted".to_owned() } else { format!("a count found {qty:+}") })
         }
-        "CONFIRMED" if was_unwritten && delta < 0 && movement.event_id.is_none() => {
-            Some(format!("an order took {}", movement.qty))
+        "CONFIRMED"
+            if movement.event_id.is_none()
+                && (was_unwritten || (is_recent && age_ms >= 0 && qty == -delta)) =>
+        {
+            Some(format!("an order took {qty}"))
         }
-        _ if is_repeated || (was_unwritten && moved != 0) => Some(format!("it already changed by {moved}")),
+        _ if moved != 0 && (was_unwritten || (is_recent && moved.signum() == delta.signum())) => {
+            Some(format!("it already changed by {moved}"))
+        }
         _ => None,
     }
 }

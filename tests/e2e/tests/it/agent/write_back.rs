@@ -121,8 +121,8 @@ async fn stock_that_staff_key_in_is_kept_until_it_is_booked_discarded_or_matched
     let (cli, settle) =
         (cli(&store, &sources), ["dead-letter", "settle", "--cause", "unexplained_stock", "--item"]);
     till.execute("UPDATE stock SET units = units + 24").await;
-    paid_order(&store.centre, "WEB-1", "IMMEDIATE", "A", 2).await;
     until_letters(&store, 2).await;
+    paid_order(&store.centre, "WEB-1", "IMMEDIATE", "A", 2).await;
     store.crash_and_restart().await;
     until(&store.agent.http(), "/status", |status| status["writeBack"]["unexplained"] == 2).await;
     assert_eq!(gone(&till).await, ["-24", "-24"]);
@@ -207,6 +207,35 @@ async fn a_keyed_change_is_not_booked_beside_a_tally_or_what_the_till_had_not_re
     let refused = String::from_utf8(cli.command(&book).output().await.unwrap().stderr).unwrap();
     assert!(refused.contains("A in S1 is tallied") && refused.contains("a count found +10"), "{refused}");
     assert_eq!((store.gone("A").await, store.gone("B").await), (0, -10));
+}
+
+#[tokio::test]
+async fn a_keyed_decrease_that_may_be_an_order_is_not_booked() {
+    let sources = Sources::new();
+    let (till, store) = open(&sources, "").await;
+    paid_order(&store.centre, "WEB-1", "DEFERRED", "A", 2).await;
+    paid_order(&store.centre, "WEB-2", "IMMEDIATE", "B", 2).await;
+    until_gone(&till, ["0", "2"]).await;
+    till.execute("UPDATE stock SET units = units - 2").await;
+    until_letters(&store, 2).await;
+    let book = ["dead-letter", "settle", "--cause", "unexplained_stock", "--book"];
+    let refused =
+        String::from_utf8(cli(&store, &sources).command(&book).output().await.unwrap().stderr).unwrap();
+    assert!(refused.contains("2 were set aside") && refused.contains("an order took 2"), "{refused}");
+}
+
+#[tokio::test]
+async fn a_delivery_that_is_entered_after_a_count_has_settled_its_notice_is_a_notice() {
+    let sources = Sources::new();
+    let (till, store) = open(&sources, "").await;
+    let cli = cli(&store, &sources);
+    till.execute("UPDATE stock SET units = units + 24 WHERE product = 'A'").await;
+    until_letters(&store, 1).await;
+    cli.text(&["sku", "count", "S1", "A", &(OPENING + 24).to_string()]).await;
+    until_letters(&store, 0).await;
+    cli.text(&["sku", "receive", "S1", "A", "24"]).await;
+    until_letters(&store, 1).await;
+    assert_eq!(store.letters().await[0]["cause"], "possible_duplicate");
 }
 
 #[tokio::test]
