@@ -130,11 +130,13 @@ impl Baseline {
     /// Takes in an event of a source, or one that was posted.
     pub fn note(&mut self, source: Option<&str>, change: &ReportedChange) {
         let is_count = change.kind == "COUNT";
-        // The cluster books nothing for an event that a count absorbs, so it explains no later change of the till.
-        if source.is_some() && (change.is_absorbed || Some(change.occurred_ms) < self.counted_ms) {
+        // The cluster books nothing for an event that a count absorbs. Such a void explains no change of the till, because the goods may
+        // have come back after the count. A sale may have moved the till before it, as while the agent was stopped.
+        let is_absorbed_void = change.is_absorbed && change.kind == "VOID";
+        if source.is_some() && (is_absorbed_void || Some(change.occurred_ms) < self.counted_ms) {
             return;
         }
-        let origin = match source.filter(|_| change.is_direct) {
+        let origin = match source.filter(|_| change.is_direct && !change.is_absorbed) {
             Some(source) => format!("{source} {}", change.kind),
             None => format!("{OPTIONAL}{} {}", source.unwrap_or_default(), change.kind),
         };
@@ -401,6 +403,21 @@ mod tests {
         };
         row.baseline.note(Some("pos"), &void);
         assert_eq!(row.judge(102, 100), Verdict::Unexplained { unnoticed: 2 });
+    }
+
+    #[test]
+    fn a_sale_from_before_a_count_in_holdfast_explains_the_till() {
+        let mut row = Row::new();
+        let sale = ReportedChange {
+            item: "A".to_owned(),
+            kind: "SALE".to_owned(),
+            occurred_ms: 0,
+            qty: -3,
+            is_direct: true,
+            is_absorbed: true,
+        };
+        row.baseline.note(Some("pos"), &sale);
+        assert_eq!(row.judge(97, 96), Verdict::Explained);
     }
 
     #[test]

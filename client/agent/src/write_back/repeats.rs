@@ -22,6 +22,8 @@ pub struct Watch {
     pub seq: u64,
     /// The sum of the booked increases and that of the booked decreases.
     booked: [i64; 2],
+    /// Whether each has had a notice, after which only an entry of the same size gets another.
+    is_noticed: [bool; 2],
     until_ms: i64,
 }
 
@@ -34,11 +36,11 @@ impl Watch {
         now_ms > self.until_ms
     }
 
-    /// Takes in a row's movements, and returns a notice for the first entry that may repeat a booking in each direction.
+    /// Takes in a row's movements, and returns a notice for each entry that may repeat a booking.
     pub fn search(&mut self, newest_first: &[Movement], decimals: u8, now_ms: i64) -> Vec<Input> {
         let (mut notices, searched) = (Vec::new(), self.seq);
         if self.is_over(now_ms) {
-            self.booked = [0; 2];
+            (self.booked, self.is_noticed) = ([0; 2], [false; 2]);
         }
         for pair in newest_first.windows(2).rev().filter(|pair| pair[0].seq > searched) {
             let (movement, change) = (&pair[0], pair[0].on_hand.saturating_sub(pair[1].on_hand));
@@ -53,18 +55,24 @@ impl Watch {
             if is_settling_count || movement.event_id.as_ref().is_some_and(|id| id.starts_with(EVENT_PREFIX))
             {
                 *booked = booked.saturating_add(change);
+                self.is_noticed[direction] = false;
                 self.until_ms = now_ms + WATCHED_MS;
-            } else if *booked != 0 && is_entry(movement) {
-                notices.push(notice(movement, change, std::mem::take(booked), decimals));
+            } else if *booked != 0 && is_entry(movement) && (change == *booked || !self.is_noticed[direction])
+            {
+                notices.push(notice(movement, change, *booked, decimals));
+                self.is_noticed[direction] = true;
+                if change == *booked {
+                    *booked = 0;
+                }
             }
         }
         notices
     }
 }
 
-/// Whether staff have entered a delivery, a transfer, a loss or an adjustment.
+/// Whether staff have entered a delivery, a transfer, a loss or an adjustment, or a return that no till has reported.
 fn is_entry(movement: &Movement) -> bool {
-    movement.receipt_kind.as_deref() != Some("RETURN")
+    (movement.receipt_kind.as_deref() != Some("RETURN") || movement.event_id.is_none())
         && matches!(
             movement.kind.as_str(),
             "RECEIVED" | "TRANSFER_IN" | "TRANSFER_OUT" | "ADJUSTED" | "WRITTEN_OFF"

@@ -71,7 +71,7 @@ pub async fn event(
     }
     let noticed_ms = time::parse(&occurred_at).map_or(0, |at| at.0);
     let mut history = client.history(store, &item_id).take(MAX_MOVEMENTS);
-    let mut is_past_notice = false;
+    let (mut is_past_notice, mut ordered) = (false, 0);
     while let Some(record) = history.try_next().await? {
         let Record::Movement(movement) = record else { continue };
         let age_ms = time::parse(&movement.at).map_or(i64::MAX, |at| noticed_ms - at.0);
@@ -82,7 +82,7 @@ pub async fn event(
         } else if age_ms > COUNTED_WITHIN_MS {
             break;
         } else {
-            doubt(&movement, age_ms, delta, agreed_seq)
+            doubt(&movement, age_ms, delta, agreed_seq, &mut ordered)
         };
         if let Some(found) = found {
             return Ok(Err(format!(
@@ -96,21 +96,22 @@ pub async fn event(
 }
 
 /// Describes a movement from `age_ms` before the notice if the till's change may repeat it. Their sizes need not match, because a
-/// delivery can be short or be keyed in parts.
-fn doubt(movement: &Movement, age_ms: i64, delta: i64, agreed_seq: u64) -> Option<String> {
+/// delivery can be short or be keyed in parts. `ordered` sums the orders from this movement to the notice.
+fn doubt(movement: &Movement, age_ms: i64, delta: i64, agreed_seq: u64, ordered: &mut i64) -> Option<String> {
     let (moved, qty) = (goods_moved(movement), movement.qty);
     // The till's change may be a count, which includes whatever write-back had not yet brought to it.
     let was_unwritten = age_ms >= 0 && movement.seq > agreed_seq;
     let is_recent = age_ms <= RECEIVED_WITHIN_MS;
     match movement.kind.as_str() {
+        "COUNTED" if movement.already_counted => None,
         "COUNTED" if was_unwritten || qty.signum() == delta.signum() => {
             Some(if qty == 0 { "it was counted".to_owned() } else { format!("a count found {qty:+}") })
         }
-        "CONFIRMED"
-            if movement.event_id.is_none()
-                && (was_unwritten || (is_recent && age_ms >= 0 && qty == -delta)) =>
-        {
-            Some(format!("an order took {qty}"))
+        "CONFIRMED" | "SOLD" if movement.event_id.is_none() && age_ms >= 0 => {
+            // Staff may key orders off by hand, one or several at once, or count the goods of one that is not collected yet.
+            *ordered = ordered.saturating_add(qty);
+            let size = [qty, *ordered].into_iter().find(|size| is_recent && *size == delta.abs());
+            size.or_else(|| was_unwritten.then_some(qty)).map(|size| format!("orders took {size}"))
         }
         _ if moved != 0 && (was_unwritten || (is_recent && moved.signum() == delta.signum())) => {
             Some(format!("it already changed by {moved}"))
@@ -119,11 +120,11 @@ fn doubt(movement: &Movement, age_ms: i64, delta: i64, agreed_seq: u64) -> Optio
     }
 }
 
-/// The units of a delivery, a transfer, a loss or an adjustment, unless another notice has proposed it.
+/// The units of a delivery, a transfer, a loss, an adjustment or a return that no till has reported, unless a notice has proposed it.
 fn goods_moved(movement: &Movement) -> i64 {
     match movement.kind.as_str() {
         _ if movement.event_id.as_ref().is_some_and(|id| id.starts_with(EVENT_PREFIX)) => 0,
-        "RECEIVED" if movement.receipt_kind.as_deref() == Some("RETURN") => 0,
+        "RECEIVED" if movement.receipt_kind.as_deref() == Some("RETURN") && movement.event_id.is_some() => 0,
         "RECEIVED" | "TRANSFER_IN" | "ADJUSTED" => movement.qty,
         "WRITTEN_OFF" | "TRANSFER_OUT" => -movement.qty,
         _ => 0,

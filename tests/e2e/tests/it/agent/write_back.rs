@@ -183,7 +183,7 @@ async fn a_web_order_neither_hides_keyed_waste_nor_is_booked_again_with_a_keyed_
     cli.text(&book("A")).await;
     until_gone(&till, ["2", "5"]).await;
     let refused = cli.command(&book("B")).output().await.unwrap();
-    assert!(String::from_utf8_lossy(&refused.stderr).contains("an order took 2"), "{refused:?}");
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("orders took 2"), "{refused:?}");
     cli.text(&["sku", "count", "S1", "B", &(OPENING - 5).to_string()]).await;
     until_letters(&store, 0).await;
     assert_eq!((store.gone("A").await, store.gone("B").await), (2, 5));
@@ -214,14 +214,15 @@ async fn a_keyed_decrease_that_may_be_an_order_is_not_booked() {
     let sources = Sources::new();
     let (till, store) = open(&sources, "").await;
     paid_order(&store.centre, "WEB-1", "DEFERRED", "A", 2).await;
-    paid_order(&store.centre, "WEB-2", "IMMEDIATE", "B", 2).await;
+    paid_order(&store.centre, "WEB-2", "IMMEDIATE", "B", 1).await;
+    paid_order(&store.centre, "WEB-3", "IMMEDIATE", "B", 1).await;
     until_gone(&till, ["0", "2"]).await;
     till.execute("UPDATE stock SET units = units - 2").await;
     until_letters(&store, 2).await;
     let book = ["dead-letter", "settle", "--cause", "unexplained_stock", "--book"];
     let refused =
         String::from_utf8(cli(&store, &sources).command(&book).output().await.unwrap().stderr).unwrap();
-    assert!(refused.contains("2 were set aside") && refused.contains("an order took 2"), "{refused}");
+    assert!(refused.contains("2 were set aside") && refused.contains("orders took 2"), "{refused}");
 }
 
 #[tokio::test]
@@ -236,6 +237,38 @@ async fn a_delivery_that_is_entered_after_a_count_has_settled_its_notice_is_a_no
     cli.text(&["sku", "receive", "S1", "A", "24"]).await;
     until_letters(&store, 1).await;
     assert_eq!(store.letters().await[0]["cause"], "possible_duplicate");
+}
+
+#[tokio::test]
+async fn a_return_that_is_entered_in_both_places_is_refused_or_noticed() {
+    let sources = Sources::new();
+    let (till, store) = open(&sources, "").await;
+    let cli = cli(&store, &sources);
+    cli.text(&["sku", "receive", "S1", "A", "2", "--return"]).await;
+    until_gone(&till, ["-2", "0"]).await;
+    till.execute("UPDATE stock SET units = units + 2").await;
+    until_letters(&store, 2).await;
+    let book = ["dead-letter", "settle", "--cause", "unexplained_stock", "--book"];
+    let refused = String::from_utf8(cli.command(&book).output().await.unwrap().stderr).unwrap();
+    assert!(refused.contains("A in S1: it already changed by 2"), "{refused}");
+    assert_eq!((store.gone("A").await, store.gone("B").await), (-2, -2));
+    cli.text(&["sku", "receive", "S1", "B", "2", "--return"]).await;
+    eventually("the second return is noticed", || async {
+        store.letters().await.iter().any(|letter| letter["cause"] == "possible_duplicate").then_some(())
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_sale_and_a_count_in_holdfast_while_the_agent_is_stopped_raise_nothing() {
+    let sources = Sources::new();
+    let (till, mut store) = open(&sources, "").await;
+    store.agent.kill().await;
+    till.execute("INSERT INTO sales (item_id, qty) VALUES ('A', 3); UPDATE stock SET units = units - 3 WHERE product = 'A'").await;
+    cli(&store, &sources).text(&["sku", "count", "S1", "A", &(OPENING - 4).to_string()]).await;
+    store.agent.run();
+    until_gone(&till, ["4", "0"]).await;
+    assert!(store.letters().await.is_empty());
 }
 
 #[tokio::test]
