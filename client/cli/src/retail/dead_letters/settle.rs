@@ -125,9 +125,11 @@ impl SettleArgs {
             return Ok(());
         }
         let reasons = BTreeSet::from_iter(failed.iter().map(|it| it.reason.as_str()));
+        let more =
+            if reasons.len() > MAX_NAMED_REASONS { "\nand more; -o json lists every reason" } else { "" };
         let reasons = Vec::from_iter(reasons.into_iter().take(MAX_NAMED_REASONS)).join("\n");
         let result = if self.book { "could not be booked" } else { "failed again" };
-        Err(Failure::Check(format!("{} of {total} {result}:\n{reasons}", failed.len())))
+        Err(Failure::Check(format!("{} of {total} {result}:\n{reasons}{more}", failed.len())))
     }
 
     fn applies_to(&self, it: &Summarized) -> bool {
