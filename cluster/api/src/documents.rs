@@ -33,13 +33,16 @@ pub fn node() -> Document {
     describe_availability(&mut document);
     stock::routes::openapi::describe_groups(&mut document);
     describe_catalog(&mut document);
+    crate::catalog::routes::openapi::describe_stop_sales(&mut document);
     describe_stores(&mut document);
     stores::routes::openapi::describe_store_list(&mut document);
     stores::routes::openapi::describe_write_back(&mut document);
+    stores::routes::openapi::describe_store_records(&mut document);
     describe_orders(&mut document);
     describe_registry(&mut document);
     batch::routes::openapi::describe_batch(&mut document);
     describe_ledger(&mut document);
+    ledger::routes::openapi::describe_stock_reports(&mut document);
     ledger::agreement::describe_agreements(&mut document);
     describe_settings(&mut document);
     describe_cluster(&mut document);

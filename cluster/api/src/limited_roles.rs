@@ -15,6 +15,8 @@ const BROWSE: &[Access] = &[
     CatalogRoute::List.access(),
     CatalogRoute::Get.access(),
     CatalogRoute::ScaleLabels.access(),
+    crate::routes::CategoryRoute::List.access(),
+    crate::routes::StopSaleRoute::OffSale.access(),
 ];
 
 const TILL: &[Access] = &[
@@ -45,6 +47,7 @@ const FLOOR: &[Access] = &[
     TransferRoute::Create.access(),
     TransferRoute::Receive.access(),
     TransferRoute::Close.access(),
+    crate::routes::TransferRequestRoute::Ship.access(),
     StocktakeRoute::Open.access(),
     StocktakeRoute::Tally.access(),
     StocktakeRoute::Counter.access(),

@@ -5,7 +5,7 @@
 //! variants, so code outside this repository should not match on them exhaustively.
 
 pub use crate::batch::routes::BatchRoute;
-pub use crate::catalog::routes::{CatalogRoute, MergePreviewRoute};
+pub use crate::catalog::routes::{CatalogRoute, CategoryRoute, MergePreviewRoute, StopSaleRoute};
 pub use crate::cluster::model_version::ModelVersionRoute;
 pub use crate::cluster::rotation::SecretRoute;
 pub use crate::cluster::routes::{
@@ -15,15 +15,15 @@ pub use crate::cluster::routes::{
 pub use crate::holds::routes::{BlockRoute, HoldRoute, RowHoldRoute};
 pub use crate::ledger::agreement::AgreementRoute;
 pub use crate::ledger::routes::{
-    FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute,
+    FeedRoute, MovementRoute, ReportRoute, ReversalRoute, StockReportRoute, TicketCheckRoute, TicketRoute,
 };
 pub use crate::orders::routes::{OrderRoute, RefundRoute};
 pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
 pub use crate::stocktakes::routes::StocktakeRoute;
-pub use crate::stores::routes::{StoreListRoute, StoreRoute, WriteBackRoute};
+pub use crate::stores::routes::{StoreListRoute, StoreRecordRoute, StoreRoute, WriteBackRoute};
 pub use crate::sync::{DlqRoute, EventRoute, SinkRoute, ViewRoute, WebhookRoute};
-pub use crate::transfers::routes::TransferRoute;
+pub use crate::transfers::routes::{TransferRequestRoute, TransferRoute};
 pub use crate::wire::route::{Access, Need, Route, Scope};
 
 /// Lists the routes of some families, in order.
@@ -39,6 +39,7 @@ pub const NODE: &[Access] = routes_of![
     RowHoldRoute,
     HoldRoute,
     TransferRoute,
+    TransferRequestRoute,
     StocktakeRoute,
     OrderRoute,
     RefundRoute,
@@ -46,7 +47,10 @@ pub const NODE: &[Access] = routes_of![
     GroupRoute,
     CatalogRoute,
     MergePreviewRoute,
+    StopSaleRoute,
+    CategoryRoute,
     StoreRoute,
+    StoreRecordRoute,
     StoreListRoute,
     WriteBackRoute,
     RegistryRoute,
@@ -55,6 +59,7 @@ pub const NODE: &[Access] = routes_of![
     AgreementRoute,
     ReversalRoute,
     ReportRoute,
+    StockReportRoute,
     FeedRoute,
     SettingsRoute,
     ClusterRoute,

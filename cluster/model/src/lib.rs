@@ -23,8 +23,8 @@ pub use inventory::{
     FrozenCatalog, FrozenStore, History, HoldCursor, HoldFilter, Inventory, LetterGroupQuery,
     LetterGroupView, LineQuery, LineScan, ListValidator, MAX_CLOCK_STEP_MS, MAX_ENTRY_WORK,
     MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, Piece, PieceReader,
-    Replay, RerouteSearches, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan,
-    ScopeCheck, Stats, TransferFilter, Verdict, Violation,
+    Replay, RerouteSearches, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot, STOPPED_ITEM_SOLD,
+    STRANDED_UNITS, Scan, ScopeCheck, Stats, TransferFilter, Verdict, Violation, is_same_name, name_key,
 };
 pub use types::commands::action::Action;
 pub use types::commands::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
@@ -36,10 +36,10 @@ pub use types::commands::qualified::{
 };
 pub use types::encoding::reply::{
     decode_replies, encode_released_replies, encode_replies, encode_version_6_replies,
-    encode_version_7_replies,
+    encode_version_7_replies, encode_version_8_replies,
 };
 pub use types::ledger::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
-pub use types::ledger::links::{ReasonCode, StatedCount, TaggedMovement};
+pub use types::ledger::links::{ReasonCode, SUPPLIER_RETURN, StatedCount, TaggedMovement};
 pub use types::ledger::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
 pub use types::ledger::record::{OrderEvent, OrderEventKind, Record};
 pub use types::ledger::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
@@ -72,8 +72,8 @@ pub use types::stores::agreement::{
     MAX_STORE_AGREEMENTS,
 };
 pub use types::stores::catalog::{
-    CatalogItem, CatalogRefusal, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
-    TaggedItem,
+    CatalogItem, CatalogRefusal, ItemDetails, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS,
+    MAX_ITEM_PARTS, StopSale, TaggedItem,
 };
 pub use types::stores::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
 pub use types::stores::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
@@ -81,6 +81,7 @@ pub use types::stores::letter::{
     CauseCode, CauseCodeError, LetterCause, LetterKind, LetterSummary, letter_id,
 };
 pub use types::stores::merge::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergePreview, MergeRefusal};
+pub use types::stores::record::{MAX_STORE_RECORDS, StayReason, StoreChange, StoreRecord, TradingState};
 pub use types::stores::reporter::{Reported, Reporter};
 pub use types::stores::stocktake::{
     CountResult, Counter, CounterReport, CounterStatus, LineCursor, MAX_COUNTERS, MAX_ITEM_TALLIES,

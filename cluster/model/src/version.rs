@@ -153,4 +153,6 @@ rules! {
     superseded_tallies_recorded: 9,
     /// A merge links its two adjustments, and withdrawing a count finds the counts from before a rename.
     undo_follows_merges: 9,
+    /// A delivery or a transfer creates the row of a catalog item in a store that exists.
+    shipments_create_rows: 9,
 }

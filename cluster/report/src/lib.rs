@@ -1,8 +1,10 @@
-//! Sums up, by store and day, the promises that were kept and broken, the accuracy of counts, and losses. The node feeds it the ledger
+//! Sums up, by store and day, the promises that were kept and broken, the accuracy of counts, and losses. It also explains an item's
+//! balance by its movements. The node feeds it the ledger
 //! for `GET /report`, and the simulation of promises checks it against simulated shelves. It does no I/O.
 
 mod count_log;
 mod day;
+mod item_flow;
 mod losses;
 mod promises;
 mod row_chain;
@@ -11,6 +13,7 @@ mod store_day;
 #[cfg(test)]
 mod tests;
 mod totals;
+mod valuation;
 mod zone;
 
 use std::ops::RangeInclusive;
@@ -20,6 +23,7 @@ use holdfast_model::{Movement, Record, Seq, StoreId};
 
 pub use crate::count_log::{Count, CountLog};
 pub use crate::day::Day;
+pub use crate::item_flow::ItemFlow;
 use crate::losses::Losses;
 pub use crate::promises::PromisedLines;
 use crate::promises::Promises;
@@ -90,7 +94,7 @@ impl Summary {
     }
 
     /// Adds the figures of `stores`, or of all stores, to a report.
-    pub fn add_to(&self, builder: &mut ReportBuilder, stores: Option<&[StoreId]>) {
+    pub fn add_to(&self, builder: &mut ReportBuilder<'_>, stores: Option<&[StoreId]>) {
         self.totals.add_to(builder, stores);
     }
 

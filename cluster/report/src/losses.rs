@@ -10,7 +10,7 @@ use crate::totals::Totals;
 use crate::{Count, CountLog, Lookup, row_chain};
 
 /// How far a commit time can be behind the time at which its count was taken: twice the error of the cluster's clock.
-const CLOCK_SLACK_MS: i64 = 2000;
+pub const CLOCK_SLACK_MS: i64 = 2000;
 
 /// The counts of one row that were taken from `since` on.
 struct RowCounts {
@@ -83,13 +83,13 @@ impl Losses {
             None => &mut alone,
         };
         log.add(&log_entry(movement, lookup), changed_at, |count, sign| {
-            book_count(count, totals, &movement.store, sign);
+            book_count(count, totals, movement, sign);
         });
     }
 }
 
 /// The time from which on a movement depends on the row's other counts, if it does. `changed_at` is that of [`changed_at`].
-fn reaches_back_to(movement: &Movement, changed_at: Option<UtcMillis>) -> Option<UtcMillis> {
+pub fn reaches_back_to(movement: &Movement, changed_at: Option<UtcMillis>) -> Option<UtcMillis> {
     let may_be_superseded = match movement.tagged().and_then(|tagged| tagged.count) {
         Some(count) => count.is_superseded,
         // Before model version 8, only a later count shows that.
@@ -98,12 +98,12 @@ fn reaches_back_to(movement: &Movement, changed_at: Option<UtcMillis>) -> Option
     changed_at.or_else(|| (movement.withdraws_count() || may_be_superseded).then(|| occurred(movement)))
 }
 
-fn concerns_count(movement: &Movement) -> bool {
+pub fn concerns_count(movement: &Movement) -> bool {
     movement.kind == MovementKind::Counted || movement.withdraws_count()
 }
 
 /// A movement as the count log takes it. Opening stock is a book entry even without the label, which needs model version 8.
-fn log_entry(movement: &Movement, lookup: &impl Lookup) -> holdfast_api::Movement {
+pub fn log_entry(movement: &Movement, lookup: &impl Lookup) -> holdfast_api::Movement {
     let mut entry = holdfast_api::Movement::from(movement);
     // From version 8, an unlabelled count of 0 is known to be a look at the shelf.
     let may_open = movement.kind == MovementKind::Counted
@@ -118,7 +118,7 @@ fn log_entry(movement: &Movement, lookup: &impl Lookup) -> holdfast_api::Movemen
 }
 
 /// For the correction that cancels a late change, when that change occurred.
-fn changed_at(movement: &Movement, lookup: &impl Lookup) -> Option<UtcMillis> {
+pub fn changed_at(movement: &Movement, lookup: &impl Lookup) -> Option<UtcMillis> {
     if !movement.is_already_counted_correction() {
         return None;
     }
@@ -131,31 +131,37 @@ fn changed_at(movement: &Movement, lookup: &impl Lookup) -> Option<UtcMillis> {
 }
 
 /// Adds a count to its day with a `sign` of 1, and takes it out with -1.
-fn book_count(count: &Count, totals: &mut Totals, store: &StoreId, sign: i64) {
+fn book_count(count: &Count, totals: &mut Totals, Movement { store, item, .. }: &Movement, sign: i64) {
     if count.is_observation() {
         totals.add(store, count.at, Figure::COUNTS, sign);
         totals.add(store, count.at, Figure::EXACT_COUNTS, sign * i64::from(count.difference == 0));
-        totals.add(store, count.at, Figure::FOUND_UNITS, sign * count.difference.max(0));
-        totals.lose(store, count.at, "missing at a count", -sign * count.difference.min(0));
+        totals.find(store, item, count.at, sign * count.difference.max(0));
+        totals.lose(store, item, count.at, "missing at a count", -sign * count.difference.min(0));
     }
 }
 
 fn book_loss(movement: &Movement, totals: &mut Totals, sign: i64) {
+    if let Some((reason, units)) = loss_of(movement) {
+        totals.lose(&movement.store, &movement.item, occurred(movement), reason, sign * units);
+    }
+}
+
+/// The reason and the units, if a movement that is no count is a loss.
+pub fn loss_of(movement: &Movement) -> Option<(&str, i64)> {
     let stated = movement.reason.as_ref().map_or("other", Reason::as_str);
-    let (reason, units) = match movement.kind {
+    match movement.kind {
         // These move units between rows.
-        _ if matches!(movement.reason_code(), Some(ReasonCode::Repair | ReasonCode::Merged)) => return,
-        _ if movement.tagged().is_some_and(|it| it.corrects_books) => return,
+        _ if matches!(movement.reason_code(), Some(ReasonCode::Repair | ReasonCode::Merged)) => None,
+        _ if movement.is_supplier_return() || movement.tagged().is_some_and(|it| it.corrects_books) => None,
         // The undo of a run corrects the books, and no goods are gone.
         MovementKind::Adjusted
             if stated.starts_with("undo of ") && movement.tagged().is_some_and(|it| it.run.is_some()) =>
         {
-            return;
+            None
         }
-        MovementKind::Adjusted if movement.qty < 0 => (stated, -movement.qty),
-        MovementKind::WrittenOff => (stated, movement.qty),
-        MovementKind::Shortfall => ("lost in transit", movement.qty),
-        _ => return,
-    };
-    totals.lose(&movement.store, occurred(movement), reason, sign * units);
+        MovementKind::Adjusted if movement.qty < 0 => Some((stated, -movement.qty)),
+        MovementKind::WrittenOff => Some((stated, movement.qty)),
+        MovementKind::Shortfall => Some(("lost in transit", movement.qty)),
+        _ => None,
+    }
 }

@@ -1,9 +1,13 @@
 //! The figures of one store on one UTC day, by quarter of an hour. Every time zone's midnight falls between two quarters, so one
 //! summary serves all zones.
 //!
-//! A year of 1,000 stores has 35 million quarters. Only the figures that occur are stored, in four bytes each.
+//! A year of 1,000 stores has 35 million quarters. Only the figures that occur are stored, in four bytes each. Lost and found units
+//! are stored by item, so that a report can value them.
+
+use std::collections::BTreeMap;
 
 use holdfast_api::ReportFigures;
+use holdfast_model::ItemId;
 use serde::{Deserialize, Serialize};
 
 /// Reasons are free text, so a store's day and a report keep only this many apart.
@@ -28,7 +32,7 @@ impl Figure {
     pub const FOUND_UNITS: Self = Self(6);
     const FIRST_REASON: u8 = 7;
 
-    /// The position of a loss's reason in [`StoreDay::reasons`]. It is [`MAX_REASONS`] for those that did not fit.
+    /// The position of a loss's reason for [`StoreDay::reason`]. It is [`MAX_REASONS`] for those that did not fit.
     pub fn reason(self) -> Option<usize> {
         self.0.checked_sub(Self::FIRST_REASON).map(usize::from)
     }
@@ -55,8 +59,10 @@ type Cells<T> = Vec<((u8, Figure), T)>;
 #[derive(Default, Serialize, Deserialize)]
 pub struct StoreDay {
     cells: Cells<i16>,
-    /// The amounts that did not fit into `cells`, as with goods in grams.
+    /// The amounts that did not fit into `cells`.
     overflow: Cells<i64>,
+    /// The lost and the found units.
+    by_item: BTreeMap<(u8, Figure, ItemId), i64>,
     reasons: Vec<Box<str>>,
 }
 
@@ -64,9 +70,12 @@ impl StoreDay {
     /// Adds the figures of `other`.
     pub fn merge(&mut self, other: &Self) {
         for ((quarter, figure), amount) in other.amounts().filter(|&(_, amount)| amount != 0) {
+            self.add(quarter, figure, amount);
+        }
+        for ((quarter, figure), item, units) in other.item_units() {
             match figure.reason() {
-                Some(reason) => self.lose(quarter, other.reasons.get(reason).map_or(OTHER, |it| it), amount),
-                None => self.add(quarter, figure, amount),
+                Some(reason) => self.lose(quarter, item, other.reason(reason), units),
+                None => self.add_units(quarter, figure, item, units),
             }
         }
     }
@@ -81,19 +90,30 @@ impl StoreDay {
         }
     }
 
-    pub(crate) fn lose(&mut self, quarter: u8, reason: &str, units: i64) {
+    pub(crate) fn add_units(&mut self, quarter: u8, figure: Figure, item: &ItemId, units: i64) {
+        let sum = self.by_item.entry((quarter, figure, item.clone())).or_default();
+        *sum = sum.saturating_add(units);
+    }
+
+    pub(crate) fn lose(&mut self, quarter: u8, item: &ItemId, reason: &str, units: i64) {
         let position = self.reasons.iter().position(|known| **known == *reason).unwrap_or(self.reasons.len());
         if position == self.reasons.len() && position < MAX_REASONS {
             self.reasons.push(reason.into());
         }
-        self.add(quarter, Figure(Figure::FIRST_REASON + position as u8), units);
+        self.add_units(quarter, Figure(Figure::FIRST_REASON + position as u8), item, units);
     }
 
-    pub(crate) fn reasons(&self) -> &[Box<str>] {
-        &self.reasons
+    pub(crate) fn reason(&self, position: usize) -> &str {
+        self.reasons.get(position).map_or(OTHER, |reason| reason)
     }
 
-    /// The amounts by quarter and figure. A pair may occur twice.
+    /// The lost and the found units that are not 0, by quarter, figure and item.
+    pub(crate) fn item_units(&self) -> impl Iterator<Item = ((u8, Figure), &ItemId, i64)> {
+        let cells = self.by_item.iter().filter(|(_, units)| **units != 0);
+        cells.map(|((quarter, figure, item), units)| ((*quarter, *figure), item, *units))
+    }
+
+    /// The other amounts by quarter and figure. A pair may occur twice.
     pub(crate) fn amounts(&self) -> impl Iterator<Item = ((u8, Figure), i64)> {
         self.cells.iter().map(|&(key, amount)| (key, i64::from(amount))).chain(self.overflow.iter().copied())
     }

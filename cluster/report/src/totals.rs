@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use holdfast_api::{Report, ReportFigures};
-use holdfast_model::{StoreId, UtcMillis};
+use holdfast_model::{CatalogItem, ItemId, StoreId, UtcMillis};
 
 use crate::day::{QUARTERS_PER_DAY, quarter_of, quarter_starts};
 use crate::store_day::{Figure, MAX_REASONS, OTHER, StoreDay};
+use crate::valuation::{CatalogLookup, LossTotals, Valuation};
 use crate::{Day, Zone};
 
 #[derive(Default)]
@@ -22,9 +23,16 @@ impl Totals {
     }
 
     /// Adds a loss, or takes one back if `units` is negative.
-    pub fn lose(&mut self, store: &StoreId, at: UtcMillis, reason: &str, units: i64) {
+    pub fn lose(&mut self, store: &StoreId, item: &ItemId, at: UtcMillis, reason: &str, units: i64) {
         if units != 0 {
-            self.of(store, at).lose(quarter_of(at), reason, units);
+            self.of(store, at).lose(quarter_of(at), item, reason, units);
+        }
+    }
+
+    /// Adds units that a count has found, or takes them back.
+    pub fn find(&mut self, store: &StoreId, item: &ItemId, at: UtcMillis, units: i64) {
+        if units != 0 {
+            self.of(store, at).add_units(quarter_of(at), Figure::FOUND_UNITS, item, units);
         }
     }
 
@@ -38,7 +46,7 @@ impl Totals {
             .flat_map(|(store, days)| days.into_iter().map(move |(day, it)| (store.clone(), day, it)))
     }
 
-    pub fn add_to(&self, builder: &mut ReportBuilder, wanted: Option<&[StoreId]>) {
+    pub fn add_to(&self, builder: &mut ReportBuilder<'_>, wanted: Option<&[StoreId]>) {
         let stores: BTreeSet<&StoreId> =
             wanted.map_or_else(|| self.0.keys().collect(), |it| it.iter().collect());
         for (store, days) in stores.into_iter().filter_map(|store| self.0.get_key_value(store)) {
@@ -47,26 +55,29 @@ impl Totals {
     }
 
     pub fn report(&self, zone: &Zone, range: RangeInclusive<Day>, wanted: Option<&[StoreId]>) -> Report {
-        let mut builder = ReportBuilder::new(zone, range);
+        let blank = |item: &ItemId| CatalogItem::new(item.clone());
+        let mut builder = ReportBuilder::new(zone, range, &blank);
         self.add_to(&mut builder, wanted);
         builder.finish()
     }
 }
 
 /// Adds up the figures of stores' days, in any order, by the days of a time zone.
-pub struct ReportBuilder {
+pub struct ReportBuilder<'a> {
     range: RangeInclusive<Day>,
     days: Vec<(String, ReportFigures)>,
     /// For each quarter of the UTC days that the range can touch, its position in `days`.
     positions: BTreeMap<Day, [Option<usize>; QUARTERS_PER_DAY]>,
-    stores: BTreeMap<StoreId, ReportFigures>,
-    reasons: BTreeMap<Box<str>, i64>,
+    day_losses: Vec<LossTotals>,
+    stores: BTreeMap<StoreId, (ReportFigures, LossTotals)>,
+    reasons: BTreeMap<Box<str>, (i64, LossTotals)>,
+    valuation: Valuation<'a>,
 }
 
-impl ReportBuilder {
-    /// Starts a report on the days `range` of `zone`.
+impl<'a> ReportBuilder<'a> {
+    /// Starts a report on the days `range` of `zone`. `catalog` returns an item's entry, after any merges.
     #[must_use]
-    pub fn new(zone: &Zone, range: RangeInclusive<Day>) -> Self {
+    pub fn new(zone: &Zone, range: RangeInclusive<Day>, catalog: CatalogLookup<'a>) -> Self {
         let (first, last) = (range.start().0, range.end().0);
         let position =
             |at| Some(zone.day_of(at)).filter(|day| range.contains(day)).map(|day| (day.0 - first) as usize);
@@ -77,6 +88,8 @@ impl ReportBuilder {
                 .map(|day| (day, quarter_starts(day).map(position)))
                 .collect(),
             range,
+            day_losses: (first..=last).map(|_| LossTotals::default()).collect(),
+            valuation: Valuation::new(catalog),
             stores: BTreeMap::new(),
             reasons: BTreeMap::new(),
         }
@@ -91,32 +104,69 @@ impl ReportBuilder {
     /// Adds figures of `store` on a day of UTC.
     pub fn add(&mut self, store: &StoreId, day: Day, figures: &StoreDay) {
         let Some(positions) = self.positions.get(&day) else { return };
-        let (sum, mut lost) = (self.stores.entry(store.clone()).or_default(), [0_i64; MAX_REASONS + 1]);
-        for ((quarter, figure), amount) in figures.amounts() {
+        let (sum, store_losses) = self.stores.entry(store.clone()).or_default();
+        let amounts = figures.amounts().map(|(cell, amount)| (cell, None, amount));
+        let item_units = figures.item_units().map(|(cell, item, units)| (cell, Some(item), units));
+        for ((quarter, figure), item, amount) in amounts.chain(item_units) {
             let Some(position) = positions[usize::from(quarter)] else { continue };
             figure.add_to(sum, amount);
             figure.add_to(&mut self.days[position].1, amount);
-            if let Some(reason) = figure.reason() {
-                lost[reason] = lost[reason].saturating_add(amount);
+            match (item, figure.reason()) {
+                (Some(item), Some(reason)) => {
+                    let loss = self.valuation.lose(item, amount);
+                    let (units, of_reason) = self.reasons.entry(figures.reason(reason).into()).or_default();
+                    *units = units.saturating_add(amount);
+                    for totals in [of_reason, &mut *store_losses, &mut self.day_losses[position]] {
+                        totals.add(&loss);
+                    }
+                }
+                (Some(item), None) => self.valuation.find(item, amount),
+                (None, _) => {}
             }
-        }
-        for (reason, units) in figures.reasons().iter().zip(lost) {
-            let total = self.reasons.entry(reason.clone()).or_default();
-            *total = total.saturating_add(units);
         }
     }
 
     /// Returns the report.
     #[must_use]
     pub fn finish(self) -> Report {
-        let named = self.reasons.into_iter().filter(|(reason, units)| *units > 0 && **reason != *OTHER);
-        let mut losses = Vec::from_iter(named.map(|(reason, units)| (reason.into_string(), units)));
-        losses.sort_by_key(|&(_, units)| Reverse(units));
-        losses.truncate(MAX_REASONS);
-        let lost = self.days.iter().map(|(_, figures)| figures.lost_units).fold(0, i64::saturating_add);
-        let other = losses.iter().map(|(_, units)| *units).fold(lost, i64::saturating_sub);
-        losses.extend((other > 0).then(|| (OTHER.to_owned(), other)));
-        let stores = self.stores.into_iter().filter(|(_, sum)| *sum != ReportFigures::default());
-        Report::new(self.days, stores.map(|(store, sum)| (store.to_string(), sum)).collect(), losses)
+        let losses = largest_reasons(self.reasons);
+        let stores =
+            Vec::from_iter(self.stores.into_iter().filter(|(_, (sum, _))| *sum != ReportFigures::default()));
+        let mut report = Report::new(
+            self.days,
+            stores.iter().map(|(store, (sum, _))| (store.to_string(), *sum)).collect(),
+            losses.iter().map(|(reason, (units, _))| (reason.to_string(), *units)).collect(),
+        );
+        let mut total = LossTotals::default();
+        for (day, totals) in report.days.iter_mut().zip(&self.day_losses) {
+            day.valued = totals.finish();
+            total.merge(totals);
+        }
+        for (store, (_, (_, totals))) in report.stores.iter_mut().zip(&stores) {
+            store.valued = totals.finish();
+        }
+        for (loss, (_, (_, totals))) in report.losses.iter_mut().zip(&losses) {
+            loss.valued = totals.finish();
+        }
+        let (items, without_cost) = self.valuation.largest_losses();
+        (report.valued, report.found_value) = (total.finish(), self.valuation.found_value());
+        (report.lost_items, report.items_without_cost) =
+            (items, Some(without_cost).filter(|&items| items > 0));
+        report
     }
+}
+
+/// The reasons with the largest losses, followed by [`OTHER`] with the rest.
+fn largest_reasons(reasons: BTreeMap<Box<str>, (i64, LossTotals)>) -> Vec<(Box<str>, (i64, LossTotals))> {
+    let (mut named, mut rest): (Vec<_>, Vec<_>) =
+        reasons.into_iter().partition(|(reason, (units, _))| *units > 0 && **reason != *OTHER);
+    named.sort_by_cached_key(|(_, (units, totals))| (totals.rank(), Reverse(*units)));
+    rest.extend(named.drain(MAX_REASONS.min(named.len())..));
+    let mut other = (0_i64, LossTotals::default());
+    for (_, (units, totals)) in &rest {
+        other.0 = other.0.saturating_add(*units);
+        other.1.merge(totals);
+    }
+    named.extend((other.0 > 0).then(|| (OTHER.into(), other)));
+    named
 }

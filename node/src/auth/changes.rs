@@ -67,6 +67,10 @@ impl Change {
                     .with(|details| details.into = Some(merge.into.to_string())),
                 Action::PauseWriteBack { store, paused: true } => Self::new("pause_write_back", store),
                 Action::PauseWriteBack { store, paused: false } => Self::new("resume_write_back", store),
+                Action::PutStore { store, .. } => Self::new("put_store", store),
+                Action::DeleteStore { store } => Self::new("delete_store", store),
+                Action::SetStopSale { item, reason: Some(_) } => Self::new("stop_sale", item),
+                Action::SetStopSale { item, reason: None } => Self::new("resume_sale", item),
                 Action::SetScaleLabels { .. } => Self {
                     subject: None,
                     details: Details { kind: "set_scale_labels", ..Details::default() },

@@ -27,6 +27,11 @@ impl Principal {
         self.0.as_ref()?.stores.as_deref()
     }
 
+    /// Whether the caller may see what items cost, which a limited role may not.
+    pub fn sees_costs(&self) -> bool {
+        self.0.as_ref().is_none_or(|caller| !caller.is_limited())
+    }
+
     /// The stores whose records a list returns: the `named` store, or else those of the caller. `None` stands for all.
     ///
     /// # Errors

@@ -16,7 +16,10 @@ pub fn check(inventory: &Inventory) -> Vec<HealthFinding> {
     let silent = each_store(
         inventory,
         HealthCheck::StoreSilent,
-        |_, it| it.silent_since,
+        // Nobody expects to hear from a store that is shut.
+        |store, it| {
+            it.silent_since.filter(|_| inventory.trading_state(store) == holdfast_model::TradingState::Open)
+        },
         |since| {
             format!(
                 "has been silent since {}, so it may have less stock than the cluster shows",

@@ -14,7 +14,7 @@ use crate::http::App;
 
 /// Builds the HTTP response for a command's reply. If `created` is true, a success has status 201 unless it is an idempotent
 /// replay.
-pub fn of_reply(app: &App, reply: &Reply, ended: &EndedHolds, created: bool) -> Response {
+pub fn of_reply(app: &App, reply: &Reply, ended: &RefusalContext, created: bool) -> Response {
     of_reply_with(app, reply, created, |refusal| ended.problem(refusal))
 }
 
@@ -26,13 +26,18 @@ pub fn of_reply_with(
     explain: impl FnOnce(&Refusal) -> Problem,
 ) -> Response {
     let status = if created && !reply.replayed { 201 } else { 200 };
-    let mut response = match &reply.result {
+    let response = match &reply.result {
         Ok(Outcome::Configured(config)) => {
             json(status, &settings_at_version(config, app.replica().read(Inventory::model_version)))
         }
         Ok(outcome) => json(status, &ResponseBody::from(outcome)),
         Err(refusal) => problem(&explain(refusal)),
     };
+    marked_if_replayed(response, reply)
+}
+
+/// Adds the header that tells a client that its request was a retry.
+pub fn marked_if_replayed(mut response: Response, reply: &Reply) -> Response {
     if reply.replayed {
         let name = HeaderName::from_static(header::IDEMPOTENCY_REPLAYED);
         response.headers_mut().insert(name, HeaderValue::from_static("true"));
@@ -40,34 +45,44 @@ pub fn of_reply_with(
     response
 }
 
-/// The states of the ended holds that refusals name.
+/// What explains a request's refusals: the states of the ended holds that they name, and the replica for their other causes.
 ///
 /// A partly sold hold is `CONFIRMED` even if the rest was released or expired, and a block is `WRITTEN_OFF` instead. The refusal's
 /// encoding, fixed by earlier releases, has no field to say so, so the state is read from the hold itself.
 #[derive(Default)]
-pub struct EndedHolds(BTreeMap<HoldId, (HoldKind, String)>);
+pub struct RefusalContext {
+    holds: BTreeMap<HoldId, (HoldKind, String)>,
+    replica: Option<holdfast_replica::Replica>,
+}
 
-impl EndedHolds {
-    /// Whether any of `replies` needs the state of a hold.
-    pub fn are_needed(replies: &[Reply]) -> bool {
-        named_holds(replies).next().is_some()
+impl RefusalContext {
+    /// Whether any of `replies` is a refusal.
+    pub fn is_needed(replies: &[Reply]) -> bool {
+        replies.iter().any(|reply| reply.result.is_err())
     }
 
     /// Reads the holds that `replies` name, from memory or the archive.
     pub async fn read(app: &App, replies: &[Reply]) -> Self {
         let look = |history: &History<'_>| {
             let holds = named_holds(replies).filter_map(|hold| history.hold(hold));
-            Self(holds.map(|hold| (hold.hold, (hold.detail.kind, Hold::from(&hold).status))).collect())
+            holds.map(|hold| (hold.hold, (hold.detail.kind, Hold::from(&hold).status))).collect()
         };
         // The commands have been applied, so their response must neither fail nor wait. Each refusal has a coarser state of its own.
-        app.replica().read_history(Duration::ZERO, look).await.unwrap_or_default()
+        let holds = match named_holds(replies).next() {
+            Some(_) => app.replica().read_history(Duration::ZERO, look).await.unwrap_or_default(),
+            None => BTreeMap::new(),
+        };
+        Self { holds, replica: Some(app.replica().clone()) }
     }
 
     /// Builds the error response for a command that the state machine refused.
     pub fn problem(&self, refusal: &Refusal) -> Problem {
-        let problem = Problem::from(refusal);
+        let mut problem = Problem::from(refusal);
+        if let Some(replica) = &self.replica {
+            problem = replica.read(|inventory| problem.explained(refusal, inventory));
+        }
         let is_confirmed = matches!(refusal, Refusal::HoldConfirmed { .. } | Refusal::HoldExists { .. });
-        match ended_hold(refusal).and_then(|hold| self.0.get(&hold)) {
+        match ended_hold(refusal).and_then(|hold| self.holds.get(&hold)) {
             Some((kind, state)) if !is_confirmed || *kind == HoldKind::Block => {
                 problem.with("state", state.as_str())
             }

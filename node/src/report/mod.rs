@@ -16,7 +16,7 @@ use std::{fmt, io};
 
 use holdfast_api::Report;
 use holdfast_api::time::rfc3339;
-use holdfast_model::{Movement, OrderId, Record, Seq, StoreId, UtcMillis};
+use holdfast_model::{CatalogItem, ItemId, Movement, OrderId, Record, Seq, StoreId, UtcMillis};
 use holdfast_replica::storage::block_log::is_corrupt;
 use holdfast_replica::{LedgerError, LedgerFollower, Replica};
 use holdfast_report::{Day, Lookup, ReportBuilder, Summary, Zone};
@@ -52,8 +52,18 @@ pub trait LedgerSource {
     fn seqs(&self) -> RangeInclusive<Seq>;
     fn records(&self, after: Seq, limit: usize) -> Result<Vec<Record>, LedgerError>;
     fn backorder_limit(&self, movement: &Movement) -> u64;
+    /// The entry of an item, or of the one that it was merged into. It is blank if the catalog has none.
+    fn catalog_entry(&self, item: &ItemId) -> CatalogItem {
+        CatalogItem::new(item.clone())
+    }
     /// The cluster's current time in UTC.
     fn now(&self) -> UtcMillis;
+}
+
+/// See [`LedgerSource::catalog_entry`].
+pub fn entry_or_blank(inventory: &holdfast_model::Inventory, item: &ItemId) -> CatalogItem {
+    let item = inventory.final_id(item);
+    inventory.catalog_item(item).unwrap_or_else(|| CatalogItem::new(item.clone()))
 }
 
 impl LedgerSource for Replica {
@@ -72,6 +82,10 @@ impl LedgerSource for Replica {
     fn backorder_limit(&self, movement: &Movement) -> u64 {
         let row = self.read(|inventory| inventory.row(&movement.store, &movement.item));
         row.map_or(0, |row| row.policy.backorder_limit)
+    }
+
+    fn catalog_entry(&self, item: &ItemId) -> CatalogItem {
+        self.read(|inventory| entry_or_blank(inventory, item))
     }
 
     fn now(&self) -> UtcMillis {
@@ -100,6 +114,8 @@ pub struct ReportQuery {
     pub zone: Zone,
     pub days: RangeInclusive<Day>,
     pub stores: Option<Vec<StoreId>>,
+    /// Whether the caller may see costs.
+    pub shows_costs: bool,
 }
 
 /// The node's summary. Its methods do blocking I/O.
@@ -143,7 +159,7 @@ impl LedgerSummary {
                     break;
                 }
             }
-            open.report(query, last)
+            open.report(ledger, query, last)
         })
     }
 
@@ -274,14 +290,25 @@ impl OpenSummary {
         Ok(())
     }
 
-    fn report(&self, query: &ReportQuery, last: Seq) -> Result<Report, SummaryError> {
-        let mut builder = ReportBuilder::new(&query.zone, query.days.clone());
+    fn report(
+        &self,
+        ledger: &impl LedgerSource,
+        query: &ReportQuery,
+        last: Seq,
+    ) -> Result<Report, SummaryError> {
+        let catalog = |item: &ItemId| {
+            let mut entry = ledger.catalog_entry(item);
+            entry.tagged.cost.take_if(|_| !query.shows_costs);
+            entry
+        };
+        let mut builder = ReportBuilder::new(&query.zone, query.days.clone(), &catalog);
         let (days, stores) = (builder.utc_days(), query.stores.as_deref());
         let read =
             self.store.visit_days(stores, days, |store, day, figures| builder.add(store, day, figures));
         read.map_err(SummaryError::Storage)?;
         self.unsaved.add_to(&mut builder, stores);
         let (mut report, through) = (builder.finish(), self.position.through);
+        report.items_without_cost.take_if(|_| !query.shows_costs);
         report.complete = through >= last;
         report.unread_records = last.0.saturating_sub(through.0);
         let trimmed_until =

@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 /// Part of the directory's name. A release that computes or encodes the figures differently raises it, and so rebuilds them.
-const FORMAT: u32 = 1;
+const FORMAT: u32 = 2;
 
 /// sled accounts for a page by its encoded size, and takes a few times this much memory.
 const CACHE_BYTES: u64 = 2 << 20;

@@ -115,7 +115,12 @@ impl Chain {
     fn query(&self, days: i64, stores: Option<&[&str]>) -> ReportQuery {
         let stores = stores.map(|stores| stores.iter().map(|store| store.parse().unwrap()).collect());
         let today = Day::of(self.now());
-        ReportQuery { zone: "America/Lima".parse().unwrap(), days: Day(today.0 - days)..=today, stores }
+        ReportQuery {
+            zone: "America/Lima".parse().unwrap(),
+            days: Day(today.0 - days)..=today,
+            stores,
+            shows_costs: true,
+        }
     }
 
     fn reported(&self, summary: &LedgerSummary, query: &ReportQuery) -> Report {

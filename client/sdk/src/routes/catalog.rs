@@ -1,11 +1,11 @@
 //! The catalog: the names, barcodes and components of items.
 
-use holdfast_api::routes::{CatalogRoute, MergePreviewRoute};
+use holdfast_api::routes::{CatalogRoute, CategoryRoute, MergePreviewRoute, StopSaleRoute};
 use holdfast_api::{
-    CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, MergePreview,
-    NewScaleLabels, ScaleLabels,
+    CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, CategoryList, ItemMerge,
+    ItemOrderPage, MergePreview, NewScaleLabels, NewStopSale, OffSale, Retire, ScaleLabels,
 };
-use holdfast_model::{Code, ItemId, ItemName, Quantity, ScaleLabel, StoreId};
+use holdfast_model::{Action, Code, Command, ItemId, ItemName, Quantity, Reference, ScaleLabel, StoreId};
 
 use crate::routes::write::at;
 use crate::transport::url::{Url, path};
@@ -21,16 +21,41 @@ pub struct CatalogQuery {
     pub kits: bool,
     /// Selects only the items that this store has a row for. It excludes the other conditions.
     pub store_id: Option<StoreId>,
+    /// Selects only the items of this category.
+    pub category: Option<Reference>,
+    /// Selects only the items of this supplier.
+    pub supplier: Option<Reference>,
+    /// Selects only the items that have each of these attributes.
+    pub attributes: Vec<(String, String)>,
+    /// Selects only the items under a stop-sale.
+    pub stopped: bool,
     /// The `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
     pub limit: Option<usize>,
 }
 
+/// Selects the orders of [`Client::item_orders`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum OrderStage {
+    /// Those with units that have not left.
+    Open,
+    /// Those with units that have left.
+    Shipped,
+    /// Those with units that have left since this time, in RFC 3339.
+    ShippedSince(String),
+}
+
 impl CatalogQuery {
     /// The request for the query's conditions, with `limit` as its page size and no position.
     pub(crate) fn url(&self, limit: Option<usize>) -> Url {
-        Url(path(CatalogRoute::List, &[]))
+        let with_attribute =
+            |url: Url, (key, value): &(String, String)| url.with("attribute", Some(format!("{key}={value}")));
+        (self.attributes.iter().fold(Url(path(CatalogRoute::List, &[])), with_attribute))
+            .with("category", self.category.as_ref())
+            .with("supplier", self.supplier.as_ref())
+            .with("stopped", self.stopped.then_some(true))
             .with("q", self.words.as_ref())
             .with("kits", self.kits.then_some(true))
             .with("storeId", self.store_id.as_ref())
@@ -80,6 +105,49 @@ impl Client {
     /// Returns a page of catalog entries, in the order in which they were first put. [`Client::catalog_items`] streams all pages.
     pub async fn catalog(&self, query: &CatalogQuery) -> Result<CatalogPage, Error> {
         self.get(&query.url(query.limit).with("after", query.after).0).await
+    }
+
+    /// Returns the catalog's categories.
+    pub async fn categories(&self) -> Result<CategoryList, Error> {
+        self.get(&path(CategoryRoute::List, &[])).await
+    }
+
+    /// Stops the sale of an item and its kits in every store, and returns its entry.
+    pub async fn stop_sale(&self, item: &ItemId, body: &NewStopSale) -> Result<CatalogItem, Error> {
+        self.execute(at(StopSaleRoute::Stop, &[item]), body, body.clone().into_command(item.clone())).await
+    }
+
+    /// Ends an item's stop-sale, and returns its entry.
+    pub async fn resume_sale(&self, item: &ItemId) -> Result<CatalogItem, Error> {
+        let command = Command::from(Action::SetStopSale { item: item.clone(), reason: None });
+        self.execute(at(StopSaleRoute::Resume, &[item]), &Retire {}, command).await
+    }
+
+    /// Returns the stopped items, and the caller's stores that are paused or closed.
+    pub async fn off_sale(&self) -> Result<OffSale, Error> {
+        self.get(&path(StopSaleRoute::OffSale, &[])).await
+    }
+
+    /// Returns all open or shipped orders of an item, as one page. A recall needs them to reach its buyers.
+    pub async fn item_orders(&self, item: &ItemId, stage: &OrderStage) -> Result<ItemOrderPage, Error> {
+        let since = if let OrderStage::ShippedSince(time) = stage { Some(time) } else { None };
+        let stage = if *stage == OrderStage::Open { "OPEN" } else { "SHIPPED" };
+        let url = |after: Option<u64>| {
+            let url =
+                Url(path(StopSaleRoute::Orders, &[item])).with("stage", Some(stage)).with("since", since);
+            url.with("after", after).0
+        };
+        let mut all: ItemOrderPage = self.get(&url(None)).await?;
+        while all.next.is_some() {
+            let page: ItemOrderPage = self.get(&url(all.next)).await?;
+            all.orders.extend(page.orders);
+            all.next = page.next;
+        }
+        // An order that left in several parts can be on two pages, each time with all of its units.
+        let mut listed = std::collections::BTreeSet::new();
+        all.orders
+            .retain(|it| it.status.is_none() || listed.insert((it.order_id.clone(), it.store_id.clone())));
+        Ok(all)
     }
 
     /// Returns the rules by which the cluster reads scale labels.

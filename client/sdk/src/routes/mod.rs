@@ -12,6 +12,7 @@ pub mod queries;
 pub mod relay;
 pub mod scoped_hold;
 pub mod stock;
+pub mod stock_reports;
 pub mod stocktakes;
 pub mod stores;
 pub mod sync_service;

@@ -69,7 +69,7 @@ pub struct TransferQuery {
     pub to_store_id: Option<StoreId>,
     /// The item that is sent.
     pub item_id: Option<ItemId>,
-    /// `SHIPPED`, `RECEIVED` or `CANCELLED`.
+    /// `SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for the open requests, which no other list has.
     pub status: Option<String>,
     /// The external reference with which the transfer was created. With it, a page can be short or empty and still have a `next`.
     pub reference: Option<Reference>,

@@ -1,8 +1,9 @@
 //! The list of stores, their heartbeats, and whether stores are silent.
 
-use holdfast_api::routes::{StockRoute, StoreListRoute, StoreRoute, WriteBackRoute};
+use holdfast_api::routes::{StockRoute, StoreListRoute, StoreRecordRoute, StoreRoute, WriteBackRoute};
 use holdfast_api::{
-    Heartbeat, Retire, StockedStore, StockedStorePage, StoreStatus, StoreStatusPage, WriteBackChange,
+    Heartbeat, Retire, StockedStore, StockedStorePage, StoreChange, StoreDirectory, StoreEntry, StoreOrder,
+    StoreOrderPage, StoreStatus, StoreStatusPage, WriteBackChange,
 };
 use holdfast_model::{Action, Command, StoreId};
 
@@ -40,12 +41,52 @@ impl Client {
         self.execute(at(WriteBackRoute::Change, &[store]), &body, command).await
     }
 
-    /// Returns what the cluster knows from a store's heartbeats.
+    /// Creates or changes a store's record, which names, pauses, closes or opens it.
+    pub async fn put_store(&self, store: &StoreId, body: &StoreChange) -> Result<StoreStatus, Error> {
+        let command = body.clone().into_command(store.clone()).ok();
+        self.execute(at(StoreRecordRoute::Put, &[store]), body, command).await
+    }
+
+    /// Deletes a store's record. Its rows stay, and it is open.
+    pub async fn delete_store(&self, store: &StoreId) -> Result<StoreStatus, Error> {
+        let command = Command::from(Action::DeleteStore { store: store.clone() });
+        self.execute(at(StoreRecordRoute::Delete, &[store]), &Retire {}, command).await
+    }
+
+    /// Returns a store's open orders. If it is closed, each says why it is still there.
+    pub async fn store_orders(&self, store: &StoreId) -> Result<Vec<StoreOrder>, Error> {
+        let (mut orders, mut after) = (Vec::new(), None);
+        loop {
+            let url = Url(path(StoreRecordRoute::OpenOrders, &[store])).with("after", after);
+            let page: StoreOrderPage = self.get(&url.0).await?;
+            orders.extend(page.orders);
+            after = page.next;
+            if after.is_none() {
+                return Ok(orders);
+            }
+        }
+    }
+
+    /// Returns all stores of the chain, even to a caller that is restricted to some, ordered by ID.
+    pub async fn store_directory(&self) -> Result<Vec<StoreEntry>, Error> {
+        let (mut stores, mut after) = (Vec::new(), None::<StoreId>);
+        loop {
+            let url = Url(path(StoreRecordRoute::Directory, &[])).with("limit", Some(PAGE_SIZE));
+            let page: StoreDirectory = self.get(&url.with("after", after.as_ref()).0).await?;
+            stores.extend(page.stores);
+            after = page.next;
+            if after.is_none() {
+                return Ok(stores);
+            }
+        }
+    }
+
+    /// Returns a store's record, and what the cluster knows from its heartbeats.
     pub async fn store_status(&self, store: &StoreId) -> Result<StoreStatus, Error> {
         self.get(&path(StoreRoute::Get, &[store])).await
     }
 
-    /// Returns the caller's stores that have rows, ordered by ID.
+    /// Returns the caller's stores that have rows or a record, ordered by ID.
     pub async fn stocked_stores(&self) -> Result<Vec<StockedStore>, Error> {
         let (mut stores, mut after) = (Vec::new(), None::<StoreId>);
         loop {

@@ -24,6 +24,16 @@ impl Client {
         self.execute(at(TransferRoute::Create, &[]), &body, command).await
     }
 
+    /// Ships the goods of a transfer that was created with `requested`, and frees the units that stay.
+    pub async fn ship_request(
+        &self,
+        transfer: TransferId,
+        body: &holdfast_api::RequestShipment,
+    ) -> Result<TransferDetails, Error> {
+        let command = body.clone().into_command(transfer);
+        self.execute(at(holdfast_api::routes::TransferRequestRoute::Ship, &[&transfer]), body, command).await
+    }
+
     /// Fetches the stock transfer between stores that has this ID.
     pub async fn get_transfer(&self, transfer: TransferId) -> Result<Transfer, Error> {
         self.get(&path(TransferRoute::Get, &[&transfer])).await

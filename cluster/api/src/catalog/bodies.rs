@@ -1,6 +1,10 @@
 //! Request and response bodies for the catalog.
 
-use holdfast_model::{self as model, Action, Code, Command, ItemId, ItemName, Quantity, ScaleLabel, Unit};
+use holdfast_model::{
+    self as model, Action, Code, Command, ItemId, ItemName, Metadata, Quantity, Reference, ScaleLabel, Unit,
+};
+
+use super::{ItemCost, StopSale};
 
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::parameters::present;
@@ -35,6 +39,23 @@ open_requests! {
         /// Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         keep_quantities: bool,
+        /// The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+        category: Option<Option<Reference>>,
+        /// Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+        supplier: Option<Option<Reference>>,
+        /// Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+        attributes: Option<Option<Metadata>>,
+        /// The current cost. If absent, it stays as it is. Null removes it. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+        cost: Option<Option<ItemCost>>,
+        /// Accepted and ignored, so that an entry can be put back as it was read. A stop-sale has its own route.
+        #[doc(hidden)]
+        #[serde(default, skip_serializing)]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        stop_sale: Option<StopSale>,
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
@@ -104,6 +125,21 @@ open_responses! {
         /// If the id is an alias, the item into which it was merged.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         merged_into: Option<ItemId>,
+        /// The group of goods that it belongs to.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        category: Option<Reference>,
+        /// Who supplies it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        supplier: Option<Reference>,
+        /// Pairs such as size and colour.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        attributes: Option<Metadata>,
+        /// The current cost. A limited role and a store's copy do not get it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cost: Option<ItemCost>,
+        /// Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        stop_sale: Option<StopSale>,
         /// The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
@@ -151,6 +187,20 @@ open_responses! {
         rowless_digest: Option<String>,
     }
 
+    /// The categories of the catalog.
+    CategoryList {
+        /// The categories by name. Those that differ only in case or accents count as one.
+        categories: Vec<Category>,
+    }
+
+    /// A category of the catalog.
+    Category {
+        /// Its name, as its first item spells it.
+        name: Reference,
+        /// Its number of items.
+        items: u64,
+    }
+
     /// The item whose catalog entry was deleted.
     CatalogItemRef {
         /// The item.
@@ -170,6 +220,12 @@ impl NewScaleLabels {
     }
 }
 
+impl From<Vec<(Reference, u64)>> for CategoryList {
+    fn from(categories: Vec<(Reference, u64)>) -> Self {
+        Self { categories: categories.into_iter().map(|(name, items)| Category { name, items }).collect() }
+    }
+}
+
 impl From<Vec<ScaleLabel>> for ScaleLabels {
     fn from(rules: Vec<ScaleLabel>) -> Self {
         Self { rules }
@@ -185,7 +241,12 @@ impl CatalogEntry {
         entry.codes =
             self.codes.into_iter().map(|code| (code.code, code.qty.unwrap_or(Quantity::ONE))).collect();
         entry.components = self.components.into_iter().map(|part| (part.item_id, part.qty)).collect();
+        let mut details = model::ItemDetails::default();
+        (details.category, details.supplier, details.attributes) =
+            (self.category, self.supplier, self.attributes);
+        details.cost = self.cost.map(|cost| cost.map(Into::into));
         Command::PutCatalogItem(Box::new(entry)).with_tagged(|tagged| {
+            tagged.item_details = details.if_any().cloned().map(Box::new);
             (tagged.correction, tagged.tracked) = (self.correction, self.tracked);
             (tagged.unit, tagged.keep_quantities) = (self.unit, self.keep_quantities);
             tagged.if_version = self.if_version;
@@ -214,6 +275,10 @@ impl From<CatalogItem> for CatalogEntry {
             components: components.collect(),
             tracked: (!item.tracked).then_some(false),
             unit: item.unit.map(Some),
+            category: item.category.map(Some),
+            supplier: item.supplier.map(Some),
+            attributes: item.attributes.map(Some),
+            cost: item.cost.map(Some),
             ..Self::new()
         }
     }
@@ -232,7 +297,21 @@ impl From<&model::CatalogItem> for CatalogItem {
             tracked: !entry.tagged.untracked,
             unit: entry.tagged.unit.clone(),
             merged_into: entry.tagged.merged_into.clone(),
+            category: entry.tagged.category.clone(),
+            supplier: entry.tagged.supplier.clone(),
+            attributes: entry.tagged.attributes.clone(),
+            cost: entry.tagged.cost.map(Into::into),
+            stop_sale: entry.tagged.stop_sale.as_deref().map(Into::into),
             version: Some(entry.version()),
+        }
+    }
+}
+
+impl CatalogItem {
+    /// Removes the cost, and with it the version: that is a hash from which the cost could be guessed.
+    pub fn hide_cost(&mut self) {
+        if self.cost.take().is_some() {
+            self.version = None;
         }
     }
 }

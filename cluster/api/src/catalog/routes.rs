@@ -22,6 +22,19 @@ families! {
     MergePreviewRoute {
         Get: ("GET", "/catalog/{itemId}/merge-preview", READ, AllStores),
     }
+    /// Routes that stop and resume the sale of an item, and tell what is off sale.
+    #[non_exhaustive]
+    StopSaleRoute {
+        Stop: ("PUT", "/catalog/{itemId}/stop-sale", STOCK, AllStores),
+        Resume: ("DELETE", "/catalog/{itemId}/stop-sale", STOCK, AllStores),
+        Orders: ("GET", "/catalog/{itemId}/orders", READ, AllStores),
+        OffSale: ("GET", "/off-sale", ANY_ROLE, NoStore),
+    }
+    /// The route that lists the catalog's categories.
+    #[non_exhaustive]
+    CategoryRoute {
+        List: ("GET", "/categories", ANY_ROLE, NoStore),
+    }
 }
 
 operations! {
@@ -37,14 +50,60 @@ operations! {
 pub(crate) mod openapi {
     use holdfast_model::ItemName;
 
-    use super::{CatalogRoute, MergePreviewRoute};
+    use super::{CatalogRoute, CategoryRoute, MergePreviewRoute, StopSaleRoute};
     use crate::catalog::{
         CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, MergePreview, NewScaleLabels,
         ScaleLabels,
     };
+    use crate::catalog::{CategoryList, ItemOrderPage, NewStopSale, OffSale};
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
+
+    /// Adds the operations of stop-sales and categories.
+    pub fn describe_stop_sales(document: &mut Document) {
+        for &route in StopSaleRoute::ALL {
+            match route {
+                StopSaleRoute::Stop => document
+                    .operation(route, "stopSale", "Stop the sale of an item and its kits in every store")
+                    .takes::<NewStopSale>()
+                    .changes()
+                    .answers::<CatalogItem>(200, "The item's entry.")
+                    .refuses(&[Code::UnknownItem, Code::CatalogFull, Code::ModelVersion]),
+                StopSaleRoute::Resume => document
+                    .operation(route, "resumeSale", "End an item's stop-sale")
+                    .changes()
+                    .answers::<CatalogItem>(200, "The item's entry.")
+                    .refuses(&[Code::UnknownItem, Code::ModelVersion, Code::UnsupportedMediaType]),
+                StopSaleRoute::Orders => document
+                    .operation(route, "itemOrders", "List the open or the shipped orders of an item")
+                    .query_of("stage", &["OPEN", "SHIPPED"], "Which orders to list. The default is `OPEN`.")
+                    .query::<crate::wire::time::Timestamp>(
+                        "since",
+                        "With `SHIPPED`, only units that were booked from this time on.",
+                    )
+                    .query::<u64>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<ItemOrderPage>(200, "A page of orders.")
+                    .refuses(&[
+                        Code::UnknownItem,
+                        Code::Overloaded,
+                        Code::LedgerRebuilding,
+                        Code::LedgerDamaged,
+                    ]),
+                StopSaleRoute::OffSale => document
+                    .operation(route, "offSale", "List the stopped items, and the stores that are not open")
+                    .looks()
+                    .answers::<OffSale>(200, "The items and the stores."),
+            };
+        }
+        document
+            .operation(CategoryRoute::List, "categories", "List the catalog's categories")
+            .looks()
+            .answers::<CategoryList>(200, "The categories.")
+            .refuses(&[Code::Overloaded]);
+    }
 
     /// Adds the catalog operations.
     pub fn describe_catalog(document: &mut Document) {
@@ -71,6 +130,14 @@ pub(crate) mod openapi {
                         "schema": {"type": "array", "items": {"type": "string"}, "maxItems": crate::MAX_NAMED_ITEMS},
                     }))
                     .query::<bool>("kits", "Only kits.")
+                    .query::<holdfast_model::Reference>("category", "Only items of this category, whatever its case and accents.")
+                    .query::<holdfast_model::Reference>("supplier", "Only items of this supplier, whatever its case and accents.")
+                    .parameter(serde_json::json!({
+                        "name": "attribute", "in": "query", "explode": true,
+                        "description": "Only items with each of these attributes, written as `size=M`.",
+                        "schema": {"type": "array", "items": {"type": "string", "pattern": "^[^=]+=.*$"}, "maxItems": holdfast_model::MAX_METADATA_ENTRIES},
+                    }))
+                    .query::<bool>("stopped", "Only items under a stop-sale.")
                     .query::<bool>(
                         "rowless",
                         "Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items.",

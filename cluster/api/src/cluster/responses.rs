@@ -147,6 +147,9 @@ impl From<&model::Digest> for Digest {
     }
 }
 
+/// The name of the setting that refuses unknown stores. Its value is 0 or 1.
+pub const REQUIRE_KNOWN_STORES: &str = "requireKnownStores";
+
 /// The replicated settings by name.
 pub type Settings = BTreeMap<String, u64>;
 
@@ -161,5 +164,7 @@ pub fn settings(config: &Config) -> Settings {
 #[must_use]
 pub fn settings_at_version(config: &Config, model_version: u32) -> Settings {
     let known = Setting::all().filter(|setting| setting.model_version() <= model_version);
-    known.map(|setting| (setting.name().to_owned(), config.get(setting))).collect()
+    let flag = (model_version >= holdfast_model::VERSION_9)
+        .then(|| (REQUIRE_KNOWN_STORES.to_owned(), config.retention.require_known_stores.into()));
+    known.map(|setting| (setting.name().to_owned(), config.get(setting))).chain(flag).collect()
 }

@@ -209,6 +209,9 @@ open_requests! {
         /// The business document behind the change.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
+        /// Whether written-off units went back to their supplier, which is no loss. A release ignores it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        to_supplier: bool,
         /// When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
         /// ignores it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -378,7 +381,11 @@ impl EndBlock {
             hold,
             lines: self.lines.map(lines_of),
             write_off,
-            reason: self.reason,
+            reason: if write_off && self.to_supplier {
+                Some(crate::wire::parameters::supplier_return(self.reason.as_ref()))
+            } else {
+                self.reason
+            },
             reference: self.reference,
         }
         .with_options(options)

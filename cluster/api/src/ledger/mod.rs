@@ -9,6 +9,7 @@ mod report;
 mod requests;
 pub(crate) mod routes;
 mod run;
+mod stock_report;
 mod store_copy;
 pub mod ticket;
 
@@ -23,4 +24,5 @@ pub use record::*;
 pub use report::*;
 pub use requests::*;
 pub use run::*;
+pub use stock_report::*;
 pub use store_copy::*;

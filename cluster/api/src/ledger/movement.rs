@@ -107,7 +107,9 @@ bodies! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         corrects: Option<u64>,
         /// Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-        /// `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Otherwise the code of one of the store view's reasons, such as
+        /// `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
+        /// of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
+        /// whole store. Otherwise the code of one of the store view's reasons, such as
         /// `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason_code: Option<String>,
@@ -177,8 +179,8 @@ impl From<&model::Movement> for Movement {
             already_counted: movement.is_already_counted_correction(),
             first_seq: tagged.first_seq.map(|seq| seq.0),
             corrects: tagged.corrects.map(|seq| seq.0),
-            reason_code: tagged
-                .reason_code
+            reason_code: (movement.is_supplier_return().then_some(model::ReasonCode::SupplierReturn))
+                .or_else(|| movement.reason_code())
                 .or_else(|| model::ReasonCode::of_reason(movement.reason.as_ref()?.as_str()))
                 .map(|code| code.name().to_owned()),
             run_id: tagged.run.map(|run| run.to_string()),

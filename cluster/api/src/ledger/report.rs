@@ -2,7 +2,32 @@
 
 use serde::{Deserialize, Serialize};
 
+use holdfast_model::{CatalogItem, ItemId, ItemName, Unit};
+
+use crate::catalog::{Money, UnitTotal};
 use crate::wire::macros::open_responses;
+
+/// Losses at their items' current costs, and by unit.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ValuedLosses {
+    /// The value by currency. Absent if no lost item has a cost, or the caller's role is limited.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost_value: Vec<Money>,
+    /// The quantities by unit. Absent if nothing was lost.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost_by_unit: Vec<UnitTotal>,
+}
+
+impl ValuedLosses {
+    /// Creates the totals.
+    #[must_use]
+    pub const fn new(lost_value: Vec<Money>, lost_by_unit: Vec<UnitTotal>) -> Self {
+        Self { lost_value, lost_by_unit }
+    }
+}
 
 /// The promises, counts and losses of some stores on some days. A promise is a line of a paid or committed deferred order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +47,8 @@ pub struct ReportFigures {
     pub counts: i64,
     /// The counts that agreed with the records.
     pub exact_counts: i64,
-    /// The units that were wasted, written off, adjusted away, lost in transit or missing at a count.
+    /// The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces, which
+    /// `lostByUnit` keeps apart.
     pub lost_units: i64,
     /// The units that counts found beyond the records.
     pub found_units: i64,
@@ -51,8 +77,37 @@ open_responses! {
         days: Vec<ReportDay>,
         /// The stores that have any figure, by id.
         stores: Vec<ReportStore>,
-        /// The lost units by reason, largest first.
+        /// The losses by reason, largest first: by value, and then by units.
         losses: Vec<ReportLoss>,
+        /// All losses.
+        #[serde(flatten)]
+        valued: ValuedLosses,
+        /// What counts found beyond the records, at cost. Absent like `lostValue`.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        found_value: Vec<Money>,
+        /// The lost items that have no cost, and so are missing from `lostValue`. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        items_without_cost: Option<u64>,
+        /// The 50 items with the largest losses by value. Those without a cost follow, by their whole units.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        lost_items: Vec<LostItem>,
+    }
+
+    /// The losses of one item.
+    LostItem {
+        /// The item.
+        item_id: ItemId,
+        /// Its name in the catalog.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        name: Option<ItemName>,
+        /// The unit of its quantity, if that is not whole pieces.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        unit: Option<Unit>,
+        /// The lost quantity, as it is stocked.
+        qty: i64,
+        /// Its value at the current cost, if the item has one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        value: Option<Money>,
     }
 
     /// One day of a report.
@@ -62,6 +117,9 @@ open_responses! {
         /// Its figures.
         #[serde(flatten)]
         figures: ReportFigures,
+        /// Its losses.
+        #[serde(flatten)]
+        valued: ValuedLosses,
     }
 
     /// One store of a report.
@@ -71,6 +129,9 @@ open_responses! {
         /// Its figures.
         #[serde(flatten)]
         figures: ReportFigures,
+        /// Its losses.
+        #[serde(flatten)]
+        valued: ValuedLosses,
     }
 
     /// The units that were lost for one reason.
@@ -79,6 +140,9 @@ open_responses! {
         reason: String,
         /// The units.
         units: i64,
+        /// The same losses by unit and at cost.
+        #[serde(flatten)]
+        valued: ValuedLosses,
     }
 }
 
@@ -92,6 +156,21 @@ impl std::ops::AddAssign for ReportFigures {
         self.exact_counts += other.exact_counts;
         self.lost_units = self.lost_units.saturating_add(other.lost_units);
         self.found_units = self.found_units.saturating_add(other.found_units);
+    }
+}
+
+impl LostItem {
+    /// The line of the item with this catalog `entry`.
+    #[must_use]
+    pub fn new(entry: CatalogItem, qty: i64, value: Option<Money>) -> Self {
+        Self { item_id: entry.item, name: entry.name, unit: entry.tagged.unit, qty, value }
+    }
+
+    /// The quantity in millionths of a piece or of a whole unit, by which items without a cost are ranked.
+    #[must_use]
+    pub fn whole_units(&self) -> i128 {
+        let decimals = self.unit.as_ref().map_or(0, Unit::decimals);
+        i128::from(self.qty) * 10_i128.pow(holdfast_model::MAX_UNIT_DECIMALS.saturating_sub(decimals).into())
     }
 }
 
@@ -117,9 +196,22 @@ impl Report {
             unread_records: 0,
             ledger_starts_at: None,
             total,
-            days: days.into_iter().map(|(date, figures)| ReportDay { date, figures }).collect(),
-            stores: stores.into_iter().map(|(store_id, figures)| ReportStore { store_id, figures }).collect(),
-            losses: losses.into_iter().map(|(reason, units)| ReportLoss { reason, units }).collect(),
+            days: days
+                .into_iter()
+                .map(|(date, figures)| ReportDay { date, figures, valued: ValuedLosses::default() })
+                .collect(),
+            stores: stores
+                .into_iter()
+                .map(|(store_id, figures)| ReportStore { store_id, figures, valued: ValuedLosses::default() })
+                .collect(),
+            losses: losses
+                .into_iter()
+                .map(|(reason, units)| ReportLoss { reason, units, valued: ValuedLosses::default() })
+                .collect(),
+            valued: ValuedLosses::default(),
+            found_value: Vec::new(),
+            items_without_cost: None,
+            lost_items: Vec::new(),
         }
     }
 }

@@ -20,6 +20,12 @@ families! {
     ReportRoute {
         Get: ("GET", "/report", READ, LookedUp),
     }
+    /// Routes that report on stock: its value, and each item's movements in a period.
+    #[non_exhaustive]
+    StockReportRoute {
+        Value: ("GET", "/report/stock-value", READ, LookedUp),
+        Items: ("GET", "/report/items", READ, LookedUp),
+    }
     /// Routes for the change feed, and for a snapshot to start it from.
     FeedRoute {
         Stream: ("GET", "/feed", READ, Parameter),
@@ -46,11 +52,13 @@ pub(crate) mod openapi {
     use holdfast_model::{Actor, Description, ItemId, Reference, RunId, StoreId};
     use serde_json::json;
 
+    use super::StockReportRoute;
     use super::{FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
     use crate::header;
     use crate::ledger::{
         Cursor, FeedLine, MovementPage, NewReversal, Report, Run, SnapshotLine, StoreChanges,
     };
+    use crate::ledger::{ItemReport, StockValueReport};
     use crate::openapi::Document;
     use crate::openapi::codes::LEDGER;
     use crate::problem::ErrorCode as Code;
@@ -58,6 +66,48 @@ pub(crate) mod openapi {
     use crate::ticket::{FeedTicket, NewFeedTicket};
     use crate::wire::route::Route;
     use crate::{EVENT_STREAM, Identity, NDJSON, ticket};
+
+    /// Adds the reports on stock.
+    pub fn describe_stock_reports(document: &mut Document) {
+        document
+            .operation(
+                StockReportRoute::Value,
+                "stockValue",
+                "Report the value of the stock by store and category",
+            )
+            .query::<StoreId>("storeId", "Only this store.")
+            .query::<StoreId>("after", "The `next` value of the previous page.")
+            .pages()
+            .looks()
+            .answers::<StockValueReport>(200, "A page of the caller's stores.")
+            .refuses(&[Code::UnknownItem]);
+        let day = |name: &str, about: &str| json!({"name": name, "in": "query", "description": about, "schema": {"type": "string", "format": "date"}});
+        document
+            .operation(
+                StockReportRoute::Items,
+                "itemReport",
+                "Report each item's opening balance, movements and closing balance",
+            )
+            .parameter(json!({
+                "name": "storeId", "in": "query", "required": true, "description": "The store.",
+                "schema": {"$ref": "#/components/schemas/StoreId"},
+            }))
+            .parameter(day(
+                "from",
+                "The first day, at most 365 days ago. Without it, the report covers four weeks.",
+            ))
+            .parameter(day("to", "The last day. The default is today."))
+            .query::<String>(
+                "timeZone",
+                "The IANA time zone of the days, such as `Europe/Madrid`. The default is UTC.",
+            )
+            .query::<Reference>("category", "Only items of this category.")
+            .query::<u64>("after", "The `next` value of the previous page.")
+            .pages()
+            .looks()
+            .answers::<ItemReport>(200, "A page of the store's items.")
+            .refuses(&[Code::UnknownItem, Code::Overloaded, Code::LedgerRebuilding, Code::LedgerDamaged]);
+    }
 
     /// Adds the operations for movements, the change feed and the snapshot that a consumer starts from.
     pub fn describe_ledger(document: &mut Document) {

@@ -126,6 +126,13 @@ open_responses! {
         /// All of the store's stocktakes, if one of them or a tally has changed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         stocktakes: Option<Vec<Stocktake>>,
+        /// Whether a transfer that the store has to send was requested, shipped or cancelled. Read its requests again then, and
+        /// whenever a stream first becomes current.
+        #[serde(default, skip_serializing_if = "is_default")]
+        requests_changed: bool,
+        /// Whether the store was paused, closed or opened. Read its record again in the same way.
+        #[serde(default, skip_serializing_if = "is_default")]
+        store_changed: bool,
         /// The store's movements, oldest first.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         movements: Vec<Movement>,
@@ -215,6 +222,8 @@ impl StoreChanges {
             blocks: Vec::new(),
             removed_blocks: Vec::new(),
             stocktakes: None,
+            requests_changed: false,
+            store_changed: false,
             movements: Vec::new(),
         }
     }

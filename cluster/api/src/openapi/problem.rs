@@ -20,14 +20,30 @@ pub(super) fn extension_members(document: &mut Document) -> Vec<(&'static str, V
         ("failures", array(&reference("Problem"), "The problem of each refused command of an atomic batch.")),
         ("index", integer("In `failures`, the command's position in the batch, from 0.")),
         ("state", string("The status of the hold, order, payment, transfer or stocktake.")),
+        (
+            "cause",
+            string(
+                "What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE` or `NOT_SHIPPED`.",
+            ),
+        ),
         ("currentVersion", integer("The row's version.")),
         ("orderId", string("The order that the hold belongs to.")),
         ("tallyId", string("The tally that is invalid.")),
         ("holdId", string("The order's current hold.")),
         ("openQty", integer("The open units of the order, block or transfer.")),
         ("groupId", string("The group that does not exist.")),
-        ("itemId", string("The item that the catalog lacks, or whose entry the request contradicts.")),
-        ("storeId", string("The store that is silent, or that the caller has no access to.")),
+        (
+            "itemId",
+            string(
+                "The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped.",
+            ),
+        ),
+        (
+            "storeId",
+            string(
+                "The store that is silent, paused, closed or unknown, or that the caller has no access to.",
+            ),
+        ),
         ("role", string("The role that the caller lacks.")),
         ("available", integer("The row's available quantity.")),
         ("delta", integer("The refused adjustment.")),

@@ -6,6 +6,7 @@ mod explanations;
 mod json_error;
 mod merge;
 mod names;
+mod off_sale;
 mod stocktakes;
 
 use holdfast_model::{
@@ -132,6 +133,10 @@ impl From<&Refusal> for Problem {
     fn from(refusal: &Refusal) -> Self {
         use ErrorCode as Code;
         match refusal {
+            // A store's event and its heartbeat name no row.
+            Refusal::UnknownItem { rows, omitted: 0 } if rows.is_empty() => {
+                Self::new(Code::UnknownItem, off_sale::UNKNOWN_STORE).with("cause", "UNKNOWN_STORE")
+            }
             Refusal::UnknownItem { rows, omitted } => {
                 with_rows(Code::UnknownItem, "not stocked", rows, *omitted)
             }

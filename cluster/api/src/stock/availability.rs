@@ -66,6 +66,9 @@ open_responses! {
     ItemAvailability {
         /// The item.
         item_id: ItemId,
+        /// Whether the item's sale is stopped, so that nothing is sellable. Absent if not.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        sale_stopped: bool,
         /// The sum of `sellable` over the stores where it is positive.
         total: u64,
         /// The stores that have a row for the item, in request or group order.
@@ -86,6 +89,9 @@ open_responses! {
         /// Whether the store's events are overdue, so that it may have less. Absent if not.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         silent: bool,
+        /// `PAUSED` or `CLOSED` if the store takes no new orders, so that nothing is sellable there. Absent if it is open.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        trading_state: Option<holdfast_model::TradingState>,
     }
 
     /// The quantity that is expected at one time.
@@ -235,9 +241,10 @@ impl Availability {
                     on_hand,
                     incoming: incoming.collect(),
                     silent: false,
+                    trading_state: None,
                 });
             }
-            ItemAvailability { item_id, total, stores: found }
+            ItemAvailability { item_id, sale_stopped: false, total, stores: found }
         };
         let items = items.into_iter().map(of_item).collect();
         Self { seq, lag_ms: None, items, unknown }
@@ -251,10 +258,36 @@ impl Availability {
                 store.silent = true;
                 store.sellable = if live_only { store.sellable.min(0) } else { store.sellable };
             }
-            let sellable = item.stores.iter().map(|store| store.sellable.max(0).unsigned_abs());
-            item.total = sellable.fold(0, |total, units| MAX_TOTAL.min(total + units));
+            item.update_total();
         }
         self
+    }
+
+    /// Marks the `stopped` items and the stores that are `not_open`, and makes nothing sellable of them or in them.
+    #[must_use]
+    pub fn with_off_sale(
+        mut self,
+        stopped: &BTreeSet<ItemId>,
+        not_open: &std::collections::BTreeMap<StoreId, holdfast_model::TradingState>,
+    ) -> Self {
+        for item in self.items.iter_mut().filter(|_| !stopped.is_empty() || !not_open.is_empty()) {
+            item.sale_stopped = stopped.contains(&item.item_id);
+            for store in &mut item.stores {
+                store.trading_state = not_open.get(&store.store_id).copied();
+                if item.sale_stopped || store.trading_state.is_some() {
+                    store.sellable = 0;
+                }
+            }
+            item.update_total();
+        }
+        self
+    }
+}
+
+impl ItemAvailability {
+    fn update_total(&mut self) {
+        let sellable = self.stores.iter().map(|store| store.sellable.max(0).unsigned_abs());
+        self.total = sellable.fold(0, |total, units| MAX_TOTAL.min(total + units));
     }
 }
 

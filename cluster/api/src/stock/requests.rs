@@ -104,6 +104,10 @@ open_requests! {
         /// If given, the request is refused unless the row is at this version.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         expected_version: Option<u64>,
+        /// Whether the units went back to their supplier, which is no loss. `delta` must be negative. The reason is recorded after
+        /// `supplier return: `, up to its usual length.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        to_supplier: bool,
         /// When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<Timestamp>,
@@ -161,10 +165,26 @@ impl NewSku {
 }
 
 impl Adjustment {
+    /// Returns the body unless its members contradict each other.
+    ///
+    /// # Errors
+    /// If a return to the supplier would add units.
+    pub fn checked(self) -> Result<Self, String> {
+        if self.to_supplier && self.delta > 0 {
+            return Err(format!(
+                "toSupplier takes units away, so delta must be negative, got {}",
+                self.delta
+            ));
+        }
+        Ok(self)
+    }
+
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
-        let Self { delta, reason, reference, expected_version, occurred_at, run_id } = self;
+        let Self { delta, reason, reference, expected_version, to_supplier, occurred_at, run_id } = self;
+        let reason =
+            if to_supplier { crate::wire::parameters::supplier_return(Some(&reason)) } else { reason };
         Command::Adjust { store, item, delta, reason, reference, expected_version }
             .with_options(dated(occurred_at))
             .with_tagged(|tagged| tagged.run = run_id)

@@ -1,17 +1,31 @@
 //! Response bodies for stock rows.
 
-use holdfast_model::{RowView, SignalBasis, StoreId};
+use holdfast_model::{Inventory, ItemName, RowView, SignalBasis, StoreId, StoreRecord, TradingState};
+
+use crate::stores::StoreEntry;
 
 use crate::transfers::IncomingTransfer;
 use crate::wire::macros::{bodies, open_responses};
 
 open_responses! {
-    /// A store that has rows.
+    /// A store that has rows or a record.
     StockedStore {
         /// The store.
         store_id: StoreId,
         /// Its number of rows.
         rows: u64,
+        /// The name that people know it by.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        name: Option<ItemName>,
+        /// The state that it is in now. Absent if it has no record, in which case it is open.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        trading_state: Option<TradingState>,
+        /// The start of its current or next pause, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        paused_from: Option<String>,
+        /// The end of that pause, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        paused_until: Option<String>,
     }
 
     /// One page of stores.
@@ -29,8 +43,31 @@ impl StockedStorePage {
     pub fn new(stores: Vec<(StoreId, u64)>, has_more: bool) -> Self {
         let next = stores.last().filter(|_| has_more).map(|(last, _)| last.clone());
         Self {
-            stores: stores.into_iter().map(|(store_id, rows)| StockedStore { store_id, rows }).collect(),
+            stores: stores.into_iter().map(|(store, rows)| StockedStore::new(store, rows, None)).collect(),
             next,
+        }
+    }
+
+    /// Adds the stores' records.
+    #[must_use]
+    pub fn with_records(self, inventory: &Inventory) -> Self {
+        let with_record = |it: StockedStore| {
+            StockedStore::new(it.store_id.clone(), it.rows, inventory.store_record(&it.store_id))
+        };
+        Self { stores: self.stores.into_iter().map(with_record).collect(), ..self }
+    }
+}
+
+impl StockedStore {
+    fn new(store: StoreId, rows: u64, record: Option<&StoreRecord>) -> Self {
+        let StoreEntry { store_id, name, paused_from, paused_until, .. } = StoreEntry::new(store, record);
+        Self {
+            store_id,
+            rows,
+            name,
+            trading_state: record.map(|record| record.state),
+            paused_from,
+            paused_until,
         }
     }
 }
@@ -48,7 +85,7 @@ bodies! {
         reserved: u64,
         /// The units physically present according to the records. Negative when goods are owed.
         on_hand: i64,
-        /// The units that a new hold could reserve now. It is 0 for a retired row.
+        /// The units that a new hold could reserve now. It is 0 for a retired row, and while the item's sale is stopped.
         sellable: i64,
         /// The row's version, which increases with every change.
         version: u64,

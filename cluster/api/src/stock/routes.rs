@@ -48,7 +48,7 @@ operations! {
         "createSku" [] (body: NewRow) => body.into_command();
     Command::Adjust { .. } =>
         "adjust" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Adjustment) =>
-        body.into_command(store, item);
+        body.checked()?.into_command(store, item);
     Command::Count { .. } =>
         "count" ["storeId" store: StoreId, "itemId" item: ItemId] (body: NewCount) =>
         body.into_command(store, item)?;

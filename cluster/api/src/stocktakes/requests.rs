@@ -12,7 +12,7 @@ use crate::wire::macros::open_requests;
 use crate::wire::time;
 
 open_requests! {
-    /// Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store.
+    /// Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store.
     NewStocktake {
         /// The store that is counted.
         store_id: StoreId,
@@ -28,6 +28,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = model::MAX_ID_BYTES)))]
         prefix: Option<String>,
+        /// Covers only the items of this category, up to 10,000. Needs model version 9.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        category: Option<Reference>,
         /// A label, such as the aisle.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
@@ -171,10 +174,13 @@ impl NewStocktake {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If it has both `itemIds` and `prefix`, or one of them is empty or too long.
+    /// If it has more than one of `itemIds`, `prefix` and `category`, or one of them is empty or too long.
     pub fn into_command(self) -> Result<Command, String> {
         let scope = match (self.item_ids, self.prefix) {
-            (None, None) => StocktakeScope::Store,
+            (None, None) => self.category.map_or(StocktakeScope::Store, StocktakeScope::Category),
+            _ if self.category.is_some() => {
+                return Err("a stocktake of a category has no itemIds or prefix".to_owned());
+            }
             (Some(_), Some(_)) => return Err("a stocktake has itemIds or a prefix, not both".to_owned()),
             (Some(items), None) if !(1..=MAX_STOCKTAKE_ITEMS).contains(&items.len()) => {
                 return Err(format!(

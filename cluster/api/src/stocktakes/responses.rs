@@ -55,6 +55,9 @@ open_responses! {
         /// The prefix of the items that it covers, if it has one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         prefix: Option<String>,
+        /// The category that it covers, if it has one. Only reads have it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        category: Option<Reference>,
         /// The number of items that it covers, if it lists them.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         scope_items: Option<u64>,
@@ -144,6 +147,12 @@ open_responses! {
         /// What posting adds or has added to the units on hand. For an uncounted row, it is what `ZERO` does.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         variance: Option<i64>,
+        /// `variance` at the item's current cost. Absent if it has none, or the caller's role is limited.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        variance_value: Option<crate::Money>,
+        /// The unit of its quantities, if they are not whole pieces.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        unit: Option<model::Unit>,
         /// The row's net change between its first tally and its last. Unless it is 0, units may have been missed or counted twice.
         moved: i64,
         /// What posting did. Before that, it is present only if posting would not book the count.
@@ -221,6 +230,7 @@ impl From<&StocktakeView> for Stocktake {
             status: view.status.into(),
             reference: view.reference.clone(),
             prefix: view.prefix.clone(),
+            category: None,
             scope_items: view.scope_items,
             opened_at: rfc3339(view.opened.at),
             opened_by: view.opened_by.clone(),
@@ -279,12 +289,26 @@ impl From<model::StocktakeLine> for StocktakeLine {
             on_hand: line.on_hand,
             expected: line.expected,
             variance: line.variance,
+            variance_value: None,
+            unit: None,
             moved: line.moved,
             result,
             seq,
             held: line.held,
             tallies: line.tallies.into_iter().map(tally).collect(),
         }
+    }
+}
+
+impl StocktakeLine {
+    /// A key that is larger for a difference that matters more: its value, and without a cost its size in pieces or whole units.
+    /// Lines without a cost come after those with one.
+    #[must_use]
+    pub fn significance(&self) -> (Option<u64>, u128) {
+        let decimals = self.unit.as_ref().map_or(0, model::Unit::decimals);
+        let scale = 10_u128.pow(model::MAX_UNIT_DECIMALS.saturating_sub(decimals).into());
+        let value = self.variance_value.as_ref().map(|value| value.amount_minor.unsigned_abs());
+        (value, u128::from(self.variance.unwrap_or(0).unsigned_abs()) * scale)
     }
 }
 

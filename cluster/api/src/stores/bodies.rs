@@ -51,10 +51,22 @@ open_requests! {
 }
 
 open_responses! {
-    /// What the cluster knows from a store's heartbeats.
+    /// A store's record, and what the cluster knows from its heartbeats.
     StoreStatus {
         /// The store.
         store_id: StoreId,
+        /// In reads only: the name that people know it by.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        name: Option<model::ItemName>,
+        /// In reads only: the state that it is in now. Absent if it has no record, in which case it is open.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        trading_state: Option<model::TradingState>,
+        /// In reads only: the start of its current or next pause, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        paused_from: Option<String>,
+        /// In reads only: the end of that pause, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        paused_until: Option<String>,
         /// Whether the store sends heartbeats. One that does not is never silent.
         monitored: bool,
         /// Whether the store's events are overdue, so that it may have less stock than the cluster believes.
@@ -185,6 +197,10 @@ impl StoreStatus {
         let silent_since = liveness.and_then(|known| known.silent_since).map(rfc3339);
         Self {
             store_id,
+            name: None,
+            trading_state: None,
+            paused_from: None,
+            paused_until: None,
             monitored: liveness.is_some(),
             silent: silent_since.is_some(),
             duplicate_agents: liveness.is_some_and(|known| known.alternated_at.is_some()),
@@ -208,8 +224,13 @@ impl StoreStatus {
     /// The status of a store with the members that only reads have.
     #[must_use]
     pub fn read(inventory: &Inventory, store: &StoreId) -> Self {
-        let till = inventory.till_state(store);
+        let (till, record) = (inventory.till_state(store), inventory.store_record(store));
+        let entry = super::StoreEntry::new(store.clone(), record);
         Self {
+            name: entry.name,
+            trading_state: record.map(|record| record.state),
+            paused_from: entry.paused_from,
+            paused_until: entry.paused_until,
             warning: inventory.store_warning(store).cloned(),
             agent: till.report.map(AgentReport::from),
             agrees_since: till.agrees_since.map(rfc3339),

@@ -19,7 +19,7 @@ const TYPES: [(&str, &[&str]); 9] = [
     ("RETURN", &["itemId", "code", "qty", "orderId", "orderReference"]),
     ("COUNT", &["itemId", "code", "counted", "asOfSeq", "lastSeenSeq", "runId", "bookEntry"]),
     ("FULFILLMENT", &["orderId", "lines"]),
-    ("WASTE", &["itemId", "code", "qty", "blockId"]),
+    ("WASTE", &["itemId", "code", "qty", "blockId", "toSupplier"]),
     ("VOID", &["voidsEventId"]),
     ("SUBSTITUTION", &["orderId", "replacesItemId", "replacesQty", "itemId", "code", "qty"]),
     ("ADJUSTMENT", &["itemId", "code", "delta"]),
@@ -77,6 +77,8 @@ pub struct ReportedEvent {
     transfer_id: Option<TransferId>,
     /// The block that has the units of a `WASTE`.
     block_id: Option<HoldId>,
+    /// Whether the units of a `WASTE` went back to their supplier, which is no loss.
+    to_supplier: Option<bool>,
     /// The event that a `VOID` takes back. It need not have arrived yet.
     voids_event_id: Option<EventId>,
     /// Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9.
@@ -137,6 +139,9 @@ impl ReportedEvent {
             return Err("a COUNT takes either asOfSeq or lastSeenSeq, not both".to_owned());
         }
         self.as_of_seq = self.as_of_seq.or(last_seen_seq);
+        if self.to_supplier == Some(true) {
+            self.reason = Some(crate::wire::parameters::supplier_return(self.reason.as_ref()));
+        }
         let command = match self.store_event_kind(store)? {
             Some(kind) => {
                 let occurred_at = self.occurred_at.parse::<Timestamp>()?.get();
@@ -190,6 +195,7 @@ impl ReportedEvent {
             ("lines", self.lines.is_some()),
             ("transferId", self.transfer_id.is_some()),
             ("blockId", self.block_id.is_some()),
+            ("toSupplier", self.to_supplier.is_some()),
             ("voidsEventId", self.voids_event_id.is_some()),
         ];
         let Some((member, _)) = members.iter().find(|(member, is_set)| *is_set && !allowed.contains(member))

@@ -1,11 +1,13 @@
-//! Stores: their events and notices, their heartbeats, and whether they are silent.
+//! Stores: their records, their events and notices, their heartbeats, and whether they are silent.
 
 mod agent;
 mod bodies;
 mod event;
 mod notice;
+mod record;
 pub(crate) mod routes;
 
 pub use agent::*;
 pub use bodies::*;
 pub use event::ReportedEvent;
+pub use record::*;

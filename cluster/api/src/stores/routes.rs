@@ -26,6 +26,14 @@ families! {
     WriteBackRoute {
         Change: ("PUT", "/stores/{storeId}/write-back", ADMIN, Named),
     }
+    /// Routes for the stores' records. Every store may read the directory, so that its staff can choose where goods go.
+    #[non_exhaustive]
+    StoreRecordRoute {
+        Put: ("PUT", "/stores/{storeId}", STOCK, Named),
+        Delete: ("DELETE", "/stores/{storeId}", STOCK, Named),
+        OpenOrders: ("GET", "/stores/{storeId}/open-orders", READ, Named),
+        Directory: ("GET", "/store-directory", READ, NoStore),
+    }
 }
 
 operations! {
@@ -45,10 +53,11 @@ operations! {
 pub(crate) mod openapi {
     use holdfast_model::StoreId;
 
-    use super::{StoreListRoute, StoreRoute, WriteBackRoute};
+    use super::{StoreListRoute, StoreRecordRoute, StoreRoute, WriteBackRoute};
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
     use crate::stores::{Heartbeat, StoreStatus, StoreStatusPage, WriteBackChange};
+    use crate::stores::{StoreChange, StoreDirectory, StoreOrderPage};
     use crate::wire::route::Route;
 
     /// Adds the operations on one store's heartbeats.
@@ -57,7 +66,11 @@ pub(crate) mod openapi {
         for &route in StoreRoute::ALL {
             match route {
                 StoreRoute::Get => document
-                    .operation(route, "storeStatus", "Tell whether a store is live or silent")
+                    .operation(
+                        route,
+                        "storeStatus",
+                        "Get a store's record, and tell whether it is live or silent",
+                    )
                     .looks()
                     .answers::<StoreStatus>(200, "The store's status."),
                 StoreRoute::Heartbeat => document
@@ -65,7 +78,7 @@ pub(crate) mod openapi {
                     .takes::<Heartbeat>()
                     .changes()
                     .answers::<StoreStatus>(200, "The store's status.")
-                    .refuses(&[Code::ModelVersion, Code::MonitoringFull]),
+                    .refuses(&[Code::ModelVersion, Code::MonitoringFull, Code::UnknownItem]),
                 StoreRoute::StopMonitoring => document
                     .operation(
                         route,
@@ -75,6 +88,44 @@ pub(crate) mod openapi {
                     .changes()
                     .answers::<StoreStatus>(200, "The store's status.")
                     .refuses(&[Code::ModelVersion, Code::UnsupportedMediaType]),
+            };
+        }
+    }
+
+    pub fn describe_store_records(document: &mut Document) {
+        for &route in StoreRecordRoute::ALL {
+            match route {
+                StoreRecordRoute::Put => document
+                    .operation(route, "putStore", "Create, name, pause, close or open a store")
+                    .takes::<StoreChange>()
+                    .changes()
+                    .answers::<StoreStatus>(200, "The store's status.")
+                    .refuses(&[Code::ModelVersion, Code::MonitoringFull]),
+                StoreRecordRoute::Delete => document
+                    .operation(
+                        route,
+                        "deleteStore",
+                        "Delete a store's record, which leaves it open with its rows",
+                    )
+                    .changes()
+                    .answers::<StoreStatus>(200, "The store's status.")
+                    .refuses(&[Code::ModelVersion, Code::UnsupportedMediaType]),
+                StoreRecordRoute::OpenOrders => document
+                    .operation(
+                        route,
+                        "storeOrders",
+                        "List a store's open orders, and why a closed store still has them",
+                    )
+                    .query::<u64>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<StoreOrderPage>(200, "A page of orders."),
+                StoreRecordRoute::Directory => document
+                    .operation(route, "storeDirectory", "List the ids, names and states of all stores")
+                    .query::<StoreId>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<StoreDirectory>(200, "A page of stores."),
             };
         }
     }

@@ -51,6 +51,25 @@ open_requests! {
         /// A block whose units are shipped. They are not incoming, and arrive in a new block.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         from_block_id: Option<HoldId>,
+        /// Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
+        /// model version 9.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        requested: bool,
+    }
+
+    /// Ships the goods of a requested transfer. Needs model version 9.
+    RequestShipment {
+        ;
+        /// The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(max = crate::openapi::MAX_TOTAL)))]
+        qty: Option<u64>,
+        /// When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// If given, the request is refused unless this is still the transfer's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Records the receipt of a transfer at its destination.
@@ -134,6 +153,13 @@ impl NewShipment {
         let expected_at = time::parse_member("expectedAt", self.expected_at.as_deref())?;
         let mut options = dated(self.occurred_at);
         options.from_block = self.from_block_id;
+        options.tagged.requested = self.requested;
+        let has_left = at_once || self.occurred_at.is_some();
+        if self.requested && (self.from_store_id.is_none() || has_left || self.from_block_id.is_some()) {
+            return Err(
+                "a request needs a fromStoreId, and cannot have atOnce, occurredAt or fromBlockId".to_owned()
+            );
+        }
         if self.from_store_id.is_none() && (self.occurred_at.is_some() || self.from_block_id.is_some()) {
             return Err("occurredAt and fromBlockId need a fromStoreId; for a delivery, state occurredAt when you receive it".to_owned());
         }
@@ -157,6 +183,15 @@ impl NewShipment {
         };
         Ok(Command::Ship { transfer, item, from: Box::new(from), to, qty, expected_at, reason, reference }
             .with_options(options))
+    }
+}
+
+impl RequestShipment {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, transfer: TransferId) -> Command {
+        Command::from(Action::ShipRequest { transfer, qty: self.qty })
+            .with_options(at_version(dated(self.occurred_at), self.if_version))
     }
 }
 

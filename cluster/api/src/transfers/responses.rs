@@ -12,7 +12,7 @@ extended_response! {
     Transfer as "Transfer" => TransferDetails {
         /// The id that identifies this transfer when it is received, closed or cancelled.
         transfer_id: String,
-        /// `SHIPPED`, `RECEIVED` or `CANCELLED`.
+        /// `SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for an open request.
         status: String,
         /// The item being transferred.
         item_id: String,
@@ -20,7 +20,7 @@ extended_response! {
         from_store_id: String,
         /// The destination store.
         to_store_id: String,
-        /// The quantity shipped.
+        /// The quantity shipped. For a request it is the quantity requested, of which nothing is in transit.
         qty: u64,
         /// The quantity received so far.
         received: u64,
@@ -30,7 +30,8 @@ extended_response! {
         shortfall: u64,
         /// The quantity returned to the source store.
         returned: u64,
-        /// `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty. Absent for a transfer between stores.
+        /// `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty, and `REQUEST` for a request that has not been shipped.
+        /// Absent for any other transfer between stores.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         kind: Option<String>,
         /// The name of a delivery's supplier.
@@ -57,6 +58,9 @@ extended_response! {
         /// A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent before model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
+        /// The quantity that was requested, if the transfer began as a request.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        requested_qty: Option<u64>,
         /// The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none.
         #[serde(default, skip_serializing_if = "ReportedTotals::is_empty")]
         reported: ReportedTotals,
@@ -89,9 +93,12 @@ open_responses! {
 
 impl From<&TransferView> for Transfer {
     fn from(transfer: &TransferView) -> Self {
+        let request = transfer.detail.tagged.requested.filter(|_| transfer.is_request());
+        let is_open_request = request.is_some() && transfer.status == holdfast_model::TransferStatus::Shipped;
         Self {
             transfer_id: transfer.transfer.to_string(),
-            status: transfer_status_name(transfer.status).to_owned(),
+            status: if is_open_request { "REQUESTED" } else { transfer_status_name(transfer.status) }
+                .to_owned(),
             item_id: transfer.item.to_string(),
             from_store_id: if transfer.detail.is_delivery {
                 String::new()
@@ -99,14 +106,19 @@ impl From<&TransferView> for Transfer {
                 transfer.from.to_string()
             },
             to_store_id: transfer.to.to_string(),
-            qty: transfer.qty - transfer.detail.excess,
+            qty: request.unwrap_or(transfer.qty - transfer.detail.excess),
             excess: Some(transfer.detail.excess).filter(|&qty| qty > 0),
             reference: transfer.detail.tagged.reference.as_ref().map(ToString::to_string),
             received: transfer.received,
             in_transit: transfer.in_transit(),
             shortfall: transfer.shortfall,
             returned: transfer.returned,
-            kind: transfer.detail.is_delivery.then(|| "DELIVERY".to_owned()),
+            kind: transfer
+                .detail
+                .is_delivery
+                .then_some("DELIVERY")
+                .or(request.map(|_| "REQUEST"))
+                .map(str::to_owned),
             supplier: transfer.detail.supplier.as_ref().map(ToString::to_string),
             expected_at: transfer.detail.expected_at.map(rfc3339),
             from_block_id: transfer.detail.blocked.as_ref().map(|goods| goods.from.to_string()),
@@ -124,6 +136,7 @@ impl From<&TransferView> for TransferDetails {
     fn from(transfer: &TransferView) -> Self {
         let mut body = Self::from(Transfer::from(transfer));
         body.version = transfer.detail.tagged.version;
+        body.requested_qty = transfer.detail.tagged.requested;
         for report in &transfer.detail.tagged.reported {
             add_report(&mut body.reported, report);
         }

@@ -2,7 +2,9 @@
 
 use holdfast_model::TransferId;
 
-use super::requests::{NewShipment, TransferCancellation, TransferChange, TransferClosure, TransferReceipt};
+use super::requests::{
+    NewShipment, RequestShipment, TransferCancellation, TransferChange, TransferClosure, TransferReceipt,
+};
 use crate::wire::operation::operations;
 use crate::wire::route::{READ, STOCK, families};
 
@@ -18,6 +20,11 @@ families! {
         Cancel: ("POST", "/transfers/{transferId}/cancel", STOCK, Named),
         Change: ("PATCH", "/transfers/{transferId}", STOCK, Named),
     }
+    /// The route that ships a requested transfer.
+    #[non_exhaustive]
+    TransferRequestRoute {
+        Ship: ("POST", "/transfers/{transferId}/ship", STOCK, Named),
+    }
 }
 
 operations! {
@@ -25,6 +32,9 @@ operations! {
 
     Command::Transfer { .. } | Command::Ship { .. } =>
         "transfer" [] (body: NewShipment) => body.into_command()?;
+    Command::Action(_) =>
+        "shipTransfer" ["transferId" transfer: TransferId] (body: RequestShipment) =>
+        body.into_command(transfer);
     Command::ReceiveTransfer { .. } =>
         "receiveTransfer" ["transferId" transfer: TransferId] (body: TransferReceipt) =>
         body.into_command(transfer);
@@ -58,7 +68,7 @@ pub(crate) mod openapi {
         for &route in TransferRoute::ALL {
             let operation = match route {
                 TransferRoute::Create => document
-                    .operation(route, "createTransfer", "Transfer stock between stores, or announce a delivery")
+                    .operation(route, "createTransfer", "Transfer stock between stores, request a transfer, or announce a delivery")
                     .takes::<NewShipment>()
                     .changes()
                     .creates::<Transfer>("The transfer")
@@ -78,7 +88,7 @@ pub(crate) mod openapi {
                     .query::<StoreId>("fromStoreId", "Only transfers from this store.")
                     .query::<StoreId>("toStoreId", "Only transfers to this store.")
                     .query::<ItemId>("itemId", "Filter by item.")
-                    .query_of("status", &["SHIPPED", "RECEIVED", "CANCELLED"], "Filter by status.")
+                    .query_of("status", &["SHIPPED", "RECEIVED", "CANCELLED", "REQUESTED"], "Filter by status. Only `REQUESTED` lists requests.")
                     .query::<Reference>(
                         "reference",
                         "Only transfers created with exactly this reference. A page can then be short and still have a `next`.",
@@ -136,5 +146,16 @@ pub(crate) mod openapi {
                 operation.refuses(&[Code::VersionConflict]);
             }
         }
+        document
+            .operation(
+                super::TransferRequestRoute::Ship,
+                "shipTransfer",
+                "Ship a requested transfer, fully or partially",
+            )
+            .may_take::<super::RequestShipment>()
+            .changes()
+            .answers::<Transfer>(200, "The transfer.")
+            .refuses(&[Code::UnknownTransfer, Code::TransferConflict, Code::InsufficientStock])
+            .refuses(&[Code::QuantityOutOfRange, Code::VersionConflict, Code::ModelVersion]);
     }
 }

@@ -47,3 +47,19 @@ pub(crate) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
 ) -> Result<Option<Option<T>>, D::Error> {
     Option::deserialize(deserializer).map(Some)
 }
+
+/// The reason of units that went back to their supplier: the fixed phrase, and then as much of the `stated` one as fits.
+pub fn supplier_return(stated: Option<&holdfast_model::Reason>) -> holdfast_model::Reason {
+    use holdfast_model::{Reason, ReasonCode, SUPPLIER_RETURN};
+    let mut text = match stated.map(Reason::as_str) {
+        Some(text) if ReasonCode::of_reason(text) == Some(ReasonCode::SupplierReturn) => text.to_owned(),
+        Some(text) => format!("{SUPPLIER_RETURN}: {text}"),
+        None => SUPPLIER_RETURN.to_owned(),
+    };
+    loop {
+        if let Ok(reason) = Reason::new(&text) {
+            return reason;
+        }
+        text.pop();
+    }
+}

@@ -28,12 +28,13 @@ mod transaction;
 pub use admission::{Admission, Footprint, MAX_ENTRY_WORK, Verdict};
 pub use audit::compact::RowSlot;
 pub use audit::{Audit, CompactReplay, Replay, STRANDED_UNITS, Violation};
+pub use commands::STOPPED_ITEM_SOLD;
 pub use snapshot::{Frozen, FrozenStore, Piece, PieceReader, RestoreError};
 pub use state::{
     AgreementQuery, CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter,
     Inventory, LetterGroupQuery, LetterGroupView, LineQuery, LineScan, ListValidator, MAX_LOOKUP_MOVEMENTS,
     OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, RerouteSearches, ReversalQuery,
-    RowFilter, RowHead, Scan, ScopeCheck, Stats, TransferFilter,
+    RowFilter, RowHead, Scan, ScopeCheck, Stats, TransferFilter, is_same_name, name_key,
 };
 pub use tables::clock::MAX_CLOCK_STEP_MS;
 
@@ -122,6 +123,8 @@ impl Inventory {
         let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };
         self.sweep(&mut step);
         self.raise_due_reviews(&mut step);
+        self.stop_new_rows(&mut step);
+        self.sweep_pauses(&mut step);
         self.forget_recent(entry.requests.len());
         let mut rest = &entry.requests[..];
         if !self.archives() {

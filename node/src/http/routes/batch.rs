@@ -13,6 +13,7 @@ use holdfast_http::{BODIES_BYTES, Routes, endpoint};
 use holdfast_model::{
     Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, VERSION_8, codec,
     encode_released_replies, encode_replies, encode_version_6_replies, encode_version_7_replies,
+    encode_version_8_replies,
 };
 use serde::{Serialize, Serializer};
 
@@ -20,7 +21,7 @@ use super::calls::calls;
 use crate::auth::Principal;
 use crate::blocking::blocking;
 use crate::http::App;
-use crate::http::reply::EndedHolds;
+use crate::http::reply::RefusalContext;
 use crate::http::write::idempotency::{KeyText, Submission};
 use crate::http::write::{BackgroundTurn, BufferedRequest, execute_all_async, is_octets};
 
@@ -61,6 +62,8 @@ enum Encoding {
     Version6,
     /// The binary encoding without tagged fields.
     Version7,
+    /// The binary encoding that does not say whether a row's sale is stopped.
+    Version8,
     /// The binary encoding with every field and variant of this release.
     Current,
 }
@@ -71,7 +74,8 @@ impl Encoding {
         let version = value("modelVersion=").and_then(|text| text.parse::<u32>().ok());
         let binary = match value("details=") {
             None | Some("false") => Self::Released,
-            Some("true") if version >= Some(VERSION_8) => Self::Current,
+            Some("true") if version >= Some(holdfast_model::VERSION_9) => Self::Current,
+            Some("true") if version >= Some(VERSION_8) => Self::Version8,
             Some("true") if version >= Some(SHOP_FLOOR_VERSION) => Self::Version7,
             Some("true") => Self::Version6,
             Some(other) => return Err(malformed(format!("details must be true or false, got {other:?}"))),
@@ -92,9 +96,11 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let mut turn = background_turn(&app, &buffered.parts).await?;
     let (commands, is_atomic) = match encoding {
         Encoding::Json => decode_json(&buffered)?,
-        Encoding::Released | Encoding::Version6 | Encoding::Version7 | Encoding::Current => {
-            without_marker(decode_compact(&buffered.body)?)?
-        }
+        Encoding::Released
+        | Encoding::Version6
+        | Encoding::Version7
+        | Encoding::Version8
+        | Encoding::Current => without_marker(decode_compact(&buffered.body)?)?,
     };
     if let Some(turn) = &mut turn {
         turn.commands = commands.len();
@@ -103,12 +109,13 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let created: Vec<bool> =
         commands.iter().map(|one| one.command.properties().effect == Effect::Creates).collect();
     let is_empty = created.is_empty();
-    let respond = move |replies, ended: &EndedHolds| answer(ended, encoding, is_atomic, &created, replies);
+    let respond =
+        move |replies, ended: &RefusalContext| answer(ended, encoding, is_atomic, &created, replies);
     let submission = submission_of(commands, is_atomic, &buffered.parts)?;
     if is_empty {
         buffered.validate_routing_headers(&app)?;
         let of_marker = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
-        return Ok(respond(is_atomic.then_some(of_marker).into_iter().collect(), &EndedHolds::default()));
+        return Ok(respond(is_atomic.then_some(of_marker).into_iter().collect(), &RefusalContext::default()));
     }
     // A small body can need much more memory while it is queued and applied, so that is charged to the budget too.
     let requests = &submission.requests;
@@ -254,7 +261,7 @@ fn too_many_commands() -> Problem {
 
 /// Builds the response. The replies to an atomic batch start with that to its marker, which `created` does not cover.
 fn answer(
-    ended: &EndedHolds,
+    ended: &RefusalContext,
     encoding: Encoding,
     is_atomic: bool,
     created: &[bool],
@@ -264,6 +271,7 @@ fn answer(
         (Encoding::Released, _) => with_body(200, OCTET_STREAM, encode_released_replies(replies)),
         (Encoding::Version6, _) => with_body(200, OCTET_STREAM, encode_version_6_replies(replies)),
         (Encoding::Version7, _) => with_body(200, OCTET_STREAM, encode_version_7_replies(&replies)),
+        (Encoding::Version8, _) => with_body(200, OCTET_STREAM, encode_version_8_replies(replies)),
         (Encoding::Current, _) => with_body(200, OCTET_STREAM, encode_replies(&replies)),
         (Encoding::Json, Some((marker, rest))) if is_atomic => match marker.result {
             Ok(_) => outcomes(ended, created, rest),
@@ -274,7 +282,7 @@ fn answer(
     }
 }
 
-fn aborted(ended: &EndedHolds, replies: &[Reply]) -> Response {
+fn aborted(ended: &RefusalContext, replies: &[Reply]) -> Response {
     let failures = replies.iter().enumerate().filter_map(|(place, reply)| match &reply.result {
         Ok(_) | Err(Refusal::BatchAborted) => None,
         Err(refusal) => Some((place, ended.problem(refusal))),
@@ -282,7 +290,7 @@ fn aborted(ended: &EndedHolds, replies: &[Reply]) -> Response {
     problem(&aborted_batch(failures))
 }
 
-fn outcomes(ended: &EndedHolds, created: &[bool], replies: &[Reply]) -> Response {
+fn outcomes(ended: &RefusalContext, created: &[bool], replies: &[Reply]) -> Response {
     let outcomes = replies.iter().zip(created).map(|(reply, &created)| {
         BatchOutcome::<ResponseBody>::explained(reply, created, |refusal| ended.problem(refusal))
     });

@@ -3,15 +3,18 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use axum::http::header::CONTENT_LENGTH;
-use holdfast_api::routes::{CatalogRoute, MergePreviewRoute};
+use holdfast_api::routes::{CatalogRoute, CategoryRoute, MergePreviewRoute};
 use holdfast_api::{
-    CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, ErrorCode, MAX_NAMED_ITEMS, NewScaleLabels,
-    Problem, ScaleLabels,
+    CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, CategoryList, ErrorCode, MAX_NAMED_ITEMS,
+    NewScaleLabels, Problem, ScaleLabels,
 };
-use holdfast_http::query::id;
+use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{CatalogFilter, CatalogRefusal, Code, ItemId, ItemName, Refusal, StoreId, VERSION_9};
+use holdfast_model::{
+    CatalogFilter, CatalogRefusal, Code, FrozenCatalog, ItemId, ItemName, MAX_METADATA_ENTRIES, Reference,
+    Refusal, StoreId, VERSION_9,
+};
 use tokio::time::timeout;
 
 use crate::auth::Principal;
@@ -33,13 +36,59 @@ pub fn routes() -> Routes<App> {
         CatalogRoute::SetScaleLabels => endpoint(set_scale_labels),
     })
     .merge(Routes::of(|MergePreviewRoute::Get| endpoint(super::merge::preview)))
+    .merge(Routes::of(|_: CategoryRoute| endpoint(categories)))
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let mut page = find(&app, &principal, &uri).await?;
+    if !principal.sees_costs() {
+        page.items.iter_mut().for_each(CatalogItem::hide_cost);
+    }
+    let lines = page.items.iter().map(|it| 1 + it.codes.len() + it.components.len()).sum();
+    page_response(&app, lines, || page).await
+}
+
+/// The conditions on an entry's category, supplier, attributes and stop-sale.
+fn detail_filter(params: &Params) -> Result<Option<CatalogFilter>, Problem> {
+    let mut filter = CatalogFilter::default();
+    let text = |name| Ok::<_, Problem>(params.id::<Reference>(name)?.map(|text| text.to_string()));
+    (filter.category, filter.supplier) = (text("category")?, text("supplier")?);
+    filter.only_stopped = params.boolean("stopped")?;
+    let pairs = params.ids::<String>("attribute")?;
+    if pairs.len() > MAX_METADATA_ENTRIES {
+        return Err(malformed(format!("attribute may be given at most {MAX_METADATA_ENTRIES} times")));
+    }
+    for pair in pairs {
+        let (key, value) = pair
+            .split_once('=')
+            .ok_or_else(|| malformed(format!("attribute must look like size=M, got {pair:?}")))?;
+        filter.attributes.push((key.to_owned(), value.to_owned()));
+    }
+    let is_set = filter.category.is_some()
+        || filter.supplier.is_some()
+        || filter.only_stopped
+        || !filter.attributes.is_empty();
+    Ok(is_set.then_some(filter))
+}
+
+async fn find(app: &App, principal: &Principal, uri: &Uri) -> Result<CatalogPage, Problem> {
     let params = parse_query_with_lists(
-        &uri,
-        &["code", "q", "kits", "rowless", "storeId", "itemId", "after", "limit"],
-        &["itemId"],
+        uri,
+        &[
+            "code",
+            "q",
+            "kits",
+            "rowless",
+            "storeId",
+            "itemId",
+            "category",
+            "supplier",
+            "attribute",
+            "stopped",
+            "after",
+            "limit",
+        ],
+        &["itemId", "attribute"],
     )?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     let code = params.id::<Code>("code")?;
@@ -48,52 +97,52 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
         .map_err(|_| malformed("q must have 1 to 256 bytes, and no control characters"))?;
     let only_kits = choice(&params, "kits", [("true", true), ("false", false)])?.unwrap_or(false);
     if code.is_some() && (words.is_some() || only_kits || after.is_some()) {
-        return Err(malformed("code finds one item, so it cannot be combined with q, kits or after").into());
+        return Err(malformed("code finds one item, so it cannot be combined with q, kits or after"));
     }
     let store = params.id::<StoreId>("storeId")?;
     if store.is_some() && (code.is_some() || words.is_some() || only_kits) {
-        return Err(malformed("storeId cannot be combined with code, q or kits").into());
+        return Err(malformed("storeId cannot be combined with code, q or kits"));
     }
     let named = params.ids::<ItemId>("itemId")?;
     if !named.is_empty()
         && (store.is_some() || code.is_some() || words.is_some() || only_kits || after.is_some())
     {
-        return Err(malformed("itemId cannot be combined with storeId, code, q, kits or after").into());
+        return Err(malformed("itemId cannot be combined with storeId, code, q, kits or after"));
     }
     let only_rowless = params.boolean("rowless")?;
     if only_rowless && (code.is_some() || store.is_some() || !named.is_empty()) {
-        return Err(malformed("rowless cannot be combined with code, storeId or itemId").into());
+        return Err(malformed("rowless cannot be combined with code, storeId or itemId"));
     }
     if named.len() > MAX_NAMED_ITEMS {
-        return Err(malformed(format!("itemId may be given at most {MAX_NAMED_ITEMS} times")).into());
+        return Err(malformed(format!("itemId may be given at most {MAX_NAMED_ITEMS} times")));
+    }
+    let details = detail_filter(&params)?;
+    if details.is_some() && (code.is_some() || store.is_some() || !named.is_empty()) {
+        return Err(malformed(
+            "category, supplier, attribute and stopped cannot be combined with code, storeId or itemId",
+        ));
     }
     principal.may_see_stores(store.as_slice())?;
-    await_consistency(&app, &params).await?;
+    await_consistency(app, &params).await?;
     if !named.is_empty() {
         let found =
             app.replica().read(|it| Vec::from_iter(named.iter().filter_map(|item| it.catalog_item(item))));
-        return Ok(json(200, &CatalogPage::new(found.iter().map(CatalogItem::from).collect(), None)));
+        return Ok(CatalogPage::new(found.iter().map(CatalogItem::from).collect(), None));
     }
     if let Some(store) = store {
-        let page = read_page(&app, after, limit, |inventory, after, limit| {
+        let page = read_page(app, after, limit, |inventory, after, limit| {
             inventory.scan_store_catalog(&store, after, limit)
         })
         .await;
-        let lines = page.items.iter().map(|it| 1 + it.codes.len() + it.components.len()).sum();
-        return page_response(&app, lines, move || {
-            CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next)
-        })
-        .await;
+        return Ok(CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next));
     }
     if let Some(code) = code {
-        return Ok(json(200, &by_code(&app, &code)));
+        return Ok(by_code(app, &code));
     }
-    let mut filter = CatalogFilter::default();
+    let mut filter = details.unwrap_or_default();
     (filter.words, filter.only_kits) = (words.map(|words| words.to_string()).unwrap_or_default(), only_kits);
     filter.only_rowless = only_rowless;
-    let page = search(&app, filter, after, limit).await?;
-    let lines = page.items.iter().map(|it| 1 + it.codes.len() + it.components.len()).sum();
-    page_response(&app, lines, || page).await
+    scan(app, move |catalog, version| search(catalog, version, &filter, after, limit)).await
 }
 
 fn by_code(app: &App, code: &Code) -> CatalogPage {
@@ -106,40 +155,64 @@ fn by_code(app: &App, code: &Code) -> CatalogPage {
 
 /// A search may read the whole catalog. It works on a copy, and searches take turns on one blocking thread, so writes wait neither for
 /// a lock nor for a core.
-async fn search(
+async fn scan<T: Send + 'static>(
     app: &App,
-    filter: CatalogFilter,
-    after: Option<u64>,
-    limit: usize,
-) -> Result<CatalogPage, Problem> {
+    read: impl FnOnce(&FrozenCatalog, u32) -> T + Send + 'static,
+) -> Result<T, Problem> {
     let turn = timeout(app.request_timeout(), app.catalog_search_turn().lock_owned()).await;
     let turn = turn
         .map_err(|_| Problem::new(ErrorCode::Overloaded, "too many catalog searches are waiting; retry"))?;
     let (catalog, version) =
         app.replica().read(|inventory| (inventory.freeze_catalog(), inventory.model_version()));
     blocking(move || {
-        let (_turn, page) = (turn, catalog.find(&filter, after, limit));
-        let mut page = CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next);
-        page.kits_digest = filter.only_kits.then(|| format!("{:032x}", catalog.kits_digest));
-        if filter.only_rowless {
-            // Before version 9, an untracked component limits its kit like any other. The raise must therefore change the digest.
-            page.items.retain(|entry| {
-                version >= VERSION_9 || !entry.components.is_empty() || entry.merged_into.is_some()
-            });
-            page.rowless_digest = Some(format!("{:032x}", catalog.rowless_digest ^ u128::from(version)));
-        }
-        page
+        let _turn = turn;
+        read(&catalog, version)
     })
     .await
 }
 
-async fn entry(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
+async fn categories(State(app): State<App>, uri: Uri) -> HandlerResult {
+    await_consistency(&app, &parse_query(&uri, &[])?).await?;
+    let list = scan(&app, |catalog, _| CategoryList::from(catalog.categories())).await?;
+    page_response(&app, list.categories.len(), || list).await
+}
+
+fn search(
+    catalog: &FrozenCatalog,
+    version: u32,
+    filter: &CatalogFilter,
+    after: Option<u64>,
+    limit: usize,
+) -> CatalogPage {
+    let page = catalog.find(filter, after, limit);
+    let mut page = CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next);
+    page.kits_digest = filter.only_kits.then(|| format!("{:032x}", catalog.kits_digest));
+    if filter.only_rowless {
+        // Before version 9, an untracked component limits its kit like any other. The raise must therefore change the digest.
+        page.items.retain(|entry| {
+            version >= VERSION_9 || !entry.components.is_empty() || entry.merged_into.is_some()
+        });
+        page.rowless_digest = Some(format!("{:032x}", catalog.rowless_digest ^ u128::from(version)));
+    }
+    page
+}
+
+async fn entry(
+    State(app): State<App>,
+    principal: Principal,
+    Path(item): Path<String>,
+    uri: Uri,
+) -> HandlerResult {
     let item: ItemId = id(&item)?;
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
     let found = app.replica().read(|inventory| inventory.catalog_item(&item));
     let entry = found.ok_or_else(|| Problem::from(&Refusal::from(CatalogRefusal::UnknownItem(item))))?;
-    Ok(json(200, &CatalogItem::from(&entry)))
+    let mut body = CatalogItem::from(&entry);
+    if !principal.sees_costs() {
+        body.hide_cost();
+    }
+    Ok(json(200, &body))
 }
 
 async fn put(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {

@@ -114,9 +114,11 @@ async fn stocked_stores(State(app): State<App>, principal: Principal, uri: Uri) 
     let params = parse_query(&uri, &["after", "limit"])?;
     let (after, limit) = (params.id::<StoreId>("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
-    let (stores, has_more) =
-        app.replica().read(|it| it.stocked_stores(principal.stores(), after.as_ref(), limit));
-    page_response(&app, stores.len(), move || StockedStorePage::new(stores, has_more)).await
+    let page = app.replica().read(|inventory| {
+        let (stores, has_more) = inventory.stocked_stores(principal.stores(), after.as_ref(), limit);
+        StockedStorePage::new(stores, has_more).with_records(inventory)
+    });
+    page_response(&app, page.stores.len(), || page).await
 }
 
 async fn oversold_rows(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
@@ -277,7 +279,8 @@ fn check_only_row(view: &HoldView, store: &StoreId, item: &ItemId) -> Result<(),
 }
 
 async fn adjust(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: Adjustment, store, item| Ok(body.into_command(store, item));
+    let command =
+        |body: Adjustment, store, item| Ok(body.checked().map_err(malformed)?.into_command(store, item));
     on_row(&app, names(&path), request, "adjust", false, command).await
 }
 

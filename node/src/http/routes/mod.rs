@@ -13,6 +13,7 @@ mod holds;
 mod inventory;
 mod ledger;
 mod merge;
+mod off_sale;
 mod openapi;
 mod operations;
 mod orders;
@@ -52,6 +53,7 @@ fn all() -> Routes<App> {
         .merge(groups::routes())
         .merge(catalog::routes())
         .merge(stores::routes())
+        .merge(off_sale::routes())
         .merge(transfers::routes())
         .merge(stocktakes::routes())
         .merge(orders::routes())

@@ -55,8 +55,27 @@ pub fn routes() -> Routes<App> {
 async fn open(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     let body: NewStocktake = buffered.json()?;
+    check_category(&app, &body).await?;
     let request = keyed(body.into_command().map_err(malformed)?, "stocktakes", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, true).await)
+}
+
+/// Refuses a category that the store does not stock, which is more likely mistyped than empty. A retry is left to the state machine.
+async fn check_category(app: &App, body: &NewStocktake) -> Result<(), Problem> {
+    let (Some(category), store) = (&body.category, &body.store_id) else { return Ok(()) };
+    await_consistency(app, &parse_query(&Uri::default(), &[])?).await?;
+    let is_mistyped = app.replica().read(|inventory| {
+        inventory.model_version() >= model::VERSION_9
+            && inventory.store_row_count(store) > 0
+            && body.stocktake_id.is_none_or(|id| inventory.stocktake(id).is_none())
+            && inventory.stocked_in_category(store, category, 1).is_empty()
+    });
+    if is_mistyped {
+        let detail =
+            format!("store {store} has no item of the category {:?}; check its spelling", category.as_str());
+        return Err(Problem::new(holdfast_api::ErrorCode::UnknownItem, detail));
+    }
+    Ok(())
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
@@ -88,6 +107,7 @@ pub(super) fn of_store(inventory: &Inventory, store: &StoreId) -> Vec<Stocktake>
 fn body_of(inventory: &Inventory, view: &StocktakeView) -> Stocktake {
     let mut body = Stocktake::from(view);
     body.version = inventory.stocktake_version(view.id);
+    body.category = inventory.stocktake_category(view.id).cloned();
     if matches!(view.status, model::StocktakeStatus::Posting | model::StocktakeStatus::Posted) {
         let run = RunId::from_uuid(view.id.uuid());
         body.run_id = inventory.run_records(run).map(|_| run);
@@ -117,12 +137,23 @@ async fn report(
     let body = app.replica().read(|inventory| Some(body_of(inventory, &inventory.stocktake(stocktake)?)));
     let body = body.ok_or_else(|| Problem::from(&Refusal::from(StocktakeRefusal::Unknown(stocktake))))?;
     principal.may_see_stores(std::slice::from_ref(&body.store_id))?;
-    let (lines, next) = if let Some(item) = item {
+    let (mut lines, next) = if let Some(item) = item {
         let query = app.replica().read(|inventory| inventory.stocktake_line(stocktake, &item));
         (matching_lines(&app, query.into_iter().collect(), filter).await?, None)
     } else {
         page_of_lines(&app, stocktake, filter, after, limit).await?
     };
+    app.replica().read(|inventory| {
+        for line in &mut lines {
+            let tags = inventory.item_tags(&line.item_id);
+            let cost = tags.cost.filter(|_| principal.sees_costs());
+            line.variance_value = line
+                .variance
+                .zip(cost)
+                .map(|(qty, cost)| holdfast_api::Money::of(qty, cost, tags.unit.as_ref()));
+            line.unit.clone_from(&tags.unit);
+        }
+    });
     page_response(&app, lines.iter().map(|line| 1 + line.tallies.len()).sum(), move || {
         StocktakeReport::new(body, lines, next.map(|next| next.to_string()))
     })

@@ -27,7 +27,7 @@ const STATUSES: [TransferStatus; 3] =
 /// The most transfers that one page of a search by reference examines. Each can cost a read of the ledger.
 const MAX_SEARCHED_TRANSFERS: usize = 4096;
 
-/// The routes that create, list, read, change, receive, close and cancel stock transfers.
+/// The routes that create, list, read, change, ship, receive, close and cancel stock transfers.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         TransferRoute::Create => endpoint(new_transfer),
@@ -38,6 +38,7 @@ pub fn routes() -> Routes<App> {
         TransferRoute::Cancel => endpoint(cancel),
         TransferRoute::Change => endpoint(change),
     })
+    .merge(Routes::of(|_: holdfast_api::routes::TransferRequestRoute| endpoint(ship)))
 }
 
 async fn new_transfer(State(app): State<App>, request: Request) -> HandlerResult {
@@ -70,7 +71,9 @@ async fn list(State(app): State<App>, principal: Principal, request: Request) ->
     // These two may name any store: the caller's own stores are then on the other side.
     let (from, to) = (params.id::<StoreId>("fromStoreId")?, params.id::<StoreId>("toStoreId")?);
     let mut filter = TransferFilter::default();
-    filter.status = choice(&params, "status", STATUSES.map(|status| (transfer_status_name(status), status)))?;
+    let [shipped, received, cancelled] = STATUSES.map(|status| (transfer_status_name(status), Some(status)));
+    let status = choice(&params, "status", [shipped, received, cancelled, ("REQUESTED", None)])?;
+    (filter.status, filter.requested) = (status.flatten(), status == Some(None));
     (filter.from, filter.to) = (from.as_ref(), to.as_ref());
     (filter.stores, filter.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     filter.expected_before =
@@ -183,6 +186,10 @@ async fn on_transfer<B: DeserializeOwned>(
     let command = command(buffered.json()?, transfer);
     let request = keyed(command, route, &buffered.parts)?;
     Ok(execute(app, &buffered, request, false).await)
+}
+
+async fn ship(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
+    on_transfer(&app, &transfer, request, "transfers/ship", holdfast_api::RequestShipment::into_command).await
 }
 
 async fn receive(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {

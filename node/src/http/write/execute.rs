@@ -12,10 +12,13 @@ use super::leader::on_leader;
 use super::proposal::Proposal;
 use super::request::BufferedRequest;
 use super::withheld::Withheld;
+use holdfast_api::{ErrorCode, Problem};
+use holdfast_model::{Command, Target};
+
 use super::{admission, preorder_advice};
 use crate::auth::{Audited, Principal, restrict_replies};
 use crate::http::App;
-use crate::http::reply::{EndedHolds, of_reply_with};
+use crate::http::reply::{RefusalContext, of_reply_with};
 
 /// Executes one command and converts its reply into a response.
 pub async fn execute(
@@ -24,12 +27,34 @@ pub async fn execute(
     submission: Submission,
     created: bool,
 ) -> Response {
-    let advice = preorder_advice::of(&submission.requests[0].command);
+    let command = &submission.requests[0].command;
+    let (advice, record) = (preorder_advice::of(command), held_record(command));
     execute_all(app, buffered, submission, |submitted, ended| {
-        let explain = |refusal: &_| preorder_advice::add(app, advice, ended.problem(refusal));
+        let explain = |refusal: &_| {
+            preorder_advice::add(app, advice, with_stopped_kit(app, record, ended.problem(refusal)))
+        };
         of_reply_with(app, &submitted.replies[0], created, explain)
     })
     .await
+}
+
+/// The cart or the order whose units a command takes.
+fn held_record(command: &Command) -> Option<Target<'static>> {
+    match command.plain() {
+        Command::Confirm { hold, .. } => Some(Target::Hold(*hold)),
+        Command::Order { order, .. } => Some(command.cart().map_or(Target::Order(*order), Target::Hold)),
+        _ => None,
+    }
+}
+
+/// A refusal names only a kit's components, which are still on sale.
+fn with_stopped_kit(app: &App, record: Option<Target<'_>>, problem: Problem) -> Problem {
+    match record.filter(|_| matches!(problem.code, ErrorCode::StockBlocked | ErrorCode::InsufficientStock)) {
+        Some(record) => {
+            app.replica().read(|it| problem.with_stop_sale(it, it.stopped_items_of(record).iter()))
+        }
+        None => problem,
+    }
 }
 
 /// Executes commands in order and builds the response with `answer`. Administrative, catalog and group commands are written
@@ -38,7 +63,7 @@ pub async fn execute_all(
     app: &App,
     buffered: &BufferedRequest,
     submission: Submission,
-    answer: impl FnOnce(Submitted, &EndedHolds) -> Response,
+    answer: impl FnOnce(Submitted, &RefusalContext) -> Response,
 ) -> Response {
     let answer = |submitted, ended| std::future::ready(answer(submitted, &ended));
     execute_all_async(app, buffered, submission, answer).await
@@ -49,7 +74,7 @@ pub async fn execute_all_async<F: Future<Output = Response>>(
     app: &App,
     buffered: &BufferedRequest,
     submission: Submission,
-    answer: impl FnOnce(Submitted, EndedHolds) -> F,
+    answer: impl FnOnce(Submitted, RefusalContext) -> F,
 ) -> Response {
     let mut audited = Audited::of_commands(&buffered.parts, &submission.requests, app.replica());
     let response = match admit_and_commit(app, buffered, submission).await {
@@ -73,7 +98,7 @@ async fn admit_and_commit(
     app: &App,
     buffered: &BufferedRequest,
     mut submission: Submission,
-) -> Result<(Submitted, EndedHolds), Response> {
+) -> Result<(Submitted, RefusalContext), Response> {
     let staff = buffered.staff().map_err(|refused| problem(&refused))?;
     let refusals =
         admission::before_routing(app, buffered, &submission).await.map_err(|refused| problem(&refused))?;
@@ -97,13 +122,13 @@ async fn admit_and_commit(
 }
 
 /// Hides other stores' lines from a restricted caller, and reads the ended holds that refusals name.
-async fn prepare_replies(app: &App, buffered: &BufferedRequest, submitted: &mut Submitted) -> EndedHolds {
+async fn prepare_replies(app: &App, buffered: &BufferedRequest, submitted: &mut Submitted) -> RefusalContext {
     if let Some(stores) = Principal::of(&buffered.parts).and_then(|caller| caller.stores.as_deref()) {
         restrict_replies(&mut submitted.replies, stores);
     }
-    match EndedHolds::are_needed(&submitted.replies) {
-        true => Box::pin(EndedHolds::read(app, &submitted.replies)).await,
-        false => EndedHolds::default(),
+    match RefusalContext::is_needed(&submitted.replies) {
+        true => Box::pin(RefusalContext::read(app, &submitted.replies)).await,
+        false => RefusalContext::default(),
     }
 }
 

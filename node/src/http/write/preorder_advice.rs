@@ -28,6 +28,7 @@ pub fn of(command: &Command) -> Option<&'static str> {
 pub fn add(app: &App, advice: Option<&str>, mut problem: Problem) -> Problem {
     if let Some(advice) = advice
         && problem.code == ErrorCode::InsufficientStock
+        && !problem.more.contains_key("cause")
         && app.replica().read(Inventory::model_version) >= VERSION_8
     {
         problem.detail = format!("{}; {advice}", problem.detail);

@@ -22,7 +22,7 @@ pub fn check(app: &App, uri: &Uri, requests: &[Request]) -> Result<(), Problem> 
     // The commands of a batch are judged together, because each may lower one window.
     let mut changes = Vec::new();
     for request in requests {
-        if let Command::Configure { changes: more } = &request.command {
+        if let Command::Configure { changes: more } = request.command.plain() {
             changes.extend_from_slice(more);
         }
     }

@@ -446,7 +446,11 @@ fn has_applied(order: &Order, action: &Action) -> bool {
         | Action::Agree(_)
         | Action::WithdrawAgreement { .. }
         | Action::PauseWriteBack { .. }
-        | Action::SetScaleLabels { .. } => false,
+        | Action::SetScaleLabels { .. }
+        | Action::PutStore { .. }
+        | Action::DeleteStore { .. }
+        | Action::SetStopSale { .. }
+        | Action::ShipRequest { .. } => false,
     }
 }
 

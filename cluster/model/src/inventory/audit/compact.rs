@@ -241,7 +241,7 @@ fn low_stock_checksum(extra: RowExtra) -> u32 {
     checksum([
         u64::from(extra.low_stock_at.is_some()),
         extra.low_stock_at.unwrap_or_default(),
-        extra.signal_basis as u64,
+        extra.signal_basis as u64 | u64::from(extra.sale_stopped) << 8,
         extra.planned_buffer,
         extra.ranking_buffer,
     ])

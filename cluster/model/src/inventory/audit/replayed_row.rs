@@ -144,6 +144,7 @@ pub(super) fn extra_after(movement: &Movement) -> RowExtra {
         signal_basis: movement.signal_basis(),
         planned_buffer: movement.planned_buffer(),
         ranking_buffer: movement.tagged().map_or(0, |tagged| tagged.ranking_buffer),
+        sale_stopped: movement.is_sale_stopped(),
     };
     movement.detail.as_deref().map(extra).unwrap_or_default()
 }
@@ -151,11 +152,10 @@ pub(super) fn extra_after(movement: &Movement) -> RowExtra {
 /// Whether `movement` can change a row's committed and blocked quantities and its low-stock level from `before` to `after`.
 fn is_possible_change(before: RowExtra, after: RowExtra, movement: &Movement) -> bool {
     let difference = |after: u64, before: u64| i128::from(after) - i128::from(before);
+    let settings = |extra: RowExtra| RowExtra { committed: 0, blocked: 0, preordered: 0, ..extra };
     let change = (difference(after.committed, before.committed), difference(after.blocked, before.blocked));
     extra_changes(movement).any(|possible| possible == change)
-        && ((before.low_stock_at, before.signal_basis, before.planned_buffer, before.ranking_buffer)
-            == (after.low_stock_at, after.signal_basis, after.planned_buffer, after.ranking_buffer)
-            || may_change_low_stock_level(movement))
+        && (settings(before) == settings(after) || may_change_low_stock_level(movement))
 }
 
 /// The changes to a row's committed and blocked quantities that `movement` can stand for.

@@ -26,3 +26,4 @@ mod transfers;
 
 pub use booking::step::Step;
 pub use booking::success::Success;
+pub use catalog::stop_sales::STOPPED_ITEM_SOLD;

@@ -7,6 +7,7 @@ use super::op::subject::Subject;
 use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use super::pairing::requests::ReceiptRequest;
 use super::rows::stock::out_of_range;
+use super::transfers::transit::conflict;
 use crate::inventory::state::Inventory;
 
 use crate::{Action, Refusal, Request, StocktakeAction, Target};
@@ -14,9 +15,16 @@ use crate::{Action, Refusal, Request, StocktakeAction, Target};
 impl Inventory {
     /// Applies a request whose idempotency key and event id are new.
     pub(crate) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
-        if !self.catalog.has_aliases() {
-            return self.perform_renamed(step, request, None);
-        }
+        let decision = if self.catalog.has_aliases() {
+            self.perform_with_aliases(step, request)
+        } else {
+            self.perform_renamed(step, request, None)
+        };
+        self.stop_new_rows(step);
+        decision
+    }
+
+    fn perform_with_aliases(&mut self, step: &mut Step, request: &Request) -> Decision {
         let renamed = self.without_aliases(&request.command).map(|command| Request {
             command,
             key: request.key,
@@ -48,6 +56,7 @@ impl Inventory {
             return Ok(replayed);
         }
         self.check_document_version(&operation, subject)?;
+        self.check_store_is_known(&current.command)?;
         let first = step.records.len();
         let mut success = self.run(step, &operation, subject)?;
         // A reversal takes the time of its original, and a filed report dates its own movements.
@@ -68,6 +77,9 @@ impl Inventory {
         if self.rules().linked_movements {
             step.link_movements(first);
             self.add_to_run(step, first, operation.tagged.run, operation.tagged.book_entry);
+        }
+        if self.catalog.has_stop_sales() && operation.tagged.run.is_none() {
+            self.notice_stopped_sales(step, first, &operation.op);
         }
         if step.records.len() > first {
             success.last.get_or_insert(self.clock.last_seq);
@@ -219,6 +231,10 @@ impl Inventory {
             Op::Transfer(transfer, op, conditions) => {
                 let ix = subject.transfer().ok_or(Refusal::UnknownTransfer { transfer })?;
                 match op {
+                    TransferOp::Cancel if self.transfers.get(ix).is_request() => {
+                        self.cancel_request(step, by, ix)
+                    }
+                    _ if self.transfers.get(ix).is_request() => Err(conflict(self.transfers.get(ix))),
                     TransferOp::Receive { qty, allow_excess, .. } => self.report_receipt(
                         step,
                         by,
@@ -257,6 +273,15 @@ impl Inventory {
                         Ok(self.withdraw_agreement(run, store, items))
                     }
                     Action::PauseWriteBack { ref store, paused } => Ok(self.pause_write_back(store, paused)),
+                    Action::PutStore { ref store, ref change } => self.put_store(step, by, store, change),
+                    Action::DeleteStore { ref store } => Ok(self.delete_store(step, by, store)),
+                    Action::SetStopSale { ref item, ref reason } => {
+                        self.set_stop_sale(step, by, item, reason.as_ref())
+                    }
+                    Action::ShipRequest { transfer, qty } => {
+                        let ix = subject.transfer().ok_or(Refusal::UnknownTransfer { transfer })?;
+                        self.ship_request(step, by, ix, qty, timing)
+                    }
                     Action::RotateKey { ref name, secret, overlap_ms } => {
                         self.rotate_key(name, secret, overlap_ms)
                     }
@@ -283,7 +308,7 @@ impl Inventory {
             }
             Op::ApiKey(name, action) => self.act_on_api_key(name, action),
             Op::Enrolment(name, action) => self.act_on_enrolment(name, action),
-            Op::Configure(changes) => self.configure(changes),
+            Op::Configure(changes) => self.configure(changes, tagged.require_known_stores),
             Op::TrimLedger(before) => self.trim_ledger(step, before),
             Op::TrimArchive(before) => {
                 self.archive.trim(before);

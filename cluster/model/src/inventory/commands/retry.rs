@@ -194,7 +194,20 @@ impl Inventory {
             | Action::Agree(_)
             | Action::WithdrawAgreement { .. }
             | Action::PauseWriteBack { .. }
+            | Action::PutStore { .. }
+            | Action::DeleteStore { .. }
+            | Action::SetStopSale { .. }
             | Action::SetScaleLabels { .. } => return None,
+            Action::ShipRequest { qty, .. } => {
+                let ix = subject.transfer()?;
+                let known = self.transfers.get(ix);
+                let (shipped, is_open) =
+                    (known.qty - known.excess(), known.is_request() && known.ended_at.is_none());
+                let is_reached = !is_open
+                    && qty.or(known.tagged.requested) == Some(shipped)
+                    && known.tagged.requested.is_some();
+                (by_state(is_reached, known.made_seq), OutcomeRef::Transfer(ix))
+            }
             Action::AmendDelivery { qty, expected_at, .. } => {
                 let ix = subject.transfer()?;
                 let known = self.transfers.get(ix);

@@ -85,6 +85,9 @@ pub(super) enum Chunk {
     TaggedKeys(Vec<(Actor, TaggedKey)>),
     LetterCauses(Vec<(DeadLetterId, Box<LetterCause>)>),
     Agreements(Vec<Agreement>),
+    StoreRecords(Vec<(StoreId, crate::StoreRecord)>),
+    StoppedRows(Vec<RowSlot>),
+    RequireKnownStores,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -29,6 +29,7 @@ use crate::inventory::tables::rows::extras::RowExtras;
 use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::{StocktakeMap, StocktakeRecord};
+use crate::inventory::tables::store_records::{self, StoreRecordMap};
 use crate::inventory::tables::timeline::Timeline;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::version::ARCHIVE_VERSION;
@@ -63,6 +64,7 @@ pub struct Frozen {
     pub(crate) blocks: Paged<Option<BlockReason>>,
     pub(crate) groups: Groups,
     pub(crate) monitors: MonitorMap,
+    store_records: StoreRecordMap,
     pub(crate) stocktakes: StocktakeMap,
     pub(crate) catalog: CatalogPages,
     catalog_revisions: RevisionPages,
@@ -110,6 +112,7 @@ impl Inventory {
             blocks: self.blocks.slots(),
             groups: self.groups.clone(),
             monitors: self.monitors.all().clone(),
+            store_records: self.store_records.all().clone(),
             stocktakes: self.stocktakes.all().clone(),
             catalog: self.catalog.frozen(),
             catalog_revisions: self.catalog.revisions.frozen(),
@@ -207,6 +210,19 @@ impl Frozen {
                 Chunk::LetterCauses,
             ),
             batches(self.agreements.iter().cloned(), Agreement::size_bytes, Chunk::Agreements),
+            batches(
+                self.store_records.iter().map(|(id, it)| (id.clone(), it.clone())),
+                encoded_bytes,
+                Chunk::StoreRecords,
+            ),
+            batches(
+                self.extras.iter().filter(|(_, it)| it.sale_stopped).map(|(row, _)| row),
+                size_of_val,
+                Chunk::StoppedRows,
+            ),
+            Box::new(
+                self.config.retention.require_known_stores.then_some(Chunk::RequireKnownStores).into_iter(),
+            ),
         ])
     }
 
@@ -507,6 +523,9 @@ impl Frozen {
         }
         for (store, monitor) in self.monitors.iter() {
             add(&mut sums.registry, monitor.digest(store));
+        }
+        for (store, record) in self.store_records.iter() {
+            add(&mut sums.registry, store_records::digest(store, record));
         }
         for (id, group) in self.groups.iter() {
             add(&mut sums.registry, group.digest(id));

@@ -261,6 +261,21 @@ impl<T: LargeTables> Restorer<T> {
             Chunk::RankingBuffers(rows) => rows.into_iter().try_for_each(|(row, ranking_buffer)| {
                 self.load_extra(row, RowExtra { ranking_buffer, ..self.inventory.extras.get(row) })
             }),
+            Chunk::StoppedRows(rows) => rows.into_iter().try_for_each(|row| {
+                self.load_extra(row, RowExtra { sale_stopped: true, ..self.inventory.extras.get(row) })
+            }),
+            Chunk::StoreRecords(records) => records.into_iter().try_for_each(|(store, record)| {
+                let number =
+                    self.inventory.stores.find(store.as_str()).ok_or_else(|| invalid("a store's record"))?;
+                check(
+                    self.inventory.store_records.set(&store, number, Some(record)).is_none(),
+                    "a store's record",
+                )
+            }),
+            Chunk::RequireKnownStores => {
+                self.inventory.config.retention.require_known_stores = true;
+                Ok(())
+            }
             Chunk::DefaultOrderTtl(ttl_ms) => {
                 self.inventory.config.retention.unpaid_order_ms = ttl_ms;
                 Ok(())

@@ -14,6 +14,17 @@ impl Inventory {
         self.follow_aliases(item, |alias| self.find_row(store, alias).is_some()).clone()
     }
 
+    /// The id that `item` has once every merge has finished, followed by all of that one's aliases.
+    #[must_use]
+    pub fn ids_of(&self, item: &ItemId) -> Vec<ItemId> {
+        let (mut ids, mut followed) = (vec![self.final_id(item).clone()], 0);
+        while let Some(aliases) = ids.get(followed).map(|id| self.catalog.aliases_of(id)) {
+            ids.extend(aliases);
+            followed += 1;
+        }
+        ids
+    }
+
     /// Whether `item` is an alias that still has rows or is still part of a kit.
     #[must_use]
     pub fn is_merging(&self, item: &ItemId) -> bool {
@@ -26,7 +37,8 @@ impl Inventory {
     }
 
     /// The item that `item` is once every merge has finished. Its entry has the current unit.
-    pub(crate) fn final_id<'a>(&'a self, item: &'a ItemId) -> &'a ItemId {
+    #[must_use]
+    pub fn final_id<'a>(&'a self, item: &'a ItemId) -> &'a ItemId {
         self.follow_aliases(item, |_| false)
     }
 

@@ -93,23 +93,28 @@ impl Inventory {
             repeats.extend((later.0 == first.0).then_some((first.1, later.1)));
             later.0 == first.0
         });
+        // What a row offers, and whether it also offers its incoming units.
+        let offer = |ix: RowSlot| {
+            let row = self.rows.get(ix);
+            if self.is_off_sale(ix) { (0, false) } else { (row.offered(), !row.retired) }
+        };
         let of_row = |ix: RowSlot| {
             let transfers = self
                 .transfers
                 .arriving_at(ix)
                 .map(|transfer| (transfer.expected_at(), transfer.in_transit()));
-            let row = self.rows.get(ix);
-            PairAvailability::new(row.offered(), row.on_hand(), transfers)
-                .accepting(due.filter(|_| !row.retired))
+            let (offered, takes_holds) = offer(ix);
+            PairAvailability::new(offered, self.rows.get(ix).on_hand(), transfers)
+                .accepting(due.filter(|_| takes_holds))
         };
         // A kit lists no deliveries, and many kits can share a row that has many.
         let of_component = |ix: RowSlot| {
-            let row = self.rows.get(ix);
+            let (row, (offered, takes_holds)) = (self.rows.get(ix), offer(ix));
             let accepted = due
-                .filter(|due| !row.retired && !due.is_empty())
+                .filter(|due| takes_holds && !due.is_empty())
                 .map_or(0, |due| self.transfers.due_within(ix, due.clone()));
             PairAvailability::new(
-                row.offered().saturating_add_unsigned(accepted),
+                offered.saturating_add_unsigned(accepted),
                 row.on_hand(),
                 std::iter::empty(),
             )
@@ -138,9 +143,13 @@ impl Inventory {
             };
             let mut parts = Vec::new();
             components.iter().for_each(|(part, _)| append(part, &of_component, &mut parts));
+            let is_stopped = self.stop_sale(item).is_some();
             for store in 0..stores.len() {
                 let in_store = parts.iter_mut().skip(store).step_by(stores.len()).map(Option::take);
-                pairs.push(PairAvailability::of_kit(in_store.zip(components.iter().map(|(_, per)| *per))));
+                let kit = PairAvailability::of_kit(in_store.zip(components.iter().map(|(_, per)| *per)));
+                pairs.push(
+                    kit.map(|kit| if is_stopped { PairAvailability { sellable: 0, ..kit } } else { kit }),
+                );
             }
         }
         pairs

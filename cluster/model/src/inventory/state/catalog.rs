@@ -1,5 +1,6 @@
 //! Reads the catalog: single items, codes, the goods that a kit or a code stands for, and searches by name.
 
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 
 use icu_normalizer::DecomposingNormalizerBorrowed;
@@ -13,8 +14,8 @@ use crate::inventory::tables::slots::RowSlot;
 use crate::types::stores::fact::FactRef;
 use crate::types::values::barcode::key_of;
 use crate::{
-    CatalogItem, CatalogRefusal, Code, CodeIndex, Identified, ItemId, ItemRef, PerScan, Quantity, Refusal,
-    RowKey, RowView, ScaleLabel, StoreId, Unit, UtcMillis, identify,
+    CatalogItem, CatalogRefusal, Code, CodeIndex, Identified, ItemId, ItemRef, Metadata, PerScan, Quantity,
+    Reference, Refusal, RowKey, RowView, ScaleLabel, StoreId, TaggedItem, Unit, UtcMillis, identify,
 };
 
 /// An immutable copy of the catalog, which can be searched without blocking `apply`. It shares the state's pages.
@@ -39,6 +40,49 @@ pub struct CatalogFilter {
     pub only_kits: bool,
     /// The item is a kit, an alias or untracked.
     pub only_rowless: bool,
+    /// The item has this category, whatever its case and accents.
+    pub category: Option<String>,
+    /// The item has this supplier, compared in the same way.
+    pub supplier: Option<String>,
+    /// The item has each of these attributes, compared in the same way.
+    pub attributes: Vec<(String, String)>,
+    /// The item is under a stop-sale of its own.
+    pub only_stopped: bool,
+}
+
+impl CatalogFilter {
+    fn matches_details(&self, tags: &TaggedItem) -> bool {
+        let has = |wanted: &Option<String>, known: &Option<Reference>| {
+            wanted
+                .as_ref()
+                .is_none_or(|wanted| known.as_ref().is_some_and(|it| is_same_name(it.as_str(), wanted)))
+        };
+        let has_attribute = |(key, value): &(String, String)| {
+            let mut known = tags.attributes.iter().flat_map(Metadata::as_map);
+            known.any(|known| is_same_name(known.0, key) && is_same_name(known.1, value))
+        };
+        has(&self.category, &tags.category)
+            && has(&self.supplier, &tags.supplier)
+            && self.attributes.iter().all(has_attribute)
+            && (!self.only_stopped || tags.stop_sale.is_some())
+    }
+}
+
+/// Whether two names differ at most in case and accents, as those of one category often do in files.
+#[must_use]
+pub fn is_same_name(one: &str, other: &str) -> bool {
+    if one.is_ascii() && other.is_ascii() {
+        return one.eq_ignore_ascii_case(other);
+    }
+    name_key(one) == name_key(other)
+}
+
+/// A text that is equal for the names that [`is_same_name`] accepts.
+#[must_use]
+pub fn name_key(name: &str) -> String {
+    let mut key = String::new();
+    fold(name, &mut key);
+    key
 }
 
 impl FrozenCatalog {
@@ -53,7 +97,7 @@ impl FrozenCatalog {
             return Page { items: Vec::new(), next: None };
         }
         let mut matches = |entry: &CatalogEntry| {
-            if filter.only_rowless && !entry.is_rowless() {
+            if (filter.only_rowless && !entry.is_rowless()) || !filter.matches_details(entry.tags()) {
                 return false;
             }
             let Some(text) = entry.name().filter(|_| !filter.only_kits || entry.components.is_some()) else {
@@ -70,6 +114,17 @@ impl FrozenCatalog {
         let page: Vec<u32> = found.by_ref().take(limit).collect();
         let next = found.next().and(page.last()).map(|&ix| u64::from(ix));
         Page { items: page.into_iter().filter_map(|ix| self.entries.get(ix).view()).collect(), next }
+    }
+
+    /// Each category with its number of items, by name. It reads the whole catalog.
+    #[must_use]
+    pub fn categories(&self) -> Vec<(Reference, u64)> {
+        let mut by_key: BTreeMap<String, (&Reference, u64)> = BTreeMap::new();
+        let items = self.entries.iter().map(CatalogEntry::tags).filter(|tags| tags.merged_into.is_none());
+        for name in items.filter_map(|tags| tags.category.as_ref()) {
+            by_key.entry(name_key(name.as_str())).or_insert((name, 0)).1 += 1;
+        }
+        by_key.into_values().map(|(name, items)| (name.clone(), items)).collect()
     }
 }
 
@@ -115,6 +170,23 @@ impl Inventory {
     #[must_use]
     pub fn catalog_item(&self, item: &ItemId) -> Option<CatalogItem> {
         self.catalog.get(item)
+    }
+
+    /// The unit, cost, category and other tagged fields of an item, or of the one that it was merged into.
+    #[must_use]
+    pub fn item_tags(&self, item: &ItemId) -> &TaggedItem {
+        self.catalog.tags(self.final_id(item))
+    }
+
+    /// Up to `limit` items of a category for which a store has rows.
+    #[must_use]
+    pub fn stocked_in_category(&self, store: &StoreId, category: &Reference, limit: usize) -> Vec<ItemId> {
+        let items = self.store_rows_after(store, None).map(|(_, ix)| self.items.text(self.rows.get(ix).item));
+        items.filter(|item| self.is_in_category(item, category)).take(limit).cloned().collect()
+    }
+
+    pub(crate) fn is_in_category(&self, item: &ItemId, category: &Reference) -> bool {
+        self.item_tags(item).category.as_ref().is_some_and(|it| is_same_name(it.as_str(), category.as_str()))
     }
 
     /// The item that has a code with this one's [`Code::key`], and the code's quantity. [`Self::scan`] reads more forms.
@@ -264,6 +336,7 @@ impl Inventory {
         let Some(components) = self.stocked_components(&item) else {
             return self.row(&view.row.store, &item).unwrap_or(view);
         };
+        view.detail.sale_stopped = self.stop_sale(&item).is_some();
         let (mut available, mut on_hand) = (i64::MAX, i64::MAX);
         for (part, per) in components.iter() {
             let Some(ix) = self.find_row(&view.row.store, part) else { return view };

@@ -12,6 +12,7 @@ mod history;
 mod lists;
 mod lookup;
 mod memory;
+mod off_sale;
 pub(super) mod orders;
 mod prefetch;
 mod read;
@@ -24,7 +25,7 @@ mod usage;
 
 pub use archived::{Body, StoredHold};
 pub use availability::PairAvailability;
-pub use catalog::{CatalogFilter, FrozenCatalog, components_of};
+pub use catalog::{CatalogFilter, FrozenCatalog, components_of, is_same_name, name_key};
 pub use history::{Fetched, History};
 pub use lists::{
     HoldCursor, HoldFilter, LetterGroupQuery, LetterGroupView, ListValidator, OrderQuery, OrderSelection,
@@ -66,6 +67,8 @@ use crate::inventory::tables::slots::RowSlot;
 use crate::version::Rules;
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 
+use crate::inventory::tables::store_records::StoreRecords;
+
 /// The replicated state, which is the same on every member that has applied the same entries.
 pub struct Inventory {
     pub(super) clock: Clock,
@@ -79,6 +82,7 @@ pub struct Inventory {
     pub(super) blocks: Slab<BlockReason>,
     pub(super) groups: Groups,
     pub(super) monitors: Monitors,
+    pub(super) store_records: StoreRecords,
     pub(super) stocktakes: Stocktakes,
     pub(super) transfers: Transfers,
     pub(super) orders: Orders,
@@ -143,6 +147,7 @@ impl Inventory {
             blocks: Slab::default(),
             groups: Groups::default(),
             monitors: Monitors::default(),
+            store_records: StoreRecords::default(),
             stocktakes: Stocktakes::default(),
             undo: UndoLog::default(),
         }

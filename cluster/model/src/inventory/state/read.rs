@@ -262,7 +262,7 @@ impl Inventory {
         self.holds.next_due().map(|(deadline, _)| deadline)
     }
 
-    /// The earliest time at which the leader should propose a tick: a hold expires, a store becomes silent, records wait to be archived,
+    /// The earliest time at which the leader should propose a tick: a hold expires, a store becomes silent, a pause begins or ends, records wait to be archived,
     /// or a large group of holds that will expire soon must be indexed by row. Indexing affects no outcome, so this time may differ
     /// between members.
     #[must_use]
@@ -270,7 +270,12 @@ impl Inventory {
         let eviction = self.has_eviction_backlog().then(|| self.clock.now.plus(EVICTION_TICK_MS));
         let silence = self.monitors.next_due().map(|(deadline, _)| *deadline);
         let review = self.recent.oldest(Class::Reviews).map(|(since, _)| since.plus(REVIEW_DELAY_MS));
-        [self.next_deadline(), silence, review, self.holds.next_indexing_time(), eviction]
+        let (now_utc, _) = self.clock.utc();
+        let pause = self
+            .store_records
+            .next_change()
+            .map(|(at, _)| self.clock.now.plus(at.0.saturating_sub(now_utc.0).max(0).unsigned_abs()));
+        [self.next_deadline(), silence, pause, review, self.holds.next_indexing_time(), eviction]
             .into_iter()
             .flatten()
             .min()
@@ -461,6 +466,9 @@ fn config_digest(clock: &Clock, config: &Config, marks: ArchiveMarks) -> u128 {
         return released;
     }
     let later = match config.retention.unpaid_order_ms {
+        ttl_ms if config.retention.require_known_stores => {
+            codec::encode(&(config.retention, marks, ttl_ms, true))
+        }
         0 => codec::encode(&(config.retention, marks)),
         ttl_ms => codec::encode(&(config.retention, marks, ttl_ms)),
     };

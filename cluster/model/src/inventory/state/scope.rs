@@ -113,6 +113,10 @@ impl<'a> ScopeCheck<'a> {
                 // The source of an expected delivery is its destination.
                 self.history.transfer(transfer).map_or(Ok(()), |transfer| self.store(&transfer.from))?;
             }
+            Target::Transfer(transfer) if matches!(command, Command::Action(it) if matches!(**it, crate::Action::ShipRequest { .. })) =>
+            {
+                self.history.transfer(transfer).map_or(Ok(()), |transfer| self.store(&transfer.from))?;
+            }
             // Either end may learn of a delay.
             Target::Transfer(transfer)
                 if matches!(command, Command::Reschedule { .. })

@@ -143,6 +143,12 @@ impl Inventory {
             .map(Stocktake::version)
     }
 
+    /// The category that a stocktake covers, if that is its scope.
+    #[must_use]
+    pub fn stocktake_category(&self, id: StocktakeId) -> Option<&crate::Reference> {
+        self.stocktakes.get(id)?.category.as_ref()
+    }
+
     /// A stocktake's counters, in the order of their ids.
     pub fn stocktake_counters(&self, id: StocktakeId) -> impl Iterator<Item = &Counter> {
         self.stocktakes.get(id).into_iter().flat_map(|stocktake| stocktake.counters().values())

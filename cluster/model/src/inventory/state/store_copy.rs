@@ -59,7 +59,33 @@ impl Inventory {
     pub fn transfer_to(&self, store: &StoreId, id: TransferId) -> Option<(u64, TransferView)> {
         let transfer = self.transfers.get(self.transfers.find(id)?);
         let view = self.transfer_view(transfer);
-        (view.status == TransferStatus::Shipped && view.to == *store).then_some((transfer.made_seq, view))
+        let is_in_transit = view.status == TransferStatus::Shipped && !view.is_request();
+        (is_in_transit && view.to == *store).then_some((transfer.made_seq, view))
+    }
+
+    /// The last movement and the units on hand of each row that a store has had, among `limit` of them from the position `from` on.
+    /// The rows of an item's aliases are listed with the item. Also returns the position at which to continue, if any.
+    #[must_use]
+    pub fn row_heads(
+        &self,
+        store: &StoreId,
+        from: usize,
+        limit: usize,
+    ) -> Scan<(ItemId, Vec<(crate::Seq, i64)>)> {
+        let roster =
+            self.stores.find(store.as_str()).map(|store| self.rows.roster(store)).unwrap_or_default();
+        let of_item = |(position, &slot): (usize, &crate::inventory::tables::slots::RowSlot)| {
+            let ids = self.ids_of(self.items.text(self.rows.get(slot).item));
+            let slots = Vec::from_iter(ids.iter().filter_map(|id| self.row_slot(store, id)));
+            let heads =
+                slots.iter().map(|&ix| (crate::Seq(self.rows.get(ix).last_seq), self.rows.get(ix).on_hand()));
+            // The item's oldest slot keeps its position through a merge.
+            (slots.iter().min() == Some(&slot))
+                .then(|| (position as u64 + 1, (ids[0].clone(), heads.collect())))
+        };
+        let end = from.saturating_add(limit);
+        let items = roster.iter().enumerate().take(end).skip(from).filter_map(of_item);
+        Scan::new(items.collect(), (end < roster.len()).then_some(end as u64))
     }
 
     fn reserves_in(&self, store: &StoreId, hold: &Hold) -> bool {

@@ -1,9 +1,12 @@
-//! Reads what the cluster knows from the stores' heartbeats.
+//! Reads the stores' records, and what the cluster knows from their heartbeats.
 
 use std::ops::Bound;
 
 use super::Inventory;
-use crate::{Liveness, Reference, StoreId, StoreView, TillState, WriteBackMode};
+use crate::{
+    Command, Liveness, OrderAction, Reference, RowKey, StoreId, StoreRecord, StoreView, Target, TillState,
+    TradingState, WriteBackMode,
+};
 
 impl Inventory {
     /// A store, whether or not anything is known of it.
@@ -11,6 +14,47 @@ impl Inventory {
     pub fn store(&self, store: &StoreId) -> StoreView {
         let liveness = self.monitors.get(store).map(|monitor| monitor.liveness.clone());
         StoreView { store: store.clone(), liveness }
+    }
+
+    /// A store's record, if it has one.
+    #[must_use]
+    pub fn store_record(&self, store: &StoreId) -> Option<&StoreRecord> {
+        self.store_records.all().get(store)
+    }
+
+    /// The stores that have a record, in the order of their ids.
+    pub fn store_records(&self) -> impl Iterator<Item = (&StoreId, &StoreRecord)> {
+        self.store_records.all().iter()
+    }
+
+    /// Whether a store takes carts and orders.
+    #[must_use]
+    pub fn trading_state(&self, store: &StoreId) -> TradingState {
+        self.store_record(store).map(|record| record.state).unwrap_or_default()
+    }
+
+    /// Whether a store has a record or rows, or sends heartbeats.
+    #[must_use]
+    pub fn is_known_store(&self, store: &StoreId) -> bool {
+        self.store_row_count(store) > 0
+            || self.store_record(store).is_some()
+            || self.monitors.get(store).is_some()
+    }
+
+    /// The store that `command` would create, with the row that it names there.
+    #[must_use]
+    pub fn unknown_store_in<'a>(&self, command: &'a Command) -> Option<(&'a StoreId, Option<RowKey>)> {
+        let (store, item) = match (command.plain(), command.properties().target) {
+            (Command::StoreEvent(event), _) => (&event.store, None),
+            (Command::Heartbeat(heartbeat), _) => (&heartbeat.store, None),
+            (Command::Order { action: OrderAction::Return(request), .. }, _) => (request.to.as_ref()?, None),
+            (_, Target::Row(store, item) | Target::NewTransfer { to: store, item, .. }) => {
+                (store, Some(item))
+            }
+            _ => return None,
+        };
+        let row = || item.map(|item| RowKey { store: store.clone(), item: item.clone() });
+        (!self.is_known_store(store)).then(|| (store, row()))
     }
 
     /// The stores that send heartbeats and whose ids sort after `after`, in that order.

@@ -58,6 +58,8 @@ pub enum DigestKind {
     RankingBuffer,
     Agreement,
     AgreedRows,
+    StoreRecord,
+    StoppedRow,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

@@ -22,6 +22,7 @@ mod row_times;
 pub mod rows;
 pub mod slots;
 pub mod stocktakes;
+pub mod store_records;
 pub mod timeline;
 pub mod transfers;
 pub mod undo;

@@ -24,6 +24,8 @@ pub enum StocktakeRecord {
     Result(ItemId, CountResult),
     Counter(Counter),
     Late(ItemId, LateItem),
+    /// The category whose items the scope lists.
+    Category(crate::Reference),
 }
 
 /// An item whose tallies have changed since posting began.
@@ -53,6 +55,7 @@ impl StocktakeRecord {
 #[derive(Clone)]
 pub struct Stocktake {
     pub header: StocktakeView,
+    pub category: Option<crate::Reference>,
     items: Arc<BTreeSet<ItemId>>,
     /// The tallies by [`tally_key`], in the form of [`pack_tally`].
     tallies: PackedMap,
@@ -73,6 +76,7 @@ impl Stocktake {
     fn new(header: StocktakeView, header_digest: u128) -> Self {
         Self {
             header,
+            category: None,
             items: Arc::default(),
             tallies: PackedMap::default(),
             item_of: PackedMap::default(),
@@ -188,6 +192,7 @@ impl Stocktake {
     pub fn records(&self) -> impl Iterator<Item = StocktakeRecord> {
         let (tallies, results) = (self.tallies.starting_at(&[]), self.results.starting_at(&[]));
         std::iter::once(StocktakeRecord::Header(Box::new(self.header.clone())))
+            .chain(self.category.clone().map(StocktakeRecord::Category))
             .chain(self.items.iter().cloned().map(StocktakeRecord::Item))
             .chain(tallies.map(|(key, value)| StocktakeRecord::Tally(item_in(key), unpack_tally(key, value))))
             .chain(results.map(|(item, result)| StocktakeRecord::Result(stored_id(item), decode(result))))
@@ -197,7 +202,8 @@ impl Stocktake {
 
     /// The number of records that are not the header.
     pub fn line_records(&self) -> usize {
-        self.items.len() + self.item_of.len() + self.results.len() + self.counters.len() + self.late.len()
+        let scope = self.items.len() + usize::from(self.category.is_some());
+        scope + self.item_of.len() + self.results.len() + self.counters.len() + self.late.len()
     }
 
     /// Stores a record, and returns the one that it replaces.
@@ -206,6 +212,7 @@ impl Stocktake {
             StocktakeRecord::Header(header) => {
                 Some(StocktakeRecord::Header(Box::new(std::mem::replace(&mut self.header, *header))))
             }
+            StocktakeRecord::Category(name) => self.category.replace(name).map(StocktakeRecord::Category),
             StocktakeRecord::Item(item) => {
                 Arc::make_mut(&mut self.items).replace(item).map(StocktakeRecord::Item)
             }

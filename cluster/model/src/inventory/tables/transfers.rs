@@ -109,7 +109,12 @@ impl Transfer {
 
     /// Whether the transfer has units in transit that will be sellable when they arrive.
     pub fn is_incoming(&self) -> bool {
-        self.ended_at.is_none() && self.blocked().is_none()
+        self.ended_at.is_none() && self.blocked().is_none() && !self.is_request()
+    }
+
+    /// Whether it was requested and has not been shipped. It may have been cancelled.
+    pub const fn is_request(&self) -> bool {
+        self.qty == 0 && self.tagged.requested.is_some()
     }
 
     pub fn expected_at(&self) -> Option<UtcMillis> {
@@ -195,7 +200,7 @@ fn hash_of(reference: Option<&Reference>) -> u32 {
 }
 
 fn reference_key(transfer: &Transfer) -> Option<(RowSlot, u32, bool, u64)> {
-    let reference = transfer.tagged.reference.as_ref()?;
+    let reference = transfer.tagged.reference.as_ref().filter(|_| !transfer.is_request())?;
     Some((transfer.to, hash_of(Some(reference)), transfer.ended_at.is_none(), transfer.made_seq))
 }
 
@@ -219,6 +224,7 @@ pub struct Transfers {
     by_reference: BTreeMap<(RowSlot, u32, bool, u64), TransferSlot>,
     /// The size of the ended transfers' reports.
     ended_report_bytes: usize,
+    open_requests: u64,
 }
 
 impl Transfers {
@@ -262,6 +268,7 @@ impl Transfers {
             self.ended.insert((at, transfer.made_seq, ix));
             return;
         }
+        self.open_requests += u64::from(transfer.is_request());
         let qty = u128::from(transfer.in_transit());
         if transfer.is_incoming() {
             let arrivals = self.arriving.entry(transfer.to).or_default();
@@ -289,6 +296,7 @@ impl Transfers {
             self.ended.remove(&(at, transfer.made_seq, ix));
             return;
         }
+        self.open_requests -= u64::from(transfer.is_request());
         let qty = u128::from(transfer.in_transit());
         if let Some(arrivals) = self.arriving.get_mut(&transfer.to).filter(|_| transfer.is_incoming()) {
             arrivals.qty -= qty;
@@ -384,8 +392,14 @@ impl Transfers {
         (256 * self.ended.len() + self.ended_report_bytes) as u64
     }
 
+    /// The number of transfers with goods in transit.
     pub fn open_count(&self) -> u64 {
-        (self.transfers.len() - self.ended.len()) as u64
+        (self.transfers.len() - self.ended.len()) as u64 - self.open_requests
+    }
+
+    #[inline]
+    pub const fn has_open_requests(&self) -> bool {
+        self.open_requests > 0
     }
 
     pub fn sums(&self, item: u32) -> ItemSums {

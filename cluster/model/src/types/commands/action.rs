@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Actor, AgreedRows, Amount, Command, Effect, ItemId, Merge, OrderId, Owed, PaymentId, Properties,
-    Quantity, Reason, RefundId, Role, RunId, ScaleLabel, SecretHash, StoreId, Target, TransferId, UtcMillis,
+    Quantity, Reason, RefundId, Role, RunId, ScaleLabel, SecretHash, StoreChange, StoreId, Target,
+    TransferId, UtcMillis,
 };
 
 /// A command of model version 8 or later. It converts into a [`Command`].
@@ -105,6 +106,32 @@ pub enum Action {
         /// Whether write-back is paused from now on.
         paused: bool,
     },
+    /// Creates or changes a store's record.
+    PutStore {
+        /// The store.
+        store: StoreId,
+        /// The fields that change.
+        change: StoreChange,
+    },
+    /// Deletes a store's record. Its rows stay, and it is open.
+    DeleteStore {
+        /// The store.
+        store: StoreId,
+    },
+    /// Stops or resumes the sale of an item and its kits in every store.
+    SetStopSale {
+        /// The item, which has a catalog entry or a row.
+        item: ItemId,
+        /// Why it must not be sold. `None` resumes its sale.
+        reason: Option<Reason>,
+    },
+    /// Ships the units of a requested transfer, and frees those that it leaves.
+    ShipRequest {
+        /// The request.
+        transfer: TransferId,
+        /// The units that leave, or `None` for all that were requested. 0 cancels the request.
+        qty: Option<u64>,
+    },
 }
 
 impl From<Action> for Command {
@@ -139,6 +166,18 @@ impl Action {
                 batchable: false,
                 ..Properties::new(Role::Admin, Target::Store(store), Effect::Updates, false, 9)
             },
+            Self::PutStore { ref store, .. } | Self::DeleteStore { ref store } => Properties {
+                batchable: false,
+                ..Properties::new(Role::Stock, Target::Store(store), Effect::Updates, false, 9)
+            },
+            // A recall must go through even while disk space is low.
+            Self::SetStopSale { .. } => Properties {
+                batchable: false,
+                ..Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 9)
+            },
+            Self::ShipRequest { transfer, .. } => {
+                Properties::new(Role::Stock, Target::Transfer(transfer), Effect::Updates, true, 9)
+            }
             Self::SetScaleLabels { .. } => {
                 Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 8)
             }
@@ -170,6 +209,10 @@ impl Action {
             | Self::Agree(_)
             | Self::WithdrawAgreement { .. }
             | Self::PauseWriteBack { .. }
+            | Self::PutStore { .. }
+            | Self::DeleteStore { .. }
+            | Self::SetStopSale { .. }
+            | Self::ShipRequest { .. }
             | Self::SetScaleLabels { .. } => (None, None),
         }
     }
@@ -180,7 +223,12 @@ impl Action {
             Self::Refund { .. }
             | Self::Chargeback { .. }
             | Self::AmendDelivery { .. }
+            | Self::PutStore { .. }
+            | Self::DeleteStore { .. }
             | Self::PauseWriteBack { .. } => 2,
+            Self::ShipRequest { .. } => 4,
+            // It books a movement in each store that has the item.
+            Self::SetStopSale { .. } => crate::Caps::LATEST.group_stores as u64,
             Self::ReleaseRefund { .. } | Self::DismissRefund { .. } | Self::ReverseChargeback { .. } => 4,
             Self::SetScaleLabels { .. } => crate::MAX_SCALE_LABELS as u64,
             // The digest covers the key's stores.

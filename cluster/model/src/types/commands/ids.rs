@@ -139,8 +139,14 @@ impl Command {
                     visit(merge.item.as_str());
                     visit(merge.into.as_str());
                 }
-                if let Action::PauseWriteBack { store, .. } = &**action {
+                if let Action::PauseWriteBack { store, .. }
+                | Action::PutStore { store, .. }
+                | Action::DeleteStore { store } = &**action
+                {
                     visit(store.as_str());
+                }
+                if let Action::SetStopSale { item, .. } = &**action {
+                    visit(item.as_str());
                 }
                 if let Action::Agree(rows) = &**action {
                     visit(rows.store.as_str());

@@ -33,6 +33,7 @@ impl Command {
         match self.plain() {
             Self::Block { lines, .. } => lines.len(),
             Self::Adjust { .. } | Self::Transfer { .. } | Self::Ship { .. } => 1,
+            Self::Action(action) => usize::from(matches!(**action, crate::Action::ShipRequest { .. })),
             Self::StoreEvent(event)
                 if matches!(event.kind, StoreEventKind::Waste { .. } | StoreEventKind::Adjustment { .. }) =>
             {
@@ -80,6 +81,7 @@ impl Command {
                     | StocktakeAction::TallyAsFact { .. }
                     | StocktakeAction::Counter { .. }
             ),
+            Self::Action(action) => matches!(**action, crate::Action::ShipRequest { .. }),
             // The floor writes goods off as waste, which the report shows as a loss.
             Self::StoreEvent(event) => !matches!(event.kind, StoreEventKind::Adjustment { .. }),
             Self::Block { .. }

@@ -294,8 +294,16 @@ impl Command {
             Self::Stocktake { stocktake, action } => {
                 let target = Target::Stocktake(*stocktake);
                 let properties = match action {
-                    StocktakeAction::Open { store, .. } => {
-                        Properties::new(Stock, Target::Store(store), Creates, !stocktake.uuid().is_nil(), 7)
+                    StocktakeAction::Open { store, scope, .. } => {
+                        let version =
+                            if matches!(**scope, crate::StocktakeScope::Category(_)) { 9 } else { 7 };
+                        Properties::new(
+                            Stock,
+                            Target::Store(store),
+                            Creates,
+                            !stocktake.uuid().is_nil(),
+                            version,
+                        )
                     }
                     // A delayed retry could undo a correction of the same revision.
                     StocktakeAction::Tally(_) => Properties::new(Stock, target, Grows, false, 7),

@@ -11,9 +11,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
-    Action, AgentReport, Amount, Command, DeadLetterId, Description, HoldId, LetterAction, LetterBody,
-    LetterCause, Metadata, PaymentId, QtyCounts, Reference, Reporter, Request, Rerouting, RowKey, RunId,
-    SignalBasis, StoreId, Strategy, Target, Unit, UtcMillis, codec,
+    Action, AgentReport, Amount, Command, DeadLetterId, Description, HoldId, ItemDetails, LetterAction,
+    LetterBody, LetterCause, Metadata, PaymentId, QtyCounts, Reference, Reporter, Request, Rerouting, RowKey,
+    RunId, SignalBasis, StoreId, Strategy, Target, Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -112,6 +112,12 @@ tagged! {
         20 => pub staff: Option<Description>,
         /// A guard: a reversal or a void is refused unless the same caller booked what it undoes.
         21 => pub own_only: bool,
+        /// The category, supplier, attributes and cost that a put of a catalog entry changes.
+        22 => pub item_details: Option<Box<ItemDetails>>,
+        /// Whether a transfer between stores only reserves its units, until [`Action::ShipRequest`] ships them.
+        23 => pub requested: bool,
+        /// If set, the setting [`crate::Retention::require_known_stores`] from now on.
+        24 => pub require_known_stores: Option<bool>,
     }
 }
 
@@ -124,6 +130,9 @@ impl TaggedOptions {
             || self.letter_cause.is_some()
             || self.agent_report.is_some()
             || !self.closed_notices.is_empty()
+            || self.item_details.is_some()
+            || self.requested
+            || self.require_known_stores.is_some()
         {
             9
         } else {
@@ -297,10 +306,14 @@ impl Command {
         if let Self::Qualified(qualified) = self { Some(qualified) } else { None }
     }
 
-    /// A node of model version 8 cannot decode a dead letter with options, so one has them only together with its cause.
+    /// A node of model version 8 cannot decode a dead letter or a change of settings with options, so each has them only together
+    /// with the one of version 9 that concerns it.
     const fn is_qualified_by(&self, tagged: &TaggedOptions) -> bool {
-        self.takes_tagged_options()
-            && (tagged.letter_cause.is_some() || !matches!(self, Self::DeadLetter { .. }))
+        match self {
+            Self::DeadLetter { .. } => self.takes_tagged_options() && tagged.letter_cause.is_some(),
+            Self::Configure { .. } => tagged.require_known_stores.is_some(),
+            _ => self.takes_tagged_options(),
+        }
     }
 
     const fn takes_tagged_options(&self) -> bool {
@@ -320,6 +333,7 @@ impl Command {
                 | Self::SetGroup { .. }
                 | Self::PutCatalogItem(_)
                 | Self::DeleteCatalogItem { .. }
+                | Self::Configure { .. }
         )
     }
 

@@ -34,9 +34,13 @@ impl Command {
                 is_extreme(heartbeat.complete_through)
                     || heartbeat.backlog.max(heartbeat.silent_after_ms) > MAX_TOTAL
             }
-            Self::Action(action) => {
-                matches!(**action, Action::AmendDelivery { expected_at: Some(Some(time)), .. } if is_extreme(time))
-            }
+            Self::Action(action) => match &**action {
+                Action::AmendDelivery { expected_at, .. } => expected_at.flatten().is_some_and(is_extreme),
+                Action::PutStore { change, .. } => {
+                    [change.paused_from, change.paused_until].into_iter().flatten().flatten().any(is_extreme)
+                }
+                _ => false,
+            },
             _ => false,
         };
         (has_extreme || self.options().occurred_at.is_some_and(is_extreme)).then(|| self.clone().clamp())
@@ -63,6 +67,13 @@ impl Command {
             Self::Action(action) => {
                 if let Action::AmendDelivery { expected_at: Some(Some(time)), .. } = &mut **action {
                     *time = time.readable();
+                }
+                if let Action::PutStore { change, .. } = &mut **action {
+                    for time in
+                        [&mut change.paused_from, &mut change.paused_until].into_iter().flatten().flatten()
+                    {
+                        *time = time.readable();
+                    }
                 }
             }
             _ => {}

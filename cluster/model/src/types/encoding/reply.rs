@@ -39,6 +39,8 @@ pub(crate) enum TaggedOutcome {
     CatalogItem(TaggedItem),
     RankingBuffer(u64),
     Strategy(Strategy),
+    /// A row under a stop-sale, with its ranking buffer.
+    StoppedRow(u64),
 }
 
 impl TaggedOutcome {
@@ -47,6 +49,9 @@ impl TaggedOutcome {
             Outcome::Order(order) => order.detail.as_ref()?.tagged.if_any().cloned().map(Self::Order),
             Outcome::Transfer(transfer) => transfer.detail.tagged.if_any().cloned().map(Self::Transfer),
             Outcome::CatalogItem(item) => item.tagged.if_any().cloned().map(Self::CatalogItem),
+            Outcome::Row(row) | Outcome::Removed(row) if row.detail.sale_stopped => {
+                Some(Self::StoppedRow(row.detail.ranking_buffer))
+            }
             Outcome::Row(row) | Outcome::Removed(row) if row.detail.ranking_buffer > 0 => {
                 Some(Self::RankingBuffer(row.detail.ranking_buffer))
             }
@@ -62,6 +67,9 @@ impl TaggedOutcome {
             (Self::CatalogItem(tagged), Outcome::CatalogItem(item)) => item.tagged = tagged,
             (Self::RankingBuffer(units), Outcome::Row(row) | Outcome::Removed(row)) => {
                 row.detail.ranking_buffer = units;
+            }
+            (Self::StoppedRow(units), Outcome::Row(row) | Outcome::Removed(row)) => {
+                (row.detail.sale_stopped, row.detail.ranking_buffer) = (true, units);
             }
             (Self::Strategy(strategy), Outcome::Group(group)) => group.strategy = strategy,
             _ => return None,
@@ -162,6 +170,17 @@ pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
         tagged if tagged.is_empty() => encode_with_details(replies),
         tagged => codec::encode_fast(&(replies, by_position(replies, OutcomeDetail::of), tagged)),
     }
+}
+
+/// Encodes replies for a client that knows no later model version than 8.
+#[must_use]
+pub fn encode_version_8_replies(mut replies: Vec<Reply>) -> Vec<u8> {
+    for reply in &mut replies {
+        if let Ok(Outcome::Row(row) | Outcome::Removed(row)) = &mut reply.result {
+            row.detail.sale_stopped = false;
+        }
+    }
+    encode_replies(&replies)
 }
 
 /// Encodes replies without their tagged fields, for a client that knows no later model version than 7.

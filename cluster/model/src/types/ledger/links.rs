@@ -34,6 +34,10 @@ tagged! {
         12 => pub agreed: Option<CountTime>,
         /// Whether a store's adjustment event has booked the movement. It corrects the books, so it is no loss.
         13 => pub corrects_books: bool,
+        /// Whether the row's item is under a stop-sale after the movement.
+        14 => pub sale_stopped: bool,
+        /// Takes the place of `reason_code` for a code that release 0.4 cannot decode.
+        15 => pub(crate) later_reason_code: Option<ReasonCode>,
         /// The name that the person at the actor's device gave.
         20 => pub staff: Option<Description>,
     }
@@ -87,7 +91,22 @@ pub enum ReasonCode {
     PickCheck,
     /// Staff found a shelf empty, and counted the rest of the store.
     EmptyShelf,
+    /// The units went back to their supplier. They are no loss.
+    SupplierReturn,
+    /// The item must not be sold from now on.
+    SaleStopped,
+    /// The item's stop-sale has ended.
+    SaleResumed,
+    /// The movement's store takes carts and orders again. Like the next two codes, it concerns every row of the store.
+    StoreOpened,
+    /// The store takes no new carts or orders for now.
+    StorePaused,
+    /// The store has closed.
+    StoreClosed,
 }
+
+/// The reason of an adjustment, a write-off or waste whose units went back to their supplier. A colon and more text may follow.
+pub const SUPPLIER_RETURN: &str = "supplier return";
 
 impl ReasonCode {
     /// The code that a caller's reason stands for. The store view sends these phrases in every language, and older ledgers have them.
@@ -107,6 +126,11 @@ impl ReasonCode {
             "did not arrive" => Self::DidNotArrive,
             "entered by mistake" => Self::Mistake,
             _ if starts_with("waste: ") => Self::Waste,
+            _ if starts_with(SUPPLIER_RETURN)
+                && matches!(reason.as_bytes().get(SUPPLIER_RETURN.len()), None | Some(b':')) =>
+            {
+                Self::SupplierReturn
+            }
             _ if starts_with("short pick") => Self::ShortPick,
             _ if starts_with("substitute") => Self::Substitute,
             _ => return None,
@@ -139,6 +163,22 @@ impl ReasonCode {
             Self::Mistake => "MISTAKE",
             Self::PickCheck => "PICK_CHECK",
             Self::EmptyShelf => "EMPTY_SHELF",
+            Self::SupplierReturn => "SUPPLIER_RETURN",
+            Self::SaleStopped => "SALE_STOPPED",
+            Self::SaleResumed => "SALE_RESUMED",
+            Self::StoreOpened => "STORE_OPENED",
+            Self::StorePaused => "STORE_PAUSED",
+            Self::StoreClosed => "STORE_CLOSED",
+        }
+    }
+}
+
+impl TaggedMovement {
+    pub(crate) const fn set_reason_code(&mut self, code: ReasonCode) {
+        if code as u8 > ReasonCode::EmptyShelf as u8 {
+            self.later_reason_code = Some(code);
+        } else {
+            self.reason_code = Some(code);
         }
     }
 }
@@ -170,7 +210,23 @@ impl Movement {
     /// Why Holdfast booked the movement, from model version 8 on.
     #[must_use]
     pub fn reason_code(&self) -> Option<ReasonCode> {
-        self.tagged()?.reason_code
+        let tagged = self.tagged()?;
+        tagged.reason_code.or(tagged.later_reason_code)
+    }
+
+    /// Whether the units left for their supplier.
+    #[must_use]
+    pub fn is_supplier_return(&self) -> bool {
+        let stated = || ReasonCode::of_reason(self.reason.as_ref()?.as_str());
+        matches!(self.kind, MovementKind::Adjusted | MovementKind::WrittenOff)
+            && self.goods_moved() < 0
+            && stated() == Some(ReasonCode::SupplierReturn)
+    }
+
+    /// Whether the row's item is under a stop-sale after the movement.
+    #[must_use]
+    pub fn is_sale_stopped(&self) -> bool {
+        self.tagged().is_some_and(|tagged| tagged.sale_stopped)
     }
 
     /// Whether this is a book entry that agreed with the records. It is no part of the command among whose movements it stands.

@@ -37,6 +37,9 @@ pub struct RowDetail {
     /// The units that sourcing treats as doubtful when it ranks stores. They stay sellable.
     #[serde(skip)]
     pub ranking_buffer: u64,
+    /// Whether the item is under a stop-sale, so that nothing is sellable.
+    #[serde(skip)]
+    pub sale_stopped: bool,
 }
 
 /// Why a hold reserves its units.
@@ -178,5 +181,7 @@ tagged! {
         3 => pub(crate) reports: PackedReports,
         /// The value for a conditional write, from model version 9 on. Only a view has it.
         4 => pub version: Option<u64>,
+        /// The units that were requested, if it began as a request. Its quantity is 0 until it is shipped.
+        5 => pub requested: Option<u64>,
     }
 }

@@ -80,10 +80,10 @@ impl RowView {
         self.available.saturating_add_unsigned(self.reserved)
     }
 
-    /// The quantity that a new hold could reserve. It is negative if the row is overcommitted, and 0 if the row is retired.
+    /// The quantity that a new hold could reserve. It is negative if the row is overcommitted, and 0 if it is retired or its sale is stopped.
     #[must_use]
     pub const fn sellable(&self) -> i64 {
-        if self.retired {
+        if self.retired || self.detail.sale_stopped {
             return 0;
         }
         self.available
@@ -289,10 +289,16 @@ pub struct TransferView {
 }
 
 impl TransferView {
-    /// What the transfer adds to its destination's incoming units. Blocked goods add nothing.
+    /// Whether it was requested and has not been shipped. Its status is then `Shipped` while it is open.
+    #[must_use]
+    pub const fn is_request(&self) -> bool {
+        self.qty == 0 && self.detail.tagged.requested.is_some()
+    }
+
+    /// What the transfer adds to its destination's incoming units. Blocked goods and requests add nothing.
     #[must_use]
     pub fn incoming(&self) -> Option<crate::Incoming> {
-        self.detail.blocked.is_none().then(|| crate::Incoming {
+        (self.detail.blocked.is_none() && !self.is_request()).then(|| crate::Incoming {
             transfer: self.transfer,
             to: self.to.clone(),
             qty: self.in_transit(),
@@ -335,5 +341,24 @@ impl Digest {
         let parts =
             [self.stock, self.holds, self.transfers, self.orders, self.registry, self.keys, self.config];
         xxhash_rust::xxh3::xxh3_128(&parts.map(u128::to_le_bytes).concat())
+    }
+}
+
+/// The bits in which the id of a request's hold differs from that of the request. They leave the UUID's version and variant alone.
+const REQUEST_HOLD_MASK: u128 = 0x0000_0000_0000_0000_1b5e_7a93_c4d2_86f1;
+
+impl TransferId {
+    /// The hold that reserves the transfer's units while it is a request.
+    #[must_use]
+    pub fn request_hold(self) -> HoldId {
+        HoldId::from_uuid(uuid::Uuid::from_u128(self.uuid().as_u128() ^ REQUEST_HOLD_MASK))
+    }
+}
+
+impl HoldId {
+    /// The request that the hold belongs to, if it belongs to any.
+    #[must_use]
+    pub fn as_request(self) -> TransferId {
+        TransferId::from_uuid(uuid::Uuid::from_u128(self.uuid().as_u128() ^ REQUEST_HOLD_MASK))
     }
 }

@@ -5,7 +5,9 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::codec::tagged::tagged;
-use crate::{Code, ItemId, ItemName, Quantity, Unit, codec};
+use crate::{
+    Actor, Amount, Code, ItemId, ItemName, Metadata, Quantity, Reason, Reference, Unit, UtcMillis, codec,
+};
 
 /// The most items that the catalog can have had. A deleted item counts until it is put back.
 pub const MAX_CATALOG_ITEMS: u64 = 10_000_000;
@@ -42,11 +44,78 @@ tagged! {
         2 => pub unit: Option<Unit>,
         /// The item for which this one is an alias.
         3 => pub merged_into: Option<ItemId>,
+        /// The group of goods that it belongs to, such as "Dairy".
+        4 => pub category: Option<Reference>,
+        /// Who supplies it.
+        5 => pub supplier: Option<Reference>,
+        /// Pairs such as size and colour.
+        6 => pub attributes: Option<Metadata>,
+        /// The current cost of a piece, or of one whole unit such as a kilogram.
+        7 => pub cost: Option<Amount>,
+        /// Set while the item must not be sold anywhere.
+        8 => pub stop_sale: Option<Box<StopSale>>,
+    }
+}
+
+tagged! {
+    /// Why and since when an item must not be sold.
+    pub struct StopSale {
+        /// What staff are told, such as the number of a recall.
+        1 => pub reason: Option<Reason>,
+        /// When the sale was stopped. A later change of the reason keeps it.
+        2 => pub since: UtcMillis,
+        /// Who stopped it.
+        3 => pub by: Option<Actor>,
+    }
+}
+
+tagged! {
+    /// The fields of [`TaggedItem`] that a put changes from model version 9 on. `None` keeps a field, and `Some(None)` removes it.
+    pub struct ItemDetails {
+        /// The new category.
+        1 => pub category: Option<Option<Reference>>,
+        /// The new supplier.
+        2 => pub supplier: Option<Option<Reference>>,
+        /// The new attributes, which replace all of the old ones.
+        3 => pub attributes: Option<Option<Metadata>>,
+        /// The new cost.
+        4 => pub cost: Option<Option<Amount>>,
     }
 }
 
 impl TaggedItem {
-    pub(crate) const NONE: Self = Self { untracked: false, unit: None, merged_into: None };
+    pub(crate) const NONE: Self = Self {
+        untracked: false,
+        unit: None,
+        merged_into: None,
+        category: None,
+        supplier: None,
+        attributes: None,
+        cost: None,
+        stop_sale: None,
+    };
+
+    pub(crate) fn with_details(self, details: ItemDetails) -> Self {
+        Self {
+            category: details.category.unwrap_or(self.category),
+            supplier: details.supplier.unwrap_or(self.supplier),
+            attributes: details.attributes.unwrap_or(self.attributes).filter(|pairs| !pairs.is_empty()),
+            cost: details.cost.unwrap_or(self.cost),
+            ..self
+        }
+    }
+
+    /// The fields of the target of a merge. It takes those that it lacks from its `alias`, whose goods it gets.
+    pub(crate) fn completed_from(self, alias: Self) -> Self {
+        Self {
+            category: self.category.or(alias.category),
+            supplier: self.supplier.or(alias.supplier),
+            attributes: self.attributes.or(alias.attributes),
+            cost: self.cost.or(alias.cost),
+            stop_sale: self.stop_sale.or(alias.stop_sale),
+            ..self
+        }
+    }
 }
 
 impl CatalogItem {

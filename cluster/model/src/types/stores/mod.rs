@@ -8,6 +8,7 @@ pub mod heartbeat;
 mod legacy_letter;
 pub mod letter;
 pub mod merge;
+pub mod record;
 pub mod reporter;
 pub mod stocktake;
 pub mod store_event;

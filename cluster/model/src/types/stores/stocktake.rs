@@ -68,6 +68,7 @@ impl StocktakeAction {
     /// The number of items, tallies or counts that the action carries, and one for itself.
     pub(crate) fn records(&self) -> usize {
         1 + match self {
+            Self::Open { scope, .. } if matches!(**scope, StocktakeScope::Category(_)) => MAX_STOCKTAKE_ITEMS,
             Self::Open { scope, .. } => scope.items().len(),
             Self::Tally(tallies) | Self::TallyAsFact(tallies) => tallies.len(),
             Self::Book(counts) => counts.len(),
@@ -132,6 +133,8 @@ pub enum StocktakeScope {
     Prefix(String),
     /// These items.
     Items(Vec<ItemId>),
+    /// The items of this category, whatever its case and accents. It needs model version 9.
+    Category(Reference),
 }
 
 impl StocktakeScope {

@@ -109,11 +109,21 @@ pub struct Retention {
     /// See [`Setting::DefaultOrderTtlMs`]. It is here because [`Config`] cannot gain a field, and a snapshot stores it apart.
     #[serde(skip)]
     pub unpaid_order_ms: u64,
+    /// Whether a command that names an unknown store is refused, instead of creating it. [`Setting`] cannot gain a variant, so
+    /// [`crate::TaggedOptions::require_known_stores`] changes it.
+    #[serde(skip)]
+    pub require_known_stores: bool,
 }
 
 impl Default for Retention {
     fn default() -> Self {
-        Self { recent_history_bytes: 64 * MIB, ledger_ms: 0, ledger_bytes: 0, unpaid_order_ms: 0 }
+        Self {
+            recent_history_bytes: 64 * MIB,
+            ledger_ms: 0,
+            ledger_bytes: 0,
+            unpaid_order_ms: 0,
+            require_known_stores: false,
+        }
     }
 }
 

@@ -1,14 +1,18 @@
-//! The handlers of the ledger: its records, the book entries that have no record, and the report that sums it up.
+//! The handlers of the ledger: its records, the book entries that have no record, and the reports that sum it up.
 
 mod agreements;
+mod item_orders;
 mod movements;
 mod report;
+mod row_chain;
+mod stock_reports;
 
 use holdfast_http::Routes;
 
+pub use self::item_orders::list as item_orders;
 pub use self::movements::row_at;
 use crate::http::App;
 
 pub fn routes() -> Routes<App> {
-    movements::routes().merge(agreements::routes()).merge(report::routes())
+    movements::routes().merge(agreements::routes()).merge(report::routes()).merge(stock_reports::routes())
 }

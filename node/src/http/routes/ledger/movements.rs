@@ -34,7 +34,7 @@ const MAX_INDEXED_RECORDS: usize = 500_000;
 const RECORDS_PER_TURN: usize = 1000;
 
 /// Limits the threads that scan the ledger for lists, so that they leave CPU time to Raft.
-static SCAN_TURNS: Semaphore = Semaphore::const_new(2);
+pub(super) static SCAN_TURNS: Semaphore = Semaphore::const_new(2);
 
 /// The routes that list ledger records and a stock row's history, and that reverse a record.
 pub fn routes() -> Routes<App> {

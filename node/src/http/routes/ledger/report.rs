@@ -27,13 +27,10 @@ pub fn routes() -> Routes<App> {
 
 async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &["storeId", "from", "to", "timeZone"])?;
-    let zone = params.text("timeZone").map_or(Ok(Zone::UTC), str::parse).map_err(malformed)?;
-    let zone_name = params.text("timeZone").map(|_| zone.name().to_owned());
     let store = params.id::<StoreId>("storeId")?;
     let stores = principal.listed_stores(store.as_ref())?.map(<[StoreId]>::to_vec);
     await_consistency(&app, &params).await?;
-    let (from, to) =
-        range(params.text("from"), params.text("to"), zone.day_of(app.replica().now())).map_err(malformed)?;
+    let Period { zone, zone_name, from, to } = Period::of(&app, &params)?;
     let (last, began) = (app.replica().applied_seq(), Instant::now());
     let turn = tokio::time::timeout(app.request_timeout(), app.report_turn().lock_owned()).await;
     let turn =
@@ -41,7 +38,10 @@ async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> Handl
     let summary = app
         .ledger_summary()
         .ok_or_else(|| Problem::new(ErrorCode::Stopped, "this node keeps no summaries"))?;
-    let (replica, query) = (app.replica().clone(), ReportQuery { zone, days: from..=to, stores });
+    let (replica, query) = (
+        app.replica().clone(),
+        ReportQuery { zone, days: from..=to, stores, shows_costs: principal.sees_costs() },
+    );
     let read = blocking(move || {
         let _turn = turn;
         summary.report(&replica, &query, (last, began))
@@ -54,6 +54,24 @@ async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> Handl
     })?;
     report.time_zone = zone_name;
     Ok(json(200, &report))
+}
+
+/// The days that a report's parameters name.
+pub(super) struct Period {
+    pub zone: Zone,
+    /// `None` if the request names no zone.
+    pub zone_name: Option<String>,
+    pub from: Day,
+    pub to: Day,
+}
+
+impl Period {
+    pub fn of(app: &App, params: &holdfast_http::query::Params) -> Result<Self, Problem> {
+        let zone = params.text("timeZone").map_or(Ok(Zone::UTC), str::parse).map_err(malformed)?;
+        let today = zone.day_of(app.replica().now());
+        let (from, to) = range(params.text("from"), params.text("to"), today).map_err(malformed)?;
+        Ok(Self { zone_name: params.text("timeZone").map(|_| zone.name().to_owned()), zone, from, to })
+    }
 }
 
 fn range(from: Option<&str>, to: Option<&str>, today: Day) -> Result<(Day, Day), String> {

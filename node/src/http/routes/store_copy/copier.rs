@@ -30,6 +30,8 @@ pub struct Batch {
     pub stocktakes: Option<Vec<Stocktake>>,
     pub catalog_digest: Option<u128>,
     pub scale_labels: Vec<ScaleLabel>,
+    pub requests_changed: bool,
+    pub store_changed: bool,
 }
 
 /// The records to put into one list, and the ids to remove from it.
@@ -65,7 +67,7 @@ impl Batch {
             [self.rows.len(), self.items.len(), self.orders.len(), self.transfers.len(), self.blocks.len()];
         holds.map(|hold| hold.lines.len()).chain(lists).sum::<usize>()
             + self.stocktakes.as_ref().map_or(0, |stocktakes| 1 + stocktakes.len())
-            + usize::from(self.catalog_digest.is_some())
+            + usize::from(self.catalog_digest.is_some() || self.requests_changed || self.store_changed)
     }
 }
 
@@ -222,6 +224,10 @@ impl Copier {
                 for (_, view) in self.scan_transfers(inventory, seq.checked_sub(1), 1).items {
                     refresh.touched.insert(Id::Transfer(view.transfer));
                 }
+            }
+            Id::Store => batch.store_changed = true,
+            Id::Hold(id) if inventory.transfer(id.as_request()).is_some() => {
+                batch.requests_changed = has(CopyPart::Transfers);
             }
             Id::Hold(id) if has(CopyPart::Blocks) && inventory.may_be_block(id) => {
                 let block = inventory.open_block(store, id);

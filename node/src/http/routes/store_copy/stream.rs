@@ -287,7 +287,9 @@ impl CopyStream {
             line.rows = batch.rows.put.iter().map(|row| Row::from(row).into()).collect();
             line.items = batch.items.put.iter().map(Into::into).collect();
             // A hash does not compress, and no device writes to the catalog.
-            line.items.iter_mut().for_each(|item| item.version = None);
+            // Costs stay off devices, whatever their role.
+            line.items.iter_mut().for_each(|item| (item.version, item.cost) = (None, None));
+            (line.requests_changed, line.store_changed) = (batch.requests_changed, batch.store_changed);
             let orders =
                 batch.orders.put.into_iter().map(|order| orders::body_for(&principal, order, now)).collect();
             line.blocks =

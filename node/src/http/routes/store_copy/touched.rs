@@ -3,8 +3,8 @@
 use std::collections::HashSet;
 
 use holdfast_model::{
-    Cause, HoldId, ItemId, Movement, MovementKind, OrderEventKind, OrderId, OrderStatus, Record, RowView,
-    StoreId, TransferId,
+    Cause, HoldId, ItemId, Movement, MovementKind, OrderEventKind, OrderId, OrderStatus, ReasonCode, Record,
+    RowView, StoreId, TransferId,
 };
 
 /// Something that has to be read again.
@@ -22,6 +22,8 @@ pub enum Id {
     Hold(HoldId),
     /// The orders on a row that lacks goods, or did. Any change there can decide which of them wait, and until when.
     Queue(ItemId),
+    /// The store's trading state.
+    Store,
 }
 
 /// Distinct ids in the order of their first change, so that new records reach a device oldest first.
@@ -61,6 +63,11 @@ impl Touched {
         }
         if movement.store != *store {
             return;
+        }
+        if let Some(ReasonCode::StoreOpened | ReasonCode::StorePaused | ReasonCode::StoreClosed) =
+            movement.reason_code()
+        {
+            self.insert(Id::Store);
         }
         if movement.kind == MovementKind::Created {
             self.insert(Id::Entry(movement.item.clone()));

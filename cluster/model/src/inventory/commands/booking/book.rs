@@ -9,7 +9,6 @@ use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::types::replies::detail::MovementExtension;
-use crate::types::values::signal::StockLevel;
 use crate::{Cause, MAX_TOTAL, Movement, MovementDetail, MovementKind, Record, Refusal, Seq, TaggedMovement};
 
 impl Inventory {
@@ -44,8 +43,7 @@ impl Inventory {
         let row = self.rows.get_mut(ix);
         self.undo.push(|| Undo::Row(ix, row.clone()));
         let old_extra = self.extras.get(ix);
-        let (mut extra, level_before) =
-            (old_extra, StockLevel::of(old_extra.signalled(row), old_extra.low_stock_at));
+        let (mut extra, level_before) = (old_extra, old_extra.level(row));
         let prev_seq = Seq(row.last_seq);
         // A new row is not yet part of the digest.
         let before = if prev_seq == Seq(0) { 0 } else { row.digest(names) };
@@ -64,7 +62,7 @@ impl Inventory {
             self.set_extra(ix, extra);
         }
         let row = self.rows.get(ix);
-        let level = StockLevel::of(extra.signalled(row), extra.low_stock_at);
+        let level = extra.level(row);
         if level != level_before && self.rules().stock_signals {
             step.crossings.push(Crossing {
                 row: row.number,
@@ -110,8 +108,11 @@ impl Inventory {
         if extra.ranking_buffer > 0 {
             self.tag_last(step, |tagged| tagged.ranking_buffer = extra.ranking_buffer);
         }
-        if by.code.is_some() {
-            self.tag_last(step, |tagged| tagged.reason_code = by.code);
+        if extra.sale_stopped {
+            self.tag_last(step, |tagged| tagged.sale_stopped = true);
+        }
+        if let Some(code) = by.code {
+            self.tag_last(step, |tagged| tagged.set_reason_code(code));
         }
     }
 

@@ -74,6 +74,9 @@ impl Inventory {
         });
         let ix = LiveRow(self.rows.create(hash, (store, item), opening));
         self.book(step, by, ix, (MovementKind::Created, signed(opening), Cause::Row));
+        if self.catalog.has_stop_sales() {
+            step.new_rows.push(ix.0);
+        }
         ix
     }
 }

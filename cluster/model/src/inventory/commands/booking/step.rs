@@ -11,7 +11,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::rows::Number;
-use crate::inventory::tables::slots::{HoldSlot, TransferSlot};
+use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::inventory::tables::undo::Undo;
 use crate::types::commands::qualified::Scope;
@@ -37,6 +37,8 @@ pub struct Step {
     pub(in crate::inventory) voided: BTreeMap<u128, Option<Vec<Original>>>,
     /// The notices that the current command raises or closes, which wait until it cannot be rolled back.
     pub(in crate::inventory) notices: Vec<Notice>,
+    /// The rows that the current command has created, while any item is under a stop-sale.
+    pub(in crate::inventory) new_rows: Vec<RowSlot>,
 }
 
 /// A movement that changed its row's stock level.

@@ -42,6 +42,9 @@ impl Inventory {
         let mut tagged = self.catalog.tags(&stated.item).clone();
         tagged.untracked = options.tracked.map_or(tagged.untracked, |tracked| !tracked);
         tagged.unit = options.unit.clone().unwrap_or(tagged.unit);
+        if let Some(details) = options.item_details.as_deref() {
+            tagged = tagged.with_details(details.clone());
+        }
         CatalogItem { tagged, ..stated.clone() }
     }
 
@@ -63,7 +66,14 @@ impl Inventory {
         self.check_not_alias(item)?;
         self.check_entry_version(item, options.if_version)?;
         self.check_unit_change(item, None)?;
-        self.set_catalog_entry(item, None, options.correction);
+        // Tidying up the catalog must not put recalled goods back on sale.
+        let mut blank = CatalogItem::new(item.clone());
+        blank.tagged.stop_sale.clone_from(&self.catalog.tags(item).stop_sale);
+        self.set_catalog_entry(
+            item,
+            Some(&blank).filter(|it| it.tagged.stop_sale.is_some()),
+            options.correction,
+        );
         Ok(Success::applied(Outcome::CatalogItemDeleted(item.clone())))
     }
 

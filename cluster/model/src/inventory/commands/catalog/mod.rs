@@ -2,3 +2,4 @@
 
 pub mod entries;
 pub mod kits;
+pub mod stop_sales;

@@ -7,8 +7,15 @@ use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION, VERSION_8};
 use crate::{Config, ConfigChange, Outcome, Refusal, Seq, Setting};
 
 impl Inventory {
-    pub(crate) fn configure(&mut self, changes: &[ConfigChange]) -> Decision {
+    pub(crate) fn configure(
+        &mut self,
+        changes: &[ConfigChange],
+        require_known_stores: Option<bool>,
+    ) -> Decision {
         let mut config = self.config.clone();
+        if let Some(is_required) = require_known_stores {
+            config.retention.require_known_stores = is_required;
+        }
         for &change in changes {
             let (min, max) = change.setting.range();
             if change.value < min || change.value > max {

@@ -60,11 +60,14 @@ impl Inventory {
             // A report has been reconciled with the others already.
             _ if op.is_report() => {}
             (Op::Ship(shipment), _) => {
-                if let Some(ix) = self.transfers.find(shipment.id) {
+                if let Some(ix) =
+                    self.transfers.find(shipment.id).filter(|&ix| !self.transfers.get(ix).is_request())
+                {
                     self.review_deliveries(step, ix);
                 }
             }
             (_, Subject::Order(ix)) => self.review_reports(step, DocumentSlot::Order(ix)),
+            (_, Subject::Transfer(ix)) if self.transfers.get(ix).is_request() => {}
             (_, Subject::Transfer(ix)) => self.review_deliveries(step, ix),
             _ if self.recent.has_pending() || matches!(op, Op::Reverse(_) | Op::Action(..)) => {
                 for document in changed_documents(step, first) {

@@ -156,6 +156,7 @@ impl Inventory {
             live_only: false,
             rerouting: None,
             order: Some((order, false)),
+            is_fact: true,
             reference: None,
         };
         let id = unused_id(report.event.as_ref(), EditId::new, |id| {

@@ -77,6 +77,7 @@ impl Inventory {
         if self.rules().blocked_units_protected && self.holds.get(ix).kind == HoldKind::Block {
             return Err(Refusal::HoldIsBlock { hold: self.holds.get(ix).id });
         }
+        self.check_not_request_hold(self.holds.get(ix).id)?;
         self.check_open(ix)?;
         self.postpone(step, by, ix, ttl_ms);
         Ok(Success::applied(OutcomeRef::Hold(ix)))
@@ -139,8 +140,20 @@ impl Inventory {
         match hold.order {
             Some(order) => Err(Refusal::HoldOfOrder { hold: hold.id, order }),
             None if hold.kind == HoldKind::Block => Err(Refusal::HoldIsBlock { hold: hold.id }),
-            None => Ok(()),
+            None => self.check_not_request_hold(hold.id),
         }
+    }
+
+    /// Refuses a hold that has units on a row which `is_unavailable`, as if that row were empty.
+    pub(crate) fn check_rows_of(
+        &self,
+        ix: HoldSlot,
+        is_unavailable: impl Fn(RowSlot) -> bool,
+    ) -> Result<(), Refusal> {
+        let unavailable = self.holds.get(ix).reserved_lines().filter(|&(row, _)| is_unavailable(row));
+        let short_line = |(row, requested)| ShortLine { row: self.row_key(row), requested, available: 0 };
+        let lines = Vec::from_iter(unavailable.map(short_line));
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
     }
 
     /// Matches the requested `lines` to the lines of hold `ix`, or selects the whole hold if `lines` is `None`. `open` returns how
@@ -194,6 +207,9 @@ impl Inventory {
         let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
         if self.rules().blocked_units_protected && !timing.is_fact() && !force {
             self.check_not_blocked(&parts, self.holds.get(ix))?;
+        }
+        if self.catalog.has_stop_sales() && !timing.is_fact() {
+            self.check_not_stopped(&parts, self.holds.get(ix))?;
         }
         let by = Attribution { code: (kind == HoldKind::Committed).then_some(ReasonCode::HandOver), ..by };
         for part in &parts {
@@ -280,6 +296,9 @@ impl Inventory {
             parts.iter().try_for_each(|part| self.check_overflow(part.row, -signed(part.qty), 0))?;
         } else {
             self.check_not_retired(&parts)?;
+            if self.catalog.has_stop_sales() {
+                self.check_not_stopped(&parts, self.holds.get(ix))?;
+            }
             let short = self.short_parts(self.holds.get(ix).order, &parts);
             if !short.is_empty() {
                 return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
@@ -359,6 +378,15 @@ impl Inventory {
         if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
     }
 
+    /// Refuses to hand over units whose sale is stopped. Unlike a block, a stop-sale yields to no `force`.
+    fn check_not_stopped(&self, parts: &[LinePart], hold: &Hold) -> Result<(), Refusal> {
+        let stopped = parts.iter().filter(|part| self.stopped_item_on(hold, part.row).is_some());
+        let short_line =
+            |part: &LinePart| ShortLine { row: self.row_key(part.row), requested: part.qty, available: 0 };
+        let lines = Vec::from_iter(stopped.map(short_line));
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
+    }
+
     fn check_sold_total(&self, parts: &[LinePart]) -> Result<(), Refusal> {
         match parts.iter().find(|part| self.rows.get(part.row).sold.get() + part.qty > MAX_TOTAL) {
             Some(part) => Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(part.row)) }),
@@ -385,10 +413,9 @@ impl Inventory {
     fn short_parts(&mut self, order: Option<OrderId>, parts: &[LinePart]) -> Vec<ShortLine> {
         let mut short = Vec::new();
         for part in parts {
-            let sellable = self
-                .sellable_for(part.row, part.qty)
-                .max(0)
-                .saturating_add_unsigned(self.handed_over_early(order, None, part.row));
+            let free =
+                if self.is_off_sale(part.row) { 0 } else { self.sellable_for(part.row, part.qty).max(0) };
+            let sellable = free.saturating_add_unsigned(self.handed_over_early(order, None, part.row));
             if sellable < signed(part.qty) {
                 let (row, requested) = (self.row_key(part.row), part.qty);
                 short.push(ShortLine { row, requested, available: sellable });

@@ -206,10 +206,12 @@ impl Inventory {
     ) -> i64 {
         let own = own.max(self.handed_over_early(terms.order.map(|(order, _)| order), terms.reference, row));
         let Row { store, item, .. } = *self.rows.get(row);
-        if !terms.forced.is_empty() && forced.contains(self.stores.text(store), self.items.text(item)) {
+        let is_forced =
+            !terms.forced.is_empty() && forced.contains(self.stores.text(store), self.items.text(item));
+        if is_forced && (terms.is_fact || !self.is_row_stopped(row)) {
             return signed(wanted);
         }
-        if terms.live_only && self.is_silent(self.stores.text(store)) {
+        if self.is_off_sale(row) || (terms.live_only && self.is_silent(self.stores.text(store))) {
             return signed(own);
         }
         let sellable = self.sellable_for(row, wanted.saturating_sub(own));

@@ -52,6 +52,9 @@ impl Inventory {
         for entry in [alias, target] {
             self.set_catalog_entry(&entry.item, Some(&entry), false);
         }
+        if self.catalog.has_stop_sales() {
+            self.copy_stop_sale_to_rows(step, by, &merge.into);
+        }
         for id in receipts {
             self.move_receipt(step, id);
         }
@@ -96,13 +99,16 @@ impl Inventory {
             tagged: alias.tagged.clone(),
             ..CatalogItem::new(target.clone())
         });
-        if alias.tagged != target.tagged {
+        if (alias.tagged.untracked, &alias.tagged.unit) != (target.tagged.untracked, &target.tagged.unit) {
             return Err(MergeRefusal::DifferentUnits.into());
         }
         if alias.codes.len() + target.codes.len() > MAX_ITEM_PARTS {
             return Err(CatalogRefusal::TooLarge.into());
         }
-        alias.tagged.merged_into = Some(into.clone());
+        if !is_resumed {
+            target.tagged = target.tagged.completed_from(alias.tagged.clone());
+        }
+        (alias.tagged.merged_into, alias.tagged.stop_sale) = (Some(into.clone()), None);
         target.name = target.name.or_else(|| alias.name.clone());
         Ok((alias, target))
     }

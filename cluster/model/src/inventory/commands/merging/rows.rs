@@ -87,7 +87,13 @@ impl Inventory {
         let row @ &Row { last_seq, retired, .. } = self.rows.get(old.slot());
         let (policy, settings) = (
             row.policy(),
-            RowExtra { committed: 0, blocked: 0, preordered: 0, ..self.extras.get(old.slot()) },
+            RowExtra {
+                committed: 0,
+                blocked: 0,
+                preordered: 0,
+                sale_stopped: false,
+                ..self.extras.get(old.slot())
+            },
         );
         let new = self.create_row(step, by, RowName { store: &target.store, item: &target.item }, 0);
         self.tag_last(step, |tagged| tagged.continues = Some(Seq(last_seq)));
@@ -149,7 +155,7 @@ impl Inventory {
     ) {
         self.repoint_transfer(ix, old.slot(), new.slot());
         let transfer = self.transfers.get(ix);
-        if transfer.to != new.slot() {
+        if transfer.to != new.slot() || transfer.is_request() {
             return;
         }
         let id = transfer.id;

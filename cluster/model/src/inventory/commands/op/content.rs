@@ -281,6 +281,7 @@ impl Content for Shipment<'_> {
             hash.update(&[u8::from(self.at_once)]);
             hash.digest()
         };
+        let content = if self.is_request { hash_of(&(content, "request")) } else { content };
         self.from_block.map_or(content, |block| hash_of(&(content, block)))
     }
 }

@@ -172,6 +172,7 @@ impl<'a> Converter<'a> {
                     to,
                     qty,
                     at_once,
+                    is_request: self.options.tagged.requested,
                     notice: None,
                     sent_hash: None,
                 })
@@ -197,6 +198,7 @@ impl<'a> Converter<'a> {
                     to,
                     qty,
                     at_once: false,
+                    is_request: self.options.tagged.requested,
                     notice,
                     sent_hash: None,
                 })
@@ -359,6 +361,7 @@ impl<'a> Converter<'a> {
             live_only,
             rerouting: self.options.rerouting.as_ref(),
             order: self.order,
+            is_fact: self.timing.is_fact(),
             reference: None,
         }
     }

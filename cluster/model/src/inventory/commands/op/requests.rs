@@ -53,6 +53,9 @@ pub struct Terms<'a> {
     /// The reference of a new order, under which its goods may have been sold already.
     #[serde(skip)]
     pub reference: Option<&'a Reference>,
+    /// Whether the forced goods have left already, so that no stop-sale can keep them.
+    #[serde(skip)]
+    pub is_fact: bool,
 }
 
 /// Lines with fixed stores, or `None` for all that a hold reserves.
@@ -193,6 +196,8 @@ pub struct Shipment<'a> {
     pub to: &'a StoreId,
     pub qty: Quantity,
     pub at_once: bool,
+    /// Whether the units are only reserved for now.
+    pub is_request: bool,
     /// The sender and the expected arrival, if the request announces them.
     pub notice: Option<(&'a Origin, Option<UtcMillis>)>,
     pub sent_hash: SentHash,

@@ -72,6 +72,10 @@ impl Inventory {
     ) -> Decision {
         let order = self.orders.get(ix);
         let Some(lines) = self.rerouted_lines(order, self.holds.get(self.hold_of(ix))) else {
+            // A success would say that the order needs no move.
+            self.check_rows_of(self.hold_of(ix), |row| {
+                self.state_of_row(row) == crate::TradingState::Closed
+            })?;
             return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
         };
         let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));

@@ -96,6 +96,9 @@ impl Inventory {
         }
         let rows = self.holds.get(ix).reserved_lines();
         self.check_live(terms, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
+        let has_stopped =
+            |row| self.catalog.has_stop_sales() && self.stopped_item_on(self.holds.get(ix), row).is_some();
+        self.check_rows_of(ix, |row| self.is_off_sale(row) || has_stopped(row))?;
         if matches!(terms.order, Some((_, true))) {
             self.check_arrived(ix, None)?;
         }

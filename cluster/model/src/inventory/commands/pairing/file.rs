@@ -148,7 +148,12 @@ impl Inventory {
     pub(crate) fn find_document(&self, id: ArchiveId) -> Option<DocumentSlot> {
         match id {
             ArchiveId::Order(order) => self.orders.find(order).map(DocumentSlot::Order),
-            ArchiveId::Transfer(transfer) => self.transfers.find(transfer).map(DocumentSlot::Transfer),
+            // A receipt that overtakes the shipment of a request waits for it.
+            ArchiveId::Transfer(transfer) => self
+                .transfers
+                .find(transfer)
+                .filter(|&ix| !self.transfers.get(ix).is_request())
+                .map(DocumentSlot::Transfer),
             ArchiveId::Hold(_) | ArchiveId::Key(_) | ArchiveId::Event(_) => None,
         }
     }

@@ -128,6 +128,7 @@ impl Inventory {
             live_only: false,
             rerouting: None,
             order: Some((order, false)),
+            is_fact: true,
             reference: None,
         };
         let hash = xxh3_128(&codec::encode(&(order, self.clock.last_seq)));

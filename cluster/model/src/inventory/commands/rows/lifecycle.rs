@@ -93,6 +93,7 @@ impl Inventory {
         self.book_with(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
             (extra.low_stock_at, extra.signal_basis, extra.planned_buffer, extra.ranking_buffer) =
                 Default::default();
+            extra.sale_stopped = false;
         });
         step.ignore_last_crossing();
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));

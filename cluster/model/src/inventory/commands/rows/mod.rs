@@ -6,3 +6,4 @@ pub mod future_counts;
 pub mod lifecycle;
 pub mod repair;
 pub mod stock;
+pub mod store_records;

@@ -61,7 +61,9 @@ impl Inventory {
     ) -> Changed {
         let reference: Option<Reference> = by.reference.cloned();
         let content = stocktake_hash(store, scope, by.reference);
-        let items = scope.items();
+        let category = if let StocktakeScope::Category(name) = scope { Some(name) } else { None };
+        let in_category = category.map(|name| self.stocked_in_category(store, name, MAX_STOCKTAKE_ITEMS + 1));
+        let items = in_category.as_deref().unwrap_or_else(|| scope.items());
         if items.len() > MAX_STOCKTAKE_ITEMS {
             return Err(StocktakeRefusal::Limit(StocktakeLimit::ScopeItems));
         }
@@ -77,7 +79,7 @@ impl Inventory {
         if self.stocktakes.all().len() - self.stocktakes.ended().len() >= MAX_STOCKTAKES {
             return Err(StocktakeRefusal::Limit(StocktakeLimit::Stocktakes));
         }
-        self.make_space(items.len())?;
+        self.make_space(items.len() + usize::from(category.is_some()))?;
         self.remove_old_stocktakes();
         self.put_header(StocktakeView {
             id,
@@ -85,7 +87,8 @@ impl Inventory {
             status: StocktakeStatus::Open,
             reference,
             prefix: if let StocktakeScope::Prefix(prefix) = scope { Some(prefix.clone()) } else { None },
-            scope_items: matches!(scope, StocktakeScope::Items(_)).then_some(items.len() as u64),
+            scope_items: matches!(scope, StocktakeScope::Items(_) | StocktakeScope::Category(_))
+                .then_some(items.len() as u64),
             opened: self.this_moment(),
             opened_by: by.actor.cloned(),
             uncounted: None,
@@ -99,6 +102,9 @@ impl Inventory {
             first_new_row: self.rows.next_number().get(),
             content,
         });
+        if let Some(name) = category {
+            self.stocktakes.put(id, StocktakeRecord::Category(name.clone()));
+        }
         for item in items {
             self.stocktakes.put(id, StocktakeRecord::Item(item.clone()));
         }

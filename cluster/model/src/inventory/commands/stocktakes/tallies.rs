@@ -133,7 +133,10 @@ impl Inventory {
         if !self.can_be_stocked(&item) {
             return Err(unknown());
         }
-        if !stocktake.covers(&item) {
+        // The store may have had no row for the item when the stocktake listed its category.
+        let is_of_category =
+            || stocktake.category.as_ref().is_some_and(|name| self.is_in_category(&item, name));
+        if !stocktake.covers(&item) && !is_of_category() {
             return Err(TallyFault::OutsideScope(item));
         }
         let qty = found.units(request.qty).ok().filter(|&qty| qty <= MAX_TALLY_QTY);

@@ -29,6 +29,7 @@ impl Inventory {
         timing: Timing,
     ) -> Decision {
         let ix = match shipment.from {
+            Some(from) if shipment.is_request => self.request_transfer(step, by, from, shipment)?,
             Some(from) => self.send(step, by, from, shipment, timing)?,
             None => self.announce(step, by, shipment)?,
         };
@@ -40,6 +41,9 @@ impl Inventory {
                     (detail.is_delivery, detail.supplier) = (true, name.clone());
                 }
             });
+        }
+        if self.transfers.get(ix).is_request() {
+            return Ok(Success::applied(OutcomeRef::Transfer(ix)));
         }
         if !shipment.at_once {
             if let Some(reference) = by.reference.filter(|_| self.rules().pending_matches) {
@@ -63,12 +67,19 @@ impl Inventory {
     ) {
         self.change_transfer(ix, |transfer| transfer.tagged.reference = Some(reference.clone()));
         // A supplier's delivery may well be announced after it has arrived.
-        if let (Timing::Fact { occurred_at }, Some(_)) = (timing, shipment.from)
-            && occurred_at <= self.clock.utc().0
-        {
-            self.set_memo(Topic::Departure(shipment.id).id(), Some(Memo::Time(occurred_at)));
+        if shipment.from.is_some() {
+            self.note_departure(shipment.id, timing);
         }
         self.index_blocked_transfer(ix);
+    }
+
+    /// Remembers when the goods of a transfer left, so that no earlier receipt is taken for their arrival.
+    pub(super) fn note_departure(&mut self, transfer: crate::TransferId, timing: Timing) {
+        if let Timing::Fact { occurred_at } = timing
+            && occurred_at <= self.clock.utc().0
+        {
+            self.set_memo(Topic::Departure(transfer).id(), Some(Memo::Time(occurred_at)));
+        }
     }
 
     /// Blocked goods are not incoming, so a receipt cannot find their transfer through its row.
@@ -93,7 +104,12 @@ impl Inventory {
     ) -> Result<TransferSlot, Refusal> {
         let (id, content, qty) = (shipment.id, self.content(&shipment), shipment.qty.get());
         let to = RowName { store: shipment.to, item: shipment.item };
-        let row = self.known_row(to)?.slot();
+        let row = if self.shipment_creates_row(to) {
+            self.row_or_create(step, by, to)
+        } else {
+            self.known_row(to)?
+        };
+        let row = row.slot();
         if self.rows.get(row).retired {
             return Err(Refusal::ItemRetired { rows: vec![to.key()], omitted: 0 });
         }
@@ -176,8 +192,14 @@ impl Inventory {
         Ok((ix, BlockedGoods { from: id, reason, arrived_in: None }))
     }
 
-    /// The source and destination rows. Goods that have left already may be bound for a store that has no row yet.
-    fn rows_of_route(
+    fn shipment_creates_row(&self, to: RowName<'_>) -> bool {
+        self.rules().shipments_create_rows
+            && self.fact_creates_row(to.store, to.item)
+            && !self.catalog.tags(to.item).untracked
+    }
+
+    /// The source and destination rows. The destination may have none yet, if the goods have left already or the catalog has them.
+    pub(super) fn rows_of_route(
         &self,
         names: [RowName<'_>; 2],
         is_fact: bool,
@@ -186,7 +208,9 @@ impl Inventory {
             return Err(Refusal::SameStore);
         }
         let rows = names.map(|name| self.find_row(name.store, name.item));
-        if let ([Some(from), to], true) = (rows, is_fact) {
+        if let [Some(from), to] = rows
+            && (is_fact || (to.is_none() && self.shipment_creates_row(names[1])))
+        {
             return Ok((from, to));
         }
         let [Some(from), Some(to)] = rows else {
@@ -199,7 +223,7 @@ impl Inventory {
         Ok((from, Some(to)))
     }
 
-    fn check_sendable(&mut self, step: &mut Step, from: RowSlot, qty: u64) -> Result<(), Refusal> {
+    pub(super) fn check_sendable(&mut self, step: &mut Step, from: RowSlot, qty: u64) -> Result<(), Refusal> {
         let fits = |row: &Row| row.sendable() >= signed(qty);
         if fits(self.rows.get(from)) {
             return Ok(());

@@ -135,13 +135,18 @@ impl Inventory {
             let hold = self.holds.get(ix);
             let is_match = classes & class(hold.status(), hold.kind) != 0
                 && filter.owner.is_none_or(|owner| hold.owner.as_ref() == Some(owner))
-                && has_line(hold);
+                && has_line(hold)
+                && (hold.deadline().is_some() || !self.is_request_hold(hold.id));
             (hold.lines.len(), is_match.then(|| view(hold)))
         })
     }
 
     /// The number of matching holds, if they are exactly those of one facet. Owners can share theirs, which is a hash.
     fn indexed_total(&self, filter: &HoldFilter<'_>) -> Option<usize> {
+        let may_have_carts = filter.is_open() && filter.kind.is_none_or(|kind| kind == HoldKind::Reservation);
+        if may_have_carts && self.transfers.has_open_requests() {
+            return None;
+        }
         let facet = match (filter.owner, self.on_rows(filter.stores, filter.item).as_deref()) {
             (None, None) => Facet::All,
             (None, Some([facets])) if facets.start() == facets.end() => *facets.start(),

@@ -16,14 +16,14 @@ const WITH_MOVABLE_ORDERS: Classes = 2;
 pub struct RowFilter<'a> {
     /// The item id starts with this text.
     pub prefix: &'a str,
-    /// The row is not retired, and its sellable quantity is at or below its low-stock level.
+    /// The row is neither retired nor stopped, and its sellable quantity is at or below its low-stock level.
     pub low_stock: bool,
     /// The row is oversold.
     pub oversold: bool,
 }
 
 impl Inventory {
-    /// Up to `limit` stores that have rows and whose ids sort after `after`, in that order, each with its number of rows. With `only`,
+    /// Up to `limit` stores that have rows or a record and whose ids sort after `after`, in that order, each with its number of rows. With `only`,
     /// no other store is listed. Also returns whether more follow.
     #[must_use]
     pub fn stocked_stores(
@@ -38,7 +38,9 @@ impl Inventory {
         };
         let stores =
             numbers.into_iter().map(|ix| (self.stores.text(ix), self.rows.of_store(ix).len() as u64));
-        let mut stores = Vec::from_iter(stores.filter(|&(store, rows)| rows > 0 && Some(store) > after));
+        let exists = |store, rows| rows > 0 || self.store_record(store).is_some();
+        let mut stores =
+            Vec::from_iter(stores.filter(|&(store, rows)| Some(store) > after && exists(store, rows)));
         let has_more = stores.len() > limit;
         if has_more {
             stores.select_nth_unstable(limit);
@@ -61,7 +63,9 @@ impl Inventory {
         let matching = |ix| {
             let row = self.rows.get(ix);
             let extra = self.extras.get(ix);
-            let is_low = |level: u64| !row.retired && i128::from(extra.signalled(row)) <= i128::from(level);
+            let is_low = |level: u64| {
+                !row.retired && !extra.sale_stopped && i128::from(extra.signalled(row)) <= i128::from(level)
+            };
             let is_match = (!filter.oversold || row.is_oversold(extra.preordered))
                 && (!filter.low_stock || extra.low_stock_at.is_some_and(is_low))
                 && self.items.text(row.item).as_str().starts_with(filter.prefix);
@@ -123,12 +127,16 @@ impl Inventory {
         })
     }
 
-    /// The condition that a movable order is on an oversold row, unless there are more than `most` such rows.
+    /// The condition that a movable order is on an oversold row or in a closed store, unless there are more than `most` of those.
     pub(super) fn on_oversold_rows(&self, most: usize) -> Option<Condition> {
-        (self.oversold.count(WITH_MOVABLE_ORDERS, Facet::All) <= most.min(MAX_MERGED)).then(|| {
-            let rows = merge(self.oversold.candidates(WITH_MOVABLE_ORDERS, &[]), 0);
-            rows.map(|(_, ix)| self.row_facet(ix).only()).collect()
-        })
+        let closed = self.store_records.closed();
+        (self.oversold.count(WITH_MOVABLE_ORDERS, Facet::All) + closed.len() <= most.min(MAX_MERGED)).then(
+            || {
+                let rows = merge(self.oversold.candidates(WITH_MOVABLE_ORDERS, &[]), 0)
+                    .map(|(_, ix)| self.row_facet(ix));
+                rows.chain(closed.iter().copied().map(Facet::Store)).map(Facet::only).collect()
+            },
+        )
     }
 
     /// The sort key is the slot plus one, because a list starts after 0. A rollback may have removed the slot.

@@ -12,12 +12,18 @@ const fn class(status: TransferStatus) -> Classes {
     1 << status as usize
 }
 
+const OPEN_REQUEST: Classes = 1 << 3;
+/// No list has these, because nothing was ever shipped.
+const CANCELLED_REQUEST: Classes = 1 << 4;
+
 /// Selects transfers and expected deliveries.
 #[derive(Debug, Clone, Copy, Default)]
 #[non_exhaustive]
 pub struct TransferFilter<'a> {
     /// The transfer's status.
     pub status: Option<TransferStatus>,
+    /// Selects the open requests instead of what has been shipped or announced.
+    pub requested: bool,
     /// The source or the destination is one of these stores.
     pub stores: Option<&'a [StoreId]>,
     /// The source store. No expected delivery has one.
@@ -41,7 +47,11 @@ impl Inventory {
         after: Option<u64>,
         limit: usize,
     ) -> Scan<TransferView> {
-        let classes = filter.status.map_or(Classes::MAX, class);
+        let classes = match filter.status {
+            _ if filter.requested => OPEN_REQUEST,
+            Some(status) => class(status),
+            None => !(OPEN_REQUEST | CANCELLED_REQUEST),
+        };
         let lists = self.transfers.lists.candidates(classes, &self.transfer_conditions(filter));
         let (is_wanted, has_item) = (self.row_test(filter.stores, None), self.row_test(None, filter.item));
         let store_of = |row: RowSlot| self.stores.text(self.rows.get(row).store);
@@ -62,12 +72,21 @@ impl Inventory {
         })
     }
 
-    /// The slots of the open transfers to or from a row, in creation order.
+    /// Whether a hold reserves the units of an open request.
+    #[inline]
+    #[must_use]
+    pub fn is_request_hold(&self, hold: crate::HoldId) -> bool {
+        let request = || self.transfers.find(hold.as_request()).map(|ix| self.transfers.get(ix));
+        self.transfers.has_open_requests()
+            && request().is_some_and(|it| it.is_request() && it.ended_at.is_none())
+    }
+
+    /// The slots of the open transfers and requests to or from a row, in creation order.
     pub(crate) fn open_transfers_on(&self, row: RowSlot) -> impl Iterator<Item = TransferSlot> {
         let lists = self
             .transfers
             .lists
-            .candidates(class(TransferStatus::Shipped), &[vec![self.row_facet(row).only()]]);
+            .candidates(class(TransferStatus::Shipped) | OPEN_REQUEST, &[vec![self.row_facet(row).only()]]);
         let slots = merge(lists, 0).map(|(_, ix)| ix);
         slots.filter(move |&ix| [self.transfers.get(ix).from, self.transfers.get(ix).to].contains(&row))
     }
@@ -97,6 +116,11 @@ impl Inventory {
         let source = (!transfer.is_delivery()).then(|| Facet::Source(self.rows.get(from).store));
         let facets = ends.into_iter().chain(source).chain(transfer.expected_at().map(Facet::period));
         let reference = Facet::reference(transfer.tagged.reference.as_ref());
-        Listing::new(transfer.made_seq, class(transfer.status), facets.chain([reference]))
+        let class = match transfer.ended_at {
+            _ if !transfer.is_request() => class(transfer.status),
+            None => OPEN_REQUEST,
+            Some(_) => CANCELLED_REQUEST,
+        };
+        Listing::new(transfer.made_seq, class, facets.chain([reference]))
     }
 }

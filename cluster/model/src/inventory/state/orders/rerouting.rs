@@ -1,4 +1,4 @@
-//! Decides where the unpicked units of an order go when their row is oversold. The list of reroutable orders and the command both
+//! Decides where the unpicked units of an order go when their row is oversold or their store has closed. The list of reroutable orders and the command both
 //! use it, so an order is listed only if it would move.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +10,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::slots::RowSlot;
-use crate::{GroupId, MAX_RECORDED_LINES, Rerouting, StoreId};
+use crate::{GroupId, MAX_RECORDED_LINES, OrderId, Rerouting, StayReason, StoreId, TradingState};
 
 /// The slots of the rows that units leave and go to, and their number.
 type Move = (RowSlot, RowSlot, u64);
@@ -124,17 +124,19 @@ impl Inventory {
     fn rows_to_leave<'a>(&self, order: &'a Order, hold: &Hold) -> Option<(&'a Rerouting, Vec<RowSlot>)> {
         let (rerouting, rows) = (order.active_rerouting(hold)?, || hold.reserved_lines().map(|(row, _)| row));
         // A silent store may have picked its lines without our knowing.
-        let is_silent = |row| self.is_silent(self.store_of(row));
+        let is_silent =
+            |row| self.state_of_row(row) != TradingState::Closed && self.is_silent(self.store_of(row));
         let short = Vec::from_iter(rows().filter(|&row| self.oversold_by(row) > 0 && !is_silent(row)));
         let may_be_begun = || !order.progress().picks.is_empty() || rows().any(is_silent);
         let stays = short.is_empty() || (!self.rules().reroutes_by_line && may_be_begun());
         (!stays).then_some((rerouting, short))
     }
 
-    /// The interned numbers of a group's stores that are not silent, in order of preference.
+    /// The interned numbers of a group's stores that are open and not silent, in order of preference.
     fn live_stores(&self, group: &GroupId) -> Vec<u32> {
         let live = self.group(group).unwrap_or_default().iter().filter(|store| !self.is_silent(store));
-        live.filter_map(|store| self.stores.find(store.as_str())).collect()
+        let numbers = live.filter_map(|store| self.stores.find(store.as_str()));
+        numbers.filter(|&store| self.store_records.state(store) == TradingState::Open).collect()
     }
 
     /// Those of `stores` that offer some of each line of `bundle`. The `used` ones come first, and then the group's ranking decides.
@@ -193,10 +195,44 @@ impl Inventory {
         let (row, units) = (self.rows.get(to), |lines: &Units| lines.get(&to).copied().unwrap_or(0));
         let free =
             row.sendable().max(0).unsigned_abs().saturating_sub(units(after).saturating_sub(units(before)));
-        (to != from && !row.retired).then_some((to, free))
+        (to != from && !row.retired && !self.is_row_stopped(to)).then_some((to, free))
     }
 
+    /// Why an open order still has units in `store`, which has closed. Orders that are examined together share `searches`.
+    #[must_use]
+    pub fn stay_reason(
+        &self,
+        order: OrderId,
+        store: &StoreId,
+        searches: &mut RerouteSearches,
+    ) -> Option<StayReason> {
+        let order = self.orders.get(self.orders.find(order)?);
+        let hold = self.holds.get(self.holds.find(order.hold)?);
+        let open: Units = hold.reserved_lines().collect();
+        let rows = Vec::from_iter(open.keys().copied().filter(|&row| self.store_of(row) == store));
+        let movable = MovableUnits::of(self, order, hold, &mut 0);
+        Some(if rows.is_empty() {
+            return None;
+        } else if order.progress().rerouting.is_none() {
+            StayReason::NotReroutable
+        } else if !order.awaits_fulfillment() {
+            StayReason::Unpaid
+        } else if rows.iter().all(|&row| movable.bundle(row, &open, &mut 0).is_empty()) {
+            StayReason::Picked
+        } else if searches.would_move(self, order, hold) {
+            StayReason::AwaitingReroute
+        } else if rows.iter().any(|&row| self.is_row_stopped(row)) {
+            StayReason::SaleStopped
+        } else {
+            StayReason::NoStock
+        })
+    }
+
+    /// The units that a row cannot supply. A closed store supplies none.
     fn oversold_by(&self, ix: RowSlot) -> u64 {
+        if self.state_of_row(ix) == TradingState::Closed {
+            return u64::MAX;
+        }
         let row = self.rows.get(ix);
         row.shortage().saturating_sub(row.backorder_limit.get() + self.extras.get(ix).preordered)
     }

@@ -110,12 +110,22 @@ pub struct Catalog {
     live: u64,
     /// The number of entries with tagged fields. Without any, a sale need not look its item up.
     tagged: u64,
-    aliases: u64,
+    /// For each item into which others were merged, their slots.
+    aliases: BTreeMap<ItemId, BTreeSet<u32>>,
+    /// The slots of the entries with a stop-sale.
+    stop_sales: BTreeSet<u32>,
     scale_labels: Vec<ScaleLabel>,
     /// The sums of the digests of all entries and scale-label rules, and of the kits.
     digests: (u128, u128),
     rowless_digest: u128,
     pub revisions: CatalogRevisions,
+}
+
+fn remove_slot(index: &mut BTreeMap<ItemId, BTreeSet<u32>>, item: &ItemId, ix: u32) {
+    match index.get_mut(item) {
+        Some(slots) if slots.len() > 1 => _ = slots.remove(&ix),
+        _ => _ = index.remove(item),
+    }
 }
 
 fn hash(text: &str) -> u64 {
@@ -148,8 +158,22 @@ impl Catalog {
     }
 
     #[inline]
-    pub const fn has_aliases(&self) -> bool {
-        self.aliases > 0
+    pub fn has_aliases(&self) -> bool {
+        !self.aliases.is_empty()
+    }
+
+    /// The items that were merged directly into `item`.
+    pub fn aliases_of(&self, item: &ItemId) -> impl Iterator<Item = ItemId> + use<'_> {
+        self.aliases.get(item).into_iter().flatten().map(|&ix| self.entries.get(ix).item())
+    }
+
+    #[inline]
+    pub fn has_stop_sales(&self) -> bool {
+        !self.stop_sales.is_empty()
+    }
+
+    pub fn stopped_items(&self) -> impl Iterator<Item = ItemId> {
+        self.stop_sales.iter().map(|&ix| self.entries.get(ix).item())
     }
 
     pub fn scale_labels(&self) -> &[ScaleLabel] {
@@ -218,7 +242,10 @@ impl Catalog {
         let entry = self.entries.get(ix);
         entry.codes().for_each(|(code, _)| self.by_code.insert(hash(&key_of(code)), ix));
         self.tagged += u64::from(entry.tagged.is_some());
-        self.aliases += u64::from(entry.tags().merged_into.is_some());
+        self.stop_sales.extend(entry.tags().stop_sale.as_ref().map(|_| ix));
+        if let Some(into) = &entry.tags().merged_into {
+            self.aliases.entry(into.clone()).or_default().insert(ix);
+        }
         self.live += u64::from(entry.name().is_some());
         self.digests.0 = self.digests.0.wrapping_add(entry.digest());
         if entry.is_rowless() {
@@ -235,7 +262,10 @@ impl Catalog {
         let entry = self.entries.get(ix);
         entry.codes().for_each(|(code, _)| self.by_code.remove(hash(&key_of(code)), ix));
         self.tagged -= u64::from(entry.tagged.is_some());
-        self.aliases -= u64::from(entry.tags().merged_into.is_some());
+        self.stop_sales.remove(&ix);
+        if let Some(into) = &entry.tags().merged_into {
+            remove_slot(&mut self.aliases, into, ix);
+        }
         self.live -= u64::from(entry.name().is_some());
         self.digests.0 = self.digests.0.wrapping_sub(entry.digest());
         if entry.is_rowless() {
@@ -244,10 +274,7 @@ impl Catalog {
         let Some(components) = &entry.components else { return };
         self.digests.1 = self.digests.1.wrapping_sub(entry.digest());
         for (item, _) in components.iter() {
-            match self.kits_with.get_mut(item) {
-                Some(kits) if kits.len() > 1 => _ = kits.remove(&ix),
-                _ => _ = self.kits_with.remove(item),
-            }
+            remove_slot(&mut self.kits_with, item, ix);
         }
     }
 

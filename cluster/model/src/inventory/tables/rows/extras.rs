@@ -1,5 +1,5 @@
-//! The fields that only some stock rows have: committed, blocked and pre-ordered quantities, a low-stock level, a signal basis
-//! and planned and ranking buffers.
+//! The fields that only some stock rows have: committed, blocked and pre-ordered quantities, a low-stock level, a signal basis,
+//! planned and ranking buffers, and a stop-sale.
 //!
 //! They are kept apart from the rows, so that a row that has none takes at most four more bytes and keeps its digest.
 
@@ -9,6 +9,7 @@ use super::{Row, RowNames};
 use crate::collections::paged::Paged;
 use crate::inventory::tables::digest::{DigestInput, DigestKind};
 use crate::inventory::tables::slots::RowSlot;
+use crate::types::values::signal::StockLevel;
 use crate::{HoldKind, SignalBasis};
 
 /// The additional fields of one row.
@@ -26,6 +27,8 @@ pub struct RowExtra {
     pub planned_buffer: u64,
     #[serde(skip)]
     pub ranking_buffer: u64,
+    #[serde(skip)]
+    pub sale_stopped: bool,
 }
 
 impl RowExtra {
@@ -53,7 +56,8 @@ impl RowExtra {
         } else {
             hash(DigestKind::RankingBuffer, &[self.ranking_buffer])
         };
-        released.wrapping_add(promises).wrapping_add(ranking)
+        let stopped = if self.sale_stopped { hash(DigestKind::StoppedRow, &[]) } else { 0 };
+        released.wrapping_add(promises).wrapping_add(ranking).wrapping_add(stopped)
     }
 
     /// The pre-ordered units and the signal basis, unless they have their defaults.
@@ -66,6 +70,16 @@ impl RowExtra {
     #[inline]
     pub fn signalled(&self, row: &Row) -> i64 {
         if self.signal_basis == SignalBasis::Shelf && !row.retired { row.sendable() } else { row.offered() }
+    }
+
+    /// The side of each threshold that `row` is on. A stopped item is sold out, but not low: nobody should order more.
+    #[inline]
+    pub fn level(&self, row: &Row) -> StockLevel {
+        if self.sale_stopped {
+            StockLevel::of(0, None)
+        } else {
+            StockLevel::of(self.signalled(row), self.low_stock_at)
+        }
     }
 }
 

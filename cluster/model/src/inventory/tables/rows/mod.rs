@@ -457,6 +457,7 @@ pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView 
         signal_basis,
         planned_buffer,
         ranking_buffer,
+        sale_stopped,
     } = extra;
     let incoming = u64::try_from(incoming).unwrap_or(MAX_TOTAL).min(MAX_TOTAL);
     RowView {
@@ -483,6 +484,7 @@ pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView 
             signal_basis,
             planned_buffer,
             ranking_buffer,
+            sale_stopped,
         },
     }
 }

@@ -259,7 +259,11 @@ impl Inventory {
         let limit = row.backorder_limit.get();
         let beyond_shelf =
             if self.rules().shelves_first { [0, 0, incoming, incoming + limit] } else { [limit; 4] };
-        let most = if row.retired || (is_silent && terms.live_only) { own } else { MAX_TOTAL };
+        let most = if row.retired || self.is_off_sale(ix) || (is_silent && terms.live_only) {
+            own
+        } else {
+            MAX_TOTAL
+        };
         let mut supply = beyond_shelf.map(|more| {
             row.sendable().saturating_add_unsigned(overdue + own + more).max(0).unsigned_abs().min(most)
         });

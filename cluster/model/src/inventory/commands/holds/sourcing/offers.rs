@@ -97,6 +97,10 @@ impl Plan<'_> {
         kit: &Components,
         stores: &[(u32, usize)],
     ) {
+        // The components of a kit that is stopped as a whole stay on sale.
+        if inventory.stop_sale(self.demands[demand].item).is_some() {
+            return;
+        }
         for &(store, candidate) in stores {
             let part_row = |(item, per): &(ItemId, Quantity)| {
                 let row = inventory.find_interned_row(store, inventory.items.find(item.as_str())?)?;

@@ -1,0 +1,144 @@
+//! Bodies for stop-sales, and for the orders that a recall has to reach.
+
+use holdfast_model::{self as model, Action, Actor, Command, Inventory, ItemId, Reason, StoreId};
+
+use crate::stores::StoreEntry;
+use crate::wire::macros::{open_requests, open_responses};
+use crate::wire::time::rfc3339;
+
+open_requests! {
+    /// Stops the sale of an item and its kits in every store. Needs model version 9.
+    NewStopSale {
+        /// What staff are told, such as the number of a recall.
+        reason: Reason,
+        ;
+    }
+}
+
+open_responses! {
+    /// Why and since when an item must not be sold.
+    StopSale {
+        /// What staff are told.
+        reason: String,
+        /// When the sale was stopped, in RFC 3339.
+        since: String,
+        /// Who stopped it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        by: Option<Actor>,
+    }
+
+    /// What is off sale whatever its stock.
+    OffSale {
+        /// The sequence number of the last ledger record that the lists include.
+        seq: u64,
+        /// The items under a stop-sale, with their aliases and the kits that contain them, ordered by id.
+        item_ids: Vec<ItemId>,
+        /// The caller's stores that are paused or closed now, ordered by id.
+        stores: Vec<StoreEntry>,
+    }
+
+    /// Units of an item that a buyer is waiting for or has got.
+    ItemOrder {
+        /// The order. Absent for a hold that was confirmed without one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        order_id: Option<String>,
+        /// The hold of the units.
+        hold_id: String,
+        /// The order's status now. Absent if the order is no longer retained.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        status: Option<String>,
+        /// The order's reference.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<String>,
+        /// The owner of the hold.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        owner: Option<String>,
+        /// The store that supplies the units.
+        store_id: String,
+        /// The item as the order names it. For a kit, it is one of the components.
+        item_id: String,
+        /// The units that are open, or that have left.
+        qty: u64,
+        /// When units last left, in RFC 3339. Absent for open ones.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        shipped_at: Option<String>,
+    }
+
+    /// One page of an item's orders.
+    ItemOrderPage {
+        /// The orders. A page can be short or empty, and still have a `next`.
+        orders: Vec<ItemOrder>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<u64>,
+        /// For shipped orders, the time of the oldest ledger record, if older ones are trimmed. Earlier orders are then missing.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        ledger_starts_at: Option<String>,
+    }
+}
+
+impl NewStopSale {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, item: ItemId) -> Command {
+        Action::SetStopSale { item, reason: Some(self.reason) }.into()
+    }
+}
+
+impl From<&model::StopSale> for StopSale {
+    fn from(stop: &model::StopSale) -> Self {
+        let reason = stop.reason.as_ref().map(ToString::to_string).unwrap_or_default();
+        Self { reason, since: rfc3339(stop.since), by: stop.by.clone() }
+    }
+}
+
+impl OffSale {
+    /// Reads the lists for a caller that may see `own` stores, or all.
+    #[must_use]
+    pub fn read(inventory: &Inventory, own: Option<&[StoreId]>) -> Self {
+        let stores = inventory.store_records().filter(|(store, record)| {
+            record.state != model::TradingState::Open && own.is_none_or(|own| own.contains(store))
+        });
+        Self {
+            seq: inventory.last_seq().0,
+            item_ids: inventory.stopped_items(),
+            stores: stores.map(|(store, record)| StoreEntry::new(store.clone(), Some(record))).collect(),
+        }
+    }
+}
+
+impl ItemOrder {
+    /// The entry for `qty` units of `row` in a hold, of which nothing else is known.
+    #[must_use]
+    pub fn new(hold: model::HoldId, order: Option<model::OrderId>, row: &model::RowKey, qty: u64) -> Self {
+        Self {
+            order_id: order.map(|order| order.to_string()),
+            hold_id: hold.to_string(),
+            status: None,
+            reference: None,
+            owner: None,
+            store_id: row.store.to_string(),
+            item_id: row.item.to_string(),
+            qty,
+            shipped_at: None,
+        }
+    }
+
+    /// The entry for `qty` units of `row` in an order.
+    #[must_use]
+    pub fn of(order: &model::OrderView, row: &model::RowKey, qty: u64) -> Self {
+        Self {
+            status: Some(crate::order_status_name(order.status).to_owned()),
+            reference: order.reference.as_ref().map(ToString::to_string),
+            owner: order.hold.owner.as_ref().map(ToString::to_string),
+            ..Self::new(order.hold.hold, Some(order.order), row, qty)
+        }
+    }
+}
+
+impl ItemOrderPage {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(orders: Vec<ItemOrder>, next: Option<u64>) -> Self {
+        Self { orders, next, ledger_starts_at: None }
+    }
+}

@@ -1,0 +1,101 @@
+//! Explains a refusal whose cause is a stop-sale, a store's state, an unknown store or a transfer that is only requested.
+//!
+//! These get the codes that released clients already handle, such as `insufficient_stock`. The refusal's encoding cannot say more, so
+//! the cause is read from the state.
+
+use holdfast_model::{
+    Inventory, ItemId, Refusal, Source, StoreId, TradingState, TransferStatus, TransferView,
+};
+
+use super::Problem;
+use crate::wire::time::rfc3339;
+
+impl Problem {
+    /// Adds the `cause` of `refusal`, if the state shows one that its code does not tell.
+    #[must_use]
+    pub fn explained(self, refusal: &Refusal, inventory: &Inventory) -> Self {
+        match refusal {
+            Refusal::InsufficientStock { lines, .. } | Refusal::StockBlocked { lines, .. } => {
+                let is_reservation = matches!(refusal, Refusal::InsufficientStock { .. });
+                let stores = lines
+                    .iter()
+                    .filter(|line| is_reservation && line.available == 0)
+                    .map(|line| &line.row.store);
+                self.with_stop_sale(inventory, lines.iter().map(|line| &line.row.item))
+                    .with_store_state(inventory, stores)
+            }
+            Refusal::Unsourced { lines, .. } => {
+                let stores = lines.iter().filter_map(|line| match &line.source {
+                    Source::Store(store) => Some(store),
+                    Source::Group { .. } => None,
+                });
+                self.with_stop_sale(inventory, lines.iter().map(|line| &line.item))
+                    .with_store_state(inventory, stores)
+            }
+            Refusal::UnknownItem { rows, .. } if inventory.config().retention.require_known_stores => {
+                match rows.iter().find(|row| !inventory.is_known_store(&row.store)) {
+                    Some(row) => {
+                        self.caused_by("UNKNOWN_STORE", UNKNOWN_STORE).with("storeId", row.store.as_str())
+                    }
+                    None => self,
+                }
+            }
+            Refusal::TransferConflict { transfer, state: TransferStatus::Shipped, .. }
+                if inventory.transfer(*transfer).as_ref().is_some_and(TransferView::is_request) =>
+            {
+                let detail = format!(
+                    "transfer {transfer} is only requested; its source store must ship it first, or cancel it"
+                );
+                Self { detail, ..self }.with("cause", "NOT_SHIPPED").with("state", "REQUESTED")
+            }
+            _ => self,
+        }
+    }
+
+    /// Names the first of `items` whose sale is stopped, unless the problem has a cause already.
+    #[must_use]
+    pub fn with_stop_sale<'a>(
+        self,
+        inventory: &Inventory,
+        mut items: impl Iterator<Item = &'a ItemId>,
+    ) -> Self {
+        let Some((item, stop)) = items.find_map(|item| Some((item, inventory.stop_sale(item)?))) else {
+            return self;
+        };
+        let reason = stop.reason.as_ref().map_or("", |reason| reason.as_str());
+        self.caused_by("SALE_STOPPED", &format!("the sale of {item} is stopped: {reason}"))
+            .with_first("itemId", item.as_str())
+    }
+
+    fn with_store_state<'a>(
+        self,
+        inventory: &Inventory,
+        mut stores: impl Iterator<Item = &'a StoreId>,
+    ) -> Self {
+        let not_open =
+            |store| Some((store, inventory.store_record(store).filter(|it| it.state != TradingState::Open)?));
+        let Some((store, record)) = stores.find_map(not_open).filter(|_| !self.more.contains_key("cause"))
+        else {
+            return self;
+        };
+        let (cause, text) = match (record.state, record.paused_until) {
+            (TradingState::Closed, _) => ("STORE_CLOSED", format!("store {store} is closed")),
+            (_, Some(until)) => ("STORE_PAUSED", format!("store {store} is paused until {}", rfc3339(until))),
+            (_, None) => ("STORE_PAUSED", format!("store {store} is paused")),
+        };
+        self.caused_by(cause, &text).with("storeId", store.as_str())
+    }
+
+    fn caused_by(self, cause: &str, text: &str) -> Self {
+        if self.more.contains_key("cause") {
+            return self;
+        }
+        Self { detail: format!("{}; {text}", self.detail), ..self }.with("cause", cause)
+    }
+
+    fn with_first(self, name: &str, value: &str) -> Self {
+        if self.more.contains_key(name) { self } else { self.with(name, value) }
+    }
+}
+
+pub(super) const UNKNOWN_STORE: &str = "the store is not known, and the setting requireKnownStores is on: check its id, or create it with PUT /stores/{storeId}";

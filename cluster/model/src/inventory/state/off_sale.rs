@@ -1,0 +1,101 @@
+//! Tells which goods are off sale whatever their stock: those of a stopped item, and those of a store that is not open.
+
+use super::Inventory;
+use crate::collections::btree::set_of;
+use crate::inventory::tables::catalog::Components;
+use crate::inventory::tables::holds::Hold;
+use crate::inventory::tables::recent::{Memo, Topic};
+use crate::inventory::tables::slots::RowSlot;
+use crate::{ItemId, RowKey, Seq, StopSale, Target, TradingState};
+
+impl Inventory {
+    /// The stop-sale of an item, or of a component if it is a kit.
+    #[must_use]
+    pub fn stop_sale(&self, item: &ItemId) -> Option<&StopSale> {
+        if !self.catalog.has_stop_sales() {
+            return None;
+        }
+        let of_component =
+            || self.catalog.components(item)?.iter().find_map(|(part, _)| self.own_stop_sale(part));
+        self.own_stop_sale(item).or_else(of_component)
+    }
+
+    /// Every id under which stopped goods can be asked for: the items, their aliases and their kits, in order.
+    #[must_use]
+    pub fn stopped_items(&self) -> Vec<ItemId> {
+        let ids = Vec::from_iter(self.catalog.stopped_items().flat_map(|item| self.ids_of(&item)));
+        let kits = ids.iter().flat_map(|id| self.catalog.kit_entries_with(id)).map(|kit| kit.item);
+        set_of(kits.chain(ids.iter().cloned())).into_iter().collect()
+    }
+
+    /// The rows that an item and its aliases have had, each with its last movement, in the order of their keys.
+    #[must_use]
+    pub fn item_heads(&self, item: &ItemId) -> Vec<(RowKey, Seq)> {
+        let ids = self.ids_of(item);
+        let slots = self.stores.iter().flat_map(|store| ids.iter().filter_map(|id| self.row_slot(store, id)));
+        set_of(slots.map(|ix| (self.row_key(ix), Seq(self.rows.get(ix).last_seq)))).into_iter().collect()
+    }
+
+    pub(crate) fn own_stop_sale(&self, item: &ItemId) -> Option<&StopSale> {
+        self.item_tags(item).stop_sale.as_deref()
+    }
+
+    #[inline]
+    pub(crate) fn is_row_stopped(&self, row: RowSlot) -> bool {
+        self.extras.get(row).sale_stopped
+    }
+
+    #[inline]
+    pub(crate) fn state_of_row(&self, row: RowSlot) -> TradingState {
+        self.store_records.state(self.rows.get(row).store)
+    }
+
+    /// Whether a row takes no new reservations for buyers.
+    #[inline]
+    pub(crate) fn is_off_sale(&self, row: RowSlot) -> bool {
+        self.state_of_row(row) != TradingState::Open || self.is_row_stopped(row)
+    }
+
+    /// The stopped item that keeps a hold's units on `row` from the buyer: the row's own, or a kit that they were reserved for.
+    pub(crate) fn stopped_item_on<'a>(&'a self, hold: &Hold, row: RowSlot) -> Option<&'a ItemId> {
+        let item = self.items.text(self.rows.get(row).item);
+        if self.is_row_stopped(row) { Some(item) } else { self.stopped_kit_with(self.kits_of(hold), item) }
+    }
+
+    /// The stopped items and kits of which a cart or an order has units left.
+    #[must_use]
+    pub fn stopped_items_of(&self, record: Target<'_>) -> Vec<ItemId> {
+        let hold = match record {
+            Target::Hold(hold) => Some(hold),
+            Target::Order(order) => self.orders.find(order).map(|ix| self.orders.get(ix).hold),
+            _ => None,
+        };
+        let Some(hold) = hold.and_then(|id| self.holds.find(id)).map(|ix| self.holds.get(ix)) else {
+            return Vec::new();
+        };
+        let open = hold.lines.iter().filter(|line| line.reserved + line.expired() > 0);
+        open.filter_map(|line| self.stopped_item_on(hold, line.row).cloned()).collect()
+    }
+
+    pub(crate) fn stopped_kit_with<'a>(
+        &self,
+        kits: &'a [(ItemId, Components)],
+        item: &ItemId,
+    ) -> Option<&'a ItemId> {
+        let has_item =
+            |parts: &Components| parts.iter().any(|(part, _)| self.final_id(part) == self.final_id(item));
+        kits.iter()
+            .find(|(kit, parts)| has_item(parts) && self.own_stop_sale(kit).is_some())
+            .map(|(kit, _)| kit)
+    }
+
+    fn kits_of(&self, hold: &Hold) -> &[(ItemId, Components)] {
+        if let Some(ix) = hold.order.and_then(|order| self.orders.find(order)) {
+            return &self.orders.get(ix).tagged.kits;
+        }
+        match self.catalog.has_kits().then(|| self.recent.get(Topic::Cart(hold.id).id())) {
+            Some(Some(Memo::Cart(kits))) => kits,
+            _ => &[],
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Totals a report's losses by unit and at cost. The summaries keep only quantities, so a corrected cost applies to the past too.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashMap};
+
+use holdfast_api::{LostItem, Money, MoneyTotals, UnitTotals, ValuedLosses};
+use holdfast_model::{CatalogItem, ItemId};
+
+/// The most items that a report lists.
+const MAX_LISTED_ITEMS: usize = 50;
+
+/// Returns the entry of an item, or of the one that it was merged into.
+pub type CatalogLookup<'a> = &'a dyn Fn(&ItemId) -> CatalogItem;
+
+/// The losses of one day, store, reason or item.
+#[derive(Clone, Default)]
+pub struct LossTotals {
+    value: MoneyTotals,
+    by_unit: UnitTotals,
+}
+
+impl LossTotals {
+    pub fn add(&mut self, loss: &Loss<'_>) {
+        self.by_unit.add(loss.qty, loss.entry.tagged.unit.as_ref());
+        loss.value.iter().for_each(|value| self.value.add(value));
+    }
+
+    /// Adds the losses of `other`.
+    pub fn merge(&mut self, other: &Self) {
+        other.value.to_vec().iter().for_each(|value| self.value.add(value));
+        other.by_unit.to_vec().iter().for_each(|total| self.by_unit.add(total.qty, total.unit.as_ref()));
+    }
+
+    /// The key that sorts the largest losses first. Without costs, it is 0.
+    pub fn rank(&self) -> Reverse<i64> {
+        Reverse(self.value.to_vec().iter().map(|value| value.amount_minor).max().unwrap_or(0))
+    }
+
+    pub fn finish(&self) -> ValuedLosses {
+        ValuedLosses::new(self.value.to_vec(), self.by_unit.to_vec())
+    }
+}
+
+/// Units of one item. Each is rounded to minor units once, so that all totals agree.
+pub struct Loss<'a> {
+    entry: &'a CatalogItem,
+    qty: i64,
+    value: Option<Money>,
+}
+
+pub struct Valuation<'a> {
+    lookup: CatalogLookup<'a>,
+    entries: HashMap<ItemId, CatalogItem>,
+    by_item: BTreeMap<ItemId, (i64, MoneyTotals)>,
+    found: MoneyTotals,
+}
+
+impl<'a> Valuation<'a> {
+    pub fn new(lookup: CatalogLookup<'a>) -> Self {
+        Self { lookup, entries: HashMap::new(), by_item: BTreeMap::new(), found: MoneyTotals::default() }
+    }
+
+    fn value(&mut self, item: &ItemId, qty: i64) -> Option<Money> {
+        let entry = self.entries.entry(item.clone()).or_insert_with(|| (self.lookup)(item));
+        Some(Money::of(qty, entry.tagged.cost?, entry.tagged.unit.as_ref()))
+    }
+
+    /// Adds a loss to its item, and returns it for the other totals.
+    pub fn lose(&mut self, item: &ItemId, qty: i64) -> Loss<'_> {
+        let value = self.value(item, qty);
+        let entry = &self.entries[item];
+        let (units, total) = self.by_item.entry(entry.item.clone()).or_default();
+        *units = units.saturating_add(qty);
+        value.iter().for_each(|value| total.add(value));
+        Loss { entry, qty, value }
+    }
+
+    pub fn find(&mut self, item: &ItemId, qty: i64) {
+        if let Some(value) = self.value(item, qty) {
+            self.found.add(&value);
+        }
+    }
+
+    pub fn found_value(&self) -> Vec<Money> {
+        self.found.to_vec()
+    }
+
+    /// The items with the largest losses by value, followed by those without a cost, and the number of all items without one.
+    pub fn largest_losses(&self) -> (Vec<LostItem>, u64) {
+        let lost = self.by_item.iter().filter(|(_, (qty, _))| *qty != 0);
+        let mut items = Vec::from_iter(lost.map(|(item, (qty, total))| {
+            let entry = self.entries.get(item).cloned().unwrap_or_else(|| (self.lookup)(item));
+            let value = entry
+                .tagged
+                .cost
+                .map(|cost| total.to_vec().pop().unwrap_or_else(|| Money::of(0, cost, None)));
+            LostItem::new(entry, *qty, value)
+        }));
+        let without_cost = items.iter().filter(|item| item.value.is_none()).count() as u64;
+        items
+            .sort_by_key(|item| Reverse((item.value.as_ref().map(|it| it.amount_minor), item.whole_units())));
+        items.truncate(MAX_LISTED_ITEMS);
+        (items, without_cost)
+    }
+}

@@ -1,0 +1,179 @@
+//! Lists the open and the shipped orders of an item, so that a recall can reach their buyers.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use axum::extract::{Path, State};
+use axum::http::Uri;
+use holdfast_api::time::{self, rfc3339};
+use holdfast_api::{ItemOrder, ItemOrderPage, Problem};
+use holdfast_http::query::id;
+use holdfast_http::response::{HandlerResult, malformed};
+use holdfast_model::{
+    CatalogRefusal, Cause, History, Inventory, ItemId, Movement, MovementKind, OrderQuery, OrderSelection,
+    OrderView, Refusal, RowKey, Seq, StoreId, UtcMillis,
+};
+use holdfast_replica::Replica;
+use holdfast_report::Lookup;
+
+use super::movements::SCAN_TURNS;
+use super::row_chain::RowChains;
+use super::stock_reports::PATIENCE;
+use crate::blocking::blocking;
+use crate::http::App;
+use crate::http::paging::{page_response, read_page};
+use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
+
+/// The stocked goods that an item stands for: for each component of a kit, or for the item itself, all of its ids.
+#[derive(Clone)]
+struct Goods(Vec<Vec<ItemId>>);
+
+impl Goods {
+    fn of(inventory: &Inventory, item: &ItemId) -> Result<Self, Problem> {
+        let entry = inventory.catalog_item(item);
+        if entry.is_none() && inventory.item_heads(item).is_empty() {
+            return Err(Problem::from(&Refusal::from(CatalogRefusal::UnknownItem(item.clone()))));
+        }
+        let parts = entry.iter().flat_map(|entry| &entry.components).map(|(part, _)| part);
+        let parts = Vec::from_iter(parts.filter(|part| !inventory.item_tags(part).untracked));
+        let parts = if parts.is_empty() { vec![item] } else { parts };
+        Ok(Self(parts.into_iter().map(|part| inventory.ids_of(part)).collect()))
+    }
+
+    /// The ids of the part by which orders are found.
+    fn first(&self) -> &[ItemId] {
+        &self.0[0]
+    }
+
+    /// Whether an order has every part in `store`.
+    fn are_in(&self, order: &OrderView, store: &StoreId) -> bool {
+        let lines = || order.hold.lines.iter().filter(|line| line.row.store == *store);
+        self.0.iter().all(|ids| lines().any(|line| ids.contains(&line.row.item)))
+    }
+}
+
+pub async fn list(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
+    let item: ItemId = id(&item)?;
+    let params = parse_query(&uri, &["stage", "since", "after", "limit"])?;
+    let is_shipped = choice(&params, "stage", [("OPEN", false), ("SHIPPED", true)])?.unwrap_or(false);
+    let since = time::parse_member("since", params.text("since")).map_err(malformed)?;
+    if since.is_some() && !is_shipped {
+        return Err(malformed("since needs stage=SHIPPED").into());
+    }
+    let (after, limit) = (params.number("after")?, params.limit()?);
+    await_consistency(&app, &params).await?;
+    let goods = app.replica().read(|inventory| Goods::of(inventory, &item))?;
+    let page = if is_shipped {
+        shipped_orders(&app, goods, since, after, limit).await?
+    } else {
+        open_orders(&app, &goods, after, limit).await
+    };
+    page_response(&app, page.orders.len(), || page).await
+}
+
+async fn open_orders(app: &App, goods: &Goods, after: Option<u64>, limit: usize) -> ItemOrderPage {
+    let mut query = OrderQuery::default();
+    (query.selection, query.item) = (OrderSelection::Open, goods.first().first());
+    let page =
+        read_page(app, after, limit, |inventory, after, limit| inventory.scan_orders(&query, after, limit))
+            .await;
+    let entries = page.items.iter().flat_map(|order| {
+        let open = order
+            .hold
+            .lines
+            .iter()
+            .filter(|line| line.reserved > 0 && goods.first().contains(&line.row.item));
+        open.filter(|line| goods.are_in(order, &line.row.store))
+            .map(|line| ItemOrder::of(order, &line.row, line.reserved))
+    });
+    ItemOrderPage::new(entries.collect(), page.next)
+}
+
+async fn shipped_orders(
+    app: &App,
+    goods: Goods,
+    since: Option<UtcMillis>,
+    after: Option<u64>,
+    limit: usize,
+) -> Result<ItemOrderPage, Problem> {
+    let turn = SCAN_TURNS.acquire().await;
+    let (replica, timeout, item) = (app.replica().clone(), app.request_timeout(), goods.first()[0].clone());
+    let read = blocking(move || {
+        let _turn = turn;
+        read_sales(&replica, timeout, &item, since, after, limit)
+    });
+    let (sales, mut page) = read.await??;
+    let entries = |history: &History<'_>| {
+        let mut listed = BTreeSet::new();
+        let entries = sales.iter().filter_map(|sale| entry_of(history, &goods, sale));
+        let is_new =
+            |it: &ItemOrder| it.status.is_none() || listed.insert((it.order_id.clone(), it.store_id.clone()));
+        entries.filter(is_new).collect()
+    };
+    page.orders = read_history(app, entries).await?;
+    Ok(page)
+}
+
+/// Reads up to `limit` movements that sold reserved units, row by row and newest first. The cursor is the next movement to read.
+fn read_sales(
+    replica: &Replica,
+    timeout: Duration,
+    item: &ItemId,
+    since: Option<UtcMillis>,
+    after: Option<u64>,
+    limit: usize,
+) -> Result<(Vec<Movement>, ItemOrderPage), Problem> {
+    let began = Instant::now();
+    let chains = RowChains::new(replica, began + timeout);
+    let mut page = ItemOrderPage::new(Vec::new(), None);
+    page.ledger_starts_at = chains.trimmed_until().filter(|&at| since < Some(at)).map(rfc3339);
+    let mut heads = replica.read(|inventory| inventory.item_heads(item));
+    if let Some(seq) = after.map(Seq) {
+        let resumed = chains.movement(seq).map(|it| RowKey { store: it.store, item: it.item });
+        chains.check()?;
+        let position = heads.iter().position(|(row, _)| Some(row) == resumed.as_ref());
+        heads.drain(
+            ..position.ok_or_else(|| malformed("after must be the value of next from the previous page"))?,
+        );
+        heads[0].1 = seq;
+    }
+    let (mut sales, mut reversed) = (Vec::new(), BTreeSet::new());
+    let of_row = |(_, last): (RowKey, Seq)| chains.ending_at(last).take_while(|it| since <= Some(it.at_utc));
+    for (read, movement) in heads.into_iter().flat_map(of_row).enumerate() {
+        if sales.len() == limit || (read > 0 && began.elapsed() >= PATIENCE) {
+            page.next = Some(movement.seq.0);
+            break;
+        }
+        reversed.extend(movement.reversal().map(|reversal| reversal.of));
+        if movement.kind == MovementKind::Confirmed && !reversed.contains(&movement.seq) {
+            sales.push(movement);
+        }
+    }
+    chains.check()?;
+    Ok((sales, page))
+}
+
+/// An order that is still retained states all the units that have left the store with it.
+fn entry_of(history: &History<'_>, goods: &Goods, sale: &Movement) -> Option<ItemOrder> {
+    let Cause::Hold { hold, order, .. } = sale.cause else { return None };
+    let row = RowKey { store: sale.store.clone(), item: sale.item.clone() };
+    let mut entry = match order.and_then(|order| history.order(order)) {
+        Some(order) => {
+            let lines = order
+                .hold
+                .lines
+                .iter()
+                .filter(|line| line.row.store == row.store && goods.first().contains(&line.row.item));
+            let qty = Some(lines.map(|line| line.confirmed).sum())
+                .filter(|&qty| qty > 0 && goods.are_in(&order, &row.store))?;
+            ItemOrder::of(&order, &row, qty)
+        }
+        None => {
+            let mut entry = ItemOrder::new(hold, order, &row, sale.qty.unsigned_abs());
+            entry.owner = history.hold(hold).and_then(|hold| hold.owner).map(|owner| owner.to_string());
+            entry
+        }
+    };
+    entry.shipped_at = Some(rfc3339(sale.fact().and_then(|fact| fact.occurred_at).unwrap_or(sale.at_utc)));
+    Some(entry)
+}
