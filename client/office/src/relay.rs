@@ -6,9 +6,10 @@ use holdfast_http::body::json_object;
 use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
-    Access, AvailabilityRoute, BatchRoute, CatalogRoute, ClusterRoute, HoldRoute, KeyRoute,
-    MergePreviewRoute, MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, StockRoute,
-    StocktakeRoute, StoreListRoute, StoreRoute, TransferRoute, WriteBackRoute,
+    Access, AvailabilityRoute, BatchRoute, CatalogRoute, CategoryRoute, ClusterRoute, HoldRoute, KeyRoute,
+    MergePreviewRoute, MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, StockReportRoute,
+    StockRoute, StocktakeRoute, StopSaleRoute, StoreListRoute, StoreRecordRoute, StoreRoute, TransferRoute,
+    WriteBackRoute,
 };
 use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
 use holdfast_service::of_cluster;
@@ -28,6 +29,7 @@ const RELAYED: &[Access] = &[
     CatalogRoute::List.access(),
     CatalogRoute::Merge.access(),
     CatalogRoute::Put.access(),
+    CategoryRoute::List.access(),
     ClusterRoute::Status.access(),
     HoldRoute::Get.access(),
     HoldRoute::List.access(),
@@ -50,6 +52,8 @@ const RELAYED: &[Access] = &[
     RegistryRoute::GroupLetters.access(),
     RegistryRoute::ListLetters.access(),
     ReportRoute::Get.access(),
+    StockReportRoute::Items.access(),
+    StockReportRoute::Value.access(),
     StockRoute::Create.access(),
     StockRoute::Get.access(),
     StockRoute::ListByItem.access(),
@@ -63,7 +67,14 @@ const RELAYED: &[Access] = &[
     StocktakeRoute::Open.access(),
     StocktakeRoute::Post.access(),
     StocktakeRoute::PostLate.access(),
+    StopSaleRoute::OffSale.access(),
+    StopSaleRoute::Orders.access(),
+    StopSaleRoute::Resume.access(),
+    StopSaleRoute::Stop.access(),
     StoreListRoute::List.access(),
+    StoreRecordRoute::Directory.access(),
+    StoreRecordRoute::OpenOrders.access(),
+    StoreRecordRoute::Put.access(),
     StoreRoute::Get.access(),
     TransferRoute::Cancel.access(),
     TransferRoute::Close.access(),
@@ -122,5 +133,7 @@ mod tests {
             assert!(!is_relayed(&Method::GET, path), "{path}");
         }
         assert!(!is_relayed(&Method::POST, "/keys"));
+        assert!(is_relayed(&Method::DELETE, "/catalog/MUG/stop-sale"));
+        assert!(!is_relayed(&Method::DELETE, "/catalog/MUG") && !is_relayed(&Method::DELETE, "/stores/S1"));
     }
 }
