@@ -30,11 +30,23 @@ const WORDINGS = [
   [text.outOfRange, "quantity_out_of_range"],
 ];
 
+/** @type {Record<string, () => string>} A problem's `cause` tells what its code does not. */
+const CAUSES = {
+  SALE_STOPPED: text.saleStopped,
+  STORE_PAUSED: text.storePaused,
+  STORE_CLOSED: text.storeClosed,
+  UNKNOWN_STORE: text.unknownStore,
+  NOT_SHIPPED: text.notShipped,
+};
+
+/** @type {(cause: unknown) => string | null} */
+export const causeText = (cause) => (typeof cause === "string" && Object.hasOwn(CAUSES, cause) ? CAUSES[cause]() : null);
+
 /**
- * @param {{ code?: unknown, message?: string, detail?: string }} error A failed request, or a problem from a response. An error without
- *   a code is the page's own, and is already in its language.
+ * @param {{ code?: unknown, message?: string, detail?: string, cause?: unknown, problem?: { cause?: unknown } }} error A failed request,
+ *   or a problem from a response. An error without a code is the page's own, and is already in its language.
  */
-export function errorText({ code, message, detail = message ?? "" }) {
+export function errorText({ code, message, detail = message ?? "", problem, cause = problem?.cause }) {
   if (language === "en" || typeof code !== "string") return detail;
-  return WORDINGS.find((wording) => wording.includes(code))?.[0]() ?? text.other({ detail });
+  return causeText(cause) ?? WORDINGS.find((wording) => wording.includes(code))?.[0]() ?? text.other({ detail });
 }

@@ -47,6 +47,19 @@ export const REVERSALS = {
   WRITTEN_OFF: text.writeOffUndone(),
 };
 
+/**
+ * The reason codes that say more than their movement's kind.
+ * @type {Record<string, string>}
+ */
+const REASON_CODES = {
+  SALE_STOPPED: text.saleStopped(),
+  SALE_RESUMED: text.saleResumed(),
+  STORE_OPENED: text.storeOpened(),
+  STORE_PAUSED: text.storePaused(),
+  STORE_CLOSED: text.storeClosed(),
+  SUPPLIER_RETURN: text.supplierReturn(),
+};
+
 /** @param {Pick<Movement, "kind" | "qty"> & Partial<Movement>} movement */
 export function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted, reasonCode, bookEntry, superseded, runId }) {
   const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
@@ -61,6 +74,9 @@ export function describe({ kind, qty, receiptKind, orderId, reversedKind, alread
   if (reversedKind === "COUNTED") return { label: text.countUndone(), factor };
   if (reversedKind === "RECEIVED" && orderId) return { label: text.returnUndone(), factor };
   if (reversedKind) return { label: REVERSALS[reversedKind] ?? label, factor };
+  // A block may have the reason of a supplier return too, although no goods have left yet.
+  if (reasonCode && Object.hasOwn(REASON_CODES, reasonCode) && (kind === "POLICY" || factor * qty < 0))
+    return { label: REASON_CODES[reasonCode], factor };
   if (kind === "RECEIVED" && (receiptKind === "RETURN" || orderId)) return { label: text.returned(), factor };
   if (kind === "EXPECTED" && qty === 0) return { label: text.deliveryUpdated(), factor };
   return { label: kind === "EXPECTED" && qty < 0 ? text.withdrawn() : label, factor };

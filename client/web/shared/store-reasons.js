@@ -33,16 +33,20 @@ const STORED = {
   ORDER_EDITED: "the order's lines were replaced",
   REFUND_HELD: "held until a person releases it",
   RETURNED_UNSELLABLE: "returned unsellable",
+  SUPPLIER_RETURN: "supplier return",
 };
 
 const WASTE = "waste: ";
+const SUPPLIER_RETURN = `${STORED.SUPPLIER_RETURN}: `;
 const CODES = /** @type {(keyof typeof reasons)[]} */ (Object.keys(STORED));
 
 /**
  * A stored reason in the page's language. Text that somebody typed stays as it is.
  * @param {string} stored
+ * @returns {string}
  */
 export function reasonText(stored) {
+  if (stored.startsWith(SUPPLIER_RETURN)) return `${reasons.SUPPLIER_RETURN()}: ${reasonText(stored.slice(SUPPLIER_RETURN.length))}`;
   const reason = stored.startsWith(WASTE) ? stored.slice(WASTE.length) : stored;
   const code = CODES.find((known) => STORED[known] === reason);
   return code ? reasons[code]() : reason;

@@ -52,4 +52,25 @@ export const text = messages({
     es: "La cantidad es demasiado grande o demasiado pequeña.",
     pt: "A quantidade é grande ou pequena demais.",
   },
+  saleStopped: {
+    en: "The sale of this item is stopped.",
+    es: "La venta de este artículo está detenida.",
+    pt: "A venda deste item está suspensa.",
+  },
+  storePaused: {
+    en: "The store is paused, and takes no new orders.",
+    es: "La tienda está en pausa y no acepta pedidos nuevos.",
+    pt: "A loja está pausada e não aceita novos pedidos.",
+  },
+  storeClosed: { en: "The store is closed.", es: "La tienda está cerrada.", pt: "A loja está fechada." },
+  unknownStore: {
+    en: "This store is not known. Check its id, or have it added in the back office.",
+    es: "Esta tienda no existe. Revise su ID, o pida que la agreguen en la administración.",
+    pt: "Esta loja não existe. Confira o ID, ou peça que seja adicionada na administração.",
+  },
+  notShipped: {
+    en: "These goods are only requested. The sending store must ship them first.",
+    es: "Esta mercadería solo está solicitada. La tienda de origen debe enviarla primero.",
+    pt: "Esta mercadoria só foi solicitada. A loja de origem deve enviá-la primeiro.",
+  },
 });

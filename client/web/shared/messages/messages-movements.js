@@ -71,4 +71,10 @@ export const text = messages({
     pt: "Vendas, recebimentos e contagens aparecem aqui em tempo real.",
   },
   deliveryUpdated: { en: "Delivery updated", es: "Envío actualizado", pt: "Remessa atualizada" },
+  saleStopped: { en: "Sale stopped", es: "Venta detenida", pt: "Venda suspensa" },
+  saleResumed: { en: "Sale resumed", es: "Venta reanudada", pt: "Venda retomada" },
+  storeOpened: { en: "Store reopened", es: "Tienda reabierta", pt: "Loja reaberta" },
+  storePaused: { en: "Store paused", es: "Tienda en pausa", pt: "Loja pausada" },
+  storeClosed: { en: "Store closed", es: "Tienda cerrada", pt: "Loja fechada" },
+  supplierReturn: { en: "Returned to the supplier", es: "Devuelto al proveedor", pt: "Devolvido ao fornecedor" },
 });
