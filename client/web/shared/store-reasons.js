@@ -63,3 +63,6 @@ export function storedReason(shown) {
 
 /** @param {string} shown */
 export const wasteReason = (shown) => WASTE + storedReason(shown);
+
+/** @param {string} shown It may be empty. */
+export const supplierReturnReason = (shown) => (shown ? SUPPLIER_RETURN + storedReason(shown) : STORED.SUPPLIER_RETURN);
