@@ -22,6 +22,9 @@ const MAX_BATCH_BYTES: usize = 2 << 20;
 /// How long storing letters waits for the cluster's model version. It is short, because a letter is valid without its cause.
 const VERSION_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The cause of a letter whose store the cluster does not know. The refusal's code is `unknown_item`, for released clients.
+const UNKNOWN_STORE: &str = "unknown_store";
+
 /// Why an event was not applied, or a message was not delivered.
 #[derive(Debug)]
 pub struct Failure {
@@ -80,6 +83,9 @@ impl Letter {
 
     /// Creates the dead letter for an event that has failed for good.
     pub fn failed(store: &StoreId, body: Vec<u8>, failure: &Failure) -> Self {
+        if failure.problem.more.get("cause").is_some_and(|cause| cause == "UNKNOWN_STORE") {
+            return Self::of_unknown_store(store, body);
+        }
         let code = CauseCode::from_static(failure.problem.code.as_str());
         let why = format!("{code}: {}", failure.problem.detail);
         let mut letter = Self::refused(store, body, code, &why);
@@ -90,6 +96,16 @@ impl Letter {
         {
             letter.cause = letter.cause.about(refusal);
         }
+        letter
+    }
+
+    /// The item is not at fault, so all such letters form one group.
+    fn of_unknown_store(store: &StoreId, body: Vec<u8>) -> Self {
+        let why = format!(
+            "{UNKNOWN_STORE}: the store is not known, and requireKnownStores is on; if its id is right, create the store and replay this letter"
+        );
+        let mut letter = Self::refused(store, body, CauseCode::from_static(UNKNOWN_STORE), &why);
+        (letter.cause.item, letter.cause.barcode) = (None, None);
         letter
     }
 

@@ -18,6 +18,7 @@ use crate::delivered::Delivered;
 use crate::groups::Groups;
 use crate::kits::KitCache;
 use crate::metrics::Counters;
+use crate::off_sale::OffSaleCache;
 use crate::progress::Progress;
 use crate::push::Sender;
 use crate::registry::Registry;
@@ -52,6 +53,8 @@ pub struct Shared {
     pub kits: KitCache,
     /// The stores that are silent, for availability reads.
     pub silent: SilentStores,
+    /// The stopped items, and the stores that are not open.
+    pub off_sale: Arc<OffSaleCache>,
     /// Notified when this process changes a webhook subscription, so that the delivery workers are updated before the next poll.
     pub changed: Arc<Notify>,
     /// Sends webhook messages.

@@ -1,13 +1,14 @@
 //! The JSON bodies of this service's responses and webhook messages. Their doc comments appear in the OpenAPI document.
 
 use holdfast_api::{Cursor, Epoch};
-use holdfast_sdk::model::{MAX_TOTAL, SignalBasis, StoreId};
+use holdfast_sdk::model::{MAX_TOTAL, SignalBasis, StoreId, TradingState};
 use holdfast_service::events::EventResult;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::value::RawValue;
 
 use crate::delivered::Standing;
+use crate::off_sale::OffSaleLists;
 use crate::view::{Page, ResetReason, Row};
 
 /// Formats the cursor for a sequence number in an epoch.
@@ -29,7 +30,7 @@ pub struct RowBody {
     pub reserved: u64,
     /// Units physically in the store, according to the recorded movements. Negative when goods are owed.
     pub on_hand: i64,
-    /// Units that a new hold could reserve. Always 0 for a retired row.
+    /// Units that a new hold could reserve. Always 0 for a retired row, and while the item's sale is stopped.
     pub sellable: i64,
     /// The row's version number, which increases whenever the row changes.
     pub version: u64,
@@ -58,18 +59,22 @@ pub struct RowBody {
     /// `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub signal_basis: Option<&'static str>,
+    /// Whether the item's sale is stopped. Absent if not.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub sale_stopped: bool,
 }
 
 impl RowBody {
     /// Builds the body of a row, including its derived quantities.
-    pub fn new(store: &StoreId, item: &str, row: &Row) -> Self {
+    pub fn new(store: &StoreId, item: &str, row: &Row, off_sale: &OffSaleLists) -> Self {
+        let sale_stopped = off_sale.is_stopped(item);
         Self {
             store_id: store.to_string(),
             item_id: item.to_owned(),
             available: row.available,
             reserved: row.reserved,
             on_hand: row.on_hand(),
-            sellable: row.sellable(),
+            sellable: if sale_stopped { 0 } else { row.sellable() },
             version: row.version,
             last_seq: row.last_seq,
             safety_stock: row.safety_stock,
@@ -82,6 +87,7 @@ impl RowBody {
             low_stock_at: row.detail.low_stock_at,
             preordered: Some(row.detail.promises.preordered).filter(|&qty| qty > 0),
             signal_basis: row.detail.promises.signals_shelf.then_some(SignalBasis::Shelf.name()),
+            sale_stopped,
         }
     }
 }
@@ -93,6 +99,9 @@ pub struct StateBody {
     /// The stock row that the request named.
     #[serde(flatten)]
     pub row: RowBody,
+    /// `PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trading_state: Option<TradingState>,
     /// The sequence number of the last feed record applied to the view.
     pub seq: u64,
     /// The feed cursor for `seq`, which includes the epoch.
@@ -107,6 +116,9 @@ pub struct StateBody {
 pub struct StatePage {
     /// The ID of the store whose rows are listed.
     pub store_id: String,
+    /// `PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trading_state: Option<TradingState>,
     /// The sequence number of the last feed record applied to the view.
     pub seq: u64,
     /// The feed cursor for `seq`, which includes the epoch.
@@ -166,6 +178,9 @@ pub struct StoreBody {
 pub struct ResetBody {
     /// The ID of the store whose balances are being sent.
     pub store_id: String,
+    /// `PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trading_state: Option<TradingState>,
     /// The feed cursor after which movements resume once the reset is complete. The store should skip any movement that is not
     /// newer than its row's `lastSeq`.
     pub cursor: String,
@@ -190,14 +205,16 @@ impl ResetBody {
         reason: ResetReason,
         part: u32,
         page: &Page,
+        off_sale: &OffSaleLists,
     ) -> Self {
         Self {
             store_id: store.to_string(),
+            trading_state: off_sale.trading_state(store),
             cursor: cursor(epoch, seq),
             reason: reason.as_str(),
             part,
             is_last: page.next.is_none(),
-            rows: page.rows.iter().map(|(item, row)| RowBody::new(store, item, row)).collect(),
+            rows: page.rows.iter().map(|(item, row)| RowBody::new(store, item, row, off_sale)).collect(),
         }
     }
 }

@@ -14,6 +14,7 @@ use tokio::time::sleep;
 use crate::config::Outbox;
 use crate::delivered::Delivered;
 use crate::metrics::Counters;
+use crate::off_sale::OffSaleCache;
 use crate::pending::PendingRecords;
 use crate::progress::Progress;
 use crate::source::{self, Snapshot, SourceError};
@@ -49,6 +50,8 @@ pub struct Follower {
     /// The webhook delivery progress of each subscription, which determines the movements that may be trimmed from a store's
     /// outbox.
     pub delivered: Arc<Delivered>,
+    /// What is off sale, which the follower keeps at least as new as the view.
+    pub off_sale: Arc<OffSaleCache>,
     /// The estimate of the view's lag behind the cluster, which the follower keeps up to date.
     pub progress: Arc<Progress>,
     /// The counters that the service exports as metrics.
@@ -291,6 +294,9 @@ impl Follower {
         if records.is_empty() {
             return Ok(());
         }
+        for movement in records.iter().filter_map(|record| record.movement.as_deref()) {
+            self.off_sale.observe(movement);
+        }
         let written = view.write(records, self.outbox, |store| self.delivered.upto(store));
         let written = written.inspect_err(|error| self.views.report(view, error))?;
         holdfast_metrics::add(&self.counters.records, records.len() as u64);
@@ -306,6 +312,8 @@ impl Follower {
         let started = Instant::now();
         let detailed = source::details_version(&self.client).await;
         let snapshot = source::snapshot(&self.client).await?;
+        // The snapshot does not tell what is off sale, and the feed goes on only after it.
+        self.off_sale.refresh(&self.client).await.map_err(SourceError::from)?;
         let version = detailed.filter(|(epoch, _)| *epoch == snapshot.epoch).map(|(_, version)| version);
         let Snapshot { epoch, seq, at_ms, rows } = snapshot;
         let view = self.views.begin(epoch.clone(), seq, at_ms)?;

@@ -2,7 +2,6 @@
 //! their digest, and reads them again when it changes. Files keep the copy across a restart during an outage.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,10 +10,11 @@ use holdfast_api::{CatalogItem, ErrorCode};
 use holdfast_sdk::model::{ItemId, Quantity};
 use holdfast_sdk::{Client, Error, Relay};
 use holdfast_service::successful_body;
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
+
+use crate::cache_file::{load, save};
 
 /// The names of the copy's files in the service's directory.
 const KITS_FILE: &str = "kits.json";
@@ -215,21 +215,4 @@ impl KitCache {
             Err(error) => Err(error),
         }
     }
-}
-
-fn load<T: DeserializeOwned + Default>(path: &Path) -> T {
-    let stored = std::fs::read(path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
-    stored.unwrap_or_else(|error| {
-        if error.kind() != ErrorKind::NotFound {
-            tracing::warn!(path = %path.display(), %error, "cannot read the stored kits; waiting for the cluster's");
-        }
-        T::default()
-    })
-}
-
-/// Replaces the file atomically. It needs no fsync, because a lost or torn copy is read from the cluster again.
-fn save(path: &Path, table: &impl Serialize) -> io::Result<()> {
-    let temporary = path.with_extension("tmp");
-    std::fs::write(&temporary, serde_json::to_vec(table)?)?;
-    std::fs::rename(temporary, path)
 }

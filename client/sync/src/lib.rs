@@ -2,10 +2,11 @@
 //! forwards store events to the cluster.
 //!
 //! The service makes no decisions about stock and can rebuild its view at any time. Its only other state is each sink's cursor
-//! and a copy of the catalog's kits.
+//! and copies of the catalog's kits and of what is off sale.
 
 mod app;
 mod body;
+mod cache_file;
 mod clock;
 mod config;
 mod dead_letters;
@@ -14,6 +15,7 @@ mod follow;
 mod groups;
 mod kits;
 mod metrics;
+mod off_sale;
 mod pending;
 mod progress;
 mod push;

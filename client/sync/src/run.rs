@@ -19,6 +19,7 @@ use crate::dead_letters::requeued;
 use crate::follow::Follower;
 use crate::groups::Groups;
 use crate::kits::KitCache;
+use crate::off_sale::OffSaleCache;
 use crate::progress::Progress;
 use crate::push::{self, Sender};
 use crate::registry::Registry;
@@ -91,8 +92,13 @@ async fn run_until_stopped(config: Config) -> Outcome {
         tokio::spawn(sinks::run(app.client.clone(), to.clone(), standing.clone()));
     }
     let polling = app.clone();
-    let polling =
-        tokio::spawn(async move { tokio::join!(polling.kits.run(), polling.silent.run(&polling.client)) });
+    let polling = tokio::spawn(async move {
+        tokio::join!(
+            polling.kits.run(),
+            polling.silent.run(&polling.client),
+            polling.off_sale.run(&polling.client)
+        )
+    });
     let trying_again = tokio::spawn(requeued::run(app.clone(), stopped.clone()));
     let reason = wait_for_shutdown(shutdown, following).await;
     tracing::info!("stopping: draining in-flight work");
@@ -150,6 +156,7 @@ fn build(config: &Config, stop: watch::Receiver<bool>) -> Result<App, String> {
         groups: Groups::new(client.clone()),
         kits: KitCache::open(client.clone(), &config.dir),
         silent: SilentStores::default(),
+        off_sale: Arc::new(OffSaleCache::open(&config.dir)),
         client,
         views,
         wakers: Wakers::default(),
@@ -178,6 +185,7 @@ fn follower(app: &App) -> Result<Follower, String> {
         views: app.views.clone(),
         wakers: app.wakers.clone(),
         delivered: app.delivered.clone(),
+        off_sale: app.off_sale.clone(),
         progress: app.progress.clone(),
         counters: app.counters.clone(),
         batch: app.config.batch,
@@ -190,6 +198,7 @@ fn workers(app: &App) -> push::Shared {
         views: app.views.clone(),
         wakers: app.wakers.clone(),
         delivered: app.delivered.clone(),
+        off_sale: app.off_sale.clone(),
         registry: app.registry.clone(),
         sender: app.sender.clone(),
         tracer: app.tracer.clone(),

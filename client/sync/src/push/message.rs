@@ -9,6 +9,7 @@ use serde_json::value::RawValue;
 
 use crate::body::{ResetBody, cursor};
 use crate::clock;
+use crate::off_sale::OffSaleLists;
 use crate::view::{Entry, Page, ResetReason};
 
 /// A webhook message. Its ID and body are identical in every attempt.
@@ -89,8 +90,9 @@ pub fn reset(
     reason: ResetReason,
     part: u32,
     page: &Page,
+    off_sale: &OffSaleLists,
 ) -> serde_json::Result<Message> {
-    let data = ResetBody::new(to.store, to.epoch, seq, reason, part, page);
+    let data = ResetBody::new(to.store, to.epoch, seq, reason, part, page, off_sale);
     let body = envelope("stock.reset", data)?;
     let id = to.id(&format!("reset-{seq}-{part}"));
     Ok(Message { id, body, upto: seq, movements: 0, traceparent: None })

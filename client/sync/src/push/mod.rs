@@ -24,6 +24,7 @@ pub use sender::Sender;
 use crate::config::Webhooks;
 use crate::delivered::Delivered;
 use crate::metrics::Counters;
+use crate::off_sale::OffSaleCache;
 use crate::registry::{Registry, Subscription};
 use crate::view::Views;
 use crate::wakers::Wakers;
@@ -38,6 +39,8 @@ pub struct Shared {
     pub wakers: Wakers,
     /// The delivery status of each subscription.
     pub delivered: Arc<Delivered>,
+    /// What is off sale, for resets.
+    pub off_sale: Arc<OffSaleCache>,
     /// Reads the subscriptions from the cluster and stores dead letters in it.
     pub registry: Registry,
     /// Sends webhook requests.
@@ -197,6 +200,7 @@ mod tests {
             views,
             wakers: Wakers::default(),
             delivered: Arc::default(),
+            off_sale: Arc::new(OffSaleCache::open(dir.path())),
             registry: Registry::new(Client::new(["127.0.0.1:1"], Options::default()).unwrap()),
             sender: Sender::new(&settings).unwrap(),
             tracer: Tracer::default(),

@@ -164,7 +164,14 @@ impl Worker {
         let mut after = None;
         for part in 1.. {
             let page = view.rows(&self.subscription.store, after.as_ref(), RESET_ROWS)?;
-            let message = reset(&self.address(&mark.epoch), mark.seq, reason, part, &page);
+            let message = reset(
+                &self.address(&mark.epoch),
+                mark.seq,
+                reason,
+                part,
+                &page,
+                &self.shared.off_sale.lists(),
+            );
             let message = message.map_err(|error| ViewError::Damaged(error.to_string()))?;
             if self.deliver(view, &message, false).await.is_err() {
                 // The next step restarts the reset with newer balances.

@@ -75,7 +75,7 @@ fn read_view(app: &App, read: &Read, kits: &Kits) -> Result<Availability, Proble
     let availability = view.availability(read.items.clone(), &read.stores, kits, read.due.as_ref());
     let mut availability = availability.map_err(|error| app.unreadable(&view, &error))?;
     availability.lag_ms = Some(lag_ms);
-    Ok(availability)
+    Ok(app.off_sale.lists().apply_to(availability, kits))
 }
 
 /// Checks that the caller has access to every store. The middleware has checked the role, but does not see the body.

@@ -239,7 +239,15 @@ impl Reader {
             }
         };
         let page = view.rows(&self.store, reset.after.as_ref(), RESET_ROWS)?;
-        let body = ResetBody::new(&self.store, &start.epoch, start.seq, reset.reason, reset.part, &page);
+        let body = ResetBody::new(
+            &self.store,
+            &start.epoch,
+            start.seq,
+            reset.reason,
+            reset.part,
+            &page,
+            &self.app.off_sale.lists(),
+        );
         let at = Cursor::new(start.epoch.clone(), start.seq);
         // A reader that did not get the last part has nothing to resume from.
         let id = page.next.is_none().then(|| at.to_string());

@@ -47,8 +47,10 @@ async fn row(State(app): State<App>, Path(path): Path<(String, String)>, uri: Ur
     let cursor = cursor(&mark.epoch, mark.seq);
     match row {
         Some(row) => {
-            let row = RowBody::new(&store, stocked_as.as_str(), &row);
-            Ok(json(200, &StateBody { row, seq: mark.seq, cursor, lag_ms }))
+            let off_sale = app.off_sale.lists();
+            let row = RowBody::new(&store, stocked_as.as_str(), &row, &off_sale);
+            let trading_state = off_sale.trading_state(&store);
+            Ok(json(200, &StateBody { row, trading_state, seq: mark.seq, cursor, lag_ms }))
         }
         None => Err(Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}"))
             .with("rows", serde_json::json!([{"storeId": store, "itemId": item}]))
@@ -72,11 +74,17 @@ async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> Ha
     let page = view
         .find_rows(&store, &filter, after.as_ref(), limit)
         .map_err(|error| app.unreadable(&view, &error))?;
-    let rows = page.rows.iter().map(|(item, row)| RowBody::new(&store, item, row)).collect();
+    let off_sale = app.off_sale.lists();
+    let rows = page.rows.iter().map(|(item, row)| RowBody::new(&store, item, row, &off_sale));
+    // As on a node, a stopped item is not low on stock: nobody should order more.
+    let rows = rows.filter(|row| !(filter.low_stock && row.sale_stopped)).collect();
+    let trading_state = off_sale.trading_state(&store);
+    drop(off_sale);
     Ok(json(
         200,
         &StatePage {
             store_id: store.to_string(),
+            trading_state,
             seq: page.mark.seq,
             cursor: cursor(&page.mark.epoch, page.mark.seq),
             lag_ms,
