@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use holdfast_api::CatalogItem;
-use holdfast_sdk::model::{UNEXPLAINED_STOCK, Unit};
+use holdfast_sdk::model::{STOPPED_ITEM_SOLD, UNEXPLAINED_STOCK, Unit};
 use serde_json::Value;
 use tokio::time::Instant;
 
@@ -139,6 +139,10 @@ impl Names {
         let event: Value = serde_json::from_slice(event).unwrap_or_default();
         // Write-back keeps track of the row of such a notice itself.
         if event["notice"] == UNEXPLAINED_STOCK {
+            return;
+        }
+        // The sale is booked, so the balance is exact.
+        if event["notice"] == STOPPED_ITEM_SOLD {
             return;
         }
         self.0.extend(names_in(&event));

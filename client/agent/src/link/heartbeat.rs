@@ -9,6 +9,7 @@ use tokio::time::Instant;
 
 use super::{gaps, model_version, text};
 use crate::app::App;
+use crate::storage::TradingSchedule;
 
 /// How far the store's events have been delivered.
 pub struct Completeness {
@@ -61,6 +62,7 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
     app.link.lock().contact_at = Some(Instant::now());
     let is_first_contact = app.position.borrow().is_none();
     let current = position.clone();
+    let trading = TradingSchedule::of(&status);
     let check = move |app: &App| {
         if is_first_contact {
             gaps::detect_lost_outbox(app, &status);
@@ -93,6 +95,7 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
         view.note(|state| {
             state.clock = app.clock.anchor();
             state.is_new_directory = false;
+            state.trading = trading;
             if state.seq_in(&epoch) >= Some(seq) {
                 state.current_at_ms = now.0;
             }

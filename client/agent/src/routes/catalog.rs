@@ -2,11 +2,11 @@
 
 use axum::extract::{Path, State};
 use axum::http::Uri;
-use holdfast_api::{CatalogPage, Problem};
+use holdfast_api::{CatalogItem, CatalogPage, Problem};
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{HandlerResult, JSON, json, with_body};
-use holdfast_sdk::Relay;
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_sdk::model::{CatalogRefusal, Code, ItemId, Refusal};
+use holdfast_sdk::{Error, Relay};
 use holdfast_service::{of_cluster, successful_body};
 
 use super::{REQUEST_TIMEOUT, check_online, no_view, unreadable};
@@ -20,7 +20,7 @@ pub async fn find(State(app): State<App>, uri: Uri) -> HandlerResult {
         let Some(found) = view.scan(code.as_str(), true, None)? else {
             return Ok(CatalogPage::new(Vec::new(), None));
         };
-        let mut page = CatalogPage::new(view.catalog_item(found.item.as_str())?.into_iter().collect(), None);
+        let mut page = CatalogPage::new(local_entry(view, &found.item)?.into_iter().collect(), None);
         page.code_qty = found.code_qty();
         page.weight_required = page.code_qty.is_none();
         Ok(page)
@@ -32,7 +32,21 @@ pub async fn entry(State(app): State<App>, Path(item): Path<String>, uri: Uri) -
     Params::of(&uri, &[])?;
     let item: ItemId = id(&item)?;
     let unknown = Problem::from(&Refusal::from(CatalogRefusal::UnknownItem(item.clone())));
-    Ok(json(200, &read(&app, move |view| view.catalog_item(item.as_str())).await?.ok_or(unknown)?))
+    Ok(json(200, &read(&app, move |view| local_entry(view, &item)).await?.ok_or(unknown)?))
+}
+
+fn local_entry(view: &View, item: &ItemId) -> rusqlite::Result<Option<CatalogItem>> {
+    view.catalog_item(item.as_str())?.map(|entry| for_till(view, entry)).transpose()
+}
+
+/// A till gets no cost, although the agent's key may. The entry of a kit or an alias shows the stop-sale of its goods, so that one
+/// look-up tells whether it may be sold.
+fn for_till(view: &View, mut entry: CatalogItem) -> rusqlite::Result<CatalogItem> {
+    entry.hide_cost();
+    if entry.stop_sale.is_none() && (!entry.components.is_empty() || entry.merged_into.is_some()) {
+        entry.stop_sale = view.stop_sale(entry.item_id.as_str())?;
+    }
+    Ok(entry)
 }
 
 async fn read<T: Send + 'static>(
@@ -48,5 +62,10 @@ async fn relay(app: &App, uri: &Uri) -> HandlerResult {
     let request =
         Relay::get(uri.path_and_query().map_or(uri.path(), |target| target.as_str()), REQUEST_TIMEOUT);
     let body = app.client.relay(&request).await.and_then(successful_body).map_err(of_cluster)?;
-    Ok(with_body(200, JSON, body.to_vec()))
+    let mut page: CatalogPage =
+        serde_json::from_slice(&body).map_err(|error| of_cluster(Error::Protocol(error.to_string())))?;
+    let found = std::mem::take(&mut page.items);
+    let adapted = app.with_view(|view| found.into_iter().map(|entry| for_till(view, entry)).collect());
+    page.items = adapted.await.map_err(unreadable)?;
+    Ok(json(200, &page))
 }

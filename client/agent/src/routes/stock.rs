@@ -1,12 +1,14 @@
 //! The routes that read stock from the view. Every quantity includes the pending events.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Problem};
+use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Problem, StopSale};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
-use holdfast_sdk::model::{Code, ItemId, PairAvailability, StoreId, Unit, UtcMillis};
+use holdfast_sdk::model::{Code, ItemId, PairAvailability, StoreId, TradingState, Unit, UtcMillis};
 use serde::Serialize;
 use serde_json::json;
 
@@ -31,6 +33,10 @@ struct RowBody {
     pending_events: usize,
     #[serde(skip_serializing_if = "Option::is_none")]
     unit: Option<Unit>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    sale_stopped: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stop_sale: Option<StopSale>,
 }
 
 impl RowBody {
@@ -38,25 +44,29 @@ impl RowBody {
         Self {
             store_id: store.clone(),
             on_hand: local.row.on_hand(),
-            sellable: local.row.sellable(),
+            sellable: if local.stop_sale.is_some() { 0 } else { local.row.sellable() },
             oversold: local.row.is_oversold(),
             incoming: local.incoming(),
             pending_events: local.pending_events,
             unit: local.entry.and_then(|entry| entry.unit),
+            sale_stopped: local.stop_sale.is_some(),
+            stop_sale: local.stop_sale,
             item_id: local.item,
             row: local.row,
         }
     }
 }
 
-/// The position and the age of the rows in a response.
+/// The position and the age of the rows in a response, and the state of their store.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Freshness {
+struct ReadContext {
     seq: u64,
     cursor: String,
     lag_ms: u64,
     online: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    trading_state: Option<TradingState>,
 }
 
 #[derive(Serialize)]
@@ -64,19 +74,23 @@ struct Dated<T> {
     #[serde(flatten)]
     body: T,
     #[serde(flatten)]
-    freshness: Freshness,
+    context: ReadContext,
 }
 
 async fn read<T: Send + 'static>(
     app: &App,
     find: impl FnOnce(&View) -> rusqlite::Result<T> + Send + 'static,
-) -> Result<(T, Freshness), Problem> {
+) -> Result<(T, ReadContext), Problem> {
     let (now_ms, online) = (app.clock.now_ms(), app.is_online());
     let found = app.with_view(move |view| {
         let Some((cursor, lag_ms)) = view.state().cursor.as_ref().zip(view.state().lag_ms(now_ms)) else {
             return Ok(None);
         };
-        Ok(Some((find(view)?, Freshness { seq: cursor.seq, cursor: cursor.to_string(), lag_ms, online })))
+        let trading_state = view.state().trading.unless_open(now_ms);
+        Ok(Some((
+            find(view)?,
+            ReadContext { seq: cursor.seq, cursor: cursor.to_string(), lag_ms, online, trading_state },
+        )))
     });
     found.await.map_err(unreadable)?.ok_or_else(no_view)
 }
@@ -103,18 +117,25 @@ pub async fn row(
             Some(entry) if !entry.tracked => "; it is untracked, so its events move nothing",
             _ => "",
         };
-        Ok((view.row(&item)?, item, advice))
+        Ok((view.row(&item)?, view.stop_sale(&item)?, item, advice))
     };
-    let (((row, item, advice), freshness), store) = (read(&app, find).await?, &app.config.store);
+    let (((row, stop_sale, item, advice), context), store) = (read(&app, find).await?, &app.config.store);
     let Some(row) = row else {
-        return Err(Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}{advice}"))
+        let mut problem =
+            Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}{advice}"));
+        // A till may sell what has no row, such as a kit.
+        if let Some(stop) = stop_sale {
+            problem.detail += &format!("; its sale is stopped: {}", stop.reason);
+            problem = problem.with("saleStopped", true).with("stopSale", json!(stop));
+        }
+        return Err(problem
             .with("rows", json!([{"storeId": store, "itemId": item}]))
-            .with("seq", freshness.seq)
-            .with("cursor", freshness.cursor)
-            .with("lagMs", freshness.lag_ms)
+            .with("seq", context.seq)
+            .with("cursor", context.cursor)
+            .with("lagMs", context.lag_ms)
             .into());
     };
-    Ok(json(200, &Dated { body: RowBody::new(store, row), freshness }))
+    Ok(json(200, &Dated { body: RowBody::new(store, row), context }))
 }
 
 pub async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
@@ -126,12 +147,14 @@ pub async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -
     if code.is_some() && (only_low || only_oversold || !prefix.is_empty() || !after.is_empty()) {
         return Err(malformed("code finds one row, so it cannot be combined with a filter or after").into());
     }
-    let passes = move |row: &StockRow| (!only_low || row.is_low()) && (!only_oversold || row.is_oversold());
+    let passes = move |LocalRow { row, stop_sale, .. }: &LocalRow| {
+        (!only_low || (row.is_low() && stop_sale.is_none())) && (!only_oversold || row.is_oversold())
+    };
     let find = move |view: &View| match code {
         Some(code) => Ok(Vec::from_iter(view.row(&view.identify(code.as_str(), true, None)?.0)?)),
         None => view.rows(&prefix, &after, limit + 1, passes),
     };
-    let ((mut rows, freshness), store) = (read(&app, find).await?, &app.config.store);
+    let ((mut rows, context), store) = (read(&app, find).await?, &app.config.store);
     let next = (rows.len() > limit).then(|| rows[limit - 1].item.clone());
     rows.truncate(limit);
 
@@ -143,7 +166,7 @@ pub async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -
         next: Option<String>,
     }
     let rows = rows.into_iter().map(|row| RowBody::new(store, row)).collect();
-    Ok(json(200, &Dated { body: Page { store_id: store, rows, next }, freshness }))
+    Ok(json(200, &Dated { body: Page { store_id: store, rows, next }, context }))
 }
 
 /// Reads many items, each named by its id or its barcode.
@@ -166,8 +189,10 @@ pub async fn availability(State(app): State<App>, request: Request) -> HandlerRe
                     .accepting(due.as_ref().filter(|_| !row.retired))
             }))
         };
+        let mut stopped = BTreeSet::new();
         let of_item = |named: &ItemId| {
             let (item, _) = view.identify(named.as_str(), false, None)?;
+            stopped.extend(view.stop_sale(&item)?.map(|_| named.clone()));
             let parts = view.limiting_parts(item.clone())?;
             if parts[0].0 == item {
                 return of_row(&item);
@@ -176,10 +201,12 @@ pub async fn availability(State(app): State<App>, request: Request) -> HandlerRe
             Ok(PairAvailability::of_kit(parts.collect::<rusqlite::Result<Vec<_>>>()?.into_iter()))
         };
         let pairs = items.iter().map(of_item).collect::<rusqlite::Result<Vec<_>>>()?;
-        Ok((items, pairs))
+        Ok((items, pairs, stopped))
     };
-    let ((items, pairs), freshness) = read(&app, find).await?;
-    let mut availability = Availability::of(freshness.seq, items, &stores, pairs);
-    availability.lag_ms = Some(freshness.lag_ms);
+    let ((items, pairs, stopped), context) = read(&app, find).await?;
+    let not_open = BTreeMap::from_iter(context.trading_state.map(|state| (app.config.store.clone(), state)));
+    let mut availability =
+        Availability::of(context.seq, items, &stores, pairs).with_off_sale(&stopped, &not_open);
+    availability.lag_ms = Some(context.lag_ms);
     Ok(json(200, &availability))
 }

@@ -25,7 +25,9 @@ pub use self::file_rows::{FileRow, FileRows};
 pub use self::outbox::Outbox;
 pub use self::repair::repair;
 pub use self::source_record::{Addition, RecordedRow, SourceRecord, Standing};
-pub use self::view::{Copy, LocalRow, LostOutbox, Report, ReportedChange, StockRow, View, Warning};
+pub use self::view::{
+    Copy, LocalRow, LostOutbox, Report, ReportedChange, StockRow, TradingSchedule, View, Warning,
+};
 pub use self::write_back_record::{JournalledWrite, WriteBackRecord};
 
 const OUTBOX_FILE: &str = "outbox.db";

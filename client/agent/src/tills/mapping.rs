@@ -14,7 +14,7 @@ use super::values::{DECIMALS, Decimal};
 use crate::hours::time_zone;
 
 /// The members of an event that a column can supply.
-const MEMBERS: [&str; 15] = [
+const MEMBERS: [&str; 16] = [
     "eventId",
     "occurredAt",
     "type",
@@ -28,6 +28,7 @@ const MEMBERS: [&str; 15] = [
     "orderReference",
     "transferId",
     "blockId",
+    "toSupplier",
     "voidsEventId",
     "lines",
 ];
@@ -36,6 +37,8 @@ const REQUIRED: [&[&str]; 3] = [&["occurredAt"], &["itemId", "code"], &["qty", "
 /// The types that a value of the `type` column can stand for.
 const TYPES: [&str; 9] =
     ["SALE", "RETURN", "RECEIPT", "COUNT", "WASTE", "ADJUSTMENT", "FULFILLMENT", "VOID", "SKIP"];
+/// In `types` only, this stands for a `WASTE` whose units went back to their supplier.
+const SUPPLIER_RETURN: &str = "SUPPLIER_RETURN";
 /// A row that is dated this long before `since`, which is ten years, comes from a clock that was reset.
 const RESET_CLOCK_MS: i64 = 3653 * 86_400_000;
 
@@ -91,6 +94,17 @@ fn is_order_column(name: &str) -> bool {
     })
 }
 
+/// Reads `toSupplier` as databases and spreadsheets write it, in the languages whose column names are recognised.
+fn supplier_flag(text: &str) -> Result<bool, String> {
+    match text.to_lowercase().as_str() {
+        "true" | "t" | "yes" | "y" | "1" | "x" | "sí" | "si" | "sim" | "verdadero" | "verdadeiro" => {
+            Ok(true)
+        }
+        "false" | "f" | "no" | "n" | "0" | "não" | "nao" | "falso" => Ok(false),
+        _ => Err(format!("toSupplier must be true or false, got {text:?}")),
+    }
+}
+
 /// The value of a column, unless it is null.
 pub fn field<'a>(fields: &'a Fields, column: &str) -> Option<&'a Value> {
     let similar = || fields.iter().find(|(name, _)| is_same_name(name, column)).map(|(_, value)| value);
@@ -117,8 +131,9 @@ impl Mapping {
                 chosen,
             );
         }
-        if let Some(unknown) = settings.types.values().find(|kind| !TYPES.contains(&kind.as_str())) {
-            return Err(format!("types has {unknown:?}; expected {}", TYPES.join(", ")));
+        let is_type = |kind: &str| TYPES.contains(&kind) || kind == SUPPLIER_RETURN;
+        if let Some(unknown) = settings.types.values().find(|kind| !is_type(kind)) {
+            return Err(format!("types has {unknown:?}; expected {}, {SUPPLIER_RETURN}", TYPES.join(", ")));
         }
         let decimal_mark = match settings.decimal_mark {
             None => None,
@@ -244,22 +259,44 @@ impl Mapping {
         if self.is_total(fields) {
             return Row::Skipped(Skip::Total);
         }
-        self.event(fields, &id, kind).unwrap_or_else(|reason| Row::invalid(&id, fields.clone(), reason))
+        let row = self.event(fields, &id, kind).and_then(|row| match row {
+            Row::Event(event) => self.with_supplier_flag(fields, event).map(Row::Event),
+            other => Ok(other),
+        });
+        row.unwrap_or_else(|reason| Row::invalid(&id, fields.clone(), reason))
+    }
+
+    /// Marks waste that went back to its supplier. A negative receipt or waste has become an adjustment, which is no loss anyway.
+    fn with_supplier_flag(&self, fields: &Fields, event: TillEvent) -> Result<TillEvent, String> {
+        let by_type = self.text(fields, "type", " ").and_then(|kind| self.types.get(&kind));
+        let is_set = by_type.is_some_and(|kind| kind == SUPPLIER_RETURN)
+            || self.text(fields, "toSupplier", " ").map_or(Ok(false), |text| supplier_flag(&text))?;
+        match event.members["type"].as_str() {
+            Some("WASTE") => Ok(TillEvent { to_supplier: is_set, ..event }),
+            Some(kind @ ("SALE" | "RETURN" | "RECEIPT")) if is_set => Err(format!(
+                "toSupplier is set on a {kind}; goods that go back to their supplier need the type WASTE"
+            )),
+            _ => Ok(event),
+        }
     }
 
     /// The type of a row, after `types` has translated it.
     pub fn kind(&self, fields: &Fields) -> String {
         match self.text(fields, "type", " ") {
-            Some(kind) => self.types.get(&kind).cloned().unwrap_or_else(|| kind.to_uppercase()),
+            Some(kind) => match self.types.get(&kind).map(String::as_str) {
+                Some(SUPPLIER_RETURN) => "WASTE".to_owned(),
+                translated => translated.map_or_else(|| kind.to_uppercase(), str::to_owned),
+            },
             None => "SALE".to_owned(),
         }
     }
 
     /// A hash of the settings that say which column is which.
     pub fn fingerprint(&self) -> u64 {
-        xxhash_rust::xxh3::xxh3_64(
-            json!([self.columns, self.types, self.event_id_prefix]).to_string().as_bytes(),
-        )
+        // The hash is stored, and a new one makes a source read all of its rows again.
+        let mut columns = self.columns.clone();
+        columns.remove("toSupplier");
+        xxhash_rust::xxh3::xxh3_64(json!([columns, self.types, self.event_id_prefix]).to_string().as_bytes())
     }
 
     pub fn since_ms(&self) -> Option<i64> {
@@ -423,6 +460,7 @@ impl Mapping {
             members,
             order_reference,
             qty_counts: self.qty_counts.filter(|_| has_code),
+            to_supplier: false,
             padded_item: self.item(fields).and_then(|(member, _)| match &self.columns[member][..] {
                 [column] => zero_filled(fields, column).map(str::to_owned),
                 _ => None,
@@ -499,6 +537,32 @@ mod tests {
         assert_eq!((before.content_hash(), before.to_json()), (after.content_hash(), after.to_json()));
         let sent = after.to_full_json();
         assert_eq!([&sent["orderReference"], &sent["qtyCounts"]], ["W-1", "UNITS"]);
+    }
+
+    #[test]
+    fn a_column_or_a_type_marks_a_supplier_return_and_keeps_the_identity_of_a_row() {
+        let mut mapping = mapping();
+        let fingerprint = mapping.fingerprint();
+        mapping.columns.remove("toSupplier");
+        assert_eq!(mapping.fingerprint(), fingerprint);
+        mapping.columns.insert("toSupplier", vec!["back".to_owned()]);
+        mapping.types.insert("RTV".to_owned(), SUPPLIER_RETURN.to_owned());
+        let read = |kind: &str, back: &str| {
+            let row = json!({"day": "2027-01-05", "time": "10:00:00", "ean": "40", "qty": 2, "branch": 7, "kind": kind, "back": back});
+            match mapping.row(row.as_object().unwrap(), String::new) {
+                Row::Event(event) => Ok((event.content_hash(), event.to_full_json()["toSupplier"].take())),
+                Row::Invalid { reason, .. } => Err(reason),
+                Row::Skipped(skip) => panic!("{skip:?}"),
+            }
+        };
+        let (hash, flag) = read("waste", "no").unwrap();
+        assert_eq!(flag, Value::Null);
+        assert_eq!(
+            [read("waste", "TRUE"), read("RTV", "")],
+            [Ok((hash, json!(true))), Ok((hash, json!(true)))]
+        );
+        assert!(read("waste", "maybe").unwrap_err().contains("true or false"));
+        assert!(read("return", "1").unwrap_err().contains("need the type WASTE"));
     }
 
     #[test]

@@ -11,7 +11,7 @@ use super::values::Decimal;
 use crate::input::Input;
 
 /// The members of an event that are no part of its row's identity, so that adding their settings books nothing again.
-pub const ANNOTATIONS: [&str; 2] = ["orderReference", "qtyCounts"];
+pub const ANNOTATIONS: [&str; 3] = ["orderReference", "qtyCounts", "toSupplier"];
 
 /// The member of a row's [`Fields`] that has the texts of its `ZEROFILL` columns. It is no part of the row's identity, because
 /// released agents read those columns as numbers.
@@ -63,6 +63,8 @@ pub struct TillEvent {
     pub(super) members: Value,
     pub order_reference: Option<String>,
     pub qty_counts: Option<QtyCounts>,
+    /// Whether the units of a `WASTE` went back to their supplier.
+    pub(super) to_supplier: bool,
     /// The item's id or code with the leading zeros that `members` lacks.
     pub padded_item: Option<String>,
     pub(super) fields: Fields,
@@ -138,6 +140,9 @@ impl TillEvent {
         }
         if let Some(qty_counts) = self.qty_counts {
             event["qtyCounts"] = json!(qty_counts);
+        }
+        if self.to_supplier {
+            event["toSupplier"] = true.into();
         }
         if let Some(members) = event.as_object_mut() {
             for name in ["reason", "reference", "orderReference"] {

@@ -9,7 +9,7 @@ use rusqlite::{OptionalExtension, params};
 use super::{Copy, EVENT_WINDOW_MS, View, from_json, to_json};
 
 /// More merges of one item than this mean that the copy has a cycle, which it can between two lines of the stream.
-const MAX_ALIAS_CHAIN: usize = 64;
+pub(super) const MAX_ALIAS_CHAIN: usize = 64;
 
 /// The catalog as it was at one time.
 struct Index<'a> {

@@ -4,6 +4,7 @@ mod catalog;
 mod changes;
 mod counts;
 mod delivery;
+mod off_sale;
 mod pending;
 mod report;
 mod rows;
@@ -21,6 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use self::changes::StreamPosition;
 use self::delivery::Delivery;
+pub use self::off_sale::TradingSchedule;
 pub use self::pending::ReportedChange;
 pub use self::report::Report;
 pub use self::rows::{LocalRow, StockRow};
@@ -124,6 +126,8 @@ pub struct State {
     /// When an import last set a balance of the store, as far as the feed has shown.
     #[serde(default)]
     pub imported_at_ms: Option<i64>,
+    #[serde(default)]
+    pub trading: TradingSchedule,
 }
 
 /// The open notice that an earlier outbox of the store is gone, or that the cluster was restored.

@@ -163,7 +163,7 @@ impl View {
         };
         // The movements of a reinstated event have its own id.
         let booked_as = target.as_ref().filter(|it| !it.is_voided).map_or(&entry.event_id, |it| &it.event_id);
-        let mut warnings = Vec::new();
+        let mut warnings = self.stop_sale_warnings(&report)?;
         if is_reused {
             warnings.push(Warning::reused_id(report.item(), &entry.event_id));
         } else if report.occurred_at.get().0 < entry.accepted_ms - EVENT_WINDOW_MS {

@@ -3,7 +3,7 @@
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 
-use holdfast_api::{CatalogItem, Cursor, Movement, StoreRow, Transfer, time};
+use holdfast_api::{CatalogItem, Cursor, Movement, StopSale, StoreRow, Transfer, time};
 use holdfast_sdk::model::{MAX_TOTAL, SignalBasis, UtcMillis};
 use rusqlite::{OptionalExtension, params};
 use serde::{Deserialize, Serialize};
@@ -102,6 +102,7 @@ pub struct LocalRow {
     pub item: String,
     pub row: StockRow,
     pub entry: Option<CatalogItem>,
+    pub stop_sale: Option<StopSale>,
     /// The number of pending events that it includes.
     pub pending_events: usize,
     /// The quantities in transit to the store, with their dates.
@@ -260,7 +261,7 @@ impl View {
         prefix: &str,
         after: &str,
         limit: usize,
-        filter: impl Fn(&StockRow) -> bool,
+        filter: impl Fn(&LocalRow) -> bool,
     ) -> rusqlite::Result<Vec<LocalRow>> {
         let sql = "SELECT item, json FROM stock WHERE item > ? AND item >= ? ORDER BY item";
         let mut select = self.connection.prepare_cached(sql)?;
@@ -269,7 +270,7 @@ impl View {
             && let Some(row) = stored.next()?
             && let Some(item) = Some(row.get::<_, String>(0)?).filter(|item| item.starts_with(prefix))
         {
-            found.extend(Some(self.local_row(item, from_json(row, 1)?)?).filter(|local| filter(&local.row)));
+            found.extend(Some(self.local_row(item, from_json(row, 1)?)?).filter(&filter));
         }
         Ok(found)
     }
@@ -281,12 +282,12 @@ impl View {
         let transfers = select
             .query_map([&item], |row| Ok((row.get::<_, Option<i64>>(0)?.map(UtcMillis), row.get(1)?)))?;
         let transfers = transfers.collect::<Result<_, _>>()?;
-        Ok(LocalRow {
-            entry: self.catalog_item(&item)?,
-            item,
-            row: shelf.row,
-            pending_events: shelf.events,
-            transfers,
-        })
+        let entry = self.catalog_item(&item)?;
+        // An alias keeps its row until the merge reaches this store.
+        let stop_sale = match &entry {
+            Some(CatalogItem { merged_into: Some(into), .. }) => self.stop_sale(into.as_str())?,
+            other => other.as_ref().and_then(|entry| entry.stop_sale.clone()),
+        };
+        Ok(LocalRow { entry, stop_sale, item, row: shelf.row, pending_events: shelf.events, transfers })
     }
 }

@@ -28,6 +28,11 @@ impl Warning {
         Self { code: "unknown_item", item_id, qty: None, detail }
     }
 
+    pub(super) fn sale_stopped(item_id: String, reason: &str) -> Self {
+        let detail = format!("the sale of {item_id} is stopped: {reason}");
+        Self { code: "sale_stopped", item_id, qty: None, detail }
+    }
+
     pub(super) fn weight_required(item_id: String) -> Self {
         let detail = "the label does not give the item's quantity, so the event will become a dead letter; send the weight as qty";
         Self { code: "weight_required", item_id, qty: None, detail: detail.to_owned() }
