@@ -14,7 +14,7 @@ use holdfast_http::body::{json_object, read_body};
 use holdfast_http::response::{RETRY_AFTER_SECONDS, malformed, problem, with_body};
 use holdfast_http::{Delayed, MemoryPermit};
 use holdfast_sdk::model::OrderId;
-use holdfast_sdk::{Answer, RateLimit, Relay};
+use holdfast_sdk::{Answer, Error, RateLimit, Relay};
 use holdfast_service::of_cluster;
 use holdfast_trace::{Span, SpanKind};
 use serde::de::DeserializeOwned;
@@ -184,9 +184,34 @@ pub async fn forward_read(
     relay_read(app, headers, &Relay::get(with_query(&path, query), app.config.request_timeout)).await
 }
 
+/// Forwards a read, and lets `redact` remove from a successful response what this service's callers must not see.
+///
+/// # Errors
+/// If no node of the cluster responds, or the response is no `T`.
+pub async fn forward_redacted<T: Serialize + DeserializeOwned>(
+    app: &App,
+    headers: &HeaderMap,
+    path: String,
+    query: Option<&str>,
+    redact: fn(&mut T),
+) -> Result<Response, Problem> {
+    let mut answer =
+        send_read(app, headers, &Relay::get(with_query(&path, query), app.config.request_timeout)).await?;
+    if answer.status < 400 {
+        let invalid = |error: serde_json::Error| of_cluster(Error::Protocol(error.to_string()));
+        let mut body: T = serde_json::from_slice(&answer.body).map_err(invalid)?;
+        redact(&mut body);
+        answer.body = serde_json::to_vec(&body).map_err(invalid)?.into();
+    }
+    Ok(response(answer))
+}
+
 async fn relay_read(app: &App, headers: &HeaderMap, relay: &Relay) -> Result<Response, Problem> {
-    let client = app.client.on_behalf(headers.get(AUTHORIZATION));
-    Ok(response(client.relay(relay).await.map_err(of_cluster)?))
+    send_read(app, headers, relay).await.map(response)
+}
+
+async fn send_read(app: &App, headers: &HeaderMap, relay: &Relay) -> Result<Answer, Problem> {
+    app.client.on_behalf(headers.get(AUTHORIZATION)).relay(relay).await.map_err(of_cluster)
 }
 
 fn with_query(path: &str, query: Option<&str>) -> String {

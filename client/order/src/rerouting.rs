@@ -1,4 +1,4 @@
-//! The background task that sources an order again when one of its rows has become oversold.
+//! The background task that sources an order again when one of its rows has become oversold, or its store has closed.
 //!
 //! The cluster lists the orders that would move, and decides again in the step that moves one. So the task keeps no state, any number
 //! of instances can run it, and units that are picked in between stay. It polls, because an order also becomes movable when another
@@ -11,7 +11,7 @@ use std::time::Duration;
 use futures_util::TryStreamExt;
 use holdfast_api::{ErrorCode, Order, RerouteOrder};
 use holdfast_metrics::one;
-use holdfast_sdk::model::{HoldId, ItemId, OrderId, StoreId};
+use holdfast_sdk::model::{HoldId, ItemId, OrderId, StoreId, TradingState};
 use holdfast_sdk::{Error, OrderQuery};
 use tokio::time::sleep;
 use uuid::Uuid;
@@ -72,8 +72,8 @@ async fn reroute_all(app: &App) -> Result<(), Error> {
     for order in &listed {
         order.rows.iter().for_each(|row| by_row.entry(row).or_default().push(order.id));
     }
-    // The newest order moves first. If that relieves the row, the older ones stay, which are the next to be picked.
-    for &Candidate { id, version, ref rows } in listed.iter().rev() {
+    let closed = if listed.len() > 1 { closed_stores(app).await } else { BTreeSet::new() };
+    for &Candidate { id, version, ref rows } in in_turn(&listed, &closed) {
         if !pending.remove(&id) {
             continue;
         }
@@ -84,22 +84,52 @@ async fn reroute_all(app: &App) -> Result<(), Error> {
                 one(&app.counters.rerouted);
                 tracing::info!(order = %id, "rerouted");
             }
-            // Its row is relieved, or the other stores have run out. One list tells which of the row's orders that settles too.
-            Ok(_) => {
-                for row in rows {
-                    if by_row[row].iter().any(|other| pending.contains(other)) {
-                        let reroutable = reroutable_on(app, row).await?;
-                        for settled in by_row[row].iter().filter(|other| !reroutable.contains(other)) {
-                            pending.remove(settled);
-                        }
-                    }
-                }
+            // Its row is relieved, or the other stores have run out.
+            Ok(_) => drop_settled(app, rows, &by_row, &mut pending).await?,
+            // The same in a closed store. The order is listed again once another store can supply it.
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::InsufficientStock => {
+                drop_settled(app, rows, &by_row, &mut pending).await?;
             }
             // The next poll lists the order again if it still has to move.
             Err(Error::Refused(problem)) if problem.code == ErrorCode::VersionConflict => {}
             Err(error) => {
                 one(&app.counters.reroute_failures);
                 tracing::warn!(order = %id, %error, "cannot reroute the order; retrying");
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The stores that are closed. They decide only which order moves first, so a failure, as on an older node, stops nothing.
+async fn closed_stores(app: &App) -> BTreeSet<StoreId> {
+    let stores = app.client.off_sale().await.map(|off_sale| off_sale.stores).unwrap_or_default();
+    stores.into_iter().filter(|it| it.trading_state == TradingState::Closed).map(|it| it.store_id).collect()
+}
+
+/// The sequence in which the `listed` orders, oldest first, get the other stores' stock.
+///
+/// All orders must leave a closed store, so the oldest goes first. On an oversold row the newest does. If that relieves the row, the
+/// older ones stay, which are the next to be picked.
+fn in_turn<'a>(listed: &'a [Candidate], closed: &BTreeSet<StoreId>) -> Vec<&'a Candidate> {
+    let (mut sequence, oversold): (Vec<_>, Vec<_>) =
+        listed.iter().partition(|order| order.rows.iter().any(|(store, _)| closed.contains(store)));
+    sequence.extend(oversold.into_iter().rev());
+    sequence
+}
+
+/// After an order on `rows` has stayed, one list for each row tells which of its `pending` orders stay too.
+async fn drop_settled(
+    app: &App,
+    rows: &[Row],
+    by_row: &BTreeMap<&Row, Vec<OrderId>>,
+    pending: &mut BTreeSet<OrderId>,
+) -> Result<(), Error> {
+    for row in rows {
+        if by_row[row].iter().any(|other| pending.contains(other)) {
+            let reroutable = reroutable_on(app, row).await?;
+            for settled in by_row[row].iter().filter(|other| !reroutable.contains(other)) {
+                pending.remove(settled);
             }
         }
     }

@@ -1,12 +1,14 @@
 //! The catalog routes that a storefront needs. The service relays no catalog write, just as it relays no write to stock rows.
+//!
+//! A storefront may pass an entry on to a browser, so no caller gets costs here, whatever its role.
 
 use holdfast_api::openapi::Document;
 use holdfast_api::routes::{Access, CatalogRoute, Route};
 use holdfast_api::{CatalogItem, CatalogPage, ErrorCode};
 use holdfast_http::Routes;
-use holdfast_sdk::model::{Code, ItemId, ItemName};
+use holdfast_sdk::model::{Code, ItemId, ItemName, Reference};
 
-use super::endpoints::read;
+use super::endpoints::redacted_read;
 use crate::app::App;
 
 /// The reads among the cluster's catalog routes.
@@ -30,8 +32,10 @@ impl Route for CatalogRead {
 /// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
-        CatalogRead::List => read::<()>(route),
-        CatalogRead::Get => read::<ItemId>(route),
+        CatalogRead::List => redacted_read::<(), _>(route, |page: &mut CatalogPage| {
+            page.items.iter_mut().for_each(CatalogItem::hide_cost);
+        }),
+        CatalogRead::Get => redacted_read::<ItemId, _>(route, CatalogItem::hide_cost),
     })
 }
 
@@ -46,14 +50,21 @@ pub fn describe(document: &mut Document) {
         )
         .query::<ItemName>("q", "Only items with a word in their name that starts with each of these words.")
         .query::<bool>("kits", "Only kits.")
+        .query::<Reference>("category", "Only items of this category.")
+        .query::<Reference>("supplier", "Only items of this supplier.")
+        .query::<String>(
+            "attribute",
+            "Only items with this attribute, written as `size=M`. It may be repeated.",
+        )
+        .query::<bool>("stopped", "Only items under a stop-sale.")
         .query::<u64>("after", "The `next` value of the previous page.")
         .pages()
         .looks()
-        .answers::<CatalogPage>(200, "A page of entries, which is empty if none matches.")
+        .answers::<CatalogPage>(200, "A page of entries without their costs, which is empty if none matches.")
         .refuses(&[ErrorCode::Overloaded]);
     document
         .operation(CatalogRead::Get, "catalogItem", "Get an item's catalog entry")
         .looks()
-        .answers::<CatalogItem>(200, "The entry.")
+        .answers::<CatalogItem>(200, "The entry, without its cost.")
         .refuses(&[ErrorCode::UnknownItem]);
 }

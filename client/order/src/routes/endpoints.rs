@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 
 use super::defaults::Defaults;
 use crate::app::App;
-use crate::relay::{BufferedRequest, forward_read};
+use crate::relay::{BufferedRequest, forward_read, forward_redacted};
 
 /// The values of a path's parameters, in order.
 type Parameters = Path<Vec<String>>;
@@ -75,6 +75,20 @@ pub fn read<I: PathIds>(route: impl Route) -> Endpoint<App> {
         move |State(app): State<App>, Path(values): Parameters, headers: HeaderMap, uri: Uri| async move {
             let (_, path) = I::parse(&route, &values)?;
             HandlerResult::Ok(forward_read(&app, &headers, path, uri.query()).await?)
+        },
+    )
+}
+
+/// Relays a `GET`, and passes its result through `redact`.
+pub fn redacted_read<I: PathIds, T>(route: impl Route, redact: fn(&mut T)) -> Endpoint<App>
+where
+    T: Serialize + DeserializeOwned + 'static,
+{
+    let route = route.definition();
+    endpoint(
+        move |State(app): State<App>, Path(values): Parameters, headers: HeaderMap, uri: Uri| async move {
+            let (_, path) = I::parse(&route, &values)?;
+            HandlerResult::Ok(forward_redacted(&app, &headers, path, uri.query(), redact).await?)
         },
     )
 }
