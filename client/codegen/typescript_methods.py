@@ -74,6 +74,11 @@ def request(method: Method, route: str) -> tuple[list[str], str]:
         marks = {name: "" if name in operation.required_query else "?" for name in operation.query}
         filters = (f"{name}{marks[name]}: {value_type(it)}" for name, it in operation.query.items())
         query = f"ListQuery<{route}>" if operation.page else braces(list(filters), "; ")
+        if operation.page and operation.required_query:
+            # ListQuery makes every filter optional.
+            query += " & " + braces(
+                [f"{it}: {value_type(operation.query[it])}" for it in operation.required_query], "; "
+            )
         parameters.append(f"query: {query}" + ("" if operation.required_query else " = {}"))
         arguments.append("query")
     return parameters, braces(arguments)

@@ -8,7 +8,7 @@ type OrderVerb = "place" | "commit" | "pay" | "pick" | "cancel" | "refund" | "ex
 
 type Bodies = Record<RowOp | "reverse", api.Row> &
   Record<HoldOp, api.Hold> &
-  Record<"transfer" | `${"receive" | "change" | "close" | "cancel"}Transfer`, api.Transfer> &
+  Record<"transfer" | `${"ship" | "receive" | "change" | "close" | "cancel"}Transfer`, api.Transfer> &
   Record<"replaceOrderLines" | "requestRefund" | "recordChargeback" | `${OrderVerb}Order`, api.Order> &
   Record<"reverseChargeback" | "releaseRefund" | "dismissRefund", api.Order> &
   Record<"heartbeat" | "stopMonitoring", api.StoreStatus> &

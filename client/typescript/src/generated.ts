@@ -30,6 +30,8 @@ export interface components {
       reference?: Reference | null;
       /** The import that this request belongs to. A retry may name another. */
       runId?: RunId | null;
+      /** Whether the units went back to their supplier, which is no loss. `delta` must be negative. The reason is recorded after `supplier return: `, up to its usual length. */
+      toSupplier?: boolean;
     };
     /** An agent's description of itself. */
     AgentReport: {
@@ -132,6 +134,8 @@ export interface components {
       reporter?: Reporter | null;
       /** The import that a `COUNT` or a `RECEIPT` belongs to. */
       runId?: RunId | null;
+      /** Whether the units of a `WASTE` went back to their supplier, which is no loss. */
+      toSupplier?: boolean | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
       transferId?: TransferId | null;
       type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT";
@@ -232,7 +236,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -313,18 +317,26 @@ export interface components {
     };
     /** Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed. */
     CatalogEntry: {
+      /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9. */
+      attributes?: Metadata | null;
+      /** The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9. */
+      category?: Reference | null;
       /** The item's barcodes, of up to 128 bytes each. A code belongs to one item. */
       codes?: ItemCode[];
       /** The contents of a kit. A kit has no rows, and cannot be a component. */
       components?: Component[];
       /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
       correction?: boolean;
+      /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. */
+      cost?: ItemCost | null;
       /** If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist. */
       ifVersion?: number | null;
       /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
       keepQuantities?: boolean;
       /** The name that people know the item by. */
       name?: ItemName | null;
+      /** Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9. */
+      supplier?: Reference | null;
       /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */
       tracked?: boolean | null;
       /** How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it. */
@@ -332,16 +344,26 @@ export interface components {
     };
     /** An item's catalog entry. */
     CatalogItem: {
+      /** Pairs such as size and colour. */
+      attributes?: Metadata | null;
+      /** The group of goods that it belongs to. */
+      category?: Reference | null;
       /** The barcodes, as they were put. */
       codes: CatalogCode[];
       /** The contents of a kit. It is empty for an item that is stocked itself. */
       components: CatalogComponent[];
+      /** The current cost. A limited role and a store's copy do not get it. */
+      cost?: ItemCost | null;
       /** The item. */
       itemId: ItemId;
       /** If the id is an alias, the item into which it was merged. */
       mergedInto?: ItemId | null;
       /** The name, or null if it has none. */
       name: ItemName | null;
+      /** Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component. */
+      stopSale?: StopSale | null;
+      /** Who supplies it. */
+      supplier?: Reference | null;
       /** False if the item's events move nothing, and otherwise absent. */
       tracked?: boolean;
       /** How files, tills and pages state the item's quantities, if not as whole pieces. */
@@ -368,6 +390,33 @@ export interface components {
       rowlessDigest?: string | null;
       /** True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight. */
       weightRequired?: boolean;
+    };
+    /** A category of the catalog. */
+    Category: {
+      /** Its number of items. */
+      items: number;
+      /** Its name, as its first item spells it. */
+      name: Reference;
+    };
+    /** The categories of the catalog. */
+    CategoryList: {
+      /** The categories by name. Those that differ only in case or accents count as one. */
+      categories: Category[];
+    };
+    /** The value of one category in one store. */
+    CategoryValue: {
+      /** The category, or null for the items that have none. */
+      category: Reference | null;
+      /** The rows whose balance is not 0. */
+      items: number;
+      /** Those of them that have no cost, and so are missing from `value`. */
+      itemsWithoutCost: number;
+      /** Those of them whose balance is negative, which lowers `value`. */
+      negativeItems: number;
+      /** The quantities by unit. */
+      onHand: UnitTotal[];
+      /** The value by currency. Goods in transit belong to no store, and are left out. */
+      value: Money[];
     };
     /** Records that a dispute was won. The refunds that its chargeback withdrew become due again. */
     ChargebackReversal: {
@@ -606,6 +655,8 @@ export interface components {
       reason?: Reason | null;
       /** The business document behind the change. */
       reference?: Reference | null;
+      /** Whether written-off units went back to their supplier, which is no loss. A release ignores it. */
+      toSupplier?: boolean;
     };
     /** A device that has redeemed its enrolment. */
     EnrolledDevice: {
@@ -689,7 +740,7 @@ export interface components {
     EventStatus: "APPLIED" | "REPEATED" | "DEAD_LETTERED" | "RETRY";
     /** A store agent's remark on an event, which it has accepted all the same. */
     EventWarning: {
-      /** `promised_to_order` or `unknown_item`. */
+      /** Such as `promised_to_order`, `sale_stopped` or `unknown_item`. */
       code: string;
       /** The item, or the barcode that no item has. */
       itemId: string;
@@ -915,6 +966,8 @@ export interface components {
     ItemAvailability: {
       /** The item. */
       itemId: ItemId;
+      /** Whether the item's sale is stopped, so that nothing is sellable. Absent if not. */
+      saleStopped?: boolean;
       /** The stores that have a row for the item, in request or group order. */
       stores: StoreAvailability[];
       /** The sum of `sellable` over the stores where it is positive. */
@@ -927,6 +980,13 @@ export interface components {
       /** The number of units that one scan stands for, such as 12 for a case. The default is 1. */
       qty?: Quantity | null;
     };
+    /** The current cost of a piece, or of one whole unit such as a kilogram. */
+    ItemCost: {
+      /** The amount in minor units, such as cents. */
+      amountMinor: number;
+      /** The ISO 4217 code of the currency. */
+      currency: Currency;
+    };
     /** An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     ItemId: string;
     /** Renames an item, or merges it into another. The old id stays an alias. */
@@ -938,8 +998,92 @@ export interface components {
       /** The item that takes over its stock, open claims, incoming goods and codes. It need not exist. */
       into: ItemId;
     };
+    /** One item of an item report. It includes the items that were merged into it. */
+    ItemMovements: {
+      /** Its category. */
+      category?: Reference | null;
+      /** The units on hand after the last day. */
+      closing: number;
+      /** `closing` at the current cost. Absent if the item has none, or the caller's role is limited. */
+      closingValue?: Money | null;
+      /** Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative. */
+      corrected: number;
+      /** Units that counts found beyond the records. */
+      found: number;
+      /** The item. */
+      itemId: ItemId;
+      /** Waste, write-offs, negative adjustments and units missing at counts. */
+      lost: number;
+      /** Units that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
+      lostInTransit: number;
+      /** `lost` and `lostInTransit` at the current cost. Absent in the same cases. */
+      lostValue?: Money | null;
+      /** Its name in the catalog. */
+      name?: ItemName | null;
+      /** The units on hand before the first day. */
+      opening: number;
+      /** Deliveries from suppliers. */
+      received: number;
+      /** Returns from customers. */
+      returned: number;
+      /** Sales and hand-overs. */
+      sold: number;
+      /** Returns to suppliers. */
+      toSupplier: number;
+      /** Arrivals from other stores, and cancelled transfers. */
+      transferredIn: number;
+      /** Shipments to other stores. */
+      transferredOut: number;
+      /** The unit of its quantities, if they are not whole pieces. */
+      unit?: Unit | null;
+    };
     /** The name of an item. */
     ItemName: string;
+    /** Units of an item that a buyer is waiting for or has got. */
+    ItemOrder: {
+      /** The hold of the units. */
+      holdId: string;
+      /** The item as the order names it. For a kit, it is one of the components. */
+      itemId: string;
+      /** The order. Absent for a hold that was confirmed without one. */
+      orderId?: string | null;
+      /** The owner of the hold. */
+      owner?: string | null;
+      /** The units that are open, or that have left. */
+      qty: number;
+      /** The order's reference. */
+      reference?: string | null;
+      /** When units last left, in RFC 3339. Absent for open ones. */
+      shippedAt?: string | null;
+      /** The order's status now. Absent if the order is no longer retained. */
+      status?: string | null;
+      /** The store that supplies the units. */
+      storeId: string;
+    };
+    /** One page of an item's orders. */
+    ItemOrderPage: {
+      /** For shipped orders, the time of the oldest ledger record, if older ones are trimmed. Earlier orders are then missing. */
+      ledgerStartsAt?: string | null;
+      /** The value of `after` for the next page, or null on the last page. */
+      next: number | null;
+      /** The orders. A page can be short or empty, and still have a `next`. */
+      orders: ItemOrder[];
+    };
+    /** One page of a store's items, with their movements in a period. */
+    ItemReport: {
+      /** The first day, such as `2026-11-24`. */
+      from: string;
+      /** The items that have any figure, oldest row first. A page can be short or empty, and still have a `next`. */
+      items: ItemMovements[];
+      /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`. */
+      ledgerStartsAt?: string | null;
+      /** The value of `after` for the next page, or null on the last page. */
+      next: number | null;
+      /** The time zone of the days, if the request named one. Otherwise they are in UTC. */
+      timeZone?: string | null;
+      /** The last day. */
+      to: string;
+    };
     /** An item whose total in the new lines differs from the order's. */
     ItemTotal: {
       /** The item. */
@@ -1032,6 +1176,19 @@ export interface components {
       /** Always true: a process that can respond is alive. */
       live: boolean;
     };
+    /** The losses of one item. */
+    LostItem: {
+      /** The item. */
+      itemId: ItemId;
+      /** Its name in the catalog. */
+      name?: ItemName | null;
+      /** The lost quantity, as it is stocked. */
+      qty: number;
+      /** The unit of its quantity, if that is not whole pieces. */
+      unit?: Unit | null;
+      /** Its value at the current cost, if the item has one. */
+      value?: Money | null;
+    };
     /** The response to creating an API key. */
     MadeApiKey: {
       /** The name of the key that the request concerned. */
@@ -1085,6 +1242,13 @@ export interface components {
     };
     /** The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters. */
     Metadata: { [key: string]: string; };
+    /** A value at cost. */
+    Money: {
+      /** The amount in minor units, such as cents. It can be negative. */
+      amountMinor: number;
+      /** The ISO 4217 code of the currency. */
+      currency: Currency;
+    };
     /** A ledger record of one change to one stock row. */
     Movement: {
       /** The actor that sent the command. */
@@ -1135,7 +1299,7 @@ export interface components {
       qty: number;
       /** A free-text reason. */
       reason?: string | null;
-      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Otherwise the code of one of the store view's reasons, such as `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes. */
+      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its whole store. Otherwise the code of one of the store view's reasons, such as `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes. */
       reasonCode?: string | null;
       /** For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3. */
       receiptKind?: string | null;
@@ -1364,8 +1528,10 @@ export interface components {
       /** The store in which to create the row. */
       storeId: StoreId;
     };
-    /** Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store. */
+    /** Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store. */
     NewStocktake: {
+      /** Covers only the items of this category, up to 10,000. Needs model version 9. */
+      category?: Reference | null;
       /** Covers only these items. */
       itemIds?: ItemId[] | null;
       /** Covers only the items whose id starts with this text. */
@@ -1376,6 +1542,11 @@ export interface components {
       stocktakeId?: StocktakeId | null;
       /** The store that is counted. */
       storeId: StoreId;
+    };
+    /** Stops the sale of an item and its kits in every store. Needs model version 9. */
+    NewStopSale: {
+      /** What staff are told, such as the number of a recall. */
+      reason: Reason;
     };
     /** Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret. */
     NewSubscription: {
@@ -1433,6 +1604,8 @@ export interface components {
       reason?: Reason | null;
       /** The business document behind the transfer, such as a purchase order. */
       reference?: Reference | null;
+      /** Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs model version 9. */
+      requested?: boolean;
       /** The name of the supplier of a delivery. */
       supplier?: Reference | null;
       /** The destination store. */
@@ -1460,6 +1633,22 @@ export interface components {
     };
     /** The texts of a notice, by name. */
     NoticeDetails: { [key: string]: string; };
+    /** What is off sale whatever its stock. */
+    OffSale: {
+      /** The items under a stop-sale, with their aliases and the kits that contain them, ordered by id. */
+      itemIds: ItemId[];
+      /** The sequence number of the last ledger record that the lists include. */
+      seq: number;
+      /** The caller's stores that are paused or closed now, ordered by id. */
+      stores: StoreEntry[];
+    };
+    /** The open units of one item. */
+    OpenUnits: {
+      /** The item. */
+      itemId: ItemId;
+      /** The units. */
+      qty: number;
+    };
     /** An order as the API returns it, with its lines and payments. */
     Order: {
       /** The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none. */
@@ -1719,6 +1908,8 @@ export interface components {
       available?: number;
       /** The capacity of the table or queue that is full. */
       capBytes?: number;
+      /** What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE` or `NOT_SHIPPED`. */
+      cause?: string;
       /** The stable error code. Clients should branch on this and not on the title or detail. */
       code: ErrorCode;
       /** The ISO 4217 code of the payment's currency. */
@@ -1747,7 +1938,7 @@ export interface components {
       inTransit?: number;
       /** In `failures`, the command's position in the batch, from 0. */
       index?: number;
-      /** The item that the catalog lacks, or whose entry the request contradicts. */
+      /** The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped. */
       itemId?: string;
       /** The items whose totals differ from the paid order's. */
       items?: ItemTotal[];
@@ -1809,7 +2000,7 @@ export interface components {
       state?: string;
       /** The HTTP status. */
       status: number;
-      /** The store that is silent, or that the caller has no access to. */
+      /** The store that is silent, paused, closed or unknown, or that the caller has no access to. */
       storeId?: string;
       /** The highest supported model version. */
       supported?: number;
@@ -2047,12 +2238,22 @@ export interface components {
       complete: boolean;
       /** Every day of the range. */
       days: ReportDay[];
+      /** What counts found beyond the records, at cost. Absent like `lostValue`. */
+      foundValue?: Money[];
       /** The first day, such as `2026-11-24`. */
       from: string;
+      /** The lost items that have no cost, and so are missing from `lostValue`. Absent if there are none. */
+      itemsWithoutCost?: number | null;
       /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier figures may be missing. */
       ledgerStartsAt?: string | null;
-      /** The lost units by reason, largest first. */
+      /** The losses by reason, largest first: by value, and then by units. */
       losses: ReportLoss[];
+      /** The quantities by unit. Absent if nothing was lost. */
+      lostByUnit?: UnitTotal[];
+      /** The 50 items with the largest losses by value. Those without a cost follow, by their whole units. */
+      lostItems?: LostItem[];
+      /** The value by currency. Absent if no lost item has a cost, or the caller's role is limited. */
+      lostValue?: Money[];
       /** The stores that have any figure, by id. */
       stores: ReportStore[];
       /** The time zone of the days, if the request named one. Otherwise they are in UTC. */
@@ -2078,8 +2279,12 @@ export interface components {
       foundUnits: number;
       /** The lines that were fulfilled without a shortage. */
       kept: number;
-      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+      /** The quantities by unit. Absent if nothing was lost. */
+      lostByUnit?: UnitTotal[];
+      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces, which `lostByUnit` keeps apart. */
       lostUnits: number;
+      /** The value by currency. Absent if no lost item has a cost, or the caller's role is limited. */
+      lostValue?: Money[];
       /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
       /** The part of `broken` for which the buyer got another item. */
@@ -2097,7 +2302,7 @@ export interface components {
       foundUnits: number;
       /** The lines that were fulfilled without a shortage. */
       kept: number;
-      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces, which `lostByUnit` keeps apart. */
       lostUnits: number;
       /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
@@ -2106,6 +2311,10 @@ export interface components {
     };
     /** The units that were lost for one reason. */
     ReportLoss: {
+      /** The quantities by unit. Absent if nothing was lost. */
+      lostByUnit?: UnitTotal[];
+      /** The value by currency. Absent if no lost item has a cost, or the caller's role is limited. */
+      lostValue?: Money[];
       /** The reason as it was entered, or `missing at a count`, `lost in transit` or `other`. */
       reason: string;
       /** The units. */
@@ -2123,8 +2332,12 @@ export interface components {
       foundUnits: number;
       /** The lines that were fulfilled without a shortage. */
       kept: number;
-      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+      /** The quantities by unit. Absent if nothing was lost. */
+      lostByUnit?: UnitTotal[];
+      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces, which `lostByUnit` keeps apart. */
       lostUnits: number;
+      /** The value by currency. Absent if no lost item has a cost, or the caller's role is limited. */
+      lostValue?: Money[];
       /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
       /** The store. */
@@ -2134,6 +2347,15 @@ export interface components {
     };
     /** A source of reports. Two reports of one reporter are always different goods. - `TILL`: A point of sale, or the agent that reads it. - `STAFF`: A person in the store. - `SYSTEM`: The web shop, the ERP or another central system. */
     Reporter: "TILL" | "STAFF" | "SYSTEM";
+    /** Ships the goods of a requested transfer. Needs model version 9. */
+    RequestShipment: {
+      /** If given, the request is refused unless this is still the transfer's `version`. */
+      ifVersion?: number | null;
+      /** When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled. */
+      occurredAt?: string | null;
+      /** The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request. */
+      qty?: number | null;
+    };
     /** Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is. */
     RerouteOrder: {
       /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. */
@@ -2237,7 +2459,7 @@ export interface components {
         response: Hold;
       };
       "GET /catalog": {
-        query?: { code?: Code; q?: ItemName; storeId?: StoreId; itemId?: string[]; kits?: boolean; rowless?: boolean; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { code?: Code; q?: ItemName; storeId?: StoreId; itemId?: string[]; kits?: boolean; category?: Reference; supplier?: Reference; attribute?: string[]; stopped?: boolean; rowless?: boolean; after?: number; limit?: number; consistency?: Consistency; };
         response: CatalogPage;
       };
       "DELETE /catalog/{itemId}": {
@@ -2264,6 +2486,24 @@ export interface components {
         path: { itemId: ItemId; };
         query: { into: ItemId; consistency?: Consistency; };
         response: MergePreview;
+      };
+      "GET /catalog/{itemId}/orders": {
+        path: { itemId: ItemId; };
+        query?: { stage?: "OPEN" | "SHIPPED"; since?: string; after?: number; limit?: number; consistency?: Consistency; };
+        response: ItemOrderPage;
+      };
+      "DELETE /catalog/{itemId}/stop-sale": {
+        path: { itemId: ItemId; };
+        response: CatalogItem;
+      };
+      "PUT /catalog/{itemId}/stop-sale": {
+        path: { itemId: ItemId; };
+        body: NewStopSale;
+        response: CatalogItem;
+      };
+      "GET /categories": {
+        query?: { consistency?: Consistency; };
+        response: CategoryList;
       };
       "GET /cluster": { response: Status; };
       "POST /cluster/backup/stored": { response: unknown; };
@@ -2496,6 +2736,10 @@ export interface components {
         body: NewReversal;
         response: Row;
       };
+      "GET /off-sale": {
+        query?: { consistency?: Consistency; };
+        response: OffSale;
+      };
       "GET /openapi.json": { response: unknown; };
       "GET /orders": {
         query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "COMMITTED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN" | "READY_TO_PICK" | "READY" | "REROUTABLE" | "REFUND_HELD"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; owner?: Owner; createdBefore?: string; readyBefore?: string; after?: number; limit?: number; consistency?: Consistency; };
@@ -2598,6 +2842,14 @@ export interface components {
         query?: { storeId?: StoreId; from?: string; to?: string; timeZone?: string; consistency?: Consistency; };
         response: Report;
       };
+      "GET /report/items": {
+        query: { storeId: StoreId; from?: string; to?: string; timeZone?: string; category?: Reference; after?: number; limit?: number; consistency?: Consistency; };
+        response: ItemReport;
+      };
+      "GET /report/stock-value": {
+        query?: { storeId?: StoreId; after?: StoreId; limit?: number; consistency?: Consistency; };
+        response: StockValueReport;
+      };
       "GET /runs/{runId}": {
         path: { runId: RunId; };
         query?: { consistency?: Consistency; };
@@ -2657,13 +2909,26 @@ export interface components {
         body: NewTally[];
         response: Stocktake;
       };
+      "GET /store-directory": {
+        query?: { after?: StoreId; limit?: number; consistency?: Consistency; };
+        response: StoreDirectory;
+      };
       "GET /stores": {
         query?: { after?: StoreId; limit?: number; };
         response: unknown;
       };
+      "DELETE /stores/{storeId}": {
+        path: { storeId: StoreId; };
+        response: StoreStatus;
+      };
       "GET /stores/{storeId}": {
         path: { storeId: StoreId; };
         query?: { consistency?: Consistency; };
+        response: StoreStatus;
+      };
+      "PUT /stores/{storeId}": {
+        path: { storeId: StoreId; };
+        body: StoreChange;
         response: StoreStatus;
       };
       "DELETE /stores/{storeId}/heartbeat": {
@@ -2674,6 +2939,11 @@ export interface components {
         path: { storeId: StoreId; };
         body: Heartbeat;
         response: StoreStatus;
+      };
+      "GET /stores/{storeId}/open-orders": {
+        path: { storeId: StoreId; };
+        query?: { after?: number; limit?: number; consistency?: Consistency; };
+        response: StoreOrderPage;
       };
       "PUT /stores/{storeId}/write-back": {
         path: { storeId: StoreId; };
@@ -2695,7 +2965,7 @@ export interface components {
         response: Subscription;
       };
       "GET /transfers": {
-        query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED"; reference?: Reference; expectedBefore?: string; withReference?: boolean; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED" | "REQUESTED"; reference?: Reference; expectedBefore?: string; withReference?: boolean; after?: number; limit?: number; consistency?: Consistency; };
         response: TransferPage;
       };
       "POST /transfers": { body: NewTransfer; response: Transfer; };
@@ -2722,6 +2992,11 @@ export interface components {
       "POST /transfers/{transferId}/receive": {
         path: { transferId: TransferId; };
         body?: ReceiveTransfer;
+        response: Transfer;
+      };
+      "POST /transfers/{transferId}/ship": {
+        path: { transferId: TransferId; };
+        body?: RequestShipment;
         response: Transfer;
       };
       "GET /whoami": { response: WhoAmI; };
@@ -2819,7 +3094,7 @@ export interface components {
       retired: boolean;
       /** The units that holds can never reserve. */
       safetyStock: number;
-      /** The units that a new hold could reserve now. It is 0 for a retired row. */
+      /** The units that a new hold could reserve now. It is 0 for a retired row, and while the item's sale is stopped. */
       sellable: number;
       /** `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise. */
       signalBasis?: string | null;
@@ -3154,12 +3429,29 @@ export interface components {
       /** The current Raft term. */
       term: number;
     };
-    /** A store that has rows. */
+    /** Why an open order still has units in a store that has closed. - `AWAITING_REROUTE`: Another store can supply it, and the next reroute moves it. - `NOT_REROUTABLE`: It was placed without permission to move, as for a collection. - `UNPAID`: It is not paid yet, and moves once it is. - `PICKED`: The store has picked its units. - `SALE_STOPPED`: The sale of one of its items is stopped. - `NO_STOCK`: No open store of its group has the goods. */
+    StayReason: "AWAITING_REROUTE" | "NOT_REROUTABLE" | "UNPAID" | "PICKED" | "SALE_STOPPED" | "NO_STOCK";
+    /** The value of the stock of some stores. */
+    StockValueReport: {
+      /** The value of `after` for the next page, or null on the last page. */
+      next: StoreId | null;
+      /** The stores, ordered by id. A page can be short, and still have a `next`. */
+      stores: StoreValue[];
+    };
+    /** A store that has rows or a record. */
     StockedStore: {
+      /** The name that people know it by. */
+      name?: ItemName | null;
+      /** The start of its current or next pause, in RFC 3339. */
+      pausedFrom?: string | null;
+      /** The end of that pause, in RFC 3339. */
+      pausedUntil?: string | null;
       /** Its number of rows. */
       rows: number;
       /** The store. */
       storeId: StoreId;
+      /** The state that it is in now. Absent if it has no record, in which case it is open. */
+      tradingState?: TradingState | null;
     };
     /** One page of stores. */
     StockedStorePage: {
@@ -3172,6 +3464,8 @@ export interface components {
     Stocktake: {
       /** The number of counts in the ledger, those of zeroed rows included. */
       bookedItems: number;
+      /** The category that it covers, if it has one. Only reads have it. */
+      category?: Reference | null;
       /** The number of items that have such a tally. */
       countedItems: number;
       /** Who counts in it. Only reads of an open stocktake have it. */
@@ -3237,8 +3531,12 @@ export interface components {
       seq?: number | null;
       /** Its tallies that are not withdrawn, oldest first. */
       tallies: Tally[];
+      /** The unit of its quantities, if they are not whole pieces. */
+      unit?: Unit | null;
       /** What posting adds or has added to the units on hand. For an uncounted row, it is what `ZERO` does. */
       variance?: number | null;
+      /** `variance` at the item's current cost. Absent if it has none, or the caller's role is limited. */
+      varianceValue?: Money | null;
     };
     /** One page of stocktakes. */
     StocktakePage: {
@@ -3258,6 +3556,8 @@ export interface components {
     StocktakeReport: {
       /** The number of counts in the ledger, those of zeroed rows included. */
       bookedItems: number;
+      /** The category that it covers, if it has one. Only reads have it. */
+      category?: Reference | null;
       /** The number of items that have such a tally. */
       countedItems: number;
       /** Who counts in it. Only reads of an open stocktake have it. */
@@ -3303,6 +3603,15 @@ export interface components {
     };
     /** The progress of a stocktake. - `OPEN`: It takes tallies. - `POSTING`: The leader is booking its counts. - `POSTED`: Every item has its result. - `CANCELLED`: It ended without changing any stock. */
     StocktakeStatus: "OPEN" | "POSTING" | "POSTED" | "CANCELLED";
+    /** Why and since when an item must not be sold. */
+    StopSale: {
+      /** Who stopped it. */
+      by?: Actor | null;
+      /** What staff are told. */
+      reason: string;
+      /** When the sale was stopped, in RFC 3339. */
+      since: string;
+    };
     /** A process that has sent heartbeats for a store. */
     StoreAgent: {
       /** The id in its heartbeats. */
@@ -3322,6 +3631,39 @@ export interface components {
       silent?: boolean;
       /** The store. */
       storeId: StoreId;
+      /** `PAUSED` or `CLOSED` if the store takes no new orders, so that nothing is sellable there. Absent if it is open. */
+      tradingState?: TradingState | null;
+    };
+    /** Creates or changes a store's record. A member that is absent stays as it is, and null removes it. Needs model version 9. */
+    StoreChange: {
+      /** The name that people know the store by. */
+      name?: ItemName | null;
+      /** When a pause begins, in RFC 3339. A closed store has no pause. */
+      pausedFrom?: string | null;
+      /** When the pause ends and the store opens by itself, in RFC 3339. */
+      pausedUntil?: string | null;
+      /** The new state, which also removes the times of an earlier pause. With times, `PAUSED` applies only between them. */
+      tradingState?: TradingState | null;
+    };
+    /** One page of the chain's stores. */
+    StoreDirectory: {
+      /** The value of `after` for the next page, or null on the last page. */
+      next: StoreId | null;
+      /** The stores that have rows or a record, ordered by id. */
+      stores: StoreEntry[];
+    };
+    /** A store and its record. */
+    StoreEntry: {
+      /** The name that people know it by, if it has one. */
+      name?: ItemName | null;
+      /** The start of its current or next pause, in RFC 3339. */
+      pausedFrom?: string | null;
+      /** The end of that pause, in RFC 3339. */
+      pausedUntil?: string | null;
+      /** The store. */
+      storeId: StoreId;
+      /** The state that it is in now. */
+      tradingState: TradingState;
     };
     /** A sale, receipt, return or count reported by a store. `AnyStoreEvent` has every type of event. */
     StoreEvent: {
@@ -3353,6 +3695,8 @@ export interface components {
       reporter?: Reporter | null;
       /** The import that a `COUNT` or a `RECEIPT` belongs to. */
       runId?: RunId | null;
+      /** Whether the units of a `WASTE` went back to their supplier, which is no loss. */
+      toSupplier?: boolean | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
       transferId?: TransferId | null;
       type: "SALE" | "RECEIPT" | "RETURN" | "COUNT";
@@ -3361,7 +3705,27 @@ export interface components {
     };
     /** A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     StoreId: string;
-    /** What the cluster knows from a store's heartbeats. */
+    /** An open order that has units in a store. */
+    StoreOrder: {
+      /** Its open units in the store. */
+      lines: OpenUnits[];
+      /** The order. */
+      orderId: string;
+      /** Why its units are still there, if the store is closed. */
+      reason?: StayReason | null;
+      /** Its reference. */
+      reference?: string | null;
+      /** Its status. */
+      status: string;
+    };
+    /** One page of a store's open orders. */
+    StoreOrderPage: {
+      /** The value of `after` for the next page, or null on the last page. */
+      next: number | null;
+      /** The orders, oldest first. */
+      orders: StoreOrder[];
+    };
+    /** A store's record, and what the cluster knows from its heartbeats. */
     StoreStatus: {
       /** In reads only: what its agent reported about itself and its till in the last heartbeat. */
       agent?: AgentReport | null;
@@ -3383,6 +3747,12 @@ export interface components {
       lastHeartbeatAt?: string | null;
       /** Whether the store sends heartbeats. One that does not is never silent. */
       monitored: boolean;
+      /** In reads only: the name that people know it by. */
+      name?: ItemName | null;
+      /** In reads only: the start of its current or next pause, in RFC 3339. */
+      pausedFrom?: string | null;
+      /** In reads only: the end of that pause, in RFC 3339. */
+      pausedUntil?: string | null;
       /** In reads only: true if the store has agreed in shadow mode for its agent's `readyAfterSeconds`, and has no silence, warning, second agent or dead letter. */
       readyToCutOver?: boolean;
       /** The last ten silences that are over, oldest first. Absent if there are none. */
@@ -3395,6 +3765,8 @@ export interface components {
       silentSince?: string | null;
       /** The store. */
       storeId: StoreId;
+      /** In reads only: the state that it is in now. Absent if it has no record, in which case it is open. */
+      tradingState?: TradingState | null;
       /** In reads only: the warning in its last heartbeat. The store may lack events even though it is live. */
       warning?: Reference | null;
       /** In reads only: true if an operator has paused its write-back. `agent.mode` shows whether the agent has complied. */
@@ -3406,6 +3778,23 @@ export interface components {
       next: StoreId | null;
       /** The stores, ordered by id. */
       stores: StoreStatus[];
+    };
+    /** The value of one store's stock. */
+    StoreValue: {
+      /** Its categories by name, and last the items that have none. */
+      categories: CategoryValue[];
+      /** The rows whose balance is not 0. */
+      items: number;
+      /** Those of them that have no cost, and so are missing from `value`. */
+      itemsWithoutCost: number;
+      /** Those of them whose balance is negative, which lowers `value`. */
+      negativeItems: number;
+      /** The quantities by unit. */
+      onHand: UnitTotal[];
+      /** The store. */
+      storeId: StoreId;
+      /** The value by currency. Goods in transit belong to no store, and are left out. */
+      value: Money[];
     };
     /** How a group chooses among stores that can supply equally many lines. */
     Strategy: "ORDERED" | "DEEPEST";
@@ -3503,6 +3892,8 @@ export interface components {
       /** The till's stock. Absent if the till lacks the item. */
       till?: Reference | null;
     };
+    /** Whether a store takes new carts and orders. What has happened in a store is booked in every state. - `OPEN`: It takes carts and orders. - `PAUSED`: It takes no new carts or orders, and keeps those that it has. - `CLOSED`: It also gives up its reroutable orders, and is left out of plans. */
+    TradingState: "OPEN" | "PAUSED" | "CLOSED";
     /** A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess. */
     Transfer: {
       /** For goods from a block, the `holdId` of the block that their latest arrival created. */
@@ -3519,9 +3910,9 @@ export interface components {
       inTransit: number;
       /** The item being transferred. */
       itemId: string;
-      /** `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty. Absent for a transfer between stores. */
+      /** `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty, and `REQUEST` for a request that has not been shipped. Absent for any other transfer between stores. */
       kind?: string | null;
-      /** The quantity shipped. */
+      /** The quantity shipped. For a request it is the quantity requested, of which nothing is in transit. */
       qty: number;
       /** The quantity received so far. */
       received: number;
@@ -3529,11 +3920,13 @@ export interface components {
       reference?: string | null;
       /** The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none. */
       reported?: { [key: string]: number; };
+      /** The quantity that was requested, if the transfer began as a request. */
+      requestedQty?: number | null;
       /** The quantity returned to the source store. */
       returned: number;
       /** The quantity written off because it will never arrive. */
       shortfall: number;
-      /** `SHIPPED`, `RECEIVED` or `CANCELLED`. */
+      /** `SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for an open request. */
       status: string;
       /** The name of a delivery's supplier. */
       supplier?: string | null;
@@ -3580,6 +3973,13 @@ export interface components {
       decimals: number;
       /** The name, of up to 32 bytes. Measures on labels convert to `kg`, `g`, `lb`, `oz`, `l`, `ml`, `m` and `cm`. */
       name: ItemName;
+    };
+    /** The total quantity of the items that share a unit. */
+    UnitTotal: {
+      /** The quantity as it is stocked: 1500 for 1.5 kg with three decimals. */
+      qty: number;
+      /** The unit. Absent for whole pieces. */
+      unit?: Unit | null;
     };
     /** An item that a store has no row for. */
     UnknownPair: {
@@ -3679,6 +4079,9 @@ export type CatalogEntry = components['schemas']['CatalogEntry'];
 export type CatalogItem = components['schemas']['CatalogItem'];
 export type CatalogItemRef = components['schemas']['CatalogItemRef'];
 export type CatalogPage = components['schemas']['CatalogPage'];
+export type Category = components['schemas']['Category'];
+export type CategoryList = components['schemas']['CategoryList'];
+export type CategoryValue = components['schemas']['CategoryValue'];
 export type ChargebackReversal = components['schemas']['ChargebackReversal'];
 export type CheckedNode = components['schemas']['CheckedNode'];
 export type Close = components['schemas']['Close'];
@@ -3744,9 +4147,14 @@ export type HoldList = components['schemas']['HoldList'];
 export type IncomingTransfer = components['schemas']['IncomingTransfer'];
 export type ItemAvailability = components['schemas']['ItemAvailability'];
 export type ItemCode = components['schemas']['ItemCode'];
+export type ItemCost = components['schemas']['ItemCost'];
 export type ItemId = components['schemas']['ItemId'];
 export type ItemMerge = components['schemas']['ItemMerge'];
+export type ItemMovements = components['schemas']['ItemMovements'];
 export type ItemName = components['schemas']['ItemName'];
+export type ItemOrder = components['schemas']['ItemOrder'];
+export type ItemOrderPage = components['schemas']['ItemOrderPage'];
+export type ItemReport = components['schemas']['ItemReport'];
 export type ItemTotal = components['schemas']['ItemTotal'];
 export type KeyRotation = components['schemas']['KeyRotation'];
 export type KeySecrets = components['schemas']['KeySecrets'];
@@ -3759,6 +4167,7 @@ export type LineBody = components['schemas']['LineBody'];
 export type LineResult = components['schemas']['LineResult'];
 export type ListedSecret = components['schemas']['ListedSecret'];
 export type Live = components['schemas']['Live'];
+export type LostItem = components['schemas']['LostItem'];
 export type MadeApiKey = components['schemas']['MadeApiKey'];
 export type MemberState = components['schemas']['MemberState'];
 export type MemberVersion = components['schemas']['MemberVersion'];
@@ -3766,6 +4175,7 @@ export type MergeBalances = components['schemas']['MergeBalances'];
 export type MergePreview = components['schemas']['MergePreview'];
 export type MergePreviewStore = components['schemas']['MergePreviewStore'];
 export type Metadata = components['schemas']['Metadata'];
+export type Money = components['schemas']['Money'];
 export type Movement = components['schemas']['Movement'];
 export type MovementPage = components['schemas']['MovementPage'];
 export type MovementsBody = components['schemas']['MovementsBody'];
@@ -3786,12 +4196,15 @@ export type NewReversal = components['schemas']['NewReversal'];
 export type NewScaleLabels = components['schemas']['NewScaleLabels'];
 export type NewSku = components['schemas']['NewSku'];
 export type NewStocktake = components['schemas']['NewStocktake'];
+export type NewStopSale = components['schemas']['NewStopSale'];
 export type NewSubscription = components['schemas']['NewSubscription'];
 export type NewTally = components['schemas']['NewTally'];
 export type NewTransfer = components['schemas']['NewTransfer'];
 export type NodeState = components['schemas']['NodeState'];
 export type Nodes = components['schemas']['Nodes'];
 export type NoticeDetails = components['schemas']['NoticeDetails'];
+export type OffSale = components['schemas']['OffSale'];
+export type OpenUnits = components['schemas']['OpenUnits'];
 export type Order = components['schemas']['Order'];
 export type OrderCancellation = components['schemas']['OrderCancellation'];
 export type OrderEdit = components['schemas']['OrderEdit'];
@@ -3840,6 +4253,7 @@ export type ReportFigures = components['schemas']['ReportFigures'];
 export type ReportLoss = components['schemas']['ReportLoss'];
 export type ReportStore = components['schemas']['ReportStore'];
 export type Reporter = components['schemas']['Reporter'];
+export type RequestShipment = components['schemas']['RequestShipment'];
 export type RerouteOrder = components['schemas']['RerouteOrder'];
 export type Reserve = components['schemas']['Reserve'];
 export type ResetBody = components['schemas']['ResetBody'];
@@ -3875,6 +4289,8 @@ export type SourcedLineBody = components['schemas']['SourcedLineBody'];
 export type StateBody = components['schemas']['StateBody'];
 export type StatePage = components['schemas']['StatePage'];
 export type Status = components['schemas']['Status'];
+export type StayReason = components['schemas']['StayReason'];
+export type StockValueReport = components['schemas']['StockValueReport'];
 export type StockedStore = components['schemas']['StockedStore'];
 export type StockedStorePage = components['schemas']['StockedStorePage'];
 export type Stocktake = components['schemas']['Stocktake'];
@@ -3884,12 +4300,19 @@ export type StocktakePage = components['schemas']['StocktakePage'];
 export type StocktakePosting = components['schemas']['StocktakePosting'];
 export type StocktakeReport = components['schemas']['StocktakeReport'];
 export type StocktakeStatus = components['schemas']['StocktakeStatus'];
+export type StopSale = components['schemas']['StopSale'];
 export type StoreAgent = components['schemas']['StoreAgent'];
 export type StoreAvailability = components['schemas']['StoreAvailability'];
+export type StoreChange = components['schemas']['StoreChange'];
+export type StoreDirectory = components['schemas']['StoreDirectory'];
+export type StoreEntry = components['schemas']['StoreEntry'];
 export type StoreEvent = components['schemas']['StoreEvent'];
 export type StoreId = components['schemas']['StoreId'];
+export type StoreOrder = components['schemas']['StoreOrder'];
+export type StoreOrderPage = components['schemas']['StoreOrderPage'];
 export type StoreStatus = components['schemas']['StoreStatus'];
 export type StoreStatusPage = components['schemas']['StoreStatusPage'];
+export type StoreValue = components['schemas']['StoreValue'];
 export type Strategy = components['schemas']['Strategy'];
 export type Subscription = components['schemas']['Subscription'];
 export type SubscriptionBody = components['schemas']['SubscriptionBody'];
@@ -3901,6 +4324,7 @@ export type Tally = components['schemas']['Tally'];
 export type TallyId = components['schemas']['TallyId'];
 export type TillComparison = components['schemas']['TillComparison'];
 export type TillDifference = components['schemas']['TillDifference'];
+export type TradingState = components['schemas']['TradingState'];
 export type Transfer = components['schemas']['Transfer'];
 export type TransferChange = components['schemas']['TransferChange'];
 export type TransferId = components['schemas']['TransferId'];
@@ -3909,6 +4333,7 @@ export type TransferPage = components['schemas']['TransferPage'];
 export type TrimLedger = components['schemas']['TrimLedger'];
 export type Uncounted = components['schemas']['Uncounted'];
 export type Unit = components['schemas']['Unit'];
+export type UnitTotal = components['schemas']['UnitTotal'];
 export type UnknownPair = components['schemas']['UnknownPair'];
 export type VersionChange = components['schemas']['VersionChange'];
 export type Violation = components['schemas']['Violation'];

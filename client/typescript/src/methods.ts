@@ -27,7 +27,7 @@ export class Methods extends BaseClient {
     return this.list("GET /items/{itemId}", { path: { itemId }, query }, (page) => page.rows, options);
   }
 
-  /** Iterates by id over the caller's stores that have rows. */
+  /** Iterates by id over the caller's stores that have rows or a record. */
   stockedStores(query: ListQuery<"GET /inventory"> = {}, options?: ReadOptions): Paginated<api.StockedStore, api.StockedStorePage> {
     return this.list("GET /inventory", { query }, (page) => page.stores, options);
   }
@@ -105,7 +105,10 @@ export class Methods extends BaseClient {
     return this.write("DELETE /groups/{groupId}", { path: { groupId } }, "key", options);
   }
 
-  /** Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed. */
+  /**
+   * Creates or replaces an item's name, barcodes and components, which are removed if `body` leaves them out. An
+   * absent `category`, `supplier`, `attributes` or `cost` stays unchanged, and null removes it.
+   */
   putCatalogItem(itemId: string, body: api.CatalogEntry, options?: WriteOptions): Promise<api.CatalogItem> {
     return this.write("PUT /catalog/{itemId}", { path: { itemId }, body }, "key", options);
   }
@@ -144,6 +147,34 @@ export class Methods extends BaseClient {
    */
   deleteCatalogItem(itemId: string, options?: WriteOptions & { correction?: boolean | null | undefined; ifVersion?: number | null | undefined }): Promise<api.CatalogItemRef> {
     return this.write("DELETE /catalog/{itemId}", { path: { itemId }, query: { ...(options?.correction != null && { correction: options.correction }), ...(options?.ifVersion != null && { ifVersion: options.ifVersion }) } }, "key", options);
+  }
+
+  /** Returns the catalog's categories, each with its number of items. */
+  categories(options?: ReadOptions): Promise<api.CategoryList> {
+    return this.read("GET /categories", {}, options);
+  }
+
+  /** Stops the sale of an item and its kits in every store, including units that arrive later. */
+  stopSale(itemId: string, body: api.NewStopSale, options?: WriteOptions): Promise<api.CatalogItem> {
+    return this.write("PUT /catalog/{itemId}/stop-sale", { path: { itemId }, body }, "key", options);
+  }
+
+  /** Ends an item's stop-sale. */
+  resumeSale(itemId: string, options?: WriteOptions): Promise<api.CatalogItem> {
+    return this.write("DELETE /catalog/{itemId}/stop-sale", { path: { itemId } }, "key", options);
+  }
+
+  /** Returns the stopped items with their aliases and kits, and the caller's stores that are not open. */
+  offSale(options?: ReadOptions): Promise<api.OffSale> {
+    return this.read("GET /off-sale", {}, options);
+  }
+
+  /**
+   * Iterates over an item's open orders, or with the `stage` `SHIPPED` over those whose units have left. An order
+   * that left in parts can be on several pages.
+   */
+  itemOrders(itemId: string, query: ListQuery<"GET /catalog/{itemId}/orders"> = {}, options?: ReadOptions): Paginated<api.ItemOrder, api.ItemOrderPage> {
+    return this.list("GET /catalog/{itemId}/orders", { path: { itemId }, query }, (page) => page.orders, options);
   }
 
   /** Reserves all lines or none. A line names a store or a group. Without `ttlSeconds` the hold never expires. */
@@ -308,9 +339,17 @@ export class Methods extends BaseClient {
     return this.write("POST /orders/{orderId}/returns", { path: { orderId }, body }, "inherent", options);
   }
 
-  /** Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery. */
+  /**
+   * Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery. With `requested`, it
+   * reserves the units until `shipTransfer()`.
+   */
   transfer(body: api.NewTransfer, options?: WriteOptions): Promise<api.Transfer> {
     return this.write("POST /transfers", { body }, { transferId: ids.newTransferId }, options);
+  }
+
+  /** Ships all units of a requested transfer, or `qty` and frees the rest. */
+  shipTransfer(transferId: string, body: api.RequestShipment = {}, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("POST /transfers/{transferId}/ship", { path: { transferId }, body }, "key", options);
   }
 
   /** Returns a transfer or an expected delivery. */
@@ -321,7 +360,7 @@ export class Methods extends BaseClient {
   /**
    * Iterates over the matching transfers and expected deliveries, oldest first. `storeId` matches either side. With
    * the status `SHIPPED`, `expectedBefore` (RFC 3339) selects overdue deliveries. `withReference` adds `reference`
-   * to each transfer that has one.
+   * to each transfer that has one. Only the status `REQUESTED` lists requests.
    */
   transfers(query: ListQuery<"GET /transfers"> = {}, options?: ReadOptions): Paginated<api.Transfer, api.TransferPage> {
     return this.list("GET /transfers", { query }, (page) => page.transfers, options);
@@ -350,7 +389,7 @@ export class Methods extends BaseClient {
     return this.write("POST /transfers/{transferId}/cancel", { path: { transferId }, body }, "inherent", options);
   }
 
-  /** Opens a stocktake of a whole store, or of its `itemIds` or `prefix`. */
+  /** Opens a stocktake of a whole store, or of its `itemIds`, `prefix` or `category`. */
   openStocktake(body: api.NewStocktake, options?: WriteOptions): Promise<api.Stocktake> {
     return this.write("POST /stocktakes", { body }, { stocktakeId: ids.newStocktakeId }, options);
   }
@@ -385,6 +424,29 @@ export class Methods extends BaseClient {
     return this.write("POST /stocktakes/{stocktakeId}/cancel", { path: { stocktakeId } }, "inherent", options);
   }
 
+  /** Creates, names, pauses, closes or opens a store. An absent field stays unchanged, and null removes it. */
+  putStore(storeId: string, body: api.StoreChange, options?: WriteOptions): Promise<api.StoreStatus> {
+    return this.write("PUT /stores/{storeId}", { path: { storeId }, body }, "key", options);
+  }
+
+  /** Deletes a store's record. Its rows stay, and it is open. */
+  deleteStore(storeId: string, options?: WriteOptions): Promise<api.StoreStatus> {
+    return this.write("DELETE /stores/{storeId}", { path: { storeId } }, "key", options);
+  }
+
+  /** Iterates by id over all stores of the chain, even for a key that is limited to some. */
+  storeDirectory(query: ListQuery<"GET /store-directory"> = {}, options?: ReadOptions): Paginated<api.StoreEntry, api.StoreDirectory> {
+    return this.list("GET /store-directory", { query }, (page) => page.stores, options);
+  }
+
+  /**
+   * Iterates over a store's open orders, oldest first. If it is closed, each has the `reason` why it is still
+   * there.
+   */
+  storeOrders(storeId: string, query: ListQuery<"GET /stores/{storeId}/open-orders"> = {}, options?: ReadOptions): Paginated<api.StoreOrder, api.StoreOrderPage> {
+    return this.list("GET /stores/{storeId}/open-orders", { path: { storeId }, query }, (page) => page.orders, options);
+  }
+
   /** Reports how far a store's events have been delivered. From then on it becomes silent unless it reports again. */
   heartbeat(storeId: string, body: api.Heartbeat, options?: WriteOptions): Promise<api.StoreStatus> {
     return this.write("POST /stores/{storeId}/heartbeat", { path: { storeId }, body }, "inherent", options);
@@ -400,7 +462,7 @@ export class Methods extends BaseClient {
     return this.write("PUT /stores/{storeId}/write-back", { path: { storeId }, body }, "key", options);
   }
 
-  /** Returns what the cluster knows from a store's heartbeats. One that sends none is not monitored. */
+  /** Returns a store's record, and what the cluster knows from its heartbeats. One that sends none is not monitored. */
   storeStatus(storeId: string, options?: ReadOptions): Promise<api.StoreStatus> {
     return this.read("GET /stores/{storeId}", { path: { storeId } }, options);
   }
@@ -480,7 +542,7 @@ export class Methods extends BaseClient {
   }
 
   /** Iterates over a store's rows that have agreed with a run. */
-  agreedRows(runId: string, query: ListQuery<"GET /runs/{runId}/agreements">, options?: ReadOptions): Paginated<api.AgreedRow, api.AgreedRowPage> {
+  agreedRows(runId: string, query: ListQuery<"GET /runs/{runId}/agreements"> & { storeId: string }, options?: ReadOptions): Paginated<api.AgreedRow, api.AgreedRowPage> {
     return this.list("GET /runs/{runId}/agreements", { path: { runId }, query }, (page) => page.rows, options);
   }
 
@@ -492,6 +554,19 @@ export class Methods extends BaseClient {
   /** Reports promises, counts and losses by store and day. Repeat the call until the report is `complete`. */
   report(query: { storeId?: string; from?: string; to?: string; timeZone?: string } = {}, options?: ReadOptions): Promise<api.Report> {
     return this.read("GET /report", { query }, options);
+  }
+
+  /** Iterates by id over the caller's stores, with the value of their stock by category. */
+  stockValue(query: ListQuery<"GET /report/stock-value"> = {}, options?: ReadOptions): Paginated<api.StoreValue, api.StockValueReport> {
+    return this.list("GET /report/stock-value", { query }, (page) => page.stores, options);
+  }
+
+  /**
+   * Iterates over a store's items, with their opening balances, movements and closing balances in a period. State
+   * both days, or midnight can move the period between two pages.
+   */
+  itemReport(query: ListQuery<"GET /report/items"> & { storeId: string }, options?: ReadOptions): Paginated<api.ItemMovements, api.ItemReport> {
+    return this.list("GET /report/items", { query }, (page) => page.items, options);
   }
 
   /** Subscribes a URL to a store's webhooks, or rotates the secret of `subscriptionId`. */

@@ -29,6 +29,7 @@ from holdfast.types import (
     GroupId,
     HoldId,
     ItemCode,
+    ItemCost,
     ItemId,
     ItemName,
     MergeBalances,
@@ -55,6 +56,7 @@ from holdfast.types import (
     Strategy,
     SubscriptionId,
     TallyId,
+    TradingState,
     TransferId,
     Unit,
     WebhookUrl,
@@ -76,6 +78,11 @@ class Adjust(TypedDict):
     """An external reference, such as a document number."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. A retry may name another."""
+    toSupplier: ReadOnly[NotRequired[bool]]
+    """
+    Whether the units went back to their supplier, which is no loss. `delta` must be negative. The reason is recorded after
+    `supplier return: `, up to its usual length.
+    """
 
 
 class AgreementWithdrawal(TypedDict):
@@ -149,6 +156,11 @@ class BatchCommandAdjust(TypedDict):
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
+    toSupplier: ReadOnly[NotRequired[bool]]
+    """
+    Whether the units went back to their supplier, which is no loss. `delta` must be negative. The reason is recorded after
+    `supplier return: `, up to its usual length.
+    """
 
 
 class BatchCommandCount(TypedDict):
@@ -495,12 +507,31 @@ class BatchCommandTransfer(TypedDict):
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """The business document behind the transfer, such as a purchase order."""
+    requested: ReadOnly[NotRequired[bool]]
+    """
+    Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
+    model version 9.
+    """
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
     """The name of the supplier of a delivery."""
     toStoreId: ReadOnly[StoreId | UUID]
     """The destination store."""
     transferId: ReadOnly[NotRequired[TransferId | UUID | None]]
     """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
+
+
+class BatchCommandShipTransfer(TypedDict):
+    """Ships the goods of a requested transfer. Needs model version 9."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled."""
+    op: ReadOnly[Literal["shipTransfer"]]
+    qty: ReadOnly[NotRequired[int | None]]
+    """The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request."""
+    transferId: ReadOnly[TransferId | UUID]
 
 
 class BatchCommandReceiveTransfer(TypedDict):
@@ -968,8 +999,10 @@ class NewSku(TypedDict):
 
 
 class NewStocktake(TypedDict):
-    """Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store."""
+    """Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store."""
 
+    category: ReadOnly[NotRequired[Reference | UUID | None]]
+    """Covers only the items of this category, up to 10,000. Needs model version 9."""
     itemIds: ReadOnly[NotRequired[list[ItemId] | list[UUID] | None]]
     """Covers only these items."""
     prefix: ReadOnly[NotRequired[str | None]]
@@ -1048,6 +1081,11 @@ class NewTransfer(TypedDict):
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """The business document behind the transfer, such as a purchase order."""
+    requested: ReadOnly[NotRequired[bool]]
+    """
+    Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
+    model version 9.
+    """
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
     """The name of the supplier of a delivery."""
     toStoreId: ReadOnly[StoreId | UUID]
@@ -1197,6 +1235,17 @@ class ReleaseHold(TypedDict):
     """A free-text reason."""
 
 
+class RequestShipment(TypedDict):
+    """Ships the goods of a requested transfer. Needs model version 9."""
+
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled."""
+    qty: ReadOnly[NotRequired[int | None]]
+    """The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request."""
+
+
 class RerouteOrder(TypedDict):
     """Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
 
@@ -1266,6 +1315,19 @@ class SourcedLineBody(TypedDict):
     """The number of units."""
     storeId: ReadOnly[NotRequired[StoreId | UUID | None]]
     """The store that supplies the line."""
+
+
+class StoreChange(TypedDict):
+    """Creates or changes a store's record. A member that is absent stays as it is, and null removes it. Needs model version 9."""
+
+    name: ReadOnly[NotRequired[ItemName | None]]
+    """The name that people know the store by."""
+    pausedFrom: ReadOnly[NotRequired[str | datetime | None]]
+    """When a pause begins, in RFC 3339. A closed store has no pause."""
+    pausedUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """When the pause ends and the store opens by itself, in RFC 3339."""
+    tradingState: ReadOnly[NotRequired[TradingState | None]]
+    """The new state, which also removes the times of an earlier pause. With times, `PAUSED` applies only between them."""
 
 
 class TransferChange(TypedDict):
@@ -1380,6 +1442,8 @@ class BatchCommandReleaseBlock(TypedDict):
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """The business document behind the change."""
+    toSupplier: ReadOnly[NotRequired[bool]]
+    """Whether written-off units went back to their supplier, which is no loss. A release ignores it."""
 
 
 class BatchCommandWriteOff(TypedDict):
@@ -1401,6 +1465,8 @@ class BatchCommandWriteOff(TypedDict):
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """The business document behind the change."""
+    toSupplier: ReadOnly[NotRequired[bool]]
+    """Whether written-off units went back to their supplier, which is no loss. A release ignores it."""
 
 
 class BatchCommandPlaceOrder(TypedDict):
@@ -1574,12 +1640,18 @@ class BatchCommandPickOrder(TypedDict):
 class BatchCommandPutCatalogItem(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
+    attributes: ReadOnly[NotRequired[Metadata | None]]
+    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9."""
+    category: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9."""
     codes: ReadOnly[NotRequired[list[ItemCode]]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: ReadOnly[NotRequired[Sequence[Component]]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     correction: ReadOnly[NotRequired[bool]]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -1589,6 +1661,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
     op: ReadOnly[Literal["putCatalogItem"]]
+    supplier: ReadOnly[NotRequired[Reference | UUID | None]]
+    """Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9."""
     tracked: ReadOnly[NotRequired[bool | None]]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: ReadOnly[NotRequired[Unit | None]]
@@ -1669,6 +1743,8 @@ class BatchCommandStoreEvent(TypedDict):
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     storeId: ReadOnly[StoreId | UUID]
+    toSupplier: ReadOnly[NotRequired[bool | None]]
+    """Whether the units of a `WASTE` went back to their supplier, which is no loss."""
     transferId: ReadOnly[NotRequired[TransferId | UUID | None]]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: ReadOnly[
@@ -1717,6 +1793,7 @@ BatchCommand: TypeAlias = (
     | BatchCommandReleaseRefund
     | BatchCommandDismissRefund
     | BatchCommandTransfer
+    | BatchCommandShipTransfer
     | BatchCommandReceiveTransfer
     | BatchCommandChangeTransfer
     | BatchCommandCloseTransfer
@@ -1778,18 +1855,26 @@ class CancelOrder(TypedDict):
 class CatalogEntry(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
+    attributes: ReadOnly[NotRequired[Metadata | None]]
+    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9."""
+    category: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9."""
     codes: ReadOnly[NotRequired[list[ItemCode]]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: ReadOnly[NotRequired[Sequence[Component]]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     correction: ReadOnly[NotRequired[bool]]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: ReadOnly[NotRequired[bool]]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
+    supplier: ReadOnly[NotRequired[Reference | UUID | None]]
+    """Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9."""
     tracked: ReadOnly[NotRequired[bool | None]]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: ReadOnly[NotRequired[Unit | None]]
@@ -1825,6 +1910,8 @@ class EndBlock(TypedDict):
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """The business document behind the change."""
+    toSupplier: ReadOnly[NotRequired[bool]]
+    """Whether written-off units went back to their supplier, which is no loss. A release ignores it."""
 
 
 class Heartbeat(TypedDict):

@@ -6,11 +6,19 @@ from typing import Any, Literal, NotRequired, TypeAlias, final
 
 from typing_extensions import TypedDict
 
+Actor: TypeAlias = str
+"""The caller that requested a change."""
+
+
 Code: TypeAlias = str
 """A barcode or other code. A GTIN is also found inside a GS1 element string or Digital Link."""
 
 
 Consistency: TypeAlias = Literal["linearizable", "local"]
+
+
+Currency: TypeAlias = str
+"""A currency's code (ISO 4217), in either case. Responses have capitals."""
 
 
 Cursor: TypeAlias = str
@@ -346,6 +354,16 @@ class IncomingTransfer(TypedDict):
     """The transfer."""
 
 
+@final
+class ItemCost(TypedDict):
+    """The current cost of a piece, or of one whole unit such as a kilogram."""
+
+    amountMinor: int
+    """The amount in minor units, such as cents."""
+    currency: Currency
+    """The ISO 4217 code of the currency."""
+
+
 ItemId: TypeAlias = str
 """An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
@@ -406,6 +424,10 @@ class Live(TypedDict):
 
     live: bool
     """Always true: a process that can respond is alive."""
+
+
+Metadata: TypeAlias = dict[str, str]
+"""The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters."""
 
 
 @final
@@ -470,7 +492,9 @@ class Movement(TypedDict):
     reasonCode: NotRequired[str | None]
     """
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-    `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Otherwise the code of one of the store view's reasons, such as
+    `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
+    of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
+    whole store. Otherwise the code of one of the store view's reasons, such as
     `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
@@ -769,6 +793,18 @@ class StatePage(TypedDict):
 
 
 @final
+class StopSale(TypedDict):
+    """Why and since when an item must not be sold."""
+
+    by: NotRequired[Actor | None]
+    """Who stopped it."""
+    reason: str
+    """What staff are told."""
+    since: str
+    """When the sale was stopped, in RFC 3339."""
+
+
+@final
 class StoreAgent(TypedDict):
     """A process that has sent heartbeats for a store."""
 
@@ -877,6 +913,16 @@ class TillDifference(TypedDict):
     """The till's stock. Absent if the till lacks the item."""
 
 
+TradingState: TypeAlias = Literal["OPEN", "PAUSED", "CLOSED"]
+"""
+Whether a store takes new carts and orders. What has happened in a store is booked in every state.
+
+- `OPEN`: It takes carts and orders.
+- `PAUSED`: It takes no new carts or orders, and keeps those that it has.
+- `CLOSED`: It also gives up its reroutable orders, and is left out of plans.
+"""
+
+
 TransferId: TypeAlias = str
 """A transfer between two stores."""
 
@@ -920,7 +966,7 @@ class EventWarning(TypedDict):
     """A store agent's remark on an event, which it has accepted all the same."""
 
     code: str
-    """`promised_to_order` or `unknown_item`."""
+    """Such as `promised_to_order`, `sale_stopped` or `unknown_item`."""
     itemId: str
     """The item, or the barcode that no item has."""
     qty: NotRequired[int]
@@ -972,16 +1018,26 @@ class CatalogComponent(TypedDict):
 class CatalogItem(TypedDict):
     """An item's catalog entry."""
 
+    attributes: NotRequired[Metadata | None]
+    """Pairs such as size and colour."""
+    category: NotRequired[Reference | None]
+    """The group of goods that it belongs to."""
     codes: list[CatalogCode]
     """The barcodes, as they were put."""
     components: list[CatalogComponent]
     """The contents of a kit. It is empty for an item that is stocked itself."""
+    cost: NotRequired[ItemCost | None]
+    """The current cost. A limited role and a store's copy do not get it."""
     itemId: ItemId
     """The item."""
     mergedInto: NotRequired[ItemId | None]
     """If the id is an alias, the item into which it was merged."""
     name: ItemName | None
     """The name, or null if it has none."""
+    stopSale: NotRequired[StopSale | None]
+    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
+    supplier: NotRequired[Reference | None]
+    """Who supplies it."""
     tracked: NotRequired[bool]
     """False if the item's events move nothing, and otherwise absent."""
     unit: NotRequired[Unit | None]
@@ -1055,6 +1111,8 @@ class Problem(TypedDict):
     """The row's available quantity."""
     capBytes: NotRequired[int]
     """The capacity of the table or queue that is full."""
+    cause: NotRequired[str]
+    """What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE` or `NOT_SHIPPED`."""
     code: ErrorCode
     """The stable error code. Clients should branch on this and not on the title or detail."""
     currency: NotRequired[str]
@@ -1084,7 +1142,7 @@ class Problem(TypedDict):
     index: NotRequired[int]
     """In `failures`, the command's position in the batch, from 0."""
     itemId: NotRequired[str]
-    """The item that the catalog lacks, or whose entry the request contradicts."""
+    """The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped."""
     items: NotRequired[list[ItemTotal]]
     """The items whose totals differ from the paid order's."""
     lagMs: NotRequired[int]
@@ -1146,7 +1204,7 @@ class Problem(TypedDict):
     status: int
     """The HTTP status."""
     storeId: NotRequired[str]
-    """The store that is silent, or that the caller has no access to."""
+    """The store that is silent, paused, closed or unknown, or that the caller has no access to."""
     supported: NotRequired[int]
     """The highest supported model version."""
     tallyId: NotRequired[str]
@@ -1208,6 +1266,8 @@ class StoreAvailability(TypedDict):
     """Whether the store's events are overdue, so that it may have less. Absent if not."""
     storeId: StoreId
     """The store."""
+    tradingState: NotRequired[TradingState | None]
+    """`PAUSED` or `CLOSED` if the store takes no new orders, so that nothing is sellable there. Absent if it is open."""
 
 
 @final
@@ -1248,6 +1308,8 @@ class StoreEvent(TypedDict):
     """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
+    toSupplier: NotRequired[bool | None]
+    """Whether the units of a `WASTE` went back to their supplier, which is no loss."""
     transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: Literal["SALE", "RECEIPT", "RETURN", "COUNT"]
@@ -1331,6 +1393,8 @@ class AnyStoreEvent(TypedDict):
     """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
+    toSupplier: NotRequired[bool | None]
+    """Whether the units of a `WASTE` went back to their supplier, which is no loss."""
     transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: Literal[
@@ -1431,6 +1495,8 @@ class ItemAvailability(TypedDict):
 
     itemId: ItemId
     """The item."""
+    saleStopped: NotRequired[bool]
+    """Whether the item's sale is stopped, so that nothing is sellable. Absent if not."""
     stores: list[StoreAvailability]
     """The stores that have a row for the item, in request or group order."""
     total: int
@@ -1453,7 +1519,7 @@ class Replayed(TypedDict):
 
 @final
 class StoreStatus(TypedDict):
-    """What the cluster knows from a store's heartbeats."""
+    """A store's record, and what the cluster knows from its heartbeats."""
 
     agent: NotRequired[AgentReport | None]
     """In reads only: what its agent reported about itself and its till in the last heartbeat."""
@@ -1475,6 +1541,12 @@ class StoreStatus(TypedDict):
     """When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored."""
     monitored: bool
     """Whether the store sends heartbeats. One that does not is never silent."""
+    name: NotRequired[ItemName | None]
+    """In reads only: the name that people know it by."""
+    pausedFrom: NotRequired[str | None]
+    """In reads only: the start of its current or next pause, in RFC 3339."""
+    pausedUntil: NotRequired[str | None]
+    """In reads only: the end of that pause, in RFC 3339."""
     readyToCutOver: NotRequired[bool]
     """
     In reads only: true if the store has agreed in shadow mode for its agent's `readyAfterSeconds`, and has no silence,
@@ -1490,6 +1562,8 @@ class StoreStatus(TypedDict):
     """When the store became silent, in RFC 3339. Absent while it is live."""
     storeId: StoreId
     """The store."""
+    tradingState: NotRequired[TradingState | None]
+    """In reads only: the state that it is in now. Absent if it has no record, in which case it is open."""
     warning: NotRequired[Reference | None]
     """In reads only: the warning in its last heartbeat. The store may lack events even though it is live."""
     writeBackPaused: NotRequired[bool]

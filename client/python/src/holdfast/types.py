@@ -555,12 +555,58 @@ class IncomingTransfer(TypedDict):
     """The transfer."""
 
 
+@final
+class ItemCost(TypedDict):
+    """The current cost of a piece, or of one whole unit such as a kilogram."""
+
+    amountMinor: int
+    """The amount in minor units, such as cents."""
+    currency: Currency
+    """The ISO 4217 code of the currency."""
+
+
 ItemId: TypeAlias = str
 """An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
 ItemName: TypeAlias = str
 """The name of an item."""
+
+
+@final
+class ItemOrder(TypedDict):
+    """Units of an item that a buyer is waiting for or has got."""
+
+    holdId: str
+    """The hold of the units."""
+    itemId: str
+    """The item as the order names it. For a kit, it is one of the components."""
+    orderId: NotRequired[str | None]
+    """The order. Absent for a hold that was confirmed without one."""
+    owner: NotRequired[str | None]
+    """The owner of the hold."""
+    qty: int
+    """The units that are open, or that have left."""
+    reference: NotRequired[str | None]
+    """The order's reference."""
+    shippedAt: NotRequired[str | None]
+    """When units last left, in RFC 3339. Absent for open ones."""
+    status: NotRequired[str | None]
+    """The order's status now. Absent if the order is no longer retained."""
+    storeId: str
+    """The store that supplies the units."""
+
+
+@final
+class ItemOrderPage(TypedDict):
+    """One page of an item's orders."""
+
+    ledgerStartsAt: NotRequired[str | None]
+    """For shipped orders, the time of the oldest ledger record, if older ones are trimmed. Earlier orders are then missing."""
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    orders: list[ItemOrder]
+    """The orders. A page can be short or empty, and still have a `next`."""
 
 
 @final
@@ -685,6 +731,16 @@ Metadata: TypeAlias = dict[str, str]
 
 
 @final
+class Money(TypedDict):
+    """A value at cost."""
+
+    amountMinor: int
+    """The amount in minor units, such as cents. It can be negative."""
+    currency: Currency
+    """The ISO 4217 code of the currency."""
+
+
+@final
 class Movement(TypedDict):
     """A ledger record of one change to one stock row."""
 
@@ -746,7 +802,9 @@ class Movement(TypedDict):
     reasonCode: NotRequired[str | None]
     """
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-    `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Otherwise the code of one of the store view's reasons, such as
+    `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
+    of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
+    whole store. Otherwise the code of one of the store view's reasons, such as
     `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
@@ -786,6 +844,16 @@ class Movement(TypedDict):
 
 NoticeDetails: TypeAlias = dict[str, str]
 """The texts of a notice, by name."""
+
+
+@final
+class OpenUnits(TypedDict):
+    """The open units of one item."""
+
+    itemId: ItemId
+    """The item."""
+    qty: int
+    """The units."""
 
 
 OrderId: TypeAlias = str
@@ -996,30 +1064,6 @@ class Release(TypedDict):
 
 
 @final
-class ReportDay(TypedDict):
-    """One day of a report."""
-
-    broken: int
-    """The lines of which units were cancelled or substituted for lack of goods."""
-    counts: int
-    """The counts of rows."""
-    date: str
-    """The day, in the report's time zone."""
-    exactCounts: int
-    """The counts that agreed with the records."""
-    foundUnits: int
-    """The units that counts found beyond the records."""
-    kept: int
-    """The lines that were fulfilled without a shortage."""
-    lostUnits: int
-    """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
-    moved: int
-    """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
-    substituted: int
-    """The part of `broken` for which the buyer got another item."""
-
-
-@final
 class ReportFigures(TypedDict):
     """The promises, counts and losses of some stores on some days. A promise is a line of a paid or committed deferred order."""
 
@@ -1034,43 +1078,12 @@ class ReportFigures(TypedDict):
     kept: int
     """The lines that were fulfilled without a shortage."""
     lostUnits: int
-    """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
+    """
+    The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces, which
+    `lostByUnit` keeps apart.
+    """
     moved: int
     """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
-    substituted: int
-    """The part of `broken` for which the buyer got another item."""
-
-
-@final
-class ReportLoss(TypedDict):
-    """The units that were lost for one reason."""
-
-    reason: str
-    """The reason as it was entered, or `missing at a count`, `lost in transit` or `other`."""
-    units: int
-    """The units."""
-
-
-@final
-class ReportStore(TypedDict):
-    """One store of a report."""
-
-    broken: int
-    """The lines of which units were cancelled or substituted for lack of goods."""
-    counts: int
-    """The counts of rows."""
-    exactCounts: int
-    """The counts that agreed with the records."""
-    foundUnits: int
-    """The units that counts found beyond the records."""
-    kept: int
-    """The lines that were fulfilled without a shortage."""
-    lostUnits: int
-    """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
-    moved: int
-    """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
-    storeId: str
-    """The store."""
     substituted: int
     """The part of `broken` for which the buyer got another item."""
 
@@ -1083,6 +1096,18 @@ A source of reports. Two reports of one reporter are always different goods.
 - `STAFF`: A person in the store.
 - `SYSTEM`: The web shop, the ERP or another central system.
 """
+
+
+@final
+class RequestShipment(TypedDict):
+    """Ships the goods of a requested transfer. Needs model version 9."""
+
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled."""
+    qty: NotRequired[int | None]
+    """The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request."""
 
 
 @final
@@ -1214,7 +1239,7 @@ class Row(TypedDict):
     safetyStock: int
     """The units that holds can never reserve."""
     sellable: int
-    """The units that a new hold could reserve now. It is 0 for a retired row."""
+    """The units that a new hold could reserve now. It is 0 for a retired row, and while the item's sale is stopped."""
     signalBasis: NotRequired[str | None]
     """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
     sold: int
@@ -1431,6 +1456,21 @@ class Status(TypedDict):
     """The current Raft term."""
 
 
+StayReason: TypeAlias = Literal[
+    "AWAITING_REROUTE", "NOT_REROUTABLE", "UNPAID", "PICKED", "SALE_STOPPED", "NO_STOCK"
+]
+"""
+Why an open order still has units in a store that has closed.
+
+- `AWAITING_REROUTE`: Another store can supply it, and the next reroute moves it.
+- `NOT_REROUTABLE`: It was placed without permission to move, as for a collection.
+- `UNPAID`: It is not paid yet, and moves once it is.
+- `PICKED`: The store has picked its units.
+- `SALE_STOPPED`: The sale of one of its items is stopped.
+- `NO_STOCK`: No open store of its group has the goods.
+"""
+
+
 StocktakeId: TypeAlias = str
 """A stocktake."""
 
@@ -1447,6 +1487,18 @@ The progress of a stocktake.
 
 
 @final
+class StopSale(TypedDict):
+    """Why and since when an item must not be sold."""
+
+    by: NotRequired[Actor | None]
+    """Who stopped it."""
+    reason: str
+    """What staff are told."""
+    since: str
+    """When the sale was stopped, in RFC 3339."""
+
+
+@final
 class StoreAgent(TypedDict):
     """A process that has sent heartbeats for a store."""
 
@@ -1458,6 +1510,32 @@ class StoreAgent(TypedDict):
 
 StoreId: TypeAlias = str
 """A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+@final
+class StoreOrder(TypedDict):
+    """An open order that has units in a store."""
+
+    lines: list[OpenUnits]
+    """Its open units in the store."""
+    orderId: str
+    """The order."""
+    reason: NotRequired[StayReason | None]
+    """Why its units are still there, if the store is closed."""
+    reference: NotRequired[str | None]
+    """Its reference."""
+    status: str
+    """Its status."""
+
+
+@final
+class StoreOrderPage(TypedDict):
+    """One page of a store's open orders."""
+
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    orders: list[StoreOrder]
+    """The orders, oldest first."""
 
 
 @final
@@ -1562,6 +1640,16 @@ class TillDifference(TypedDict):
     """The till's stock. Absent if the till lacks the item."""
 
 
+TradingState: TypeAlias = Literal["OPEN", "PAUSED", "CLOSED"]
+"""
+Whether a store takes new carts and orders. What has happened in a store is booked in every state.
+
+- `OPEN`: It takes carts and orders.
+- `PAUSED`: It takes no new carts or orders, and keeps those that it has.
+- `CLOSED`: It also gives up its reroutable orders, and is left out of plans.
+"""
+
+
 @final
 class Transfer(TypedDict):
     """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess."""
@@ -1581,9 +1669,12 @@ class Transfer(TypedDict):
     itemId: str
     """The item being transferred."""
     kind: NotRequired[str | None]
-    """`DELIVERY` for goods from a supplier, whose `fromStoreId` is empty. Absent for a transfer between stores."""
+    """
+    `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty, and `REQUEST` for a request that has not been shipped.
+    Absent for any other transfer between stores.
+    """
     qty: int
-    """The quantity shipped."""
+    """The quantity shipped. For a request it is the quantity requested, of which nothing is in transit."""
     received: int
     """The quantity received so far."""
     reference: NotRequired[str | None]
@@ -1593,12 +1684,14 @@ class Transfer(TypedDict):
     """
     reported: NotRequired[dict[str, int]]
     """The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none."""
+    requestedQty: NotRequired[int | None]
+    """The quantity that was requested, if the transfer began as a request."""
     returned: int
     """The quantity returned to the source store."""
     shortfall: int
     """The quantity written off because it will never arrive."""
     status: str
-    """`SHIPPED`, `RECEIVED` or `CANCELLED`."""
+    """`SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for an open request."""
     supplier: NotRequired[str | None]
     """The name of a delivery's supplier."""
     toStoreId: str
@@ -1668,6 +1761,16 @@ class Unit(TypedDict):
     """The number of decimals, from 0 to 6."""
     name: ItemName
     """The name, of up to 32 bytes. Measures on labels convert to `kg`, `g`, `lb`, `oz`, `l`, `ml`, `m` and `cm`."""
+
+
+@final
+class UnitTotal(TypedDict):
+    """The total quantity of the items that share a unit."""
+
+    qty: int
+    """The quantity as it is stocked: 1500 for 1.5 kg with three decimals."""
+    unit: NotRequired[Unit | None]
+    """The unit. Absent for whole pieces."""
 
 
 @final
@@ -1757,6 +1860,11 @@ class Adjust(TypedDict):
     """An external reference, such as a document number."""
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. A retry may name another."""
+    toSupplier: NotRequired[bool]
+    """
+    Whether the units went back to their supplier, which is no loss. `delta` must be negative. The reason is recorded after
+    `supplier return: `, up to its usual length.
+    """
 
 
 @final
@@ -1954,6 +2062,11 @@ class BatchCommandAdjust(TypedDict):
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
+    toSupplier: NotRequired[bool]
+    """
+    Whether the units went back to their supplier, which is no loss. `delta` must be negative. The reason is recorded after
+    `supplier return: `, up to its usual length.
+    """
 
 
 @final
@@ -2320,12 +2433,32 @@ class BatchCommandTransfer(TypedDict):
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """The business document behind the transfer, such as a purchase order."""
+    requested: NotRequired[bool]
+    """
+    Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
+    model version 9.
+    """
     supplier: NotRequired[Reference | None]
     """The name of the supplier of a delivery."""
     toStoreId: StoreId
     """The destination store."""
     transferId: NotRequired[TransferId | None]
     """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
+
+
+@final
+class BatchCommandShipTransfer(TypedDict):
+    """Ships the goods of a requested transfer. Needs model version 9."""
+
+    idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled."""
+    op: Literal["shipTransfer"]
+    qty: NotRequired[int | None]
+    """The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request."""
+    transferId: TransferId
 
 
 @final
@@ -2563,16 +2696,26 @@ class CatalogComponent(TypedDict):
 class CatalogItem(TypedDict):
     """An item's catalog entry."""
 
+    attributes: NotRequired[Metadata | None]
+    """Pairs such as size and colour."""
+    category: NotRequired[Reference | None]
+    """The group of goods that it belongs to."""
     codes: list[CatalogCode]
     """The barcodes, as they were put."""
     components: list[CatalogComponent]
     """The contents of a kit. It is empty for an item that is stocked itself."""
+    cost: NotRequired[ItemCost | None]
+    """The current cost. A limited role and a store's copy do not get it."""
     itemId: ItemId
     """The item."""
     mergedInto: NotRequired[ItemId | None]
     """If the id is an alias, the item into which it was merged."""
     name: ItemName | None
     """The name, or null if it has none."""
+    stopSale: NotRequired[StopSale | None]
+    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
+    supplier: NotRequired[Reference | None]
+    """Who supplies it."""
     tracked: NotRequired[bool]
     """False if the item's events move nothing, and otherwise absent."""
     unit: NotRequired[Unit | None]
@@ -2605,6 +2748,42 @@ class CatalogPage(TypedDict):
     """With `rowless=true`, a hash of all such entries."""
     weightRequired: NotRequired[bool]
     """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
+
+
+@final
+class Category(TypedDict):
+    """A category of the catalog."""
+
+    items: int
+    """Its number of items."""
+    name: Reference
+    """Its name, as its first item spells it."""
+
+
+@final
+class CategoryList(TypedDict):
+    """The categories of the catalog."""
+
+    categories: list[Category]
+    """The categories by name. Those that differ only in case or accents count as one."""
+
+
+@final
+class CategoryValue(TypedDict):
+    """The value of one category in one store."""
+
+    category: Reference | None
+    """The category, or null for the items that have none."""
+    items: int
+    """The rows whose balance is not 0."""
+    itemsWithoutCost: int
+    """Those of them that have no cost, and so are missing from `value`."""
+    negativeItems: int
+    """Those of them whose balance is negative, which lowers `value`."""
+    onHand: list[UnitTotal]
+    """The quantities by unit."""
+    value: list[Money]
+    """The value by currency. Goods in transit belong to no store, and are left out."""
 
 
 @final
@@ -3004,6 +3183,61 @@ class ItemMerge(TypedDict):
 
 
 @final
+class ItemMovements(TypedDict):
+    """One item of an item report. It includes the items that were merged into it."""
+
+    category: NotRequired[Reference | None]
+    """Its category."""
+    closing: int
+    """The units on hand after the last day."""
+    closingValue: NotRequired[Money | None]
+    """`closing` at the current cost. Absent if the item has none, or the caller's role is limited."""
+    corrected: int
+    """Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative."""
+    found: int
+    """Units that counts found beyond the records."""
+    itemId: ItemId
+    """The item."""
+    lost: int
+    """Waste, write-offs, negative adjustments and units missing at counts."""
+    lostInTransit: int
+    """Units that were sent to the store and never arrived. They are a loss, but were never part of its balance."""
+    lostValue: NotRequired[Money | None]
+    """`lost` and `lostInTransit` at the current cost. Absent in the same cases."""
+    name: NotRequired[ItemName | None]
+    """Its name in the catalog."""
+    opening: int
+    """The units on hand before the first day."""
+    received: int
+    """Deliveries from suppliers."""
+    returned: int
+    """Returns from customers."""
+    sold: int
+    """Sales and hand-overs."""
+    toSupplier: int
+    """Returns to suppliers."""
+    transferredIn: int
+    """Arrivals from other stores, and cancelled transfers."""
+    transferredOut: int
+    """Shipments to other stores."""
+    unit: NotRequired[Unit | None]
+    """The unit of its quantities, if they are not whole pieces."""
+
+
+ItemReport = TypedDict(
+    "ItemReport",
+    {
+        "from": str,
+        "items": list[ItemMovements],
+        "ledgerStartsAt": NotRequired[str | None],
+        "next": int | None,
+        "timeZone": NotRequired[str | None],
+        "to": str,
+    },
+)
+
+
+@final
 class KeySecrets(TypedDict):
     """An API key's secrets after a change."""
 
@@ -3025,6 +3259,22 @@ class LineBody(TypedDict):
     """The number of units of the item."""
     storeId: StoreId
     """The store whose stock this line refers to."""
+
+
+@final
+class LostItem(TypedDict):
+    """The losses of one item."""
+
+    itemId: ItemId
+    """The item."""
+    name: NotRequired[ItemName | None]
+    """Its name in the catalog."""
+    qty: int
+    """The lost quantity, as it is stocked."""
+    unit: NotRequired[Unit | None]
+    """The unit of its quantity, if that is not whole pieces."""
+    value: NotRequired[Money | None]
+    """Its value at the current cost, if the item has one."""
 
 
 @final
@@ -3215,8 +3465,10 @@ class NewSku(TypedDict):
 
 @final
 class NewStocktake(TypedDict):
-    """Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store."""
+    """Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store."""
 
+    category: NotRequired[Reference | None]
+    """Covers only the items of this category, up to 10,000. Needs model version 9."""
     itemIds: NotRequired[list[ItemId] | None]
     """Covers only these items."""
     prefix: NotRequired[str | None]
@@ -3227,6 +3479,14 @@ class NewStocktake(TypedDict):
     """The stocktake's id, which makes retries idempotent. Without it, the cluster generates one."""
     storeId: StoreId
     """The store that is counted."""
+
+
+@final
+class NewStopSale(TypedDict):
+    """Stops the sale of an item and its kits in every store. Needs model version 9."""
+
+    reason: Reason
+    """What staff are told, such as the number of a recall."""
 
 
 @final
@@ -3296,6 +3556,11 @@ class NewTransfer(TypedDict):
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """The business document behind the transfer, such as a purchase order."""
+    requested: NotRequired[bool]
+    """
+    Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
+    model version 9.
+    """
     supplier: NotRequired[Reference | None]
     """The name of the supplier of a delivery."""
     toStoreId: StoreId
@@ -3478,6 +3743,8 @@ class Problem(TypedDict):
     """The row's available quantity."""
     capBytes: NotRequired[int]
     """The capacity of the table or queue that is full."""
+    cause: NotRequired[str]
+    """What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE` or `NOT_SHIPPED`."""
     code: ErrorCode
     """The stable error code. Clients should branch on this and not on the title or detail."""
     currency: NotRequired[str]
@@ -3507,7 +3774,7 @@ class Problem(TypedDict):
     index: NotRequired[int]
     """In `failures`, the command's position in the batch, from 0."""
     itemId: NotRequired[str]
-    """The item that the catalog lacks, or whose entry the request contradicts."""
+    """The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped."""
     items: NotRequired[list[ItemTotal]]
     """The items whose totals differ from the paid order's."""
     lagMs: NotRequired[int]
@@ -3569,7 +3836,7 @@ class Problem(TypedDict):
     status: int
     """The HTTP status."""
     storeId: NotRequired[str]
-    """The store that is silent, or that the caller has no access to."""
+    """The store that is silent, paused, closed or unknown, or that the caller has no access to."""
     supported: NotRequired[int]
     """The highest supported model version."""
     tallyId: NotRequired[str]
@@ -3681,21 +3948,80 @@ class ReleaseHold(TypedDict):
     """A free-text reason."""
 
 
-Report = TypedDict(
-    "Report",
-    {
-        "complete": bool,
-        "days": list[ReportDay],
-        "from": str,
-        "ledgerStartsAt": NotRequired[str | None],
-        "losses": list[ReportLoss],
-        "stores": list[ReportStore],
-        "timeZone": NotRequired[str | None],
-        "to": str,
-        "total": ReportFigures,
-        "unreadRecords": int,
-    },
-)
+@final
+class ReportDay(TypedDict):
+    """One day of a report."""
+
+    broken: int
+    """The lines of which units were cancelled or substituted for lack of goods."""
+    counts: int
+    """The counts of rows."""
+    date: str
+    """The day, in the report's time zone."""
+    exactCounts: int
+    """The counts that agreed with the records."""
+    foundUnits: int
+    """The units that counts found beyond the records."""
+    kept: int
+    """The lines that were fulfilled without a shortage."""
+    lostByUnit: NotRequired[list[UnitTotal]]
+    """The quantities by unit. Absent if nothing was lost."""
+    lostUnits: int
+    """
+    The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces, which
+    `lostByUnit` keeps apart.
+    """
+    lostValue: NotRequired[list[Money]]
+    """The value by currency. Absent if no lost item has a cost, or the caller's role is limited."""
+    moved: int
+    """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
+    substituted: int
+    """The part of `broken` for which the buyer got another item."""
+
+
+@final
+class ReportLoss(TypedDict):
+    """The units that were lost for one reason."""
+
+    lostByUnit: NotRequired[list[UnitTotal]]
+    """The quantities by unit. Absent if nothing was lost."""
+    lostValue: NotRequired[list[Money]]
+    """The value by currency. Absent if no lost item has a cost, or the caller's role is limited."""
+    reason: str
+    """The reason as it was entered, or `missing at a count`, `lost in transit` or `other`."""
+    units: int
+    """The units."""
+
+
+@final
+class ReportStore(TypedDict):
+    """One store of a report."""
+
+    broken: int
+    """The lines of which units were cancelled or substituted for lack of goods."""
+    counts: int
+    """The counts of rows."""
+    exactCounts: int
+    """The counts that agreed with the records."""
+    foundUnits: int
+    """The units that counts found beyond the records."""
+    kept: int
+    """The lines that were fulfilled without a shortage."""
+    lostByUnit: NotRequired[list[UnitTotal]]
+    """The quantities by unit. Absent if nothing was lost."""
+    lostUnits: int
+    """
+    The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces, which
+    `lostByUnit` keeps apart.
+    """
+    lostValue: NotRequired[list[Money]]
+    """The value by currency. Absent if no lost item has a cost, or the caller's role is limited."""
+    moved: int
+    """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
+    storeId: str
+    """The store."""
+    substituted: int
+    """The part of `broken` for which the buyer got another item."""
 
 
 @final
@@ -3797,12 +4123,20 @@ class SourcedLineBody(TypedDict):
 
 @final
 class StockedStore(TypedDict):
-    """A store that has rows."""
+    """A store that has rows or a record."""
 
+    name: NotRequired[ItemName | None]
+    """The name that people know it by."""
+    pausedFrom: NotRequired[str | None]
+    """The start of its current or next pause, in RFC 3339."""
+    pausedUntil: NotRequired[str | None]
+    """The end of that pause, in RFC 3339."""
     rows: int
     """Its number of rows."""
     storeId: StoreId
     """The store."""
+    tradingState: NotRequired[TradingState | None]
+    """The state that it is in now. Absent if it has no record, in which case it is open."""
 
 
 @final
@@ -3821,6 +4155,8 @@ class Stocktake(TypedDict):
 
     bookedItems: int
     """The number of counts in the ledger, those of zeroed rows included."""
+    category: NotRequired[Reference | None]
+    """The category that it covers, if it has one. Only reads have it."""
     countedItems: int
     """The number of items that have such a tally."""
     counters: NotRequired[list[Counter]]
@@ -3895,6 +4231,58 @@ class StoreAvailability(TypedDict):
     """Whether the store's events are overdue, so that it may have less. Absent if not."""
     storeId: StoreId
     """The store."""
+    tradingState: NotRequired[TradingState | None]
+    """`PAUSED` or `CLOSED` if the store takes no new orders, so that nothing is sellable there. Absent if it is open."""
+
+
+@final
+class StoreChange(TypedDict):
+    """Creates or changes a store's record. A member that is absent stays as it is, and null removes it. Needs model version 9."""
+
+    name: NotRequired[ItemName | None]
+    """The name that people know the store by."""
+    pausedFrom: NotRequired[str | None]
+    """When a pause begins, in RFC 3339. A closed store has no pause."""
+    pausedUntil: NotRequired[str | None]
+    """When the pause ends and the store opens by itself, in RFC 3339."""
+    tradingState: NotRequired[TradingState | None]
+    """The new state, which also removes the times of an earlier pause. With times, `PAUSED` applies only between them."""
+
+
+@final
+class StoreEntry(TypedDict):
+    """A store and its record."""
+
+    name: NotRequired[ItemName | None]
+    """The name that people know it by, if it has one."""
+    pausedFrom: NotRequired[str | None]
+    """The start of its current or next pause, in RFC 3339."""
+    pausedUntil: NotRequired[str | None]
+    """The end of that pause, in RFC 3339."""
+    storeId: StoreId
+    """The store."""
+    tradingState: TradingState
+    """The state that it is in now."""
+
+
+@final
+class StoreValue(TypedDict):
+    """The value of one store's stock."""
+
+    categories: list[CategoryValue]
+    """Its categories by name, and last the items that have none."""
+    items: int
+    """The rows whose balance is not 0."""
+    itemsWithoutCost: int
+    """Those of them that have no cost, and so are missing from `value`."""
+    negativeItems: int
+    """Those of them whose balance is negative, which lowers `value`."""
+    onHand: list[UnitTotal]
+    """The quantities by unit."""
+    storeId: StoreId
+    """The store."""
+    value: list[Money]
+    """The value by currency. Goods in transit belong to no store, and are left out."""
 
 
 @final
@@ -4063,6 +4451,8 @@ class BatchCommandReleaseBlock(TypedDict):
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: NotRequired[Reference | None]
     """The business document behind the change."""
+    toSupplier: NotRequired[bool]
+    """Whether written-off units went back to their supplier, which is no loss. A release ignores it."""
 
 
 @final
@@ -4085,6 +4475,8 @@ class BatchCommandWriteOff(TypedDict):
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: NotRequired[Reference | None]
     """The business document behind the change."""
+    toSupplier: NotRequired[bool]
+    """Whether written-off units went back to their supplier, which is no loss. A release ignores it."""
 
 
 @final
@@ -4265,12 +4657,18 @@ class BatchCommandPickOrder(TypedDict):
 class BatchCommandPutCatalogItem(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
+    attributes: NotRequired[Metadata | None]
+    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9."""
+    category: NotRequired[Reference | None]
+    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9."""
     codes: NotRequired[list[ItemCode]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: NotRequired[list[Component]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     correction: NotRequired[bool]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
+    cost: NotRequired[ItemCost | None]
+    """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -4280,6 +4678,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     op: Literal["putCatalogItem"]
+    supplier: NotRequired[Reference | None]
+    """Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9."""
     tracked: NotRequired[bool | None]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: NotRequired[Unit | None]
@@ -4362,6 +4762,8 @@ class BatchCommandStoreEvent(TypedDict):
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     storeId: StoreId
+    toSupplier: NotRequired[bool | None]
+    """Whether the units of a `WASTE` went back to their supplier, which is no loss."""
     transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: Literal[
@@ -4408,6 +4810,7 @@ BatchCommand: TypeAlias = (
     | BatchCommandReleaseRefund
     | BatchCommandDismissRefund
     | BatchCommandTransfer
+    | BatchCommandShipTransfer
     | BatchCommandReceiveTransfer
     | BatchCommandChangeTransfer
     | BatchCommandCloseTransfer
@@ -4472,18 +4875,26 @@ class CancelOrder(TypedDict):
 class CatalogEntry(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
+    attributes: NotRequired[Metadata | None]
+    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9."""
+    category: NotRequired[Reference | None]
+    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9."""
     codes: NotRequired[list[ItemCode]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: NotRequired[list[Component]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     correction: NotRequired[bool]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
+    cost: NotRequired[ItemCost | None]
+    """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
     ifVersion: NotRequired[int | None]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: NotRequired[bool]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
+    supplier: NotRequired[Reference | None]
+    """Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9."""
     tracked: NotRequired[bool | None]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: NotRequired[Unit | None]
@@ -4555,6 +4966,8 @@ class EndBlock(TypedDict):
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: NotRequired[Reference | None]
     """The business document behind the change."""
+    toSupplier: NotRequired[bool]
+    """Whether written-off units went back to their supplier, which is no loss. A release ignores it."""
 
 
 @final
@@ -4600,6 +5013,8 @@ class ItemAvailability(TypedDict):
 
     itemId: ItemId
     """The item."""
+    saleStopped: NotRequired[bool]
+    """Whether the item's sale is stopped, so that nothing is sellable. Absent if not."""
     stores: list[StoreAvailability]
     """The stores that have a row for the item, in request or group order."""
     total: int
@@ -4669,6 +5084,18 @@ class NewScaleLabels(TypedDict):
 
     rules: list[ScaleLabel]
     """One rule for each prefix."""
+
+
+@final
+class OffSale(TypedDict):
+    """What is off sale whatever its stock."""
+
+    itemIds: list[ItemId]
+    """The items under a stop-sale, with their aliases and the kits that contain them, ordered by id."""
+    seq: int
+    """The sequence number of the last ledger record that the lists include."""
+    stores: list[StoreEntry]
+    """The caller's stores that are paused or closed now, ordered by id."""
 
 
 @final
@@ -4838,6 +5265,38 @@ class ReplaceOrderLines(TypedDict):
     """Why the order was edited. It requires `editId`."""
 
 
+Report = TypedDict(
+    "Report",
+    {
+        "complete": bool,
+        "days": list[ReportDay],
+        "foundValue": NotRequired[list[Money]],
+        "from": str,
+        "itemsWithoutCost": NotRequired[int | None],
+        "ledgerStartsAt": NotRequired[str | None],
+        "losses": list[ReportLoss],
+        "lostByUnit": NotRequired[list[UnitTotal]],
+        "lostItems": NotRequired[list[LostItem]],
+        "lostValue": NotRequired[list[Money]],
+        "stores": list[ReportStore],
+        "timeZone": NotRequired[str | None],
+        "to": str,
+        "total": ReportFigures,
+        "unreadRecords": int,
+    },
+)
+
+
+@final
+class StockValueReport(TypedDict):
+    """The value of the stock of some stores."""
+
+    next: StoreId | None
+    """The value of `after` for the next page, or null on the last page."""
+    stores: list[StoreValue]
+    """The stores, ordered by id. A page can be short, and still have a `next`."""
+
+
 @final
 class StocktakeLine(TypedDict):
     """One item of a stocktake."""
@@ -4864,8 +5323,12 @@ class StocktakeLine(TypedDict):
     """The sequence number of the booked count."""
     tallies: list[Tally]
     """Its tallies that are not withdrawn, oldest first."""
+    unit: NotRequired[Unit | None]
+    """The unit of its quantities, if they are not whole pieces."""
     variance: NotRequired[int | None]
     """What posting adds or has added to the units on hand. For an uncounted row, it is what `ZERO` does."""
+    varianceValue: NotRequired[Money | None]
+    """`variance` at the item's current cost. Absent if it has none, or the caller's role is limited."""
 
 
 @final
@@ -4874,6 +5337,8 @@ class StocktakeReport(TypedDict):
 
     bookedItems: int
     """The number of counts in the ledger, those of zeroed rows included."""
+    category: NotRequired[Reference | None]
+    """The category that it covers, if it has one. Only reads have it."""
     countedItems: int
     """The number of items that have such a tally."""
     counters: NotRequired[list[Counter]]
@@ -4950,6 +5415,11 @@ class StoreChanges(TypedDict):
     """The items whose rows were removed."""
     removedTransfers: NotRequired[list[str]]
     """The ids of transfers that have nothing in transit to the store."""
+    requestsChanged: NotRequired[bool]
+    """
+    Whether a transfer that the store has to send was requested, shipped or cancelled. Read its requests again then, and
+    whenever a stream first becomes current.
+    """
     resume: str
     """The token with which any node continues after this line."""
     rows: NotRequired[list[StoreRow]]
@@ -4958,6 +5428,8 @@ class StoreChanges(TypedDict):
     """With `catalogDigest`, all scale-label rules."""
     stocktakes: NotRequired[list[Stocktake] | None]
     """All of the store's stocktakes, if one of them or a tally has changed."""
+    storeChanged: NotRequired[bool]
+    """Whether the store was paused, closed or opened. Read its record again in the same way."""
     totalRows: NotRequired[int | None]
     """While loading, the number of the store's rows."""
     transfers: NotRequired[list[Transfer]]
@@ -4965,8 +5437,18 @@ class StoreChanges(TypedDict):
 
 
 @final
+class StoreDirectory(TypedDict):
+    """One page of the chain's stores."""
+
+    next: StoreId | None
+    """The value of `after` for the next page, or null on the last page."""
+    stores: list[StoreEntry]
+    """The stores that have rows or a record, ordered by id."""
+
+
+@final
 class StoreStatus(TypedDict):
-    """What the cluster knows from a store's heartbeats."""
+    """A store's record, and what the cluster knows from its heartbeats."""
 
     agent: NotRequired[AgentReport | None]
     """In reads only: what its agent reported about itself and its till in the last heartbeat."""
@@ -4988,6 +5470,12 @@ class StoreStatus(TypedDict):
     """When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored."""
     monitored: bool
     """Whether the store sends heartbeats. One that does not is never silent."""
+    name: NotRequired[ItemName | None]
+    """In reads only: the name that people know it by."""
+    pausedFrom: NotRequired[str | None]
+    """In reads only: the start of its current or next pause, in RFC 3339."""
+    pausedUntil: NotRequired[str | None]
+    """In reads only: the end of that pause, in RFC 3339."""
     readyToCutOver: NotRequired[bool]
     """
     In reads only: true if the store has agreed in shadow mode for its agent's `readyAfterSeconds`, and has no silence,
@@ -5003,6 +5491,8 @@ class StoreStatus(TypedDict):
     """When the store became silent, in RFC 3339. Absent while it is live."""
     storeId: StoreId
     """The store."""
+    tradingState: NotRequired[TradingState | None]
+    """In reads only: the state that it is in now. Absent if it has no record, in which case it is open."""
     warning: NotRequired[Reference | None]
     """In reads only: the warning in its last heartbeat. The store may lack events even though it is live."""
     writeBackPaused: NotRequired[bool]

@@ -1,5 +1,7 @@
 """Barcode look-ups and catalog searches."""
 
+from collections.abc import Mapping
+
 from holdfast import types
 from holdfast._async.base import PAGE_SIZE
 from holdfast._async.methods import AsyncMethods
@@ -26,6 +28,10 @@ class AsyncCatalog(AsyncMethods):
         q: str | None = None,
         kits: bool = False,
         store_id: Id | None = None,
+        category: str | None = None,
+        supplier: str | None = None,
+        attributes: Mapping[str, str] | None = None,
+        stopped: bool = False,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
     ) -> AsyncPages[types.CatalogItem]:
@@ -34,9 +40,21 @@ class AsyncCatalog(AsyncMethods):
         Args:
             q: Only items with a word in their name that starts with each of these words.
             kits: Only kits.
-            store_id: Only items that this store has a row for. It excludes `q` and `kits`.
+            store_id: Only items that this store has a row for. It excludes the other filters.
+            category: Only items of this category, whatever its case and accents.
+            supplier: Only items of this supplier, likewise.
+            attributes: Only items with each of these attributes, such as `{"size": "M"}`.
+            stopped: Only items under a stop-sale.
             cursor: Where to resume an earlier listing.
             page_size: The number of entries in one response.
         """
-        query = {"q": q or None, "kits": kits or None, "storeId": store_id}
+        query = {
+            "q": q or None,
+            "kits": kits or None,
+            "storeId": store_id,
+            "category": category,
+            "supplier": supplier,
+            "attribute": [f"{name}={value}" for name, value in (attributes or {}).items()],
+            "stopped": stopped or None,
+        }
         return self._pages(types.CatalogItem, "/catalog", "items", query, page_size, cursor)

@@ -33,8 +33,9 @@ def _nearest_utc(value: datetime) -> datetime:
 def to_wire(value: object, name: str = "") -> object:
     """Copies the value of the field `name`, with strings for the values that JSON has no type for."""
     if isinstance(value, dict):
-        # The keys of metadata are the caller's own.
-        return {key: to_wire(it, "" if name == "metadata" else key) for key, it in value.items()}
+        # The keys of metadata and attributes are the caller's own.
+        is_own = name in ("metadata", "attributes")
+        return {key: to_wire(it, "" if is_own else key) for key, it in value.items()}
     if isinstance(value, Sequence) and not isinstance(value, str | bytes | bytearray | memoryview):
         return [to_wire(it) for it in value]
     if isinstance(value, UUID):

@@ -1,6 +1,8 @@
 # Generated from holdfast/_async/catalog.py. Do not edit: run scripts/sdk-python generate.
 """Barcode look-ups and catalog searches."""
 
+from collections.abc import Mapping
+
 from holdfast import types
 from holdfast._core.calls import Id
 from holdfast._core.catalog import CodeMatch
@@ -27,6 +29,10 @@ class Catalog(Methods):
         q: str | None = None,
         kits: bool = False,
         store_id: Id | None = None,
+        category: str | None = None,
+        supplier: str | None = None,
+        attributes: Mapping[str, str] | None = None,
+        stopped: bool = False,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
     ) -> Pages[types.CatalogItem]:
@@ -35,9 +41,21 @@ class Catalog(Methods):
         Args:
             q: Only items with a word in their name that starts with each of these words.
             kits: Only kits.
-            store_id: Only items that this store has a row for. It excludes `q` and `kits`.
+            store_id: Only items that this store has a row for. It excludes the other filters.
+            category: Only items of this category, whatever its case and accents.
+            supplier: Only items of this supplier, likewise.
+            attributes: Only items with each of these attributes, such as `{"size": "M"}`.
+            stopped: Only items under a stop-sale.
             cursor: Where to resume an earlier listing.
             page_size: The number of entries in one response.
         """
-        query = {"q": q or None, "kits": kits or None, "storeId": store_id}
+        query = {
+            "q": q or None,
+            "kits": kits or None,
+            "storeId": store_id,
+            "category": category,
+            "supplier": supplier,
+            "attribute": [f"{name}={value}" for name, value in (attributes or {}).items()],
+            "stopped": stopped or None,
+        }
         return self._pages(types.CatalogItem, "/catalog", "items", query, page_size, cursor)

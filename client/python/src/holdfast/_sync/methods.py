@@ -51,7 +51,7 @@ class Methods(Base):
     def stocked_stores(
         self, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
     ) -> Pages[types.StockedStore]:
-        """Iterates by id over the caller's stores that have rows."""
+        """Iterates by id over the caller's stores that have rows or a record."""
         return self._pages(types.StockedStore, "/inventory", "stores", {}, page_size, cursor)
 
     def oversold_rows(
@@ -154,7 +154,11 @@ class Methods(Base):
     def put_catalog_item(
         self, item_id: Id, body: inputs.CatalogEntry, *, idempotency_key: Id | None = None
     ) -> types.CatalogItem:
-        """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
+        """Creates or replaces an item's name, barcodes and components, which are removed if `body` leaves
+        them out.
+
+        An absent `category`, `supplier`, `attributes` or `cost` stays unchanged, and null removes it.
+        """
         call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)
         return self._send(types.CatalogItem, call)
 
@@ -211,6 +215,53 @@ class Methods(Base):
             idempotency_key,
         )
         return self._send(types.CatalogItemRef, call)
+
+    def categories(self) -> types.CategoryList:
+        """Returns the catalog's categories, each with its number of items."""
+        call = self._read("/categories")
+        return self._send(types.CategoryList, call)
+
+    def stop_sale(
+        self, item_id: Id, body: types.NewStopSale, *, idempotency_key: Id | None = None
+    ) -> types.CatalogItem:
+        """Stops the sale of an item and its kits in every store, including units that arrive later."""
+        call = write("PUT", route("/catalog/{}/stop-sale", item_id), body, idempotency_key)
+        return self._send(types.CatalogItem, call)
+
+    def resume_sale(self, item_id: Id, *, idempotency_key: Id | None = None) -> types.CatalogItem:
+        """Ends an item's stop-sale."""
+        call = write("DELETE", route("/catalog/{}/stop-sale", item_id), None, idempotency_key)
+        return self._send(types.CatalogItem, call)
+
+    def off_sale(self) -> types.OffSale:
+        """Returns the stopped items with their aliases and kits, and the caller's stores that are not
+        open.
+        """
+        call = self._read("/off-sale")
+        return self._send(types.OffSale, call)
+
+    def item_orders(
+        self,
+        item_id: Id,
+        *,
+        stage: Literal["OPEN", "SHIPPED"] | None = None,
+        since: str | datetime | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> Pages[types.ItemOrder]:
+        """Iterates over an item's open orders, or with the `stage` `SHIPPED` over those whose units have
+        left.
+
+        An order that left in parts can be on several pages.
+        """
+        return self._pages(
+            types.ItemOrder,
+            route("/catalog/{}/orders", item_id),
+            "orders",
+            {"stage": stage, "since": since},
+            page_size,
+            cursor,
+        )
 
     def hold(self, body: inputs.NewHold, *, idempotency_key: Id | None = None) -> types.Hold:
         """Reserves all lines or none.
@@ -507,8 +558,23 @@ class Methods(Base):
         return self._send(types.Order, call)
 
     def transfer(self, body: inputs.NewTransfer, *, idempotency_key: Id | None = None) -> types.Transfer:
-        """Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery."""
+        """Ships units to another store.
+
+        Without `fromStoreId`, it announces a supplier's delivery. With `requested`, it reserves the
+        units until `ship_transfer()`.
+        """
         call = write("POST", "/transfers", body, idempotency_key, {"transferId": "T"})
+        return self._send(types.Transfer, call)
+
+    def ship_transfer(
+        self,
+        transfer_id: Id,
+        body: inputs.RequestShipment | None = None,
+        *,
+        idempotency_key: Id | None = None,
+    ) -> types.Transfer:
+        """Ships all units of a requested transfer, or `qty` and frees the rest."""
+        call = write("POST", route("/transfers/{}/ship", transfer_id), body, idempotency_key)
         return self._send(types.Transfer, call)
 
     def get_transfer(self, transfer_id: Id) -> types.Transfer:
@@ -533,7 +599,8 @@ class Methods(Base):
         """Iterates over the matching transfers and expected deliveries, oldest first.
 
         `store_id` matches either side. With the status `SHIPPED`, `expected_before` (RFC 3339) selects
-        overdue deliveries. `with_reference` adds `reference` to each transfer that has one.
+        overdue deliveries. `with_reference` adds `reference` to each transfer that has one. Only the
+        status `REQUESTED` lists requests.
         """
         return self._pages(
             types.Transfer,
@@ -593,7 +660,7 @@ class Methods(Base):
     def open_stocktake(
         self, body: inputs.NewStocktake, *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
-        """Opens a stocktake of a whole store, or of its `itemIds` or `prefix`."""
+        """Opens a stocktake of a whole store, or of its `itemIds`, `prefix` or `category`."""
         call = write("POST", "/stocktakes", body, idempotency_key, {"stocktakeId": "ST"})
         return self._send(types.Stocktake, call)
 
@@ -669,6 +736,38 @@ class Methods(Base):
         call = write("POST", route("/stocktakes/{}/cancel", stocktake_id), None, idempotency_key)
         return self._send(types.Stocktake, call)
 
+    def put_store(
+        self, store_id: Id, body: inputs.StoreChange, *, idempotency_key: Id | None = None
+    ) -> types.StoreStatus:
+        """Creates, names, pauses, closes or opens a store.
+
+        An absent field stays unchanged, and null removes it.
+        """
+        call = write("PUT", route("/stores/{}", store_id), body, idempotency_key)
+        return self._send(types.StoreStatus, call)
+
+    def delete_store(self, store_id: Id, *, idempotency_key: Id | None = None) -> types.StoreStatus:
+        """Deletes a store's record. Its rows stay, and it is open."""
+        call = write("DELETE", route("/stores/{}", store_id), None, idempotency_key)
+        return self._send(types.StoreStatus, call)
+
+    def store_directory(
+        self, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> Pages[types.StoreEntry]:
+        """Iterates by id over all stores of the chain, even for a key that is limited to some."""
+        return self._pages(types.StoreEntry, "/store-directory", "stores", {}, page_size, cursor)
+
+    def store_orders(
+        self, store_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> Pages[types.StoreOrder]:
+        """Iterates over a store's open orders, oldest first.
+
+        If it is closed, each has the `reason` why it is still there.
+        """
+        return self._pages(
+            types.StoreOrder, route("/stores/{}/open-orders", store_id), "orders", {}, page_size, cursor
+        )
+
     def heartbeat(self, store_id: Id, body: inputs.Heartbeat) -> types.StoreStatus:
         """Reports how far a store's events have been delivered.
 
@@ -692,7 +791,10 @@ class Methods(Base):
         return self._send(types.StoreStatus, call)
 
     def store_status(self, store_id: Id) -> types.StoreStatus:
-        """Returns what the cluster knows from a store's heartbeats. One that sends none is not monitored."""
+        """Returns a store's record, and what the cluster knows from its heartbeats.
+
+        One that sends none is not monitored.
+        """
         call = self._read(route("/stores/{}", store_id))
         return self._send(types.StoreStatus, call)
 
@@ -835,6 +937,45 @@ class Methods(Base):
             "/report", {"storeId": store_id, "from": first_day, "to": last_day, "timeZone": time_zone}
         )
         return self._send(types.Report, call)
+
+    def stock_value(
+        self, *, store_id: Id | None = None, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> Pages[types.StoreValue]:
+        """Iterates by id over the caller's stores, with the value of their stock by category."""
+        return self._pages(
+            types.StoreValue, "/report/stock-value", "stores", {"storeId": store_id}, page_size, cursor
+        )
+
+    def item_report(
+        self,
+        *,
+        store_id: Id,
+        first_day: str | date | None = None,
+        last_day: str | date | None = None,
+        time_zone: str | None = None,
+        category: Id | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> Pages[types.ItemMovements]:
+        """Iterates over a store's items, with their opening balances, movements and closing balances in a
+        period.
+
+        State both days, or midnight can move the period between two pages.
+        """
+        return self._pages(
+            types.ItemMovements,
+            "/report/items",
+            "items",
+            {
+                "storeId": store_id,
+                "from": first_day,
+                "to": last_day,
+                "timeZone": time_zone,
+                "category": category,
+            },
+            page_size,
+            cursor,
+        )
 
     def add_subscription(
         self, body: inputs.NewSubscription, *, idempotency_key: Id | None = None

@@ -274,6 +274,46 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("DELETE", Call.path("/catalog/{itemId}", itemId), null, idempotencyKey).with(query), CatalogItemRef::new);
   }
 
+  /** List the catalog's categories: <code>GET /categories</code>. */
+  public CompletableFuture<CategoryList> categories() {
+    return caller.send(() -> caller.consistent(Call.read("/categories")), CategoryList::new);
+  }
+
+  /** Stop the sale of an item and its kits in every store: <code>PUT /catalog/{itemId}/stop-sale</code>. */
+  public CompletableFuture<CatalogItem> stopSale(String itemId, NewStopSale body) {
+    return stopSale(itemId, body, null);
+  }
+
+  /** Stop the sale of an item and its kits in every store: <code>PUT /catalog/{itemId}/stop-sale</code>. */
+  public CompletableFuture<CatalogItem> stopSale(String itemId, NewStopSale body, String idempotencyKey) {
+    return caller.send(() -> Call.write("PUT", Call.path("/catalog/{itemId}/stop-sale", itemId), body, idempotencyKey), CatalogItem::new);
+  }
+
+  /** End an item's stop-sale: <code>DELETE /catalog/{itemId}/stop-sale</code>. */
+  public CompletableFuture<CatalogItem> resumeSale(String itemId) {
+    return resumeSale(itemId, null);
+  }
+
+  /** End an item's stop-sale: <code>DELETE /catalog/{itemId}/stop-sale</code>. */
+  public CompletableFuture<CatalogItem> resumeSale(String itemId, String idempotencyKey) {
+    return caller.send(() -> Call.write("DELETE", Call.path("/catalog/{itemId}/stop-sale", itemId), null, idempotencyKey), CatalogItem::new);
+  }
+
+  /** List the stopped items, and the stores that are not open: <code>GET /off-sale</code>. */
+  public CompletableFuture<OffSale> offSale() {
+    return caller.send(() -> caller.consistent(Call.read("/off-sale")), OffSale::new);
+  }
+
+  /** List the open or the shipped orders of an item: <code>GET /catalog/{itemId}/orders</code>. */
+  public AsyncPages<ItemOrder> itemOrders(String itemId) {
+    return itemOrders(itemId, null);
+  }
+
+  /** List the open or the shipped orders of an item: <code>GET /catalog/{itemId}/orders</code>. */
+  public AsyncPages<ItemOrder> itemOrders(String itemId, ItemOrdersQuery query) {
+    return new AsyncPages<>(caller, caller.consistent(Call.read(Call.path("/catalog/{itemId}/orders", itemId)).with(query)), "orders", "after", 1000, ItemOrder::new);
+  }
+
   /** Create a multi-line hold atomically: <code>POST /holds</code>. */
   public CompletableFuture<Hold> hold(NewHold body) {
     return hold(body, null);
@@ -634,14 +674,29 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/returns", orderId), body, idempotencyKey), Order::new);
   }
 
-  /** Transfer stock between stores, or announce a delivery: <code>POST /transfers</code>. */
+  /** Transfer stock between stores, request a transfer, or announce a delivery: <code>POST /transfers</code>. */
   public CompletableFuture<Transfer> transfer(NewTransfer body) {
     return transfer(body, null);
   }
 
-  /** Transfer stock between stores, or announce a delivery: <code>POST /transfers</code>. */
+  /** Transfer stock between stores, request a transfer, or announce a delivery: <code>POST /transfers</code>. */
   public CompletableFuture<Transfer> transfer(NewTransfer body, String idempotencyKey) {
     return caller.send(() -> Call.write("POST", "/transfers", body, idempotencyKey, "transferId"), Transfer::new);
+  }
+
+  /** Ship a requested transfer, fully or partially: <code>POST /transfers/{transferId}/ship</code>. */
+  public CompletableFuture<Transfer> shipTransfer(String transferId) {
+    return shipTransfer(transferId, null);
+  }
+
+  /** Ship a requested transfer, fully or partially: <code>POST /transfers/{transferId}/ship</code>. */
+  public CompletableFuture<Transfer> shipTransfer(String transferId, RequestShipment body) {
+    return shipTransfer(transferId, body, null);
+  }
+
+  /** Ship a requested transfer, fully or partially: <code>POST /transfers/{transferId}/ship</code>. */
+  public CompletableFuture<Transfer> shipTransfer(String transferId, RequestShipment body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/transfers/{transferId}/ship", transferId), body, idempotencyKey), Transfer::new);
   }
 
   /** Get a transfer: <code>GET /transfers/{transferId}</code>. */
@@ -794,6 +849,46 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("POST", Call.path("/stocktakes/{stocktakeId}/cancel", stocktakeId), null, idempotencyKey), Stocktake::new);
   }
 
+  /** Create, name, pause, close or open a store: <code>PUT /stores/{storeId}</code>. */
+  public CompletableFuture<StoreStatus> putStore(String storeId, StoreChange body) {
+    return putStore(storeId, body, null);
+  }
+
+  /** Create, name, pause, close or open a store: <code>PUT /stores/{storeId}</code>. */
+  public CompletableFuture<StoreStatus> putStore(String storeId, StoreChange body, String idempotencyKey) {
+    return caller.send(() -> Call.write("PUT", Call.path("/stores/{storeId}", storeId), body, idempotencyKey), StoreStatus::new);
+  }
+
+  /** Delete a store's record, which leaves it open with its rows: <code>DELETE /stores/{storeId}</code>. */
+  public CompletableFuture<StoreStatus> deleteStore(String storeId) {
+    return deleteStore(storeId, null);
+  }
+
+  /** Delete a store's record, which leaves it open with its rows: <code>DELETE /stores/{storeId}</code>. */
+  public CompletableFuture<StoreStatus> deleteStore(String storeId, String idempotencyKey) {
+    return caller.send(() -> Call.write("DELETE", Call.path("/stores/{storeId}", storeId), null, idempotencyKey), StoreStatus::new);
+  }
+
+  /** List the ids, names and states of all stores: <code>GET /store-directory</code>. */
+  public AsyncPages<StoreEntry> storeDirectory() {
+    return storeDirectory(null);
+  }
+
+  /** List the ids, names and states of all stores: <code>GET /store-directory</code>. */
+  public AsyncPages<StoreEntry> storeDirectory(StoreDirectoryQuery query) {
+    return new AsyncPages<>(caller, caller.consistent(Call.read("/store-directory").with(query)), "stores", "after", 1000, StoreEntry::new);
+  }
+
+  /** List a store's open orders, and why a closed store still has them: <code>GET /stores/{storeId}/open-orders</code>. */
+  public AsyncPages<StoreOrder> storeOrders(String storeId) {
+    return storeOrders(storeId, null);
+  }
+
+  /** List a store's open orders, and why a closed store still has them: <code>GET /stores/{storeId}/open-orders</code>. */
+  public AsyncPages<StoreOrder> storeOrders(String storeId, StoreOrdersQuery query) {
+    return new AsyncPages<>(caller, caller.consistent(Call.read(Call.path("/stores/{storeId}/open-orders", storeId)).with(query)), "orders", "after", 1000, StoreOrder::new);
+  }
+
   /** Report how far a store's events have been delivered: <code>POST /stores/{storeId}/heartbeat</code>. */
   public CompletableFuture<StoreStatus> heartbeat(String storeId, Heartbeat body) {
     return caller.send(() -> Call.unkeyed("POST", Call.path("/stores/{storeId}/heartbeat", storeId), body), StoreStatus::new);
@@ -819,7 +914,7 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("PUT", Call.path("/stores/{storeId}/write-back", storeId), body, idempotencyKey), StoreStatus::new);
   }
 
-  /** Tell whether a store is live or silent: <code>GET /stores/{storeId}</code>. */
+  /** Get a store's record, and tell whether it is live or silent: <code>GET /stores/{storeId}</code>. */
   public CompletableFuture<StoreStatus> storeStatus(String storeId) {
     return caller.send(() -> caller.consistent(Call.read(Call.path("/stores/{storeId}", storeId))), StoreStatus::new);
   }
@@ -957,6 +1052,21 @@ public abstract class AsyncMethods {
   /** Report promises kept and broken, count accuracy and losses: <code>GET /report</code>. */
   public CompletableFuture<Report> report(ReportQuery query) {
     return caller.send(() -> caller.consistent(Call.read("/report").with(query)), Report::new);
+  }
+
+  /** Report the value of the stock by store and category: <code>GET /report/stock-value</code>. */
+  public AsyncPages<StoreValue> stockValue() {
+    return stockValue(null);
+  }
+
+  /** Report the value of the stock by store and category: <code>GET /report/stock-value</code>. */
+  public AsyncPages<StoreValue> stockValue(StockValueQuery query) {
+    return new AsyncPages<>(caller, caller.consistent(Call.read("/report/stock-value").with(query)), "stores", "after", 1000, StoreValue::new);
+  }
+
+  /** Report each item's opening balance, movements and closing balance: <code>GET /report/items</code>. */
+  public AsyncPages<ItemMovements> itemReport(ItemReportQuery query) {
+    return new AsyncPages<>(caller, caller.consistent(Call.read("/report/items").with(query)), "items", "after", 1000, ItemMovements::new);
   }
 
   /** Create a subscription or rotate its secret: <code>POST /subscriptions</code>. */

@@ -34,6 +34,10 @@ public final class Adjust extends JsonModel {
   /** The import that this request belongs to. A retry may name another. May be null. */
   public String runId() { return read("runId", JsonNode::asText); }
 
+  /** Whether the units went back to their supplier, which is no loss. <code>delta</code> must be negative. The reason is
+   * recorded after <code>supplier return: </code>, up to its usual length. */
+  public boolean toSupplier() { return at("toSupplier").asBoolean(false); }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -59,6 +63,10 @@ public final class Adjust extends JsonModel {
 
     /** The import that this request belongs to. A retry may name another. */
     public Builder runId(String value) { set("runId", value, true); return this; }
+
+    /** Whether the units went back to their supplier, which is no loss. <code>delta</code> must be negative. The reason is
+     * recorded after <code>supplier return: </code>, up to its usual length. */
+    public Builder toSupplier(boolean value) { set("toSupplier", value, false); return this; }
 
     public Adjust build() { return new Adjust(finish("Adjust", "delta", "reason")); }
   }

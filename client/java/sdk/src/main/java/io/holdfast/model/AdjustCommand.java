@@ -43,6 +43,10 @@ public final class AdjustCommand extends JsonModel implements BatchCommand {
 
   public String storeId() { return read("storeId", JsonNode::asText); }
 
+  /** Whether the units went back to their supplier, which is no loss. <code>delta</code> must be negative. The reason is
+   * recorded after <code>supplier return: </code>, up to its usual length. */
+  public boolean toSupplier() { return at("toSupplier").asBoolean(false); }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -74,6 +78,10 @@ public final class AdjustCommand extends JsonModel implements BatchCommand {
     public Builder runId(String value) { set("runId", value, true); return this; }
 
     public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Whether the units went back to their supplier, which is no loss. <code>delta</code> must be negative. The reason is
+     * recorded after <code>supplier return: </code>, up to its usual length. */
+    public Builder toSupplier(boolean value) { set("toSupplier", value, false); return this; }
 
     public AdjustCommand build() { return new AdjustCommand(finish("AdjustCommand", "delta", "reason", "op", "storeId", "itemId")); }
   }

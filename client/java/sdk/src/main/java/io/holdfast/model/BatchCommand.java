@@ -15,11 +15,11 @@ import java.util.Map;
  * RefundOrderCommand}, {@link ExtendOrderCommand}, {@link FulfilOrderCommand}, {@link ReturnOrderCommand}, {@link
  * CommitOrderCommand}, {@link RerouteOrderCommand}, {@link PickOrderCommand}, {@link RequestRefundCommand}, {@link
  * RecordChargebackCommand}, {@link ReverseChargebackCommand}, {@link ReleaseRefundCommand}, {@link DismissRefundCommand},
- * {@link TransferCommand}, {@link ReceiveTransferCommand}, {@link ChangeTransferCommand}, {@link CloseTransferCommand},
- * {@link CancelTransferCommand}, {@link ReverseCommand}, {@link SubscribeCommand}, {@link UnsubscribeCommand}, {@link
- * DeadLetterCommand}, {@link RequeueDeadLetterCommand}, {@link RemoveDeadLetterCommand}, {@link PutCatalogItemCommand},
- * {@link DeleteCatalogItemCommand}, {@link HeartbeatCommand}, {@link StopMonitoringCommand}, {@link StoreEventCommand},
- * {@link NoticeCommand}. */
+ * {@link TransferCommand}, {@link ShipTransferCommand}, {@link ReceiveTransferCommand}, {@link ChangeTransferCommand},
+ * {@link CloseTransferCommand}, {@link CancelTransferCommand}, {@link ReverseCommand}, {@link SubscribeCommand}, {@link
+ * UnsubscribeCommand}, {@link DeadLetterCommand}, {@link RequeueDeadLetterCommand}, {@link RemoveDeadLetterCommand},
+ * {@link PutCatalogItemCommand}, {@link DeleteCatalogItemCommand}, {@link HeartbeatCommand}, {@link
+ * StopMonitoringCommand}, {@link StoreEventCommand}, {@link NoticeCommand}. */
 public interface BatchCommand extends JsonValue {
   String idempotencyKey();
 
@@ -63,6 +63,7 @@ public interface BatchCommand extends JsonValue {
       case "releaseRefund" -> new ReleaseRefundCommand(json);
       case "dismissRefund" -> new DismissRefundCommand(json);
       case "transfer" -> new TransferCommand(json);
+      case "shipTransfer" -> new ShipTransferCommand(json);
       case "receiveTransfer" -> new ReceiveTransferCommand(json);
       case "changeTransfer" -> new ChangeTransferCommand(json);
       case "closeTransfer" -> new CloseTransferCommand(json);

@@ -15,11 +15,20 @@ public final class CatalogItem extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static CatalogItem fromPlain(Map<String, Object> fields) { return new CatalogItem(Json.tree(fields)); }
 
+  /** Pairs such as size and colour. */
+  public Map<String, String> attributes() { return readMap("attributes", JsonNode::asText); }
+
+  /** The group of goods that it belongs to. May be null. */
+  public String category() { return read("category", JsonNode::asText); }
+
   /** The barcodes, as they were put. */
   public List<CatalogCode> codes() { return readList("codes", CatalogCode::new); }
 
   /** The contents of a kit. It is empty for an item that is stocked itself. */
   public List<CatalogComponent> components() { return readList("components", CatalogComponent::new); }
+
+  /** The current cost. A limited role and a store's copy do not get it. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
 
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }
@@ -29,6 +38,13 @@ public final class CatalogItem extends JsonModel {
 
   /** The name, or null if it has none. May be null. */
   public String name() { return read("name", JsonNode::asText); }
+
+  /** Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component. May be
+   * null. */
+  public StopSale stopSale() { return read("stopSale", StopSale::new); }
+
+  /** Who supplies it. May be null. */
+  public String supplier() { return read("supplier", JsonNode::asText); }
 
   /** False if the item's events move nothing, and otherwise absent. */
   public boolean tracked() { return at("tracked").asBoolean(false); }

@@ -31,6 +31,18 @@ public final class CatalogQuery extends JsonModel {
   /** Only kits. */
   public boolean kits() { return at("kits").asBoolean(false); }
 
+  /** Only items of this category, whatever its case and accents. May be null. */
+  public String category() { return read("category", JsonNode::asText); }
+
+  /** Only items of this supplier, whatever its case and accents. May be null. */
+  public String supplier() { return read("supplier", JsonNode::asText); }
+
+  /** Only items with each of these attributes, written as <code>size=M</code>. */
+  public List<String> attribute() { return readList("attribute", JsonNode::asText); }
+
+  /** Only items under a stop-sale. */
+  public boolean stopped() { return at("stopped").asBoolean(false); }
+
   /** Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items. */
   public boolean rowless() { return at("rowless").asBoolean(false); }
 
@@ -62,6 +74,21 @@ public final class CatalogQuery extends JsonModel {
 
     /** Only kits. */
     public Builder kits(boolean value) { set("kits", value, false); return this; }
+
+    /** Only items of this category, whatever its case and accents. */
+    public Builder category(String value) { set("category", value, false); return this; }
+
+    /** Only items of this supplier, whatever its case and accents. */
+    public Builder supplier(String value) { set("supplier", value, false); return this; }
+
+    /** Only items with each of these attributes, written as <code>size=M</code>. */
+    public Builder attribute(List<String> value) { set("attribute", value, false); return this; }
+
+    /** Only items with each of these attributes, written as <code>size=M</code>. */
+    public Builder attribute(String... values) { return attribute(Arrays.asList(values)); }
+
+    /** Only items under a stop-sale. */
+    public Builder stopped(boolean value) { set("stopped", value, false); return this; }
 
     /** Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items. */
     public Builder rowless(boolean value) { set("rowless", value, false); return this; }

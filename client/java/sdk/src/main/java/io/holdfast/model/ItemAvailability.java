@@ -18,6 +18,9 @@ public final class ItemAvailability extends JsonModel {
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
+  /** Whether the item's sale is stopped, so that nothing is sellable. Absent if not. */
+  public boolean saleStopped() { return at("saleStopped").asBoolean(false); }
+
   /** The stores that have a row for the item, in request or group order. */
   public List<StoreAvailability> stores() { return readList("stores", StoreAvailability::new); }
 

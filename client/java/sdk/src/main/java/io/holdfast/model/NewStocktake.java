@@ -10,12 +10,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Opens a stocktake. Without <code>itemIds</code> or <code>prefix</code> it covers the whole store. */
+/** Opens a stocktake. Without <code>itemIds</code>, <code>prefix</code> or <code>category</code> it covers the whole store. */
 public final class NewStocktake extends JsonModel {
   public NewStocktake(JsonNode json) { super(json); }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static NewStocktake fromPlain(Map<String, Object> fields) { return new NewStocktake(Json.tree(fields)); }
+
+  /** Covers only the items of this category, up to 10,000. Needs model version 9. May be null. */
+  public String category() { return read("category", JsonNode::asText); }
 
   /** Covers only these items. */
   public List<String> itemIds() { return readList("itemIds", JsonNode::asText); }
@@ -36,6 +39,9 @@ public final class NewStocktake extends JsonModel {
 
   public static final class Builder extends JsonBuilder {
     private Builder() { }
+
+    /** Covers only the items of this category, up to 10,000. Needs model version 9. */
+    public Builder category(String value) { set("category", value, true); return this; }
 
     /** Covers only these items. */
     public Builder itemIds(List<String> value) { set("itemIds", value, true); return this; }

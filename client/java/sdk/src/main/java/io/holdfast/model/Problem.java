@@ -24,6 +24,10 @@ public final class Problem extends JsonModel {
   /** The capacity of the table or queue that is full. May be null. */
   public Long capBytes() { return read("capBytes", JsonNode::asLong); }
 
+  /** What the code does not tell: <code>SALE_STOPPED</code>, <code>STORE_PAUSED</code>, <code>STORE_CLOSED</code>,
+   * <code>UNKNOWN_STORE</code> or <code>NOT_SHIPPED</code>. May be null. */
+  public String cause() { return read("cause", JsonNode::asText); }
+
   /** The stable error code. Clients should branch on this and not on the title or detail. */
   public String code() { return read("code", JsonNode::asText); }
 
@@ -66,7 +70,7 @@ public final class Problem extends JsonModel {
   /** In <code>failures</code>, the command's position in the batch, from 0. May be null. */
   public Long index() { return read("index", JsonNode::asLong); }
 
-  /** The item that the catalog lacks, or whose entry the request contradicts. May be null. */
+  /** The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped. May be null. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
   /** The items whose totals differ from the paid order's. */
@@ -159,7 +163,7 @@ public final class Problem extends JsonModel {
   /** The HTTP status. */
   public long status() { return at("status").asLong(); }
 
-  /** The store that is silent, or that the caller has no access to. May be null. */
+  /** The store that is silent, paused, closed or unknown, or that the caller has no access to. May be null. */
   public String storeId() { return read("storeId", JsonNode::asText); }
 
   /** The highest supported model version. May be null. */

@@ -17,6 +17,13 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static PutCatalogItemCommand fromPlain(Map<String, Object> fields) { return new PutCatalogItemCommand(Json.tree(fields)); }
 
+  /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9. */
+  public Map<String, String> attributes() { return readMap("attributes", JsonNode::asText); }
+
+  /** The group of goods, such as <code>Dairy</code>. If absent, it stays as it is. Null removes it. Needs model version 9.
+   * May be null. */
+  public String category() { return read("category", JsonNode::asText); }
+
   /** The item's barcodes, of up to 128 bytes each. A code belongs to one item. */
   public List<ItemCode> codes() { return readList("codes", ItemCode::new); }
 
@@ -25,6 +32,9 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
   /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
   public boolean correction() { return at("correction").asBoolean(false); }
+
+  /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
 
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
@@ -43,6 +53,9 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
+  /** Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9. May be null. */
+  public String supplier() { return read("supplier", JsonNode::asText); }
+
   /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked.
    * May be null. */
   public Boolean tracked() { return read("tracked", JsonNode::asBoolean); }
@@ -54,6 +67,12 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
   public static final class Builder extends JsonBuilder {
     private Builder() { set("op", "putCatalogItem", false); }
+
+    /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9. */
+    public Builder attributes(Map<String, String> value) { set("attributes", value, true); return this; }
+
+    /** The group of goods, such as <code>Dairy</code>. If absent, it stays as it is. Null removes it. Needs model version 9. */
+    public Builder category(String value) { set("category", value, true); return this; }
 
     /** The item's barcodes, of up to 128 bytes each. A code belongs to one item. */
     public Builder codes(List<ItemCode> value) { set("codes", value, false); return this; }
@@ -69,6 +88,9 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
     /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
     public Builder correction(boolean value) { set("correction", value, false); return this; }
+
+    /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. */
+    public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
@@ -87,6 +109,9 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
     /** The name that people know the item by. */
     public Builder name(String value) { set("name", value, true); return this; }
+
+    /** Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9. */
+    public Builder supplier(String value) { set("supplier", value, true); return this; }
 
     /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */
     public Builder tracked(boolean value) { set("tracked", value, true); return this; }

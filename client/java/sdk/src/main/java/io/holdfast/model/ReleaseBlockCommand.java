@@ -42,6 +42,9 @@ public final class ReleaseBlockCommand extends JsonModel implements BatchCommand
   /** The business document behind the change. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
+  /** Whether written-off units went back to their supplier, which is no loss. A release ignores it. */
+  public boolean toSupplier() { return at("toSupplier").asBoolean(false); }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -72,6 +75,9 @@ public final class ReleaseBlockCommand extends JsonModel implements BatchCommand
 
     /** The business document behind the change. */
     public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** Whether written-off units went back to their supplier, which is no loss. A release ignores it. */
+    public Builder toSupplier(boolean value) { set("toSupplier", value, false); return this; }
 
     public ReleaseBlockCommand build() { return new ReleaseBlockCommand(finish("ReleaseBlockCommand", "op", "holdId")); }
   }

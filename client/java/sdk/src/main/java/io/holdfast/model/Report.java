@@ -21,15 +21,30 @@ public final class Report extends JsonModel {
   /** Every day of the range. */
   public List<ReportDay> days() { return readList("days", ReportDay::new); }
 
+  /** What counts found beyond the records, at cost. Absent like <code>lostValue</code>. */
+  public List<Money> foundValue() { return readList("foundValue", Money::new); }
+
   /** The first day, such as <code>2026-11-24</code>. */
   public String from() { return read("from", JsonNode::asText); }
+
+  /** The lost items that have no cost, and so are missing from <code>lostValue</code>. Absent if there are none. May be null. */
+  public Long itemsWithoutCost() { return read("itemsWithoutCost", JsonNode::asLong); }
 
   /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond <code>from</code>. Earlier figures may be
    * missing. May be null. */
   public String ledgerStartsAt() { return read("ledgerStartsAt", JsonNode::asText); }
 
-  /** The lost units by reason, largest first. */
+  /** The losses by reason, largest first: by value, and then by units. */
   public List<ReportLoss> losses() { return readList("losses", ReportLoss::new); }
+
+  /** The quantities by unit. Absent if nothing was lost. */
+  public List<UnitTotal> lostByUnit() { return readList("lostByUnit", UnitTotal::new); }
+
+  /** The 50 items with the largest losses by value. Those without a cost follow, by their whole units. */
+  public List<LostItem> lostItems() { return readList("lostItems", LostItem::new); }
+
+  /** The value by currency. Absent if no lost item has a cost, or the caller's role is limited. */
+  public List<Money> lostValue() { return readList("lostValue", Money::new); }
 
   /** The stores that have any figure, by id. */
   public List<ReportStore> stores() { return readList("stores", ReportStore::new); }

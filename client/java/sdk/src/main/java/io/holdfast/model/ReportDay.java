@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.List;
 import java.util.Map;
 
 /** One day of a report. */
@@ -32,8 +33,15 @@ public final class ReportDay extends JsonModel {
   /** The lines that were fulfilled without a shortage. */
   public long kept() { return at("kept").asLong(); }
 
-  /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+  /** The quantities by unit. Absent if nothing was lost. */
+  public List<UnitTotal> lostByUnit() { return readList("lostByUnit", UnitTotal::new); }
+
+  /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces,
+   * which <code>lostByUnit</code> keeps apart. */
   public long lostUnits() { return at("lostUnits").asLong(); }
+
+  /** The value by currency. Absent if no lost item has a cost, or the caller's role is limited. */
+  public List<Money> lostValue() { return readList("lostValue", Money::new); }
 
   /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
   public long moved() { return at("moved").asLong(); }

@@ -29,7 +29,8 @@ public final class ReportFigures extends JsonModel {
   /** The lines that were fulfilled without a shortage. */
   public long kept() { return at("kept").asLong(); }
 
-  /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+  /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. It adds grams to pieces,
+   * which <code>lostByUnit</code> keeps apart. */
   public long lostUnits() { return at("lostUnits").asLong(); }
 
   /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */

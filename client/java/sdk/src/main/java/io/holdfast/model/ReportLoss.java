@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.List;
 import java.util.Map;
 
 /** The units that were lost for one reason. */
@@ -13,6 +14,12 @@ public final class ReportLoss extends JsonModel {
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static ReportLoss fromPlain(Map<String, Object> fields) { return new ReportLoss(Json.tree(fields)); }
+
+  /** The quantities by unit. Absent if nothing was lost. */
+  public List<UnitTotal> lostByUnit() { return readList("lostByUnit", UnitTotal::new); }
+
+  /** The value by currency. Absent if no lost item has a cost, or the caller's role is limited. */
+  public List<Money> lostValue() { return readList("lostValue", Money::new); }
 
   /** The reason as it was entered, or <code>missing at a count</code>, <code>lost in transit</code> or <code>other</code>. */
   public String reason() { return read("reason", JsonNode::asText); }

@@ -79,7 +79,7 @@ public final class Row extends JsonModel {
   /** The units that holds can never reserve. */
   public long safetyStock() { return at("safetyStock").asLong(); }
 
-  /** The units that a new hold could reserve now. It is 0 for a retired row. */
+  /** The units that a new hold could reserve now. It is 0 for a retired row, and while the item's sale is stopped. */
   public long sellable() { return at("sellable").asLong(); }
 
   /** <code>SHELF</code> if signals and the low-stock list leave out the backorder limit. Absent otherwise. May be null. */

@@ -18,6 +18,9 @@ public final class Stocktake extends JsonModel {
   /** The number of counts in the ledger, those of zeroed rows included. */
   public long bookedItems() { return at("bookedItems").asLong(); }
 
+  /** The category that it covers, if it has one. Only reads have it. May be null. */
+  public String category() { return read("category", JsonNode::asText); }
+
   /** The number of items that have such a tally. */
   public long countedItems() { return at("countedItems").asLong(); }
 

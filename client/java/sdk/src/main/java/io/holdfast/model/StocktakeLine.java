@@ -48,7 +48,13 @@ public final class StocktakeLine extends JsonModel {
   /** Its tallies that are not withdrawn, oldest first. */
   public List<Tally> tallies() { return readList("tallies", Tally::new); }
 
+  /** The unit of its quantities, if they are not whole pieces. May be null. */
+  public Unit unit() { return read("unit", Unit::new); }
+
   /** What posting adds or has added to the units on hand. For an uncounted row, it is what <code>ZERO</code> does. May be
    * null. */
   public Long variance() { return read("variance", JsonNode::asLong); }
+
+  /** <code>variance</code> at the item's current cost. Absent if it has none, or the caller's role is limited. May be null. */
+  public Money varianceValue() { return read("varianceValue", Money::new); }
 }

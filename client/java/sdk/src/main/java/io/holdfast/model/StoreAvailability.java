@@ -29,4 +29,8 @@ public final class StoreAvailability extends JsonModel {
 
   /** The store. */
   public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** <code>PAUSED</code> or <code>CLOSED</code> if the store takes no new orders, so that nothing is sellable there. Absent
+   * if it is open. May be null. */
+  public String tradingState() { return read("tradingState", JsonNode::asText); }
 }

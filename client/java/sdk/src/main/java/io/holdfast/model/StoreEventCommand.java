@@ -95,6 +95,9 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
   public String storeId() { return read("storeId", JsonNode::asText); }
 
+  /** Whether the units of a <code>WASTE</code> went back to their supplier, which is no loss. May be null. */
+  public Boolean toSupplier() { return read("toSupplier", JsonNode::asBoolean); }
+
   /** The transfer or expected delivery that a <code>RECEIPT</code> settles. May be null. */
   public String transferId() { return read("transferId", JsonNode::asText); }
 
@@ -204,6 +207,12 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
     public Builder runId(String value) { set("runId", value, true); return this; }
 
     public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Whether the units of a <code>WASTE</code> went back to their supplier, which is no loss. */
+    public Builder toSupplier(boolean value) { set("toSupplier", value, true); return this; }
+
+    /** Whether the units of a <code>WASTE</code> went back to their supplier, which is no loss. */
+    public Builder toSupplier(Boolean value) { set("toSupplier", value, true); return this; }
 
     /** The transfer or expected delivery that a <code>RECEIPT</code> settles. */
     public Builder transferId(String value) { set("transferId", value, true); return this; }

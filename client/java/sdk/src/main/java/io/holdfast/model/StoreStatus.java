@@ -8,7 +8,7 @@ import io.holdfast.json.JsonModel;
 import java.util.List;
 import java.util.Map;
 
-/** What the cluster knows from a store's heartbeats. */
+/** A store's record, and what the cluster knows from its heartbeats. */
 public final class StoreStatus extends JsonModel {
   public StoreStatus(JsonNode json) { super(json); }
 
@@ -46,6 +46,15 @@ public final class StoreStatus extends JsonModel {
   /** Whether the store sends heartbeats. One that does not is never silent. */
   public boolean monitored() { return at("monitored").asBoolean(false); }
 
+  /** In reads only: the name that people know it by. May be null. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** In reads only: the start of its current or next pause, in RFC 3339. May be null. */
+  public String pausedFrom() { return read("pausedFrom", JsonNode::asText); }
+
+  /** In reads only: the end of that pause, in RFC 3339. May be null. */
+  public String pausedUntil() { return read("pausedUntil", JsonNode::asText); }
+
   /** In reads only: true if the store has agreed in shadow mode for its agent's <code>readyAfterSeconds</code>, and has no
    * silence, warning, second agent or dead letter. */
   public boolean readyToCutOver() { return at("readyToCutOver").asBoolean(false); }
@@ -64,6 +73,9 @@ public final class StoreStatus extends JsonModel {
 
   /** The store. */
   public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** In reads only: the state that it is in now. Absent if it has no record, in which case it is open. May be null. */
+  public String tradingState() { return read("tradingState", JsonNode::asText); }
 
   /** In reads only: the warning in its last heartbeat. The store may lack events even though it is live. May be null. */
   public String warning() { return read("warning", JsonNode::asText); }

@@ -36,11 +36,11 @@ public final class Transfer extends JsonModel {
   /** The item being transferred. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
-  /** <code>DELIVERY</code> for goods from a supplier, whose <code>fromStoreId</code> is empty. Absent for a transfer between
-   * stores. May be null. */
+  /** <code>DELIVERY</code> for goods from a supplier, whose <code>fromStoreId</code> is empty, and <code>REQUEST</code> for a
+   * request that has not been shipped. Absent for any other transfer between stores. May be null. */
   public String kind() { return read("kind", JsonNode::asText); }
 
-  /** The quantity shipped. */
+  /** The quantity shipped. For a request it is the quantity requested, of which nothing is in transit. */
   public long qty() { return at("qty").asLong(); }
 
   /** The quantity received so far. */
@@ -54,13 +54,16 @@ public final class Transfer extends JsonModel {
    * there are none. */
   public Map<String, Long> reported() { return readMap("reported", JsonNode::asLong); }
 
+  /** The quantity that was requested, if the transfer began as a request. May be null. */
+  public Long requestedQty() { return read("requestedQty", JsonNode::asLong); }
+
   /** The quantity returned to the source store. */
   public long returned() { return at("returned").asLong(); }
 
   /** The quantity written off because it will never arrive. */
   public long shortfall() { return at("shortfall").asLong(); }
 
-  /** <code>SHIPPED</code>, <code>RECEIVED</code> or <code>CANCELLED</code>. */
+  /** <code>SHIPPED</code>, <code>RECEIVED</code> or <code>CANCELLED</code>, or <code>REQUESTED</code> for an open request. */
   public String status() { return read("status", JsonNode::asText); }
 
   /** The name of a delivery's supplier. May be null. */

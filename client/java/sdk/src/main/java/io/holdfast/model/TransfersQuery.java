@@ -27,7 +27,7 @@ public final class TransfersQuery extends JsonModel {
   /** Filter by item. May be null. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
-  /** Filter by status. May be null. */
+  /** Filter by status. Only <code>REQUESTED</code> lists requests. May be null. */
   public String status() { return read("status", JsonNode::asText); }
 
   /** Only transfers created with exactly this reference. A page can then be short and still have a <code>next</code>. May be
@@ -46,7 +46,7 @@ public final class TransfersQuery extends JsonModel {
   /** The maximum page size. Defaults to 100. May be null. */
   public Long limit() { return read("limit", JsonNode::asLong); }
 
-  public enum Status { SHIPPED, RECEIVED, CANCELLED }
+  public enum Status { SHIPPED, RECEIVED, CANCELLED, REQUESTED }
 
   public static Builder builder() { return new Builder(); }
 
@@ -65,7 +65,7 @@ public final class TransfersQuery extends JsonModel {
     /** Filter by item. */
     public Builder itemId(String value) { set("itemId", value, false); return this; }
 
-    /** Filter by status. */
+    /** Filter by status. Only <code>REQUESTED</code> lists requests. */
     public Builder status(Status value) { set("status", value, false); return this; }
 
     /** Only transfers created with exactly this reference. A page can then be short and still have a <code>next</code>. */

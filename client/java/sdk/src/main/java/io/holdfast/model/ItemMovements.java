@@ -1,0 +1,70 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** One item of an item report. It includes the items that were merged into it. */
+public final class ItemMovements extends JsonModel {
+  public ItemMovements(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ItemMovements fromPlain(Map<String, Object> fields) { return new ItemMovements(Json.tree(fields)); }
+
+  /** Its category. May be null. */
+  public String category() { return read("category", JsonNode::asText); }
+
+  /** The units on hand after the last day. */
+  public long closing() { return at("closing").asLong(); }
+
+  /** <code>closing</code> at the current cost. Absent if the item has none, or the caller's role is limited. May be null. */
+  public Money closingValue() { return read("closingValue", Money::new); }
+
+  /** Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative. */
+  public long corrected() { return at("corrected").asLong(); }
+
+  /** Units that counts found beyond the records. */
+  public long found() { return at("found").asLong(); }
+
+  /** The item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** Waste, write-offs, negative adjustments and units missing at counts. */
+  public long lost() { return at("lost").asLong(); }
+
+  /** Units that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
+  public long lostInTransit() { return at("lostInTransit").asLong(); }
+
+  /** <code>lost</code> and <code>lostInTransit</code> at the current cost. Absent in the same cases. May be null. */
+  public Money lostValue() { return read("lostValue", Money::new); }
+
+  /** Its name in the catalog. May be null. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** The units on hand before the first day. */
+  public long opening() { return at("opening").asLong(); }
+
+  /** Deliveries from suppliers. */
+  public long received() { return at("received").asLong(); }
+
+  /** Returns from customers. */
+  public long returned() { return at("returned").asLong(); }
+
+  /** Sales and hand-overs. */
+  public long sold() { return at("sold").asLong(); }
+
+  /** Returns to suppliers. */
+  public long toSupplier() { return at("toSupplier").asLong(); }
+
+  /** Arrivals from other stores, and cancelled transfers. */
+  public long transferredIn() { return at("transferredIn").asLong(); }
+
+  /** Shipments to other stores. */
+  public long transferredOut() { return at("transferredOut").asLong(); }
+
+  /** The unit of its quantities, if they are not whole pieces. May be null. */
+  public Unit unit() { return read("unit", Unit::new); }
+}

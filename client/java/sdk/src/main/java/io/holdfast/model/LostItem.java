@@ -1,0 +1,31 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** The losses of one item. */
+public final class LostItem extends JsonModel {
+  public LostItem(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static LostItem fromPlain(Map<String, Object> fields) { return new LostItem(Json.tree(fields)); }
+
+  /** The item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** Its name in the catalog. May be null. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** The lost quantity, as it is stocked. */
+  public long qty() { return at("qty").asLong(); }
+
+  /** The unit of its quantity, if that is not whole pieces. May be null. */
+  public Unit unit() { return read("unit", Unit::new); }
+
+  /** Its value at the current cost, if the item has one. May be null. */
+  public Money value() { return read("value", Money::new); }
+}

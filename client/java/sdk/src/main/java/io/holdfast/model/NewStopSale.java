@@ -1,0 +1,31 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** Stops the sale of an item and its kits in every store. Needs model version 9. */
+public final class NewStopSale extends JsonModel {
+  public NewStopSale(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewStopSale fromPlain(Map<String, Object> fields) { return new NewStopSale(Json.tree(fields)); }
+
+  /** What staff are told, such as the number of a recall. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** What staff are told, such as the number of a recall. */
+    public Builder reason(String value) { set("reason", value, false); return this; }
+
+    public NewStopSale build() { return new NewStopSale(finish("NewStopSale", "reason")); }
+  }
+}

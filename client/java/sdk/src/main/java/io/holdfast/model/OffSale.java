@@ -1,0 +1,26 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+import java.util.Map;
+
+/** What is off sale whatever its stock. */
+public final class OffSale extends JsonModel {
+  public OffSale(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static OffSale fromPlain(Map<String, Object> fields) { return new OffSale(Json.tree(fields)); }
+
+  /** The items under a stop-sale, with their aliases and the kits that contain them, ordered by id. */
+  public List<String> itemIds() { return readList("itemIds", JsonNode::asText); }
+
+  /** The sequence number of the last ledger record that the lists include. */
+  public long seq() { return at("seq").asLong(); }
+
+  /** The caller's stores that are paused or closed now, ordered by id. */
+  public List<StoreEntry> stores() { return readList("stores", StoreEntry::new); }
+}

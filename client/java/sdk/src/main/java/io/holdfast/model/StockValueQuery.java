@@ -1,0 +1,42 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+public final class StockValueQuery extends JsonModel {
+  public StockValueQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StockValueQuery fromPlain(Map<String, Object> fields) { return new StockValueQuery(Json.tree(fields)); }
+
+  /** Only this store. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public String after() { return read("after", JsonNode::asText); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only this store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(String value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public StockValueQuery build() { return new StockValueQuery(finish("StockValueQuery")); }
+  }
+}

@@ -1,0 +1,38 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+import java.util.Map;
+
+/** The value of one store's stock. */
+public final class StoreValue extends JsonModel {
+  public StoreValue(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StoreValue fromPlain(Map<String, Object> fields) { return new StoreValue(Json.tree(fields)); }
+
+  /** Its categories by name, and last the items that have none. */
+  public List<CategoryValue> categories() { return readList("categories", CategoryValue::new); }
+
+  /** The rows whose balance is not 0. */
+  public long items() { return at("items").asLong(); }
+
+  /** Those of them that have no cost, and so are missing from <code>value</code>. */
+  public long itemsWithoutCost() { return at("itemsWithoutCost").asLong(); }
+
+  /** Those of them whose balance is negative, which lowers <code>value</code>. */
+  public long negativeItems() { return at("negativeItems").asLong(); }
+
+  /** The quantities by unit. */
+  public List<UnitTotal> onHand() { return readList("onHand", UnitTotal::new); }
+
+  /** The store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The value by currency. Goods in transit belong to no store, and are left out. */
+  public List<Money> value() { return readList("value", Money::new); }
+}
