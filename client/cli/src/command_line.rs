@@ -121,10 +121,10 @@ pub enum Command {
     ///
     /// Example: holdfast availability S1/MUG S2/TEE
     Availability(availability::AvailabilityArgs),
-    /// Show which stores are live or silent, stop monitoring a store, or remove one
+    /// List, name, pause, close and remove stores, and show which are live or silent
     #[command(subcommand)]
     Store(stores::StoreCommand),
-    /// Manage the names and barcodes of items, and the components of kits
+    /// Manage items' names, barcodes, components, categories and costs, and stop their sale
     #[command(subcommand)]
     Catalog(catalog::CatalogCommand),
     /// Manage groups of stores, from which holds and orders can be sourced
@@ -149,7 +149,7 @@ pub enum Command {
     /// Place, edit, pay, commit, pick, fulfil, cancel, refund and return orders
     #[command(subcommand)]
     Order(orders::OrderCommand),
-    /// Move stock between stores, and announce deliveries from suppliers
+    /// Request and move stock between stores, and announce deliveries from suppliers
     #[command(subcommand)]
     Transfer(transfers::TransferCommand),
     /// Count a store while it trades: collect tallies, review the variances and post them
@@ -158,7 +158,7 @@ pub enum Command {
     /// Plan safety stock, counts and replenishment from the ledger
     #[command(subcommand)]
     Plan(plan::PlanCommand),
-    /// Show the promises kept and broken, count accuracy and losses, by store and over time
+    /// Show the promises kept and broken, count accuracy and losses, or report on the stock
     ///
     /// A promise is a line of a paid or committed deferred order. It is broken if units are cancelled or substituted for lack of
     /// goods. Days are in UTC, or in --time-zone.
@@ -202,12 +202,12 @@ pub enum Command {
     /// Take back an import or a posted stocktake, keeping later sales
     ///
     /// Withdraws the run's counts, and takes back the stock that it added. Rows that have been counted since are skipped and listed.
-    /// Rows that the run created are removed, unless they have been used since. Policies, retired flags and the catalog stay as they
-    /// are. An interrupted undo can be resumed by running it again. Exits with 1 if the cluster refuses a row.
+    /// Rows that the run created are removed, unless they have been used since. Policies, retired flags, the catalog and
+    /// stop-sales stay as they are. An interrupted undo can be resumed by running it again. Exits with 1 if the cluster refuses a row.
     ///
     /// Example: holdfast undo RUN --dry-run
     Undo(undo::Undo),
-    /// Export rows, movements or open holds as CSV, JSON Lines or Parquet
+    /// Export rows, movements, open holds, the catalog, stores or open transfers as CSV, JSON Lines or Parquet
     ///
     /// Rows and holds come from a consistent snapshot at one sequence number.
     Export(export::Export),

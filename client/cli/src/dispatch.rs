@@ -11,6 +11,7 @@ use holdfast_sdk::{Client, Options};
 
 use crate::cluster::{doctor, status};
 use crate::command_line::{Cli, Command};
+use crate::retail::stock::transfers::TransferCommand;
 use crate::retail::stores;
 
 /// The environment variable with the name that a command's movements record as their `staff`.
@@ -46,7 +47,8 @@ pub async fn run(cli: Cli, staff: Option<String>, out: &Output) -> CliResult {
         cli.command,
         Command::Import(_)
             | Command::Undo(_)
-            | Command::Store(stores::StoreCommand::Remove { .. })
+            | Command::Store(stores::StoreCommand::Remove { .. } | stores::StoreCommand::Import(_))
+            | Command::Transfer(TransferCommand::Import(_) | TransferCommand::Document(_))
             | Command::Plan(_)
             | Command::Replay(_)
             | Command::Bench(_)

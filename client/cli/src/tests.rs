@@ -127,6 +127,17 @@ fn incomplete_or_contradictory_arguments_are_refused() {
         ("stocktake post STOCKTAKE --uncounted KEEP", "stocktake post STOCKTAKE"),
         ("key enrol p --store S1 --url https://a.example", "key enrol p --store S1 --url a.example"),
         ("key enrol p --store S1 --url http://[::1]:80/", "key enrol p --store S1 --url http://a.example/b"),
+        ("store put S1 --no-name", "store put S1 --no-name --name Leeds"),
+        ("store pause S1 --until 2999-01-01T00:00:00Z", "store pause S1 --until 2001-01-01T00:00:00Z"),
+        ("catalog put A --cost 1.50 --currency EUR", "catalog put A --cost 1.50"),
+        ("catalog list --attribute size=M --stopped", "catalog list --attribute size"),
+        ("catalog stop-sale A --reason recall", "catalog stop-sale A"),
+        ("transfer request S1/A S2 5", "transfer request S1/A S2 5 --at-once"),
+        ("transfer document ship TR-1 A=0", "transfer document ship TR-1 A"),
+        ("transfer import a.csv --as supplier-returns", "transfer import a.csv"),
+        ("stocktake open S1 --category Dairy", "stocktake open S1 --category Dairy --prefix A"),
+        ("report -o json items --store S1", "report --store S1 stock-value"),
+        ("cluster config set requireKnownStores=true", "cluster config set requireKnownStores=2"),
         ("watch --signal low-stock,OUT_OF_STOCK", "watch --signal SOLD"),
     ] {
         assert!(parses(good), "{good}");

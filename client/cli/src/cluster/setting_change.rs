@@ -1,8 +1,8 @@
 //! Parses and validates the `NAME=VALUE` arguments of `holdfast cluster config set`.
 
 use holdfast_sdk::Error;
-use holdfast_sdk::api::{ErrorCode, Problem, Settings};
-use holdfast_sdk::model::{Refusal, Setting};
+use holdfast_sdk::api::{ErrorCode, Problem, REQUIRE_KNOWN_STORES, Settings};
+use holdfast_sdk::model::{Refusal, Setting, VERSION_9};
 
 use crate::duration;
 
@@ -22,6 +22,8 @@ pub fn change(text: &str) -> Result<Change, String> {
     let (name, text) = text.split_once('=').ok_or_else(|| format!("expected NAME=VALUE, got {text:?}"))?;
     let value = if name.ends_with("Ms") {
         duration::millis(text)
+    } else if name == REQUIRE_KNOWN_STORES {
+        switch(text)
     } else if name.ends_with("Bytes") {
         size_bytes(text)
     } else {
@@ -30,6 +32,24 @@ pub fn change(text: &str) -> Result<Change, String> {
     // An unknown name with a valid value may be a setting of a newer cluster.
     let value = value.map_err(|error| if is_known(name) { error } else { unknown_setting(name) })?;
     Ok(Change { name: name.to_owned(), value, text: text.to_owned() })
+}
+
+fn switch(text: &str) -> Result<u64, String> {
+    match text {
+        "true" | "1" => Ok(1),
+        "false" | "0" => Ok(0),
+        _ => Err(format!("expected true or false, got {text:?}")),
+    }
+}
+
+fn names() -> impl Iterator<Item = &'static str> + Clone {
+    Setting::all().map(Setting::name).chain([REQUIRE_KNOWN_STORES])
+}
+
+/// The model version that the setting `name` needs, if there is such a setting.
+pub fn needed_version(name: &str) -> Option<u32> {
+    let numeric = Setting::all().find(|setting| setting.name() == name).map(Setting::model_version);
+    numeric.or((name == REQUIRE_KNOWN_STORES).then_some(VERSION_9))
 }
 
 fn size_bytes(text: &str) -> Result<u64, String> {
@@ -41,12 +61,12 @@ fn size_bytes(text: &str) -> Result<u64, String> {
 }
 
 fn is_known(name: &str) -> bool {
-    Setting::all().any(|setting| setting.name() == name)
+    names().any(|known| known == name)
 }
 
 /// Says that there is no setting `name`, and which one may be meant.
 pub fn unknown_setting(name: &str) -> String {
-    let names = Setting::all().map(Setting::name);
+    let names = names();
     let similarity = |known: &str| strsim::jaro_winkler(&name.to_lowercase(), &known.to_lowercase());
     let nearest = names.clone().max_by(|one, other| similarity(one).total_cmp(&similarity(other)));
     match nearest.filter(|known| similarity(known) >= MIN_SIMILARITY) {

@@ -6,10 +6,9 @@ use holdfast_engines::output::confirm::Loss;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{numbers, table};
 use holdfast_sdk::api::{ErrorCode, Settings};
-use holdfast_sdk::model::Setting;
 use holdfast_sdk::{Client, Error};
 
-use crate::cluster::setting_change::{Change, change, unknown_setting, validate};
+use crate::cluster::setting_change::{Change, change, needed_version, unknown_setting, validate};
 use crate::cluster::setting_loss::loss_of;
 use crate::confirmation::Confirmation;
 
@@ -29,7 +28,7 @@ pub enum ConfigCommand {
     /// Example: holdfast cluster config set ledgerRetentionMs=400d ledgerRetentionBytes=500GB
     Set {
         /// Settings to change, each as NAME=VALUE. A name that ends in Ms also takes a duration, as in maxTtlMs=7d, and one that
-        /// ends in Bytes a size, as in 3GB or 64MiB
+        /// ends in Bytes a size, as in 3GB or 64MiB. requireKnownStores takes true or false
         #[arg(required = true, value_parser = change)]
         changes: Vec<Change>,
         #[command(flatten)]
@@ -95,10 +94,9 @@ fn archived_records_at_risk(error: &Error) -> Option<u64> {
 
 fn chosen(all: Settings, names: &[String]) -> Result<Settings, Failure> {
     if let Some(unknown) = names.iter().find(|name| !all.contains_key(*name)) {
-        if let Some(newer) = Setting::all().find(|setting| setting.name() == unknown) {
+        if let Some(version) = needed_version(unknown) {
             return Err(Failure::Usage(format!(
-                "{unknown} needs model version {}: upgrade every node, then run `holdfast cluster raise-model-version`",
-                newer.model_version()
+                "{unknown} needs model version {version}: upgrade every node, then run `holdfast cluster raise-model-version`"
             )));
         }
         return Err(Failure::Usage(unknown_setting(unknown)));

@@ -18,8 +18,12 @@ enum What {
     Movements,
     /// The lines of all open holds, from a consistent snapshot
     Holds,
-    /// The names, barcodes and kits of all items
+    /// The entries of all items: names, barcodes, kits, categories, suppliers, attributes, costs and stop-sales
     Catalog,
+    /// The names and states of the stores
+    Stores,
+    /// The open requests, the transfers in transit and the expected deliveries
+    Transfers,
 }
 
 impl From<What> for export::What {
@@ -29,6 +33,8 @@ impl From<What> for export::What {
             What::Movements => Self::Movements,
             What::Holds => Self::Holds,
             What::Catalog => Self::Catalog,
+            What::Stores => Self::Stores,
+            What::Transfers => Self::Transfers,
         }
     }
 }

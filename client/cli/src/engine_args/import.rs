@@ -27,7 +27,7 @@ impl From<Mode> for import::Mode {
 /// Arguments of `holdfast import`.
 #[derive(Debug, Args)]
 pub struct Import {
-    /// File with a store, an item and a quantity per row, with names, barcodes or kits, or with both: CSV, JSON Lines, a JSON array,
+    /// File with a store, an item and a quantity per row, with the catalog's columns, or with both: CSV, JSON Lines, a JSON array,
     /// xlsx or Parquet. Text may be gzipped
     file: PathBuf,
     /// CSV file for rejected lines, with line numbers and reasons [default: beside the file, ending in .rejects.csv]

@@ -6,6 +6,7 @@ pub mod checks;
 pub mod dev;
 pub mod export;
 pub mod import;
+pub mod lists;
 pub mod plan;
 pub mod replay;
 pub mod undo;

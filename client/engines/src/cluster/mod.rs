@@ -1,10 +1,12 @@
-//! Reads and checks a running cluster: its members, catalog, snapshots and ledger.
+//! Reads and checks a running cluster: its members, catalog, stores, transfers, snapshots and ledger.
 
 pub mod audit;
 pub mod compare;
 pub mod known_items;
+pub mod known_stores;
 pub(crate) mod ledger_scan;
 pub mod members;
 pub mod model_version;
 pub mod open_stocktakes;
 pub(crate) mod snapshot_retry;
+pub mod transfers;

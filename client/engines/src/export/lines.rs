@@ -7,8 +7,8 @@ use holdfast_files::cell_text;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::Column;
 use super::parquet_file::ParquetFile;
+use super::{Column, Kind};
 use crate::output::failure::{CliResult, Failure};
 
 /// The file format of an export.
@@ -81,7 +81,10 @@ impl ExportWriter {
             }
             FormatWriter::Csv(writer) => {
                 let value = serde_json::to_value(value).map_err(write_error)?;
-                let fields = self.columns.iter().map(|(name, _)| field(&value[*name], self.raw));
+                let fields = self
+                    .columns
+                    .iter()
+                    .map(|(name, kind)| field(&value[*name], self.raw || *kind == Kind::Decimal));
                 writer.write_record(fields).map_err(write_error)
             }
             FormatWriter::Parquet(file) => file.put(&serde_json::to_value(value).map_err(write_error)?),

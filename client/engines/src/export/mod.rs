@@ -1,28 +1,32 @@
-//! `holdfast export`: writes rows, movements, open holds or the catalog in formats that other programs read. This module defines the columns.
+//! `holdfast export`: writes rows, movements, open holds, the catalog, stores or open transfers in formats that other programs read.
+//! This module defines the columns.
 
 mod lines;
 mod parquet_file;
 mod past_rows;
+pub mod stock_reports;
 
+use std::collections::HashSet;
 use std::fs::File;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use futures_util::TryStreamExt;
 use holdfast_files::cell_text::quote_padded;
+use holdfast_files::money;
 use holdfast_sdk::api::time::Timestamp;
-use holdfast_sdk::api::{HoldLine, Row};
+use holdfast_sdk::api::{CatalogItem, HoldLine, Row};
 use holdfast_sdk::model::{ItemId, StoreId, Unit, to_decimal};
-use holdfast_sdk::{CatalogQuery, Client};
+use holdfast_sdk::{CatalogQuery, Client, TransferQuery};
 use serde::Serialize;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use self::Kind::{Flag, Json, Number, Text, Time};
+use self::Kind::{Decimal, Flag, Json, Number, Text, Time};
 pub use self::lines::Form;
 use self::lines::{ExportWriter, Target};
 use crate::Task;
-use crate::cluster::known_items;
 use crate::cluster::snapshot_retry::{self, MAX_RESTARTS};
+use crate::cluster::{known_items, transfers};
 use crate::files::atomic_file::AtomicFile;
 use crate::output::Output;
 use crate::output::closed_pipe::{PipeMonitor, while_stdout_is_read};
@@ -38,6 +42,8 @@ const NEW_FILE_MODE: u32 = 0o666;
 pub(crate) enum Kind {
     Text,
     Number,
+    /// A decimal number, kept as text so that it stays exact. A spreadsheet may read it as a number, also if it is negative.
+    Decimal,
     Flag,
     Time,
     /// A list, an object or a fraction, written as JSON text.
@@ -165,6 +171,33 @@ const CATALOG: &[Column] = &[
     ("unit", Text),
     ("decimals", Number),
     ("mergedInto", Text),
+    ("category", Text),
+    ("supplier", Text),
+    ("attributes", Json),
+    ("cost", Decimal),
+    ("currency", Text),
+    ("stopSale", Text),
+];
+
+/// The columns of a store.
+const STORE: &[Column] =
+    &[("storeId", Text), ("name", Text), ("tradingState", Text), ("pausedFrom", Time), ("pausedUntil", Time)];
+
+/// The columns of a transfer, a request or an expected delivery.
+const TRANSFER: &[Column] = &[
+    ("transferId", Text),
+    ("status", Text),
+    ("reference", Text),
+    ("fromStoreId", Text),
+    ("toStoreId", Text),
+    ("itemId", Text),
+    ("qty", Number),
+    ("received", Number),
+    ("inTransit", Number),
+    ("requestedQty", Number),
+    ("kind", Text),
+    ("supplier", Text),
+    ("expectedAt", Time),
 ];
 
 /// The data to export.
@@ -176,8 +209,12 @@ pub enum What {
     Movements,
     /// The lines of all open holds, from a consistent snapshot.
     Holds,
-    /// The names, barcodes and kits of all items.
+    /// The entries of all items.
     Catalog,
+    /// The names and states of the stores.
+    Stores,
+    /// The open requests, the transfers in transit and the expected deliveries.
+    Transfers,
 }
 
 /// The options of an export.
@@ -220,6 +257,11 @@ impl ExportOptions {
         if self.what == What::Catalog && (self.store.is_some() || self.row.is_some()) {
             return Err(Failure::Usage(
                 "the catalog is the same for all stores; select an item with --item".to_owned(),
+            ));
+        }
+        if self.what == What::Stores && (self.item.is_some() || self.row.is_some()) {
+            return Err(Failure::Usage(
+                "an export of stores has no items; select a store with --store".to_owned(),
             ));
         }
         let pipe = PipeMonitor::default();
@@ -265,6 +307,8 @@ impl ExportOptions {
             What::Movements => RECORD,
             What::Holds => HOLD,
             What::Catalog => CATALOG,
+            What::Stores => STORE,
+            What::Transfers => TRANSFER,
         };
         let form = self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv);
         if let Some(at) = self.at {
@@ -272,6 +316,7 @@ impl ExportOptions {
             let rows = stock.rows().filter(|row| is_selected(row.item_id));
             return write_all(ExportWriter::new(target, form, PAST_ROW, self.raw)?, rows);
         }
+        let quotes_padding = form == Form::Csv && !self.raw;
         let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
         match self.what {
             What::Rows => {
@@ -300,18 +345,30 @@ impl ExportOptions {
             What::Catalog => {
                 let mut entries = client.catalog_items(&CatalogQuery::default());
                 while let Some(entry) = entries.try_next().await? {
-                    if !is_selected(entry.item_id.as_str()) {
-                        continue;
+                    if is_selected(entry.item_id.as_str()) {
+                        lines.put(&with_padding(catalog_line(&entry), quotes_padding))?;
                     }
-                    let mut line = json!(entry);
-                    if let Some(name) = entry.name.filter(|_| form == Form::Csv && !self.raw) {
-                        line["name"] = json!(quote_padded(name.as_str()));
+                }
+            }
+            What::Stores => {
+                for entry in client.store_directory().await? {
+                    if store.as_ref().is_none_or(|store| *store == entry.store_id) {
+                        lines.put(&with_padding(json!(entry), quotes_padding))?;
                     }
-                    if let Some(unit) = entry.unit {
-                        line["unit"] = json!(unit.name());
-                        line["decimals"] = json!(unit.decimals());
-                    }
-                    lines.put(&line)?;
+                }
+            }
+            What::Transfers => {
+                let mut query = TransferQuery::default();
+                (query.store_id, query.item_id) = (store, item.clone());
+                let requests = transfers::requests(client, query.clone()).await?;
+                query.status = Some("SHIPPED".to_owned());
+                let shipped = transfers::all(client, query).await?;
+                // A request that is shipped between the two reads is in both lists.
+                let has_left: HashSet<&String> = shipped.iter().map(|it| &it.transfer_id).collect();
+                for transfer in
+                    requests.iter().filter(|it| !has_left.contains(&it.transfer_id)).chain(&shipped)
+                {
+                    lines.put(transfer)?;
                 }
             }
             What::Holds => {
@@ -328,6 +385,33 @@ impl ExportOptions {
         }
         lines.finish()
     }
+}
+
+/// Flattens the members of an entry that people edit in a spreadsheet.
+fn catalog_line(entry: &CatalogItem) -> Value {
+    let mut line = json!(entry);
+    if let Some(unit) = &entry.unit {
+        line["unit"] = json!(unit.name());
+        line["decimals"] = json!(unit.decimals());
+    }
+    if let Some(cost) = &entry.cost {
+        line["cost"] = json!(money::decimal(cost.amount_minor.cast_signed(), cost.currency));
+        line["currency"] = json!(cost.currency);
+    }
+    if let Some(stop) = &entry.stop_sale {
+        line["stopSale"] = json!(stop.reason);
+    }
+    line
+}
+
+/// With `is_quoted`, protects the white space around a line's free texts, which reading a CSV cell would trim.
+fn with_padding(mut line: Value, is_quoted: bool) -> Value {
+    for name in ["name", "category", "supplier", "stopSale"] {
+        if let Some(Value::String(text)) = line.get_mut(name).filter(|_| is_quoted) {
+            *text = quote_padded(text).into_owned();
+        }
+    }
+    line
 }
 
 /// Writes `values` to a file in the format that its extension names, or as CSV if it has none.

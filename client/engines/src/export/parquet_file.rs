@@ -40,7 +40,7 @@ impl ParquetFile {
     /// Starts a file with these columns.
     pub fn new(target: Target, columns: &[Column]) -> std::result::Result<Self, Failure> {
         let fields = columns.iter().map(|(name, kind)| match kind {
-            Kind::Text | Kind::Json => format!("OPTIONAL BYTE_ARRAY {name} (STRING);"),
+            Kind::Text | Kind::Decimal | Kind::Json => format!("OPTIONAL BYTE_ARRAY {name} (STRING);"),
             Kind::Number => format!("OPTIONAL INT64 {name};"),
             Kind::Flag => format!("OPTIONAL BOOLEAN {name};"),
             Kind::Time => format!("OPTIONAL INT64 {name} (TIMESTAMP(MILLIS,true));"),
@@ -92,7 +92,7 @@ impl Values {
             return Some(());
         }
         match kind {
-            Kind::Text => self.texts.push(value.as_str()?.into()),
+            Kind::Text | Kind::Decimal => self.texts.push(value.as_str()?.into()),
             Kind::Json => self.texts.push(value.to_string().as_str().into()),
             Kind::Number => self.numbers.push(value.as_i64()?),
             Kind::Flag => self.flags.push(value.as_bool()?),
@@ -104,7 +104,7 @@ impl Values {
     fn write(self, kind: Kind, mut column: SerializedColumnWriter<'_>) -> Result<()> {
         let levels = Some(&self.levels[..]);
         match kind {
-            Kind::Text | Kind::Json => {
+            Kind::Text | Kind::Decimal | Kind::Json => {
                 column.typed::<ByteArrayType>().write_batch(&self.texts, levels, None)?
             }
             Kind::Number | Kind::Time => {

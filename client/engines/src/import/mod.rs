@@ -1,5 +1,7 @@
 //! `holdfast import`: creates stock rows from a file, or sets them to its quantities. It reads the whole file, then the rows that
-//! the cluster already has, and then writes in batches. Names, barcodes and kits go to the catalog.
+//! the cluster already has, and then writes in batches. What it says about items goes to the catalog.
+//!
+//! Lists of stores and of transfers have importers of their own.
 
 mod absent;
 mod agreeing;
@@ -9,6 +11,7 @@ mod commands;
 mod create_mode;
 mod current;
 mod history;
+mod list_report;
 mod max_change;
 mod new_stores;
 mod rejections;
@@ -16,7 +19,9 @@ mod renames;
 mod report;
 mod run;
 mod set_mode;
+mod stores;
 mod table;
+mod transfers;
 mod unlisted;
 mod vacant;
 
@@ -33,14 +38,17 @@ pub use self::as_of::AsOf;
 use self::catalog::{CatalogReport, CatalogTable};
 pub(crate) use self::commands::create;
 use self::current::CurrentRows;
+pub use self::list_report::ListOptions;
 pub use self::max_change::MaxChange;
 use self::new_stores::NewStores;
 use self::rejections::Rejections;
 use self::report::{Report, Tally};
 use self::run::{Counts, RunLabel};
+pub use self::stores::StoreImport;
 use self::table::StockTable;
+pub use self::transfers::TransferImport;
 use crate::Task;
-use crate::cluster::{known_items, model_version, open_stocktakes};
+use crate::cluster::{known_items, known_stores, model_version, open_stocktakes};
 use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
 use crate::output::Output;
@@ -114,10 +122,14 @@ impl ImportOptions {
         let mut entries = CatalogTable::default();
         *reader.known_items() = known_items::fetch(client, None).await?;
         warnings.extend(catalog::introduce_units(client, &mut reader, &mut entries).await?);
-        let mut table =
-            StockTable::read(&mut reader, self.sum_duplicates, &mut entries, |line, reason, record| {
-                rejections.add(line, reason, record)
-            })?;
+        let stores = known_stores::if_required(client).await?;
+        let mut table = StockTable::read(
+            &mut reader,
+            self.sum_duplicates,
+            stores.as_ref(),
+            &mut entries,
+            |line, reason, record| rejections.add(line, reason, record),
+        )?;
         rejections.flush()?;
         bar.finish_and_clear();
         for line in reader.describe().lines() {
@@ -147,7 +159,7 @@ impl ImportOptions {
         let unlisted = as_of.map(|_| if self.zero_absent { usize::MAX } else { self.max_listed });
         let mut current = CurrentRows::fetch(client, &table, &known, unlisted).await?;
         current.check_merges()?;
-        let new_stores = NewStores::new(current.new_stores(), store_hint);
+        let new_stores = NewStores::find(client, current.new_stores(), store_hint).await?;
         new_stores.check_doubtful(&doubtful).map_err(|reason| Failure::file(&self.file, &reason))?;
         new_stores.announce(out, self.dry_run, self.max_listed);
         let similar = new_stores.similar_names(client, self.max_listed).await;
@@ -186,13 +198,26 @@ impl ImportOptions {
             self.check_change(client, out, &table, &current, &mut absent, as_of).await?;
         }
 
+        if entries.has_details() && !model_version::is_reached(client, VERSION_9).await? {
+            let reason = model_version::needed_by("importing them", VERSION_9);
+            if entries.has_stop_sales() {
+                return Err(Failure::Check(format!(
+                    "nothing was changed, because the file has stop-sales: {reason}"
+                )));
+            }
+            warn(format!("categories, suppliers, attributes and costs were left out: {reason}"));
+            entries.remove_details();
+        }
         let mut catalog = None;
         if !entries.entries.is_empty() {
             let problems = std::mem::take(&mut entries.problems);
             let report = catalog.insert(CatalogReport::new(self.dry_run, self.max_listed, problems));
             if let Some(reason) = catalog::obstacle(client).await? {
-                let warning = format!("names, barcodes and kits were not imported: {reason}");
-                if is_catalog_only {
+                let what =
+                    if entries.has_details() { "the catalog's columns" } else { "names, barcodes and kits" };
+                let warning = format!("{what} were not imported: {reason}");
+                // Goods that are recalled must not stay on sale with only a warning.
+                if is_catalog_only || entries.has_stop_sales() {
                     return Err(Failure::Check(warning));
                 }
                 warn(warning);

@@ -10,12 +10,13 @@ use holdfast_sdk::model::StoreId;
 use holdfast_sdk::{Client, Error};
 use serde::Serialize;
 
+use crate::cluster::known_stores;
 use crate::output::Output;
 
-/// The cluster has no list of its stores, so they are collected from its rows. This bounds the time that a warning may cost.
+/// An older release has no list of its stores, so they are collected from its rows. This bounds the time that a warning may cost.
 const MAX_SCANNED_ROWS: usize = 1_000_000;
 
-/// The stores of a file that have no row in the cluster, in the shape of `-o json`.
+/// The stores of a file that have neither a row nor a record, in the shape of `-o json`.
 #[derive(Serialize)]
 pub struct NewStores {
     #[serde(rename = "newStores")]
@@ -23,11 +24,19 @@ pub struct NewStores {
     /// Where the stores' names come from, and how to use others. `None` if there is no new store.
     #[serde(rename = "newStoresHint")]
     hint: Option<String>,
+    /// The cluster's stores, if there is a new one and the node lists them.
+    #[serde(skip)]
+    existing: Option<BTreeSet<String>>,
 }
 
 impl NewStores {
-    pub fn new(stores: Vec<StoreId>, hint: String) -> Self {
-        Self { hint: (!stores.is_empty()).then_some(hint), stores }
+    /// Finds the new ones among `stores`, which have no rows.
+    pub async fn find(client: &Client, mut stores: Vec<StoreId>, hint: String) -> Result<Self, Error> {
+        let directory = if stores.is_empty() { None } else { known_stores::directory(client).await? };
+        let existing: Option<BTreeSet<String>> =
+            directory.map(|all| all.iter().map(|it| it.store_id.to_string()).collect());
+        stores.retain(|store| existing.as_ref().is_none_or(|existing| !existing.contains(store.as_str())));
+        Ok(Self { hint: (!stores.is_empty()).then_some(hint), stores, existing })
     }
 
     /// Refuses to create a store from a column that may not be a location.
@@ -48,7 +57,10 @@ impl NewStores {
         if self.stores.is_empty() {
             return Ok(Vec::new());
         }
-        let mut existing = existing_stores(client).await?;
+        let mut existing = match &self.existing {
+            Some(existing) => existing.clone(),
+            None => existing_stores(client).await?,
+        };
         for store in &self.stores {
             existing.remove(store.as_str());
         }

@@ -2,7 +2,7 @@
 //! file changes nothing.
 
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use holdfast_files::columns::{StockLine, StockOutcome, StockReader, StockRow};
 use holdfast_sdk::api::Row;
@@ -10,6 +10,7 @@ use holdfast_sdk::model::{ItemId, MAX_TOTAL, RowView, StoreId};
 use serde::Serialize;
 
 use super::catalog::CatalogTable;
+use crate::cluster::known_stores::unknown;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::row_name::RowId;
 
@@ -163,20 +164,30 @@ impl StockTable {
     }
 
     /// Reads the rest of a file, calling `reject` with the line number, reason and text of each unusable record. What the file says
-    /// about its items goes to `catalog`.
+    /// about its items goes to `catalog`. With `known_stores`, the rows of other stores are unusable.
     pub fn read(
         reader: &mut StockReader,
         sum_duplicates: bool,
+        known_stores: Option<&BTreeSet<StoreId>>,
         catalog: &mut CatalogTable,
         mut reject: impl FnMut(u64, &str, &str) -> CliResult,
     ) -> Result<Self, Failure> {
         let (mut table, mut multiline_records) = (Self::default(), 0);
+        let mut refusals: HashMap<StoreId, String> = HashMap::new();
         while let Some(StockLine { line, outcome, catalog: stated }) = reader.next()? {
             if let Some(stated) = stated {
                 catalog.add(line, stated);
             }
             let added = match outcome {
-                StockOutcome::Row(row) => table.add(line, row, sum_duplicates),
+                StockOutcome::Row(row) => match known_stores.filter(|known| !known.contains(&row.store)) {
+                    Some(known) => Err(refusals
+                        .entry(row.store)
+                        .or_insert_with_key(|store| {
+                            format!("requireKnownStores is on, and {}", unknown(store, known))
+                        })
+                        .clone()),
+                    None => table.add(line, row, sum_duplicates),
+                },
                 StockOutcome::Skipped(reason) => {
                     *table.skipped.entry(reason).or_default() += 1;
                     table.without_stock.extend(reader.named_rows());

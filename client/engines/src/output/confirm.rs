@@ -2,8 +2,11 @@
 
 use std::io::{IsTerminal, stderr, stdin};
 
+use holdfast_sdk::api::{Money, UnitTotals};
+use holdfast_sdk::model::{MAX_UNIT_DECIMALS, Unit};
+
 use crate::output::failure::{CliResult, Failure};
-use crate::output::{Output, quantity};
+use crate::output::{Output, amounts, quantity};
 
 /// The data that a command will delete.
 #[derive(Debug, Default)]
@@ -17,19 +20,35 @@ pub struct Loss {
 /// The most rows that a description of a loss names.
 const MAX_NAMED_ROWS: usize = 10;
 
+/// Orders corrections: whether units are erased, their value, and their size in millionths of a piece or of a whole unit.
+type Severity = (bool, Option<u64>, i128);
+
 /// Sums up what counting rows as 0 would change.
 #[derive(Debug, Default)]
 pub struct Zeroing {
-    /// The correction and the name of each row that changes.
-    corrections: Vec<(i64, String)>,
+    /// The rows that change, each with its description.
+    corrections: Vec<(Severity, String)>,
+    erased: UnitTotals,
 }
 
 impl Zeroing {
     /// Adds a row whose on hand would change by `correction`.
     pub fn add(&mut self, name: String, correction: i64) {
-        if correction != 0 {
-            self.corrections.push((correction, name));
+        self.add_in_unit(name, correction, None, None);
+    }
+
+    /// Like [`Self::add`], for an item that may have a `unit`, and a correction that may have a `value`.
+    pub fn add_in_unit(&mut self, name: String, correction: i64, unit: Option<&Unit>, value: Option<&Money>) {
+        if correction == 0 {
+            return;
         }
+        let scale = 10_i128.pow(MAX_UNIT_DECIMALS.saturating_sub(unit.map_or(0, Unit::decimals)).into());
+        let worth = value.map(|value| value.amount_minor.unsigned_abs());
+        let sign = if correction > 0 { "+" } else { "" };
+        let at_cost = value.map(|value| format!(" ({})", amounts::value(value))).unwrap_or_default();
+        let text = format!("{name}: {sign}{}{at_cost}", amounts::in_unit(correction, unit));
+        self.corrections.push(((correction < 0, worth, -i128::from(correction) * scale), text));
+        self.erased.add(correction.min(0).saturating_neg(), unit);
     }
 
     /// Describes the loss, naming the rows that lose most. `which` completes "rows", as in "that the file lacks".
@@ -38,13 +57,16 @@ impl Zeroing {
         if count == 0 {
             return Loss::default();
         }
-        self.corrections.sort_unstable();
-        let units: i128 =
-            self.corrections.iter().map(|(correction, _)| -i128::from(*correction.min(&0))).sum();
-        let (rows, units) = (quantity(count, "row", "rows"), quantity(units, "unit", "units"));
+        self.corrections.sort_unstable_by(|one, other| other.0.cmp(&one.0).then(one.1.cmp(&other.1)));
+        let erased = Vec::from_iter(self.erased.to_vec().iter().map(|total| match &total.unit {
+            Some(unit) => amounts::in_unit(total.qty, Some(unit)),
+            None => quantity(total.qty, "unit", "units"),
+        }));
+        let units = if erased.is_empty() { "0 units".to_owned() } else { erased.join(" and ") };
+        let rows = quantity(count, "row", "rows");
         let mut sentences = vec![format!("{rows} {which} will be counted as 0, which erases {units}:")];
         let named = self.corrections.iter().take(MAX_NAMED_ROWS);
-        sentences.extend(named.map(|(correction, name)| format!("  {name}: {correction:+}")));
+        sentences.extend(named.map(|(_, text)| format!("  {text}")));
         if count > MAX_NAMED_ROWS {
             sentences.push(format!("  and {}", quantity(count - MAX_NAMED_ROWS, "more row", "more rows")));
         }

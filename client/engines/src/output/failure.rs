@@ -113,6 +113,14 @@ fn refused(problem: &Problem) -> String {
     if problem.code == ErrorCode::Unauthenticated {
         text.push_str("; pass a valid API key with --api-key-file or HOLDFAST_API_KEY");
     }
+    match problem.more.get("cause").and_then(Value::as_str) {
+        Some("UNKNOWN_STORE") => {
+            text.push_str("\n  cause: UNKNOWN_STORE; see holdfast store list, and holdfast store put");
+        }
+        Some("NOT_SHIPPED") => text.push_str("\n  cause: NOT_SHIPPED; see holdfast transfer ship-request"),
+        Some(cause) => text.push_str(&format!("\n  cause: {cause}")),
+        None => {}
+    }
     let mut list = |member: &str, describe: fn(&Value) -> String| {
         let entries = problem.more.get(member).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
         text.extend(entries.iter().take(MAX_LISTED_LINES).map(|entry| format!("\n  {}", describe(entry))));

@@ -1,6 +1,7 @@
 //! Prints the results of all subcommands as tables or JSON. Only results go to standard output; errors and progress bars go to
 //! standard error.
 
+pub mod amounts;
 pub mod closed_pipe;
 pub mod confirm;
 pub mod failure;

@@ -1,15 +1,16 @@
 //! Table formatting for rows, holds, transfers and ledger records, and the latency histograms that `bench`, `lag` and `replay`
 //! share.
 
+use std::collections::{HashMap, HashSet};
 use std::time::Duration;
 
 use comfy_table::{CellAlignment, Table, presets};
 use hdrhistogram::Histogram;
 use holdfast_files::cell_text::printable;
 use holdfast_sdk::api::{
-    Hold, MergePreviewStore, OrderEvent, OrderLine, Record, ReportedTotals, Row, TransferDetails,
+    Hold, MergePreviewStore, OffSale, OrderEvent, OrderLine, Record, ReportedTotals, Row, TransferDetails,
 };
-use holdfast_sdk::model::SignalBasis;
+use holdfast_sdk::model::{ItemId, SignalBasis, TradingState};
 use serde_json::{Value, json};
 
 use crate::output::row_name::row_name;
@@ -65,12 +66,29 @@ fn blank_if_zero(qty: u64) -> String {
 
 /// Formats stock rows.
 pub fn rows(rows: &[Row]) -> Table {
+    rows_with(rows, None)
+}
+
+/// Formats stock rows, and flags those of stopped items and of stores that are not open.
+pub fn rows_with(rows: &[Row], off_sale: Option<&OffSale>) -> Table {
+    let stopped: HashSet<&str> = off_sale.iter().flat_map(|it| &it.item_ids).map(ItemId::as_str).collect();
+    let stores = off_sale.iter().flat_map(|it| &it.stores);
+    let states: HashMap<&str, TradingState> =
+        stores.map(|it| (it.store_id.as_str(), it.trading_state)).collect();
     let line = |row: &Row| {
         let follows_shelf = row.signal_basis.as_deref() == Some(SignalBasis::Shelf.name());
         let signalled =
             i128::from(row.sellable) - i128::from(if follows_shelf { row.backorder_limit } else { 0 });
         let is_low = row.low_stock_at.is_some_and(|level| signalled <= i128::from(level));
-        let flags = [(row.oversold, "oversold"), (row.retired, "retired"), (is_low && !row.retired, "low")];
+        let (is_stopped, state) = (stopped.contains(row.item_id.as_str()), states.get(row.store_id.as_str()));
+        let flags = [
+            (row.oversold, "oversold"),
+            (row.retired, "retired"),
+            (is_low && !row.retired && !is_stopped, "low"),
+            (is_stopped, "sale-stopped"),
+            (state == Some(&TradingState::Paused), "store-paused"),
+            (state == Some(&TradingState::Closed), "store-closed"),
+        ];
         let flags: Vec<&str> = flags.iter().filter(|(set, _)| *set).map(|(_, name)| *name).collect();
         vec![
             row.store_id.clone(),
@@ -185,6 +203,7 @@ pub fn transfers(transfers: &[TransferDetails]) -> Table {
             transfer.in_transit.to_string(),
             transfer.shortfall.to_string(),
             transfer.returned.to_string(),
+            or_blank(transfer.requested_qty.filter(|&requested| requested != transfer.qty)),
             or_blank(transfer.excess),
             or_blank(transfer.kind.as_ref()),
             or_blank(transfer.supplier.as_ref()),
@@ -205,7 +224,7 @@ pub fn transfers(transfers: &[TransferDetails]) -> Table {
         "shortfall",
         "returned",
     ];
-    let optional = ["excess", "kind", "supplier", "expected at", "reference", "reported"];
+    let optional = ["requested", "excess", "kind", "supplier", "expected at", "reference", "reported"];
     numbers(sparse_table(&always, &optional, transfers.iter().map(line).collect()), 5)
 }
 

@@ -9,15 +9,17 @@ mod report;
 mod scan;
 mod send;
 
+use std::collections::HashSet;
+
 use holdfast_sdk::model::{RunId, VERSION_8};
-use holdfast_sdk::{Client, Error};
+use holdfast_sdk::{Client, Error, TransferQuery};
 
 use self::plan::{RowOutcome, RowUndo};
 use self::report::Report;
 use self::scan::RunScan;
 use self::send::Sender;
 pub(crate) use self::send::undone_by;
-use crate::cluster::model_version;
+use crate::cluster::{model_version, transfers};
 use crate::output::failure::{CliResult, Failure};
 use crate::output::progress::Progress;
 use crate::output::{Output, quantity};
@@ -55,6 +57,10 @@ impl UndoOptions {
         }
         let stores = scope.as_ref().map_or_else(|| vec![None], |stores| stores.iter().map(Some).collect());
         let mut report = Report::new(run, self.dry_run, scope.clone(), self.max_listed);
+        // A request uses the row of its destination without a movement there.
+        let requests = transfers::requests(client, TransferQuery::default()).await?;
+        let awaited: HashSet<(&str, &str)> =
+            requests.iter().map(|it| (it.to_store_id.as_str(), it.item_id.as_str())).collect();
         let mut sender = Sender::new(client, run);
         let mut has_withdrawn = false;
         report.already_undone = agreements.iter().map(|it| it.withdrawn_rows).sum();
@@ -75,6 +81,11 @@ impl UndoOptions {
                 let mut progress = Progress::new(out, extent.end() - extent.start() + 1, "undo");
                 let mut scan = RunScan::open(client, run, extent.clone(), store).await?;
                 while let Some(mut rows) = scan.next_rows().await? {
+                    for row in &mut rows {
+                        if awaited.contains(&(row.row.0.as_str(), row.row.1.as_str())) {
+                            row.keep_row();
+                        }
+                    }
                     if !self.dry_run {
                         sender.send(&mut rows).await?;
                     }

@@ -82,6 +82,16 @@ impl RowUndo {
         Self { steps: Vec::new(), outcome, after: Some(self.before), ..self }
     }
 
+    /// Leaves the row in place if the plan removes it. Such a row has had no other stock.
+    pub fn keep_row(&mut self) {
+        if self.steps.pop_if(|step| *step == Step::Remove).is_some() {
+            self.after = Some(0);
+            if self.steps.is_empty() {
+                self.outcome = RowOutcome::AlreadyUndone;
+            }
+        }
+    }
+
     /// `history` has the row's movements since the run began, newest first. `agreed_at` is the time of its latest book entry of another
     /// run that has no movement.
     pub fn plan(row: RowId, run: RunId, history: &[Movement], agreed_at: Option<UtcMillis>) -> Self {
@@ -94,7 +104,10 @@ impl RowUndo {
         // The counts of other runs that have been undone too are no reason to keep a row.
         let is_used = agreed_at.is_some()
             || others.iter().any(|it| {
-                !(it.kind == "RETIRED" || is_undo(it) || (it.kind == "REVERSED" && run_of(it).is_some()))
+                !(it.kind == "RETIRED"
+                    || is_announcement(it)
+                    || is_undo(it)
+                    || (it.kind == "REVERSED" && run_of(it).is_some()))
             });
         let is_cleared = others.iter().any(|it| is_count(it) && is_undo(it));
         let counts = Vec::from_iter(others.iter().filter(|it| is_count(it) && !is_undo(it)));
@@ -144,6 +157,13 @@ impl RowUndo {
             is_across_merge: false,
         }
     }
+}
+
+/// Whether a movement only tells of a stop-sale or of its store's state, which is no use of its row.
+fn is_announcement(movement: &Movement) -> bool {
+    use ReasonCode::{SaleResumed, SaleStopped, StoreClosed, StoreOpened, StorePaused};
+    let codes = [SaleStopped, SaleResumed, StoreOpened, StorePaused, StoreClosed].map(ReasonCode::name);
+    movement.kind == "POLICY" && movement.reason_code.as_deref().is_some_and(|code| codes.contains(&code))
 }
 
 /// Whether `count` has taken the place of a movement of the run.

@@ -42,11 +42,24 @@ pub enum Field {
     CaseQty,
     Component,
     ComponentQty,
+    Category,
+    Supplier,
+    Attributes,
+    Cost,
+    Currency,
+    StopSale,
+    State,
+    PausedFrom,
+    PausedUntil,
+    From,
+    To,
+    Reference,
+    ExpectedAt,
 }
 
 impl Field {
     /// The fields of an item's catalog entry.
-    pub const CATALOG: [Self; 9] = [
+    pub const CATALOG: [Self; 15] = [
         Self::Unit,
         Self::Tracked,
         Self::Name,
@@ -56,6 +69,12 @@ impl Field {
         Self::CaseQty,
         Self::Component,
         Self::ComponentQty,
+        Self::Category,
+        Self::Supplier,
+        Self::Attributes,
+        Self::Cost,
+        Self::Currency,
+        Self::StopSale,
     ];
 
     /// Returns the name of the field in `--column` and in reports.
@@ -81,6 +100,19 @@ impl Field {
             Self::CaseQty => "caseQty",
             Self::Component => "component",
             Self::ComponentQty => "componentQty",
+            Self::Category => "category",
+            Self::Supplier => "supplier",
+            Self::Attributes => "attributes",
+            Self::Cost => "cost",
+            Self::Currency => "currency",
+            Self::StopSale => "stopSale",
+            Self::State => "tradingState",
+            Self::PausedFrom => "pausedFrom",
+            Self::PausedUntil => "pausedUntil",
+            Self::From => "from",
+            Self::To => "to",
+            Self::Reference => "reference",
+            Self::ExpectedAt => "expectedAt",
         }
     }
 }
@@ -119,9 +151,22 @@ impl FromStr for ColumnChoice {
             "caseqty" => Field::CaseQty,
             "component" | "components" => Field::Component,
             "componentqty" => Field::ComponentQty,
+            "category" => Field::Category,
+            "supplier" => Field::Supplier,
+            "attributes" => Field::Attributes,
+            "cost" => Field::Cost,
+            "currency" => Field::Currency,
+            "stopsale" => Field::StopSale,
+            "tradingstate" | "state" => Field::State,
+            "pausedfrom" => Field::PausedFrom,
+            "pauseduntil" => Field::PausedUntil,
+            "from" | "fromstoreid" => Field::From,
+            "to" | "tostoreid" => Field::To,
+            "reference" => Field::Reference,
+            "expectedat" => Field::ExpectedAt,
             _ => {
                 return Err(format!(
-                    "{field:?} is not a field; use store, item, quantity, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, basket, date, time or place"
+                    "{field:?} is not a field; use store, item, quantity, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, category, supplier, attributes, cost, currency, stopSale, basket, date, time, place, tradingState, pausedFrom, pausedUntil, from, to, reference or expectedAt"
                 ));
             }
         };

@@ -1,6 +1,6 @@
 //! Gives meaning to the tables that `crate::input` reads: which column holds which field, what number or ID a cell holds, and
 //! which records are not data. `import` uses `StockReader`, `replay` uses `SaleReader`, `stocktake tally` uses `CountReader`,
-//! and `plan` uses `PastSaleReader`.
+//! and `plan` uses `PastSaleReader`. `store import` and `transfer import` read their lists whole.
 
 mod catalog;
 mod content;
@@ -8,32 +8,38 @@ mod counts;
 mod header;
 mod ids;
 mod known;
+mod lists;
 mod number;
 mod sales;
 mod source;
 mod stock;
+mod store_list;
 #[cfg(test)]
 mod tests;
+mod transfer_list;
 mod units;
 mod vocabulary;
 mod warnings;
 mod words;
 
 use clap::Args;
-use holdfast_model::{ItemId, StoreId};
+use holdfast_model::{Currency, ItemId, StoreId};
 
-pub use self::catalog::CatalogLine;
+pub use self::catalog::{CatalogLine, StatedDetails};
 pub use self::counts::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
 use self::header::ColumnChoice;
 pub use self::header::key;
 pub use self::ids::{is_total_label, similarity_key};
 pub use self::known::KnownItems;
+pub use self::lists::{List, ListArgs, ListLine};
 pub use self::number::{DecimalMark, NumberError, scaled};
 pub use self::sales::past_sales::{PastSale, PastSaleOutcome, PastSaleReader, PastSalesArgs};
 pub use self::sales::sale_times::SaleTime;
 pub use self::sales::till::TillField;
 pub use self::sales::{SaleOutcome, SaleReader};
 pub use self::stock::StockReader;
+pub use self::store_list::{StoreLine, read_stores};
+pub use self::transfer_list::{TransferArgs, TransferKind, TransferLine, read_transfers};
 use crate::input::FormatArgs;
 
 /// The options of `import` and `replay` that say how to read the input file.
@@ -41,7 +47,8 @@ use crate::input::FormatArgs;
 pub struct StockArgs {
     /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are store, item and
     /// quantity; also unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode,
-    /// caseQty, component and componentQty for import, and basket for replay
+    /// caseQty, component, componentQty, category, supplier, attributes, cost, currency and stopSale for import, and basket for
+    /// replay
     #[arg(long = "column", value_name = "FIELD=HEADER")]
     columns: Vec<ColumnChoice>,
     /// Store of every row, for a file that does not name one or that calls its only store something else
@@ -67,15 +74,18 @@ pub struct ImportArgs {
     /// In an export with one column per location, read this location and none that is not named. May be repeated
     #[arg(long = "location", value_name = "NAME")]
     locations: Vec<String>,
-    /// Import only names, barcodes and kits, even if the file has stock
+    /// Import only the catalog, such as names, barcodes and costs, even if the file has stock
     #[arg(long, conflicts_with_all = ["no_catalog", "locations"])]
     catalog_only: bool,
-    /// Import only stock, even if the file has names, barcodes or kits
+    /// Import only stock, even if the file has columns for the catalog
     #[arg(long)]
     no_catalog: bool,
     /// Take quantities as the API's whole numbers, such as grams, instead of in each item's unit, such as kilograms
     #[arg(long)]
     whole_numbers: bool,
+    /// Currency of the costs for which the file states none, such as EUR
+    #[arg(long, conflicts_with = "no_catalog")]
+    currency: Option<Currency>,
     /// Read the quantities as stock, even if the file looks like a sales log
     #[arg(long)]
     as_stock: bool,

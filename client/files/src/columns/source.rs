@@ -5,11 +5,12 @@ use std::borrow::Cow;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use holdfast_model::{ItemId, StoreId, Unit};
+use holdfast_model::{Currency, ItemId, StoreId, Unit};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 
 use super::StockArgs;
+use super::catalog::split_currency;
 use super::content::{Content, SAMPLE_RECORDS};
 use super::header::{ColumnChoice, Field, Header, key_chars};
 use super::ids::{
@@ -65,6 +66,10 @@ pub struct Source {
     given_mark: Option<DecimalMark>,
     /// The decimal mark that the whole file proves. The outer `None` means that no value has needed it yet.
     file_mark: Option<Option<DecimalMark>>,
+    /// The same for the costs, which another program may have written.
+    cost_mark: Option<Option<DecimalMark>>,
+    /// The value of `--currency`.
+    pub currency: Option<Currency>,
     /// Whether the layout says that `12.000` is twelve.
     pub has_three_decimals: bool,
     /// Whether quantities are whole numbers as in the API, whatever their item's unit.
@@ -95,6 +100,8 @@ impl Source {
             stores: Stores::default(),
             given_mark: args.decimal_mark,
             file_mark: None,
+            cost_mark: None,
+            currency: args.import.currency,
             has_three_decimals: false,
             has_whole_numbers: args.import.whole_numbers,
             items: KnownItems::default(),
@@ -219,6 +226,40 @@ impl Source {
                 }
                 _ => format!("{name} {} {}", quoted(text), error.explanation()),
             }
+        })
+    }
+
+    /// Reads `number`, which is the amount in a cell without its currency, as a whole number of its last of `decimals` places.
+    pub fn amount(
+        &mut self,
+        column: usize,
+        number: &str,
+        decimals: u8,
+        has_point: bool,
+    ) -> Result<i64, String> {
+        self.check_calculated(column)?;
+        let result = if self.record.cell(column).is_some_and(|cell| cell.kind == CellKind::Number) {
+            // A calculated cost can have any number of decimals.
+            let end = number.find('.').map_or(usize::MAX, |point| point + 1 + usize::from(decimals));
+            scaled(number.get(..end).unwrap_or(number), Some(DecimalMark::Point), decimals)
+        } else {
+            match scaled(number, self.given_mark, decimals) {
+                Err(NumberError::Ambiguous) if has_point => {
+                    scaled(number, Some(DecimalMark::Point), decimals)
+                }
+                Err(NumberError::Ambiguous) => scaled(number, self.cost_mark(column), decimals),
+                result => result,
+            }
+        };
+        result.map_err(|error| {
+            let why = match error {
+                NumberError::Invalid => "is not an amount such as 12.99",
+                NumberError::Fraction => "has too many decimals",
+                NumberError::OutOfRange | NumberError::Rounded | NumberError::Ambiguous => {
+                    error.explanation()
+                }
+            };
+            format!("{} {} {why}", self.header.name(column), quoted(self.text(column)))
         })
     }
 
@@ -471,11 +512,23 @@ impl Source {
             let is_money = |key: &str| key == "cost" || key.starts_with("price");
             columns.extend((0..self.header.width()).filter(|column| is_money(self.header.key(*column))));
         }
+        let mark = self.proven_mark_in(&columns, |text| text);
+        *self.file_mark.insert(mark)
+    }
+
+    fn cost_mark(&mut self, column: usize) -> Option<DecimalMark> {
+        let mark =
+            self.cost_mark.unwrap_or_else(|| self.proven_mark_in(&[column], |text| split_currency(text).0));
+        *self.cost_mark.insert(mark)
+    }
+
+    /// Reads the whole file for the decimal mark of `columns`. `number` finds the number in a cell.
+    fn proven_mark_in(&mut self, columns: &[usize], number: fn(&str) -> &str) -> Option<DecimalMark> {
         let mut proof: Option<(DecimalMark, u64, String)> = None;
         let scanned = self.scan(|record| {
             let cells = columns.iter().filter_map(|column| record.cell(*column));
             for cell in cells.filter(|cell| cell.kind == CellKind::Text) {
-                let Some(mark) = proven_mark(cell.text.trim()) else { continue };
+                let Some(mark) = proven_mark(number(cell.text.trim())) else { continue };
                 if proof.get_or_insert_with(|| (mark, record.line(), quoted(cell.text))).0 != mark {
                     proof = None;
                     return ControlFlow::Break(());
@@ -493,7 +546,7 @@ impl Source {
                 )
             });
         }
-        *self.file_mark.insert(proof.map(|(mark, ..)| mark))
+        proof.map(|(mark, ..)| mark)
     }
 
     /// Returns whether the input is a file rather than a pipe.

@@ -109,6 +109,17 @@ pub fn likelihood(field: Field, name: &str) -> Likelihood {
         Field::Code | Field::CaseCode => "code ean upc gtin isbn",
         Field::CodeQty | Field::CaseQty | Field::ComponentQty => "qty quantit units size",
         Field::Component => "component included composite part",
+        Field::Category => "categor department famil",
+        Field::Supplier => "supplier vendor proveedor fornecedor",
+        Field::Attributes => "attribut atribut option",
+        Field::Cost => "cost custo",
+        Field::Currency => "currency moneda moeda",
+        Field::StopSale => "stop recall",
+        Field::State => "stat estado",
+        Field::PausedFrom | Field::From => "from source orig desde",
+        Field::PausedUntil | Field::ExpectedAt => "until expected date fecha data",
+        Field::To => "destin store",
+        Field::Reference => "ref document",
     };
     let key = key(name);
     if !fragments.split(' ').any(|fragment| key.contains(fragment)) {

@@ -81,6 +81,24 @@ pub const COMPONENTS: &str = "component components componentsku componentid comp
 pub const COMPONENT_QTY: &str = "componentqty componentquantity quantityofincludeditem compositequantity qtyperkit \
     quantityperkit";
 
+// Purchasing
+
+pub const CATEGORY: &str =
+    "category categoryname itemcategory productcategory reportingcategory kategorie warengruppe";
+pub const CATEGORY_ES_PT: &str = "categoria categoriaproducto categoriaproduto nombrecategoria";
+/// A category, if nothing better is.
+pub const DEPARTMENT: &str = "department productgroup itemgroup departamento familia rubro";
+pub const SUPPLIER: &str = "supplier suppliername vendor vendorname defaultvendorname lieferant";
+pub const SUPPLIER_ES_PT: &str = "proveedor nombreproveedor fornecedor nomefornecedor";
+pub const ATTRIBUTES: &str = "attributes atributos";
+/// What one unit costs the shop. No name for a selling price or a total belongs here.
+pub const COST: &str = "cost unitcost costprice costperitem costperunit defaultunitcost purchaseprice supplyprice \
+    einkaufspreis";
+pub const COST_ES_PT: &str = "costo coste costounitario costeunitario preciocosto preciocoste preciocompra custo \
+    custounitario precocusto precocompra";
+pub const CURRENCY: &str = "currency currencycode costcurrency moneda divisa moeda";
+pub const STOP_SALE: &str = "stopsale stopsalereason ventadetenida ventasuspendida vendasuspensa";
+
 // Quantities
 
 /// A quantity of any kind.

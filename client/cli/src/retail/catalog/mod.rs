@@ -1,6 +1,8 @@
-//! `holdfast catalog`: manages the names, barcodes and components of items.
+//! `holdfast catalog`: manages the entries of items.
 
+mod details;
 mod merge;
+mod recall;
 
 use std::slice;
 
@@ -8,16 +10,19 @@ use clap::{Args, Subcommand};
 use comfy_table::Table;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
-use holdfast_engines::output::tables::{one_row, or_blank, sparse_table};
+use holdfast_engines::output::tables::{numbers, one_row, or_blank, sparse_table};
+use holdfast_files::money;
 use holdfast_sdk::api::{
-    CatalogCode, CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, Component, ItemCode,
+    CatalogCode, CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, Category, Component, ItemCode,
 };
-use holdfast_sdk::model::{Code, ItemId, ItemName, Quantity, ScaleLabel, Unit, to_decimal};
+use holdfast_sdk::model::{Code, ItemId, ItemName, Metadata, Quantity, ScaleLabel, Unit, to_decimal};
 use holdfast_sdk::{CatalogQuery, Client};
 use serde::Serialize;
 use serde_json::json;
 
+use self::details::{DetailArgs, DetailFilter};
 use self::merge::MergeArgs;
+use self::recall::{OrderArgs, StopArgs};
 use crate::retail::args::paging;
 use crate::retail::stock::sku::quantity;
 
@@ -30,8 +35,8 @@ pub enum CatalogCommand {
     ///
     /// Example: holdfast catalog put GIFT-SET --component MUG=2 --component TEA=1
     ///
-    /// Example: holdfast catalog put CHEESE --code 00123 --unit kg --decimals 3
-    Put(PutArgs),
+    /// Example: holdfast catalog put CHEESE --code 00123 --unit kg --decimals 3 --category Dairy --cost 12.99 --currency EUR
+    Put(Box<PutArgs>),
     /// Show an item's entry
     Get {
         /// Item ID
@@ -45,6 +50,22 @@ pub enum CatalogCommand {
     Find(FindArgs),
     /// List entries, in the order in which they were first put
     List(ListArgs),
+    /// List the categories, with their numbers of items
+    Categories,
+    /// Stop the sale of an item and its kits in every store, and list its open and shipped orders
+    ///
+    /// Units that arrive later are not sellable either. Open orders keep their units, but cannot be handed over. Running it again
+    /// changes the reason.
+    ///
+    /// Example: holdfast catalog stop-sale MUG --reason 'Recall 26-114'
+    StopSale(StopArgs),
+    /// End an item's stop-sale
+    ResumeSale {
+        /// Item ID
+        item: ItemId,
+    },
+    /// List the open and the shipped orders of an item, as for a recall
+    Orders(OrderArgs),
     /// Show or replace the rules by which the labels of the stores' scales are read
     ///
     /// Example: holdfast catalog scale-labels --set 21IIIIIWWWWW --set 22IIIIIPPPPP
@@ -57,7 +78,7 @@ pub enum CatalogCommand {
     ///
     /// Example: holdfast catalog merge MUG --into MUG-BLUE --balances keep
     Merge(MergeArgs),
-    /// Delete an item's entry, which frees its barcodes. Its rows stay
+    /// Delete an item's entry, which frees its barcodes. Its rows and its stop-sale stay
     Delete {
         /// Item ID
         item: ItemId,
@@ -99,6 +120,8 @@ pub struct PutArgs {
     /// Remove the unit
     #[arg(long, conflicts_with = "unit")]
     no_unit: bool,
+    #[command(flatten)]
+    details: DetailArgs,
     /// Confirm that the stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg
     #[arg(long)]
     keep_quantities: bool,
@@ -129,7 +152,7 @@ pub struct FindArgs {
     #[arg(required_unless_present = "code")]
     words: Vec<String>,
     /// Find only the item with this barcode. Any form of a GTIN finds it
-    #[arg(long, conflicts_with_all = ["words", "kits"])]
+    #[arg(long, conflicts_with_all = ["words", "kits", "category", "supplier", "attribute", "stopped"])]
     code: Option<Code>,
     #[command(flatten)]
     list: ListArgs,
@@ -141,6 +164,8 @@ pub struct ListArgs {
     /// List only kits
     #[arg(long)]
     kits: bool,
+    #[command(flatten)]
+    filter: DetailFilter,
     /// Maximum number of items to list
     #[arg(long, default_value_t = 100)]
     limit: usize,
@@ -183,6 +208,15 @@ impl CatalogCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let entry = match self {
             Self::Put(args) => client.put_catalog_item(args.item.clone(), args.into_entry()?).await?,
+            Self::Categories => {
+                let line = |category: &Category| vec![category.name.to_string(), category.items.to_string()];
+                return out.print(&client.categories().await?.categories, |all| {
+                    numbers(sparse_table(&["category", "items"], &[], all.iter().map(line).collect()), 1)
+                });
+            }
+            Self::StopSale(args) => return args.run(client, out).await,
+            Self::ResumeSale { item } => client.resume_sale(&item).await?,
+            Self::Orders(args) => return args.run(client, out).await,
             Self::ScaleLabels(args) => return args.run(client, out).await,
             Self::Get { item } => {
                 let entry = client.catalog_item(&item).await?;
@@ -216,6 +250,7 @@ impl PutArgs {
         (entry.tracked, entry.keep_quantities) = (self.tracked, self.keep_quantities);
         entry.unit = (self.no_unit || unit.is_some()).then_some(unit);
         entry.if_version = self.if_version;
+        self.details.apply(&mut entry)?;
         Ok(entry)
     }
 }
@@ -242,6 +277,7 @@ impl FindArgs {
         });
         // A word that is only an id, such as MUG, still searches the names.
         if let Some(code) = &code
+            && self.list.filter.is_empty()
             && let CatalogPage { mut items, code_qty, .. } = client.scan(code).await?
             && let Some(entry) = items.pop()
             && (self.words.is_empty()
@@ -267,6 +303,7 @@ impl ListArgs {
     async fn run(self, client: &Client, out: &Output, words: Option<ItemName>) -> CliResult {
         let mut query = CatalogQuery::default();
         (query.words, query.kits) = (words, self.kits);
+        self.filter.apply(&mut query);
         let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
             client.catalog(&query).await.map(|page| (page.items, page.next))
@@ -288,6 +325,7 @@ fn table(entries: &[CatalogItem]) -> Table {
     };
     let line = |entry: &CatalogItem| {
         let components = entry.components.iter().map(|part| format!("{}={}", part.item_id, part.qty.get()));
+        let attributes = entry.attributes.iter().flat_map(Metadata::as_map);
         vec![
             entry.item_id.to_string(),
             or_blank(entry.name.as_ref()),
@@ -296,11 +334,29 @@ fn table(entries: &[CatalogItem]) -> Table {
             smallest_step(entry.unit.as_ref()),
             or_blank((!entry.tracked).then_some("no")),
             or_blank(entry.merged_into.as_ref()),
+            or_blank(entry.category.as_ref()),
+            or_blank(entry.supplier.as_ref()),
+            Vec::from_iter(attributes.map(|(key, value)| format!("{key}={value}"))).join("; "),
+            or_blank(
+                entry.cost.as_ref().map(|cost| money::format(cost.amount_minor.cast_signed(), cost.currency)),
+            ),
+            or_blank(entry.stop_sale.as_ref().map(|stop| format!("{} (since {})", stop.reason, stop.since))),
         ]
     };
     sparse_table(
         &["item", "name"],
-        &["codes", "components", "unit", "tracked", "merged into"],
+        &[
+            "codes",
+            "components",
+            "unit",
+            "tracked",
+            "merged into",
+            "category",
+            "supplier",
+            "attributes",
+            "cost",
+            "sale stopped",
+        ],
         entries.iter().map(line).collect(),
     )
 }

@@ -38,6 +38,9 @@ pub enum BlockCommand {
     WriteOff {
         #[command(flatten)]
         args: EndArgs,
+        /// The units went back to their supplier, which is no loss
+        #[arg(long)]
+        to_supplier: bool,
         #[command(flatten)]
         occurred: Occurred,
     },
@@ -77,9 +80,9 @@ impl BlockCommand {
                 client.block(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?
             }
             Self::Release(args) => client.release_block(args.block, &args.into_body()).await?,
-            Self::WriteOff { args, occurred } => {
+            Self::WriteOff { args, to_supplier, occurred } => {
                 let (block, mut body) = (args.block, args.into_body());
-                body.occurred_at = occurred.at;
+                (body.to_supplier, body.occurred_at) = (to_supplier, occurred.at);
                 client.write_off(block, &body).await?
             }
         };

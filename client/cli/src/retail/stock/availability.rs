@@ -6,8 +6,10 @@ use comfy_table::Table;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::{self, RowId, row_name};
-use holdfast_engines::output::tables::{numbers, or_blank, sparse_table};
-use holdfast_sdk::api::{Availability, AvailabilityQuery, DatedQuantity};
+use holdfast_engines::output::tables::{numbers, sparse_table};
+use holdfast_sdk::api::{
+    Availability, AvailabilityQuery, DatedQuantity, ItemAvailability, StoreAvailability,
+};
 use holdfast_sdk::model::{GroupId, ItemId, StoreId};
 use holdfast_sdk::{Client, SyncService};
 
@@ -144,7 +146,7 @@ fn table(found: &Availability) -> Table {
                 store.on_hand.to_string(),
                 std::mem::take(&mut total),
                 store.incoming.iter().map(dated).collect::<Vec<_>>().join(", "),
-                or_blank(store.silent.then_some("silent")),
+                flags(item, store),
             ]);
         }
     }
@@ -152,6 +154,13 @@ fn table(found: &Availability) -> Table {
         sparse_table(&["item", "store", "sellable", "on hand", "item total"], &["incoming", "flags"], lines),
         2,
     )
+}
+
+fn flags(item: &ItemAvailability, store: &StoreAvailability) -> String {
+    let state = store.trading_state.map(|state| format!("store-{}", state.name().to_lowercase()));
+    let flags =
+        [store.silent.then_some("silent"), item.sale_stopped.then_some("sale-stopped"), state.as_deref()];
+    Vec::from_iter(flags.into_iter().flatten()).join(" ")
 }
 
 fn dated(part: &DatedQuantity) -> String {

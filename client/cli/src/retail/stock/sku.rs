@@ -2,11 +2,11 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use futures_util::TryStreamExt;
-use holdfast_engines::output::failure::CliResult;
+use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, tables};
-use holdfast_sdk::api::{Adjustment, Count, NewReceipt, NewSale, NewSku, Row, RowPolicy};
+use holdfast_sdk::api::{Adjustment, Count, ErrorCode, NewReceipt, NewSale, NewSku, OffSale, Row, RowPolicy};
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, SignalBasis, StoreId};
-use holdfast_sdk::{Client, RowQuery};
+use holdfast_sdk::{Client, Error, RowQuery};
 
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::paging;
@@ -45,6 +45,9 @@ pub enum Sku {
         /// Reason to record in the ledger
         #[arg(long)]
         reason: Reason,
+        /// The units went back to their supplier, which is no loss. DELTA must be negative
+        #[arg(long)]
+        to_supplier: bool,
         /// External reference to record in the ledger
         #[arg(long)]
         reference: Option<Reference>,
@@ -232,11 +235,20 @@ impl Sku {
             Self::Create(RowArgs { store, item, rest: Opening(available) }) => {
                 client.create_sku(&NewSku { store_id: store, item_id: item, available }).await?
             }
-            Self::Get(row) => client.row(&row.store, &row.item).await?,
-            Self::Adjust { row, reason, reference, expected_version, occurred } => {
+            Self::Get(row) => {
+                let (row, off_sale) =
+                    (client.row(&row.store, &row.item).await?, off_sale(client, out).await?);
+                return out
+                    .print(&row, |row| tables::rows_with(std::slice::from_ref(row), off_sale.as_ref()));
+            }
+            Self::Adjust { row, reason, to_supplier, reference, expected_version, occurred } => {
                 let mut body = Adjustment::new(row.rest.0, reason);
                 (body.reference, body.expected_version, body.occurred_at) =
                     (reference, expected_version, occurred.at);
+                body.to_supplier = to_supplier;
+                let body = body.checked().map_err(|_| {
+                    Failure::Usage("--to-supplier takes units away, so DELTA must be negative".to_owned())
+                })?;
                 client.adjust_row(&row.store, &row.item, &body).await?
             }
             Self::Count { row, as_of_seq, about } => {
@@ -309,5 +321,19 @@ async fn list(
         (None, Some(item)) => client.rows_of_item(&item).try_collect().await?,
         (None, None) => client.oversold_rows().try_collect().await?,
     };
-    out.print(&rows, |rows: &Vec<Row>| tables::rows(rows))
+    let off_sale = off_sale(client, out).await?;
+    out.print(&rows, |rows: &Vec<Row>| tables::rows_with(rows, off_sale.as_ref()))
+}
+
+/// Reads what a table of rows flags as off sale. An older release has nothing.
+async fn off_sale(client: &Client, out: &Output) -> Result<Option<OffSale>, Error> {
+    if out.is_json() {
+        return Ok(None);
+    }
+    match client.off_sale().await {
+        Err(error) if matches!(error.code(), Some(ErrorCode::UnknownRoute | ErrorCode::Forbidden)) => {
+            Ok(None)
+        }
+        found => found.map(Some),
+    }
 }

@@ -1,4 +1,4 @@
-//! `holdfast transfer`: moves stock between stores, and announces deliveries from suppliers.
+//! `holdfast transfer`: requests and moves stock between stores, and announces deliveries from suppliers.
 
 use std::time::SystemTime;
 
@@ -7,13 +7,15 @@ use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::{self, RowId};
 use holdfast_engines::output::{Output, tables};
 use holdfast_sdk::api::{
-    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferDetails,
-    TransferReceipt,
+    NewShipment, RequestShipment, Transfer, TransferCancellation, TransferChange, TransferClosure,
+    TransferDetails, TransferReceipt,
 };
 use holdfast_sdk::model::{HoldId, ItemId, Quantity, Reason, Reference, StoreId, TransferId};
 use holdfast_sdk::{Client, Error, TransferQuery};
 use uuid::Uuid;
 
+use super::documents::DocumentCommand;
+use crate::engine_args::lists::TransferFile;
 use crate::retail::args::occurred::{Occurred, rfc3339_time};
 use crate::retail::args::paging;
 use crate::retail::args::reporting::ReportedBy;
@@ -40,6 +42,39 @@ pub enum TransferCommand {
         #[command(flatten)]
         details: ShipmentArgs,
     },
+    /// Ask a store to send stock. The units are reserved, and stay on hand until the request is shipped
+    ///
+    /// Example: holdfast transfer request S1/MUG S2 6 --reference TR-7
+    Request {
+        #[command(flatten)]
+        source: RowArgs<Shipment>,
+        #[command(flatten)]
+        details: ShipmentArgs,
+    },
+    /// Ship the goods of a requested transfer
+    ///
+    /// Example: holdfast transfer ship-request TRANSFER 4
+    ShipRequest {
+        /// Transfer ID
+        transfer: TransferId,
+        /// Units that leave. Fewer than were requested free the rest, and 0 cancels the request. Defaults to all
+        qty: Option<u64>,
+        #[command(flatten)]
+        guard: IfVersion,
+        #[command(flatten)]
+        occurred: Occurred,
+    },
+    /// Show, ship, receive or cancel all transfers that share a reference
+    #[command(subcommand)]
+    Document(DocumentCommand),
+    /// Book a file of requests, shipments, expected deliveries or returns to suppliers
+    ///
+    /// A line has an item, a quantity in the item's unit, its stores and a reference. The fields of --column are from, to, item,
+    /// quantity, unit, supplier, reference and expectedAt. Importing a file again adds nothing twice. Exits with 1 if any line was
+    /// rejected; the reject file lists those lines with the reasons.
+    ///
+    /// Example: holdfast transfer import order.csv --as deliveries --to S1 --supplier Acme --reference PO-31
+    Import(Box<TransferFile>),
     /// Announce a supplier's delivery, which counts as incoming stock until it is received
     ///
     /// Receive, close or cancel it like a transfer. No stock arrives just because the expected time has passed.
@@ -54,7 +89,7 @@ pub enum TransferCommand {
         #[command(flatten)]
         details: ShipmentArgs,
     },
-    /// List transfers and expected deliveries, oldest first
+    /// List transfers and expected deliveries, oldest first. Requests are listed only with --status requested
     List(ListArgs),
     /// Show a transfer
     Get {
@@ -106,7 +141,7 @@ pub enum TransferCommand {
         #[command(flatten)]
         guard: IfVersion,
     },
-    /// Cancel a transfer of which nothing has been received
+    /// Cancel a request, or a transfer of which nothing has been received
     Cancel {
         /// Transfer ID
         transfer: TransferId,
@@ -128,7 +163,7 @@ pub struct IfVersion {
     if_version: Option<u64>,
 }
 
-/// The arguments of `holdfast transfer ship` that follow the source row.
+/// The arguments of `holdfast transfer ship` and `request` that follow the source row.
 #[derive(Debug)]
 pub struct Shipment {
     to: StoreId,
@@ -232,6 +267,8 @@ pub struct ListArgs {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Status {
+    /// The source store has yet to ship it.
+    Requested,
     /// Units are in transit.
     Shipped,
     /// Received in full, or closed.
@@ -277,6 +314,18 @@ impl TransferCommand {
                 (body.from_block_id, body.occurred_at) = (from_block, occurred.at);
                 details.send(client, body).await?
             }
+            Self::Request { source, details } => {
+                let mut body = NewShipment::new(source.item, source.rest.to, source.rest.qty);
+                (body.from_store_id, body.requested) = (Some(source.store), true);
+                details.send(client, body).await?
+            }
+            Self::ShipRequest { transfer, qty, guard, occurred } => {
+                let mut body = RequestShipment::new();
+                (body.qty, body.occurred_at, body.if_version) = (qty, occurred.at, guard.if_version);
+                return print(out, &client.ship_request(transfer, &body).await?);
+            }
+            Self::Document(command) => return command.run(client, out).await,
+            Self::Import(args) => return args.into_options().run(client, out).await,
             Self::Expect { destination, supplier, details } => {
                 let mut body = NewShipment::new(destination.item, destination.store, destination.rest.0);
                 body.supplier = supplier;

@@ -6,7 +6,7 @@ use clap::{Args, ValueEnum};
 use holdfast_engines::output::confirm::{Loss, Zeroing};
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::row_name::row_name;
-use holdfast_engines::output::{Output, quantity};
+use holdfast_engines::output::{Output, amounts, quantity};
 use holdfast_sdk::api::{
     CounterReport, LatePosting, LineFilter, NewPosting, Stocktake, StocktakeStatus, Uncounted,
 };
@@ -94,7 +94,15 @@ impl PostLateArgs {
         let sentences: Vec<String> = lines
             .iter()
             .filter(|line| line.held)
-            .map(|line| format!("{} will change by {:+}.", line.item_id, line.variance.unwrap_or(0)))
+            .map(|line| {
+                let variance = line.variance.unwrap_or(0);
+                let sign = if variance < 0 { "" } else { "+" };
+                format!(
+                    "{} will change by {sign}{}.",
+                    line.item_id,
+                    amounts::in_unit(variance, line.unit.as_ref())
+                )
+            })
             .collect();
         if !self.confirmation.ask(out, &Loss { needs_consent: !sentences.is_empty(), sentences })? {
             return Ok(());
@@ -172,12 +180,12 @@ fn check_open(stocktake: &Stocktake) -> CliResult {
     )))
 }
 
-/// Shows the counted items that posting would change or leave out, largest variance first, and what zeroing would erase.
+/// Shows the counted items that posting would change or leave out, most valuable variance first, and what zeroing would erase.
 async fn preview(client: &Client, out: &Output, stocktake: &Stocktake, loss: &Loss) -> CliResult {
     check_open(stocktake)?;
     let mut lines = client.stocktake_lines(stocktake.stocktake_id, Some(LineFilter::Counted)).await?;
     lines.retain(|line| line.variance != Some(0));
-    lines.sort_by_key(|line| Reverse(line.variance.map_or(u64::MAX, i64::unsigned_abs)));
+    lines.sort_by_key(|line| Reverse((line.variance.is_none(), line.significance())));
     if out.is_json() {
         return out.json(&json!({"dryRun": true, "losses": loss.sentences, "lines": lines}));
     }
@@ -208,9 +216,11 @@ async fn loss_by_zeroing(client: &Client, stocktake: &Stocktake) -> Result<Loss,
     let mut zeroing = Zeroing::default();
     if stocktake.status == StocktakeStatus::Open {
         for line in client.stocktake_lines(stocktake.stocktake_id, Some(LineFilter::Uncounted)).await? {
-            zeroing.add(
+            zeroing.add_in_unit(
                 row_name(stocktake.store_id.as_str(), line.item_id.as_str()),
                 line.variance.unwrap_or(0),
+                line.unit.as_ref(),
+                line.variance_value.as_ref(),
             );
         }
     }

@@ -70,6 +70,9 @@ pub struct OpenArgs {
     /// Count only the items whose ID starts with this text
     #[arg(long, conflicts_with = "items")]
     prefix: Option<String>,
+    /// Count only the items of this category
+    #[arg(long, conflicts_with_all = ["items", "prefix"])]
+    category: Option<Reference>,
     /// A label, such as the aisle
     #[arg(long)]
     reference: Option<Reference>,
@@ -83,9 +86,12 @@ impl OpenArgs {
         let id = self.id.unwrap_or_else(|| StocktakeId::from_uuid(Uuid::now_v7()));
         let mut body = NewStocktake::new(self.store);
         (body.stocktake_id, body.prefix, body.reference) = (Some(id), self.prefix, self.reference);
+        body.category.clone_from(&self.category);
         body.item_ids = (!self.items.is_empty()).then_some(self.items);
         let opened = client.open_stocktake(body).await;
-        let opened = opened.map_err(|error| error.about(&format!("retry with --id {id}")))?;
+        let mut opened = opened.map_err(|error| error.about(&format!("retry with --id {id}")))?;
+        // Only a read has the category.
+        opened.category = self.category;
         review::warn_of_overlap(client, out, &opened).await;
         review::print_summary(out, &opened)
     }

@@ -1,10 +1,12 @@
 //! `holdfast stocktake show` and `list`, and the tables of stocktakes, their lines and their tallies.
 
+use std::cmp::Reverse;
+
 use clap::{Args, ValueEnum};
 use comfy_table::Table;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::tables::{numbers, or_blank, sparse_table};
-use holdfast_engines::output::{Output, quantity};
+use holdfast_engines::output::{Output, amounts, quantity};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{LineFilter, Stocktake, StocktakeLine, StocktakeStatus, Tally};
 use holdfast_sdk::model::{CounterStatus, ItemId, StocktakeId, StoreId};
@@ -34,7 +36,7 @@ enum Filter {
     Counted,
     /// Rows in scope that have no tally.
     Uncounted,
-    /// Counted items that differ from the books.
+    /// Counted items that differ from the books, largest first: by value, and then those without a cost.
     Variance,
     /// Items whose stock changed between their first and last tally.
     Moved,
@@ -112,15 +114,18 @@ impl ShowArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         // Read before the lines, so that the version covers no tally that is not shown.
         let stocktake = client.stocktake(self.stocktake).await?;
-        let lines = match &self.item {
+        let mut lines = match &self.item {
             Some(item) => Vec::from_iter(client.stocktake_line(self.stocktake, item).await?),
             None => client.stocktake_lines(self.stocktake, self.filter.map(Into::into)).await?,
         };
+        if self.filter == Some(Filter::Variance) {
+            lines.sort_by_key(|line| Reverse(line.significance()));
+        }
         print_lines(out, &stocktake, &lines, self.limit)?;
         if let (Some(_), [line]) = (&self.item, &lines[..])
             && !line.tallies.is_empty()
         {
-            out.line(&format!("\n{}", tallies_table(&line.tallies)))?;
+            out.line(&format!("\n{}", tallies_table(line)))?;
         }
         if let Some(version) = stocktake.version {
             out.note(&format!("version {version}"));
@@ -198,10 +203,11 @@ pub fn counter_names(stocktake: &Stocktake, status: CounterStatus) -> String {
 
 fn stocktakes_table(stocktakes: &[Stocktake]) -> Table {
     let line = |stocktake: &Stocktake| {
-        let scope = match (&stocktake.prefix, stocktake.scope_items) {
-            (Some(prefix), _) => format!("prefix {prefix}"),
-            (None, Some(items)) => quantity(items, "item", "items"),
-            (None, None) => "store".to_owned(),
+        let scope = match (&stocktake.category, &stocktake.prefix, stocktake.scope_items) {
+            (Some(category), ..) => format!("category {category}"),
+            (None, Some(prefix), _) => format!("prefix {prefix}"),
+            (None, None, Some(items)) => quantity(items, "item", "items"),
+            (None, None, None) => "store".to_owned(),
         };
         vec![
             stocktake.stocktake_id.to_string(),
@@ -234,13 +240,15 @@ fn stocktakes_table(stocktakes: &[Stocktake]) -> Table {
 pub fn lines_table(lines: &[StocktakeLine]) -> Table {
     let line = |line: &StocktakeLine| {
         let result = line.result.and_then(|result| serde_json::to_value(result).ok());
+        let in_unit = |qty: i64| amounts::in_unit(qty, line.unit.as_ref());
         vec![
             line.item_id.to_string(),
-            line.counted.map_or_else(|| "-".to_owned(), |counted| counted.to_string()),
-            or_blank(line.expected),
-            or_blank(line.variance),
-            line.on_hand.to_string(),
-            or_blank((line.moved != 0).then_some(line.moved)),
+            line.counted.map_or_else(|| "-".to_owned(), |counted| in_unit(counted.cast_signed())),
+            or_blank(line.expected.map(in_unit)),
+            or_blank(line.variance.map(in_unit)),
+            in_unit(line.on_hand),
+            or_blank(line.variance_value.as_ref().map(amounts::value)),
+            or_blank((line.moved != 0).then(|| in_unit(line.moved))),
             or_blank(line.counted_at.as_ref()),
             or_blank(result.as_ref().and_then(serde_json::Value::as_str).or(line.held.then_some("HELD"))),
             or_blank(line.name.as_ref()),
@@ -248,17 +256,21 @@ pub fn lines_table(lines: &[StocktakeLine]) -> Table {
     };
     let always = ["item", "counted", "expected", "variance", "on hand"];
     numbers(
-        sparse_table(&always, &["moved", "counted at", "result", "name"], lines.iter().map(line).collect()),
+        sparse_table(
+            &always,
+            &["variance at cost", "moved", "counted at", "result", "name"],
+            lines.iter().map(line).collect(),
+        ),
         1,
     )
 }
 
 /// Formats the tallies of one item.
-fn tallies_table(tallies: &[Tally]) -> Table {
+fn tallies_table(StocktakeLine { tallies, unit, .. }: &StocktakeLine) -> Table {
     let line = |tally: &Tally| {
         vec![
             tally.tally_id.to_string(),
-            tally.qty.to_string(),
+            amounts::in_unit(tally.qty.cast_signed(), unit.as_ref()),
             tally.occurred_at.clone(),
             or_blank(tally.place.as_ref()),
             or_blank(tally.by.as_ref()),

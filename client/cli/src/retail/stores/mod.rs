@@ -1,8 +1,9 @@
 //! `holdfast store`, and its removal of a store that was created by mistake or has closed.
 //!
-//! A store has no record of its own. It exists while it has rows, so removing it means removing those and what refers to them.
+//! A store exists while it has rows or a record, so removing it means removing those and what refers to them.
 
 pub mod groups;
+mod record;
 mod status;
 pub mod tills;
 
@@ -22,6 +23,7 @@ use serde_json::{Value, json};
 
 use self::status::StatusArgs;
 use crate::confirmation::Confirmation;
+use crate::engine_args::lists::StoreFile;
 
 /// The rows that one atomic batch removes. Each takes up to two commands.
 const ROWS_PER_BATCH: usize = 1000;
@@ -32,6 +34,46 @@ const MAX_NAMED: usize = 10;
 /// Subcommands of `holdfast store`.
 #[derive(Debug, Subcommand)]
 pub enum StoreCommand {
+    /// List the known stores, with their names and states
+    List(record::ListArgs),
+    /// Create a store, or change its name
+    ///
+    /// Example: holdfast store put S1 --name 'Leeds Station'
+    Put(record::PutArgs),
+    /// Stop a store from taking new carts and orders, now or between two times
+    ///
+    /// It keeps the orders that it has, and its sales and receipts are still booked. A new pause replaces an earlier one.
+    ///
+    /// Example: holdfast store pause S1 --from 2030-12-24T14:00:00+01:00 --until 2030-12-27T09:00:00+01:00
+    Pause(record::PauseArgs),
+    /// Close a store, and list the open orders that it still has
+    ///
+    /// It takes no new carts or orders, and is left out of plans. The order service moves its reroutable orders to other stores.
+    /// Its stock stays, and can be transferred.
+    Close {
+        /// Store ID
+        store: StoreId,
+    },
+    /// Open a paused or closed store, and call off a planned pause
+    Open {
+        /// Store ID
+        store: StoreId,
+    },
+    /// List a store's open orders. If it is closed, each says why it is still there
+    Orders {
+        /// Store ID
+        store: StoreId,
+    },
+    /// Delete a store's name and state. Its rows stay, and it is open
+    DeleteRecord {
+        /// Store ID
+        store: StoreId,
+    },
+    /// Create stores from a file, and set their names, states and pauses
+    ///
+    /// The fields of --column are store, name, tradingState, pausedFrom and pausedUntil. An empty cell changes nothing. Exits with 1
+    /// if any line was rejected; the reject file lists those lines with the reasons.
+    Import(Box<StoreFile>),
     /// Show whether stores are live or silent, and whether they agree with their tills
     ///
     /// Without a store, lists the stores that send heartbeats. A backlog is the one in the store's last heartbeat. With a store, also
@@ -65,8 +107,8 @@ pub enum StoreCommand {
     },
     /// Remove a store that was created by mistake or has closed
     ///
-    /// Counts its rows as 0 and removes them, takes it out of its groups, deletes its webhook subscriptions, and stops monitoring it.
-    /// The ledger keeps its movements. Says first what will be removed, and needs --yes unless it runs at a terminal. A store with
+    /// Counts its rows as 0 and removes them, takes it out of its groups, deletes its webhook subscriptions and its record, and stops
+    /// monitoring it. The ledger keeps its movements. Says first what will be removed, and needs --yes unless it runs at a terminal. A store with
     /// open holds, orders, blocks or transfers is refused. An interrupted removal is resumed by running it again.
     ///
     /// A later return of one of its orders creates the row again, with a new history, unless `order return --to` names another
@@ -91,11 +133,20 @@ struct Removal {
     groups: Vec<Group>,
     subscriptions: Vec<SubscriptionId>,
     is_monitored: bool,
+    has_record: bool,
 }
 
 impl StoreCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         match self {
+            Self::List(args) => args.run(client, out).await,
+            Self::Put(args) => args.run(client, out).await,
+            Self::Pause(args) => args.run(client, out).await,
+            Self::Close { store } => record::close(client, out, &store).await,
+            Self::Open { store } => record::open(client, out, &store).await,
+            Self::Orders { store } => record::orders(client, out, &store).await,
+            Self::DeleteRecord { store } => record::delete(client, out, &store).await,
+            Self::Import(args) => args.into_options().run(client, out).await,
             Self::Status(args) => args.run(client, out).await,
             Self::PauseWriteBack { store } => tills::pause(client, out, &store).await,
             Self::ResumeWriteBack { store } => tills::resume(client, out, &store).await,
@@ -162,12 +213,18 @@ impl Removal {
         groups.retain(|group| group.store_ids.contains(&store));
         let found: Vec<_> = client.subscriptions(Some(&store), false).try_collect().await?;
         let subscriptions = found.iter().map(|one| parsed(&one.subscription_id)).collect::<Result<_, _>>()?;
-        let is_monitored = status::is_monitored(client, &store).await?;
-        Ok(Self { store, rows, groups, subscriptions, is_monitored })
+        let status = status::if_supported(client, &store).await?;
+        let is_monitored = status.as_ref().is_some_and(|status| status.monitored);
+        let has_record = status.is_some_and(|status| status.trading_state.is_some());
+        Ok(Self { store, rows, groups, subscriptions, is_monitored, has_record })
     }
 
     fn is_empty(&self) -> bool {
-        self.rows.is_empty() && self.groups.is_empty() && self.subscriptions.is_empty() && !self.is_monitored
+        self.rows.is_empty()
+            && self.groups.is_empty()
+            && self.subscriptions.is_empty()
+            && !self.is_monitored
+            && !self.has_record
     }
 
     /// Fails if this, read after a removal, is not empty. The operator has not agreed to lose what was added meanwhile.
@@ -180,10 +237,12 @@ impl Removal {
         let groups = self.groups.iter().map(|group| format!("its place in the group {}", group.group_id));
         let subscriptions = self.subscriptions.iter().map(|id| format!("subscription {id}"));
         let heartbeat = self.is_monitored.then(|| "a heartbeat from its agent".to_owned());
+        let record = self.has_record.then(|| "its record".to_owned());
         Err(Failure::Check(format!(
             "the store {store} still exists, because these were added during its removal:\n  {}\n\
              Everything else was removed. Stop what writes to the store, and run the command again.",
-            abridged(rows.chain(groups).chain(subscriptions).chain(heartbeat).collect()).join("\n  ")
+            abridged(rows.chain(groups).chain(subscriptions).chain(heartbeat).chain(record).collect())
+                .join("\n  ")
         )))
     }
 
@@ -206,6 +265,7 @@ impl Removal {
             "The store is no longer monitored. Stop its agent, because a heartbeat resumes monitoring."
                 .to_owned()
         }));
+        sentences.extend(self.has_record.then(|| "Its name and its state are deleted.".to_owned()));
         Loss { sentences, needs_consent: true }
     }
 
@@ -248,6 +308,10 @@ impl Removal {
         }
         if self.is_monitored {
             client.stop_monitoring(&self.store).await?;
+        }
+        // The record goes last, so that a closed store takes no order while it still has rows.
+        if self.has_record {
+            client.delete_store(&self.store).await?;
         }
         Ok(())
     }
@@ -352,6 +416,7 @@ async fn open_work(client: &Client, store: &StoreId) -> Result<Vec<String>, Erro
     (holds.store_id, holds.limit) = (Some(store.clone()), Some(MAX_NAMED));
     let mut transfers = TransferQuery::default();
     (transfers.store_id, transfers.limit) = (Some(store.clone()), Some(MAX_NAMED));
+    let requests = holdfast_engines::cluster::transfers::requests(client, transfers.clone()).await?;
     transfers.status = Some("SHIPPED".to_owned());
     let (holds, transfers) = (client.find_holds(&holds).await?, client.find_transfers(&transfers).await?);
     let mut open = Vec::new();
@@ -370,10 +435,13 @@ async fn open_work(client: &Client, store: &StoreId) -> Result<Vec<String>, Erro
             transfer.transfer_id
         ));
     }
+    for request in requests.iter().take(MAX_NAMED) {
+        open.push(format!("request {}: run holdfast transfer ship-request or cancel", request.transfer_id));
+    }
     for stocktake in holdfast_engines::cluster::open_stocktakes::unfinished(client, Some(store)).await? {
         open.push(format!("stocktake {}: run holdfast stocktake post or cancel", stocktake.stocktake_id));
     }
-    if holds.next.is_some() || transfers.next.is_some() {
+    if holds.next.is_some() || transfers.next.is_some() || requests.len() > MAX_NAMED {
         open.push("and more: see holdfast hold list and holdfast transfer list".to_owned());
     }
     Ok(open)

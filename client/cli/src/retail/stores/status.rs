@@ -8,10 +8,10 @@ use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{or_blank, sparse_table};
 use holdfast_sdk::api::{ErrorCode, StoreStatus};
-use holdfast_sdk::model::StoreId;
+use holdfast_sdk::model::{StoreId, TradingState};
 use holdfast_sdk::{Client, Error};
 
-use super::tills;
+use super::{record, tills};
 
 /// Arguments of `holdfast store status`.
 #[derive(Debug, Args)]
@@ -53,11 +53,11 @@ pub async fn unmonitor(client: &Client, out: &Output, store: &StoreId) -> CliRes
     if out.is_json() { out.json(&status) } else { out.line(&text) }
 }
 
-/// Whether the cluster expects heartbeats from a store. A release without heartbeats expects none.
-pub async fn is_monitored(client: &Client, store: &StoreId) -> Result<bool, Error> {
+/// Returns a store's status, or `None` from a release without heartbeats.
+pub async fn if_supported(client: &Client, store: &StoreId) -> Result<Option<StoreStatus>, Error> {
     match client.store_status(store).await {
-        Err(error) if lacks_heartbeats(&error) => Ok(false),
-        status => Ok(status?.monitored),
+        Err(error) if lacks_heartbeats(&error) => Ok(None),
+        status => status.map(Some),
     }
 }
 
@@ -74,6 +74,9 @@ fn explain(error: Error) -> Failure {
 }
 
 fn print_details(out: &Output, status: &StoreStatus) -> CliResult {
+    if status.trading_state.is_some() {
+        out.line(&format!("{}\n", record::table(&[record::entry_of(status)])))?;
+    }
     if !status.monitored && !out.is_json() {
         return out.line(&format!(
             "{} is not monitored: it sends no heartbeats, and is never silent.",
@@ -113,9 +116,23 @@ fn table(stores: &[StoreStatus]) -> Table {
             or_blank(store.silent_since.as_ref()),
             or_blank(store.duplicate_agents.then_some("yes")),
             or_blank(store.warning.as_ref()),
+            or_blank(
+                store.trading_state.filter(|&state| state != TradingState::Open).map(TradingState::name),
+            ),
+            or_blank(store.name.as_ref()),
         ]
     };
     let always = ["store", "state", "backlog", "complete through", "limit", "last heartbeat"];
-    let if_any = ["write-back", "till", "agent", "settings", "silent since", "duplicate agents", "warning"];
+    let if_any = [
+        "write-back",
+        "till",
+        "agent",
+        "settings",
+        "silent since",
+        "duplicate agents",
+        "warning",
+        "trading",
+        "name",
+    ];
     sparse_table(&always, &if_any, stores.iter().map(line).collect())
 }

@@ -3,10 +3,10 @@
 use std::collections::{HashMap, HashSet};
 
 use futures_util::TryStreamExt;
-use holdfast_sdk::model::{CatalogItem, ItemId};
+use holdfast_sdk::model::{CatalogItem, ItemId, Reason, StopSale};
 use holdfast_sdk::{CatalogQuery, Client, Error, api};
 
-use super::table::CatalogTable;
+use super::table::{CatalogTable, stop_reason};
 use crate::cluster::snapshot_retry;
 
 /// The state of the cluster before the import.
@@ -16,7 +16,8 @@ pub struct CurrentCatalog {
     pub entries: HashMap<ItemId, CatalogItem>,
     /// The item that has each of the file's barcodes, by the code's key.
     pub owners: HashMap<String, ItemId>,
-    /// The file's kits and components that have rows. It is read only if the file changes a kit.
+    /// The file's kits, components and stopped items that have rows. It is read only if the file changes a kit, or stops an item
+    /// that has no entry.
     pub stocked: HashSet<ItemId>,
 }
 
@@ -42,8 +43,11 @@ impl CurrentCatalog {
             !entry.components.is_empty()
                 && current.entries.get(&entry.item).is_none_or(|known| known.components != entry.components)
         });
+        let stopped =
+            stated().filter(|it| stop_reason(it).is_some() && !current.entries.contains_key(&it.item));
         let involved: HashMap<&str, &ItemId> = changed_kits
             .flat_map(|kit| kit.components.iter().map(|(part, _)| part).chain([&kit.item]))
+            .chain(stopped.map(|it| &it.item))
             .map(|item| (item.as_str(), item))
             .collect();
         if !involved.is_empty() {
@@ -57,10 +61,20 @@ impl CurrentCatalog {
     }
 }
 
+/// The entry must be complete, because a conditional put states a hash of it.
 fn entry_of(item: api::CatalogItem) -> CatalogItem {
     let mut entry = CatalogItem::new(item.item_id);
     entry.name = item.name;
     (entry.tagged.untracked, entry.tagged.unit) = (!item.tracked, item.unit);
+    (entry.tagged.category, entry.tagged.supplier) = (item.category, item.supplier);
+    (entry.tagged.attributes, entry.tagged.cost) = (item.attributes, item.cost.map(Into::into));
+    entry.tagged.stop_sale = item.stop_sale.map(|stated| {
+        let mut stop = StopSale::default();
+        stop.reason = Reason::new(stated.reason).ok();
+        stop.since = api::time::parse(&stated.since).unwrap_or_default();
+        stop.by = stated.by;
+        Box::new(stop)
+    });
     entry.codes = item.codes.into_iter().map(|code| (code.code, code.qty)).collect();
     entry.components = item.components.into_iter().map(|part| (part.item_id, part.qty)).collect();
     entry

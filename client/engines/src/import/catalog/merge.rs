@@ -3,12 +3,13 @@
 
 use std::collections::{HashMap, HashSet};
 
-use holdfast_files::columns::CatalogLine;
-use holdfast_sdk::model::{CatalogItem, ItemId, MAX_ITEM_PARTS, Quantity};
+use holdfast_files::columns::{CatalogLine, StatedDetails};
+use holdfast_sdk::model::{CatalogItem, ItemId, MAX_ITEM_PARTS, Quantity, Reason, StopSale};
 
 use super::current::CurrentCatalog;
 use super::report::CatalogReport;
-use super::table::{CatalogTable, too_many_codes};
+use super::table::{CatalogTable, stop_reason, too_many_codes};
+use crate::clock;
 use crate::import::table::StockTable;
 
 /// An entry that the import creates or changes.
@@ -19,6 +20,13 @@ pub struct Change {
 }
 
 impl Change {
+    /// The reason of the stop-sale that the import begins or rewords, if any. A put cannot do that.
+    pub fn new_stop_reason(&self) -> Option<&Reason> {
+        let stop = &self.after.tagged.stop_sale;
+        let is_new = self.before.as_ref().is_none_or(|before| before.tagged.stop_sale != *stop);
+        stop.as_ref().filter(|_| is_new)?.reason.as_ref()
+    }
+
     /// Returns the old entry without the codes and components that it loses, if it loses any.
     pub fn reduced(&self) -> Option<CatalogItem> {
         let before = self.before.as_ref()?;
@@ -104,6 +112,24 @@ pub fn plan(
                 kits.add(&after);
             }
         }
+        if let Some(details) = &stated.details {
+            merge_details(&mut after, details, &mut faults);
+        }
+        if let Some(reason) = stop_reason(&stated) {
+            let is_described =
+                before.is_some() || stated.replaces_codes || after != CatalogItem::new(stated.item.clone());
+            if is_described || current.stocked.contains(&stated.item) || stock.has_item(&stated.item) {
+                let stop: &mut StopSale = after.tagged.stop_sale.get_or_insert_default();
+                if stop.reason.replace(reason.clone()).is_none() {
+                    stop.since = clock::now();
+                }
+            } else {
+                // Stopping a mistyped ID would leave the goods on sale, and look like a success.
+                faults.push(
+                    "its sale was not stopped, because it has no entry and no row; check its ID".to_owned(),
+                );
+            }
+        }
         for fault in faults {
             report.problem(line, &stated.item, fault);
         }
@@ -114,6 +140,21 @@ pub fn plan(
         }
     }
     (changes, kits.kits)
+}
+
+/// A file never ends a stop-sale, because an outdated one would put recalled goods back on sale.
+fn merge_details(entry: &mut CatalogItem, stated: &StatedDetails, faults: &mut Vec<String>) {
+    let tagged = &mut entry.tagged;
+    tagged.category = stated.category.clone().or(tagged.category.take());
+    tagged.supplier = stated.supplier.clone().or(tagged.supplier.take());
+    tagged.attributes =
+        stated.attributes.clone().or(tagged.attributes.take()).filter(|pairs| !pairs.is_empty());
+    tagged.cost = stated.cost.or(tagged.cost);
+    if stated.stop_sale == Some(None) && tagged.stop_sale.is_some() {
+        faults.push(
+            "its sale stays stopped, because only holdfast catalog resume-sale ends a stop-sale".to_owned(),
+        );
+    }
 }
 
 /// Adds the stated codes. One that the item already has keeps its form, and its quantity unless the file states one.

@@ -1,4 +1,4 @@
-//! The part of `import` that merges a file's names, barcodes and kits into the catalog. It runs before the stock is written,
+//! The part of `import` that merges what a file says about items into the catalog. It runs before the stock is written,
 //! because a kit gets no rows.
 
 mod current;
@@ -9,8 +9,8 @@ mod units;
 
 use std::collections::HashSet;
 
-use holdfast_sdk::api::{BatchCommand, Problem};
-use holdfast_sdk::model::{CatalogItem, Command, ItemId, SHOP_FLOOR_VERSION, VERSION_8};
+use holdfast_sdk::api::{BatchCommand, NewStopSale, Problem};
+use holdfast_sdk::model::{CatalogItem, Command, ItemDetails, ItemId, SHOP_FLOOR_VERSION, VERSION_8};
 use holdfast_sdk::{Client, Error};
 
 use self::current::CurrentCatalog;
@@ -71,7 +71,21 @@ pub async fn apply(
                     .await?;
         }
         for (index, change) in changes.iter().enumerate() {
-            let Some(refusal) = replies.get(index).and_then(|reply| reply.result.as_ref().err()) else {
+            let refusal = replies.get(index).and_then(|reply| reply.result.as_ref().err());
+            // The sale is stopped even if the rest of the entry was refused.
+            if let Some(reason) = change.new_stop_reason().filter(|_| !report.is_dry_run()) {
+                match client.stop_sale(&change.after.item, &NewStopSale::new(reason.clone())).await {
+                    Err(Error::Refused(problem)) if refusal.is_some() => {
+                        report.problem(
+                            change.line,
+                            &change.after.item,
+                            format!("its sale was not stopped: {}", problem.detail),
+                        );
+                    }
+                    stopped => drop(stopped?),
+                }
+            }
+            let Some(refusal) = refusal else {
                 report.record(change);
                 continue;
             };
@@ -102,7 +116,13 @@ fn put(
     let mut entry = after.clone();
     let (old, new) =
         (before.map(|before| before.tagged.clone()).unwrap_or_default(), std::mem::take(&mut entry.tagged));
+    let mut details = ItemDetails::default();
+    details.category = (new.category != old.category).then_some(new.category);
+    details.supplier = (new.supplier != old.supplier).then_some(new.supplier);
+    details.attributes = (new.attributes != old.attributes).then_some(new.attributes);
+    details.cost = (new.cost != old.cost).then_some(new.cost);
     let command = Command::PutCatalogItem(Box::new(entry)).with_tagged(|it| {
+        it.item_details = details.if_any().cloned().map(Box::new);
         it.correction = is_correction;
         it.if_version = is_conditional.then(|| before.map_or(0, CatalogItem::version));
         it.tracked = (new.untracked != old.untracked).then_some(!new.untracked);

@@ -1,15 +1,16 @@
 //! Counts what an import did to the catalog, and prints the result.
 
 use holdfast_files::cell_text::printable;
+use holdfast_files::money;
 use holdfast_sdk::api::CatalogItem;
-use holdfast_sdk::model::{ItemId, Quantity};
+use holdfast_sdk::model::{ItemId, Metadata, Quantity};
 use serde::Serialize;
 
 use super::merge::Change;
 use super::table::CatalogProblem;
-use crate::output::Output;
 use crate::output::failure::CliResult;
 use crate::output::tables::table;
+use crate::output::{Output, quantity};
 
 /// An entry that changed, as the report lists it.
 #[derive(Serialize)]
@@ -27,8 +28,10 @@ pub struct CatalogReport {
     created: u64,
     changed: u64,
     unchanged: u64,
-    /// The number of names, barcodes and kits that were left out.
+    /// The number of values that were left out.
     left_out: usize,
+    /// The number of items whose sale the import stops.
+    stopped: u64,
     /// Why the catalog was not imported at all.
     pub not_imported: Option<String>,
     /// The first changed entries. A dry run lists new entries too.
@@ -51,7 +54,8 @@ impl CatalogReport {
         self.dry_run
     }
 
-    pub(super) fn record(&mut self, Change { line, before, after }: &Change) {
+    pub(super) fn record(&mut self, change @ Change { line, before, after }: &Change) {
+        self.stopped += u64::from(change.new_stop_reason().is_some());
         if before.as_ref() == Some(after) {
             return self.record_unchanged();
         }
@@ -92,6 +96,13 @@ impl CatalogReport {
         out.line(&format!(
             "\ncatalog: {created} entries {would}created, {changed} {would}changed, {unchanged} unchanged, {left_out} values left out"
         ))?;
+        if self.stopped > 0 {
+            out.line(&format!(
+                "the sale of {} {} stopped; holdfast catalog orders ITEM lists the open and shipped orders",
+                quantity(self.stopped, "item", "items"),
+                if self.dry_run { "would be" } else { "is" }
+            ))?;
+        }
         if !self.changes.is_empty() {
             let mut list = table(&["item", "line", "before", "after"]);
             for ListedEntry { line, before, after } in &self.changes {
@@ -131,5 +142,17 @@ fn describe(entry: &CatalogItem) -> String {
         let components = entry.components.iter().map(|part| times(part.item_id.as_str(), part.qty));
         parts.push(format!("kit of {}", Vec::from_iter(components).join(" + ")));
     }
+    parts.extend(entry.category.iter().map(|category| format!("category {category}")));
+    parts.extend(entry.supplier.iter().map(|supplier| format!("from {supplier}")));
+    parts.extend(
+        entry.attributes.iter().flat_map(Metadata::as_map).map(|(key, value)| format!("{key}={value}")),
+    );
+    parts.extend(
+        entry
+            .cost
+            .iter()
+            .map(|cost| format!("cost {}", money::format(cost.amount_minor.cast_signed(), cost.currency))),
+    );
+    parts.extend(entry.stop_sale.iter().map(|stop| format!("sale stopped: {}", stop.reason)));
     printable(&parts.join(", ")).into_owned()
 }

@@ -3,11 +3,11 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use holdfast_files::columns::CatalogLine;
-use holdfast_sdk::model::{ItemId, MAX_ITEM_PARTS};
+use holdfast_files::columns::{CatalogLine, StatedDetails};
+use holdfast_sdk::model::{ItemId, MAX_ITEM_PARTS, Reason};
 use serde::Serialize;
 
-/// A name, barcode or kit that was left out.
+/// A value that was left out.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CatalogProblem {
@@ -54,6 +54,18 @@ impl CatalogTable {
         if stated.unit.is_some_and(|unit| *entry.unit.get_or_insert_with(|| unit.clone()) != unit) {
             faults.push("the unit differs from an earlier line, which is used".to_owned());
         }
+        if let Some(details) = stated.details {
+            let (kept, StatedDetails { category, supplier, attributes, cost, stop_sale }) =
+                (entry.details.get_or_insert_default(), *details);
+            keep_first("category", &mut kept.category, category, faults);
+            keep_first("supplier", &mut kept.supplier, supplier, faults);
+            keep_first("list of attributes", &mut kept.attributes, attributes, faults);
+            keep_first("cost", &mut kept.cost, cost, faults);
+            // Any line that stops the sale prevails.
+            if !matches!(kept.stop_sale, Some(Some(_))) && stop_sale.is_some() {
+                kept.stop_sale = stop_sale;
+            }
+        }
         // Most items have one code, and all entries are held in memory.
         entry.codes.reserve_exact(stated.codes.len().saturating_sub(entry.codes.len()));
         for (code, qty) in stated.codes {
@@ -93,8 +105,40 @@ impl CatalogTable {
         }));
     }
 
+    /// Whether any entry has a value that needs model version 9.
+    pub fn has_details(&self) -> bool {
+        self.entries.iter().any(|(_, entry)| entry.details.is_some())
+    }
+
+    pub fn has_stop_sales(&self) -> bool {
+        self.entries.iter().any(|(_, entry)| stop_reason(entry).is_some())
+    }
+
+    pub fn remove_details(&mut self) {
+        self.entries.retain_mut(|(_, entry)| {
+            entry.details.take().is_none() || *entry != CatalogLine::new(entry.item.clone())
+        });
+        self.positions =
+            self.entries.iter().enumerate().map(|(position, (_, it))| (it.item.clone(), position)).collect();
+    }
+
     pub fn contains(&self, item: &ItemId) -> bool {
         self.positions.contains_key(item)
+    }
+}
+
+/// The reason for which `line` stops its item's sale, if it does.
+pub fn stop_reason(line: &CatalogLine) -> Option<&Reason> {
+    line.details.as_ref()?.stop_sale.as_ref()?.as_ref()
+}
+
+fn keep_first<T: PartialEq>(name: &str, kept: &mut Option<T>, stated: Option<T>, faults: &mut Vec<String>) {
+    match (&kept, stated) {
+        (None, stated) => *kept = stated,
+        (Some(first), Some(other)) if *first != other => {
+            faults.push(format!("the {name} differs from an earlier line, which is used"));
+        }
+        _ => {}
     }
 }
 

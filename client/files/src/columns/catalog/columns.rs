@@ -1,9 +1,11 @@
-//! Finds the columns that hold names, barcodes and components. They are optional, so a doubt about one never refuses a file.
+//! Finds the columns that hold the catalog's values. They are optional, so a doubt about one never refuses a file.
 
 use crate::columns::header::{Field, Header, is_listed};
 use crate::columns::stock::layout::Layout;
 use crate::columns::words::{
-    BARCODE, BARCODE_ES_PT, CASE_CODES, CASE_QTY, CODE_QTY, COMPONENT_QTY, COMPONENTS, NAMES, OTHER_BARCODES,
+    ATTRIBUTES, BARCODE, BARCODE_ES_PT, CASE_CODES, CASE_QTY, CATEGORY, CATEGORY_ES_PT, CODE_QTY,
+    COMPONENT_QTY, COMPONENTS, COST, COST_ES_PT, CURRENCY, DEPARTMENT, NAMES, OTHER_BARCODES, STOP_SALE,
+    SUPPLIER, SUPPLIER_ES_PT,
 };
 
 /// Keys of the columns in which shops tell the variants of a product apart.
@@ -27,6 +29,12 @@ pub struct CatalogColumns {
     pub case_qty: Option<usize>,
     pub component: Option<usize>,
     pub component_qty: Option<usize>,
+    pub category: Option<usize>,
+    pub supplier: Option<usize>,
+    pub attributes: Option<usize>,
+    pub cost: Option<usize>,
+    pub currency: Option<usize>,
+    pub stop_sale: Option<usize>,
     /// Says which columns were left out because they compete.
     pub doubt: Option<String>,
 }
@@ -59,6 +67,12 @@ impl CatalogColumns {
         let component = find(Field::Component, &[COMPONENTS])?;
         let component_qty =
             if component.is_some() { find(Field::ComponentQty, &[COMPONENT_QTY])? } else { None };
+        let category = find(Field::Category, &[CATEGORY, CATEGORY_ES_PT, DEPARTMENT])?;
+        let supplier = find(Field::Supplier, &[SUPPLIER, SUPPLIER_ES_PT])?;
+        let attributes = find(Field::Attributes, &[ATTRIBUTES])?;
+        let cost = find(Field::Cost, &[COST, COST_ES_PT])?;
+        let currency = if cost.is_some() { find(Field::Currency, &[CURRENCY])? } else { None };
+        let stop_sale = find(Field::StopSale, &[STOP_SALE])?;
         let codes = if header.is_chosen(Field::Code) {
             Vec::from_iter(find(Field::Code, &[])?)
         } else {
@@ -78,6 +92,12 @@ impl CatalogColumns {
             case_qty,
             component,
             component_qty,
+            category,
+            supplier,
+            attributes,
+            cost,
+            currency,
+            stop_sale,
             doubt,
         })
     }
@@ -96,6 +116,12 @@ impl CatalogColumns {
             (Field::CaseQty, self.case_qty),
             (Field::Component, self.component),
             (Field::ComponentQty, self.component_qty),
+            (Field::Category, self.category),
+            (Field::Supplier, self.supplier),
+            (Field::Attributes, self.attributes),
+            (Field::Cost, self.cost),
+            (Field::Currency, self.currency),
+            (Field::StopSale, self.stop_sale),
         ] {
             fields.extend(column.map(|column| (field, column)));
         }
@@ -109,6 +135,9 @@ impl CatalogColumns {
             && self.component.is_none()
             && self.tracked.is_none()
             && self.unit.is_none()
+            && [self.category, self.supplier, self.attributes, self.cost, self.stop_sale]
+                .iter()
+                .all(Option::is_none)
     }
 }
 

@@ -1,10 +1,10 @@
 //! Reads the catalog's cells of the current record.
 
-use holdfast_model::{Code, ItemId, ItemName, ItemRef, MAX_CATALOG_CODE_BYTES, Quantity, Unit};
+use holdfast_model::{Code, ItemId, ItemName, ItemRef, MAX_CATALOG_CODE_BYTES, Quantity, Reference, Unit};
 use serde_json::Value;
 
 use super::barcodes::{self, Barcode};
-use super::{CatalogColumns, CatalogLine};
+use super::{CatalogColumns, CatalogLine, StatedDetails, details};
 use crate::cell_text::unquote_padded;
 use crate::columns::ids::{SPREADSHEET_ERRORS, is_one_of, is_placeholder, product_code};
 use crate::columns::number::{DecimalMark, is_digits, scaled};
@@ -22,6 +22,8 @@ const ONLY_VARIANT: [&str; 3] = ["", "Default Title", "Regular"];
 pub struct CatalogReader {
     /// The last record that had a name: its handle, and that name.
     product: Option<(String, String)>,
+    /// The handle of the last product, with the category and the supplier that only its first variant states.
+    grouping: Option<(String, Option<Reference>, Option<Reference>)>,
     /// The item to which a record with a component but no item belongs.
     kit: Option<ItemId>,
     /// Whether the last record had a component of a kit that may continue on the next.
@@ -67,6 +69,9 @@ impl CatalogReader {
                 line.faults.push(fault);
             }
             read_codes(source, columns, is_exact, &mut line);
+            let mut stated = details::read(source, plan, &line.item, &mut line.faults);
+            self.complete_variant(source, columns, &mut stated);
+            line.details = (stated != StatedDetails::default()).then(|| Box::new(stated));
         }
         if let Some(column) = columns.component.filter(|_| self.kit.is_some()) {
             match components(source, column, columns.component_qty) {
@@ -90,6 +95,18 @@ impl CatalogReader {
         line.has_faulty_component = true;
         line.faults.push("this line may hold a component, so the kit's components were left out".to_owned());
         Some(line)
+    }
+
+    fn complete_variant(&mut self, source: &Source, columns: &CatalogColumns, stated: &mut StatedDetails) {
+        let handle = columns.handle.map_or("", |column| source.text(column));
+        match &self.grouping {
+            _ if handle.is_empty() => {}
+            Some((known, category, supplier)) if known == handle => {
+                stated.category = stated.category.take().or_else(|| category.clone());
+                stated.supplier = stated.supplier.take().or_else(|| supplier.clone());
+            }
+            _ => self.grouping = Some((handle.to_owned(), stated.category.clone(), stated.supplier.clone())),
+        }
     }
 
     fn name(&mut self, source: &Source, plan: &Plan, item: usize) -> Result<Option<ItemName>, String> {
@@ -136,7 +153,8 @@ fn usable_text(source: &Source, column: usize) -> Result<String, String> {
     }
 }
 
-fn exact_name(source: &Source, column: usize) -> Result<String, String> {
+/// Reads a text as Holdfast has exported it.
+pub fn exact_name(source: &Source, column: usize) -> Result<String, String> {
     let text = usable_text(source, column)?;
     Ok(if source.unescapes {
         unquote_padded(&text).to_owned()
@@ -145,7 +163,8 @@ fn exact_name(source: &Source, column: usize) -> Result<String, String> {
     })
 }
 
-fn tidy_name(source: &Source, column: usize) -> Result<String, String> {
+/// Reads a text as one line. A placeholder such as `N/A` is empty.
+pub fn tidy_name(source: &Source, column: usize) -> Result<String, String> {
     let text = usable_text(source, column)?;
     if SPREADSHEET_ERRORS.contains(&text.as_str()) {
         return Err(format!("{} {} is a spreadsheet error", source.header.name(column), quoted(&text)));

@@ -17,9 +17,11 @@ use self::candidates::{is_catalog_header, is_header};
 use self::layout::{COMPOSITE, Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
 use self::plan::{Plan, StoreSource, Uncarried};
 use self::sales_log::SalesLogCheck;
+use super::StatedDetails;
 use super::catalog::CatalogReader;
 use super::header::{Field, Header, key};
 use super::ids::{is_one_of, product_code};
+use super::lists::filled;
 use super::source::{Mapping, REPEATED_HEADER, Source, TOTAL_ROW};
 use super::units::{self, FirstUnits};
 use super::warnings::quoted;
@@ -332,8 +334,14 @@ impl StockReader {
             return None;
         }
         let item = item_column(source, plan);
-        // The name and the codes of an alias are outdated.
-        self.catalog.read(source, plan, item).filter(|line| *source.items.target(&line.item) == line.item)
+        let line = self.catalog.read(source, plan, item)?;
+        let target = source.items.target(&line.item);
+        if *target == line.item {
+            return Some(line);
+        }
+        // The name and the codes of an alias are outdated, but a recall may well name it.
+        let details = StatedDetails { stop_sale: Some(line.details?.stop_sale?), ..StatedDetails::default() };
+        Some(CatalogLine { details: Some(Box::new(details)), ..CatalogLine::new(target.clone()) })
     }
 
     fn warn_of_new_counts(&mut self) {
@@ -452,11 +460,6 @@ fn item_column(source: &mut Source, plan: &Plan) -> usize {
         format!("line {line} is the first without a {code}; such items are identified by their {other}")
     });
     fallback
-}
-
-/// Returns an optional column if the current record has a value in it.
-fn filled(source: &Source, column: Option<usize>) -> Option<usize> {
-    column.filter(|column| !source.text(*column).is_empty())
 }
 
 fn warn_of_row(source: &mut Source, plan: &Plan, on_hand: i64) {

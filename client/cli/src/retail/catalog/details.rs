@@ -1,0 +1,107 @@
+//! The options of `holdfast catalog` for an item's category, supplier, attributes and cost.
+
+use std::collections::BTreeMap;
+
+use clap::Args;
+use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_files::money;
+use holdfast_sdk::CatalogQuery;
+use holdfast_sdk::api::CatalogEntry;
+use holdfast_sdk::model::{Currency, Metadata, Reference};
+
+/// The details that `holdfast catalog put` can change.
+#[derive(Debug, Args)]
+pub struct DetailArgs {
+    /// Group of goods, such as Dairy. If left out, it stays as it is
+    #[arg(long)]
+    category: Option<Reference>,
+    /// Remove the category
+    #[arg(long, conflicts_with = "category")]
+    no_category: bool,
+    /// Who supplies the item. If left out, it stays as it is
+    #[arg(long)]
+    supplier: Option<Reference>,
+    /// Remove the supplier
+    #[arg(long, conflicts_with = "supplier")]
+    no_supplier: bool,
+    /// A pair such as size=M. May be repeated, and replaces all earlier pairs. If left out, they stay as they are
+    #[arg(long, value_name = "KEY=VALUE", value_parser = attribute)]
+    attribute: Vec<(String, String)>,
+    /// Remove all attributes
+    #[arg(long, conflicts_with = "attribute")]
+    no_attributes: bool,
+    /// Current cost of a piece, or of one whole unit such as a kg, as in 12.99. If left out, it stays as it is
+    #[arg(long, value_name = "AMOUNT", requires = "currency")]
+    cost: Option<String>,
+    /// Currency of the cost, such as EUR
+    #[arg(long, requires = "cost")]
+    currency: Option<Currency>,
+    /// Remove the cost
+    #[arg(long, conflicts_with = "cost")]
+    no_cost: bool,
+}
+
+/// The conditions of `holdfast catalog list` and `find` on those details.
+#[derive(Debug, Args)]
+pub struct DetailFilter {
+    /// List only the items of this category, whatever its case and accents
+    #[arg(long)]
+    category: Option<Reference>,
+    /// List only the items of this supplier, whatever its case and accents
+    #[arg(long)]
+    supplier: Option<Reference>,
+    /// List only the items that have this attribute. May be repeated
+    #[arg(long, value_name = "KEY=VALUE", value_parser = attribute)]
+    attribute: Vec<(String, String)>,
+    /// List only the items whose sale is stopped
+    #[arg(long)]
+    stopped: bool,
+}
+
+fn attribute(text: &str) -> Result<(String, String), &'static str> {
+    let (key, value) = text
+        .split_once('=')
+        .filter(|(key, _)| !key.is_empty())
+        .ok_or("expected KEY=VALUE, such as size=M")?;
+    Ok((key.to_owned(), value.to_owned()))
+}
+
+/// The member of a put that removes a value, sets it, or keeps it.
+fn change<T>(removes: bool, value: Option<T>) -> Option<Option<T>> {
+    (removes || value.is_some()).then_some(value)
+}
+
+impl DetailArgs {
+    pub fn apply(self, entry: &mut CatalogEntry) -> CliResult {
+        let mut pairs = BTreeMap::new();
+        for (key, value) in self.attribute {
+            if pairs.insert(key.clone(), value).is_some() {
+                return Err(Failure::Usage(format!("--attribute has the key {key:?} twice")));
+            }
+        }
+        let attributes =
+            Metadata::try_from(pairs).map_err(|error| Failure::Usage(format!("--attribute: {error}")))?;
+        let cost = self
+            .cost
+            .zip(self.currency)
+            .map(|(amount, currency)| money::parse(&amount, currency))
+            .transpose();
+        let cost = cost.map_err(|error| Failure::Usage(format!("--cost: {error}")))?;
+        entry.category = change(self.no_category, self.category);
+        entry.supplier = change(self.no_supplier, self.supplier);
+        entry.attributes = change(self.no_attributes, Some(attributes).filter(|pairs| !pairs.is_empty()));
+        entry.cost = change(self.no_cost, cost.map(Into::into));
+        Ok(())
+    }
+}
+
+impl DetailFilter {
+    pub fn is_empty(&self) -> bool {
+        self.category.is_none() && self.supplier.is_none() && self.attribute.is_empty() && !self.stopped
+    }
+
+    pub fn apply(self, query: &mut CatalogQuery) {
+        (query.category, query.supplier) = (self.category, self.supplier);
+        (query.attributes, query.stopped) = (self.attribute, self.stopped);
+    }
+}

@@ -1,0 +1,117 @@
+//! `holdfast store import`: creates stores from a list, and sets their names, states and pauses.
+
+use std::collections::HashMap;
+
+use holdfast_files::columns::{ListArgs, StoreLine, read_stores, similarity_key};
+use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::api::{StoreChange, StoreEntry};
+use holdfast_sdk::model::{StoreId, TradingState, VERSION_9};
+use holdfast_sdk::{Client, Error};
+
+use super::list_report::{ListOptions, ListReport};
+use crate::cluster::model_version;
+use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
+use crate::{Task, clock};
+
+/// The options of an import of stores.
+#[derive(Debug)]
+pub struct StoreImport {
+    /// The file, and what to do with it.
+    pub list: ListOptions,
+    /// How to read the file.
+    pub reading: ListArgs,
+}
+
+impl StoreImport {
+    /// Imports the file, and prints the report.
+    #[inline(never)]
+    pub fn run<'a>(self, client: &'a Client, out: &'a Output) -> Task<'a> {
+        Box::pin(self.execute(client, out))
+    }
+
+    async fn execute(self, client: &Client, out: &Output) -> CliResult {
+        let list = read_stores(&self.list.file, &self.reading)?;
+        if !model_version::is_reached(client, VERSION_9).await? {
+            return Err(Failure::Check(model_version::needed_by("a store's record", VERSION_9)));
+        }
+        let directory = client.store_directory().await?;
+        let current: HashMap<&StoreId, &StoreEntry> = directory.iter().map(|it| (&it.store_id, it)).collect();
+        let by_key: HashMap<String, &StoreId> =
+            current.keys().map(|&id| (similarity_key(id.as_str()), id)).collect();
+        let (mut report, lines) = ListReport::start(&self.list, out, list, self.reading.raw)?;
+        let mut first_lines = HashMap::new();
+        for line in &lines {
+            let store = &line.stated.store;
+            let first = *first_lines.entry(store).or_insert(line.number);
+            if first != line.number {
+                report.reject(line, &format!("duplicate of the store on line {first}"))?;
+                continue;
+            }
+            let before = current.get(store).copied();
+            let change = change_of(&line.stated, before);
+            if before.is_some() && change == StoreChange::new() {
+                report.record_unchanged();
+                continue;
+            }
+            if let Err(reason) = change.clone().into_command(store.clone()) {
+                report.reject(line, &reason)?;
+                continue;
+            }
+            if let Some(old) = by_key.get(&similarity_key(store.as_str())).filter(|_| before.is_none()) {
+                let (new, old) = (store.as_str(), old.as_str());
+                report.warn(out, format!("the new store {new:?} and the existing store {old:?} differ only in case or punctuation"));
+            }
+            let sent =
+                if self.list.dry_run { Ok(()) } else { client.put_store(store, &change).await.map(drop) };
+            match sent {
+                Ok(()) => report.record(line, store.to_string(), describe(&change, before.is_none())),
+                Err(error @ Error::Refused(_)) => report.reject(line, &Failure::from(error).text())?,
+                Err(error) => return Err(report.interrupted(error)),
+            }
+        }
+        report.finish(out, "store")
+    }
+}
+
+/// Returns what `stated` changes. Its state and its pause go together, because a new state removes the times of a pause.
+fn change_of(stated: &StoreLine, before: Option<&StoreEntry>) -> StoreChange {
+    let blank = StoreEntry::new(stated.store.clone(), None);
+    let (before, mut change) = (before.unwrap_or(&blank), StoreChange::new());
+    change.name = stated.name.clone().filter(|name| before.name.as_ref() != Some(name)).map(Some);
+    let is_over =
+        stated.paused_until.is_some_and(|until| until <= clock::now() && stated.paused_from < Some(until));
+    let (state, from, until) = match stated.state {
+        Some(TradingState::Open | TradingState::Paused) if is_over => (Some(TradingState::Open), None, None),
+        None if is_over => return change,
+        state => (state, stated.paused_from.map(rfc3339), stated.paused_until.map(rfc3339)),
+    };
+    let has_times = from.is_some() || until.is_some();
+    let differs = if has_times {
+        (&from, &until) != (&before.paused_from, &before.paused_until) || state == Some(TradingState::Closed)
+    } else {
+        state.is_some_and(|state| state != before.trading_state)
+    };
+    if differs {
+        // Times alone do not open a closed store: the change is then invalid.
+        change.trading_state = Some(state.unwrap_or(before.trading_state));
+        (change.paused_from, change.paused_until) = (from.map(Some), until.map(Some));
+    }
+    change
+}
+
+fn describe(change: &StoreChange, is_new: bool) -> String {
+    let mut parts = Vec::from_iter(is_new.then(|| "new store".to_owned()));
+    parts.extend(change.name.iter().flatten().map(|name| format!("named {name}")));
+    let times = [("from", &change.paused_from), ("until", &change.paused_until)];
+    let times: String = times
+        .iter()
+        .filter_map(|(word, time)| Some(format!(" {word} {}", time.as_ref()?.as_ref()?)))
+        .collect();
+    parts.extend(
+        change
+            .trading_state
+            .map(|state| if times.is_empty() { state.name().to_owned() } else { format!("PAUSED{times}") }),
+    );
+    parts.join(", ")
+}

@@ -1,0 +1,249 @@
+//! `holdfast transfer import`: books a list of transfers, expected deliveries or returns to suppliers.
+//!
+//! A transfer's ID is a hash of its reference, its stores and its item, so importing a file again adds nothing twice. A return is an
+//! adjustment, and is recognised by its reference in the row's history.
+
+use std::collections::{BTreeSet, HashMap};
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use holdfast_files::columns::{KnownItems, TransferArgs, TransferKind, TransferLine, read_transfers};
+use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::api::{Adjustment, BatchCommand, ErrorCode, NewShipment, Problem, Record};
+use holdfast_sdk::model::{
+    Command, Reason, ReasonCode, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9,
+};
+use holdfast_sdk::{Client, Error, MovementQuery};
+use sha2::{Digest, Sha256};
+use uuid::Builder;
+
+use super::list_report::{Line, ListOptions, ListReport};
+use crate::Task;
+use crate::cluster::{known_items, known_stores, model_version};
+use crate::output::failure::{CliResult, Failure};
+use crate::output::{Output, amounts};
+use crate::runs::{BATCH, CONCURRENT_READS};
+
+/// The options of an import of transfers.
+#[derive(Debug)]
+pub struct TransferImport {
+    /// The file, and what to do with it.
+    pub list: ListOptions,
+    /// How to read the file.
+    pub reading: TransferArgs,
+}
+
+impl TransferImport {
+    /// Imports the file, and prints the report.
+    #[inline(never)]
+    pub fn run<'a>(self, client: &'a Client, out: &'a Output) -> Task<'a> {
+        Box::pin(self.execute(client, out))
+    }
+
+    async fn execute(self, client: &Client, out: &Output) -> CliResult {
+        let kind = self.reading.kind;
+        if kind == TransferKind::Requests && !model_version::is_reached(client, VERSION_9).await? {
+            return Err(Failure::Check(model_version::needed_by("a requested transfer", VERSION_9)));
+        }
+        let mut known = known_items::fetch(client, None).await?;
+        let list = read_transfers(&self.list.file, &self.reading, &mut known)?;
+        let (mut report, lines) = ListReport::start(&self.list, out, list, self.reading.list.raw)?;
+        let lines = check(client, kind, lines, &mut report).await?;
+        let bar = out.progress(lines.len() as u64, "import");
+        for lines in lines.chunks(BATCH) {
+            let booked = stream::iter(lines)
+                .map(|(line, _)| booked_qty(client, &line.stated))
+                .buffered(CONCURRENT_READS);
+            let booked: Vec<Option<u64>> =
+                booked.try_collect().await.map_err(|error| report.interrupted(error))?;
+            let mut new = Vec::new();
+            for ((line, command), booked) in lines.iter().zip(booked) {
+                match booked {
+                    None => {
+                        new.push((line, BatchCommand { command: command.clone(), idempotency_key: None }));
+                    }
+                    Some(qty) if qty == line.stated.qty.get() => report.record_unchanged(),
+                    Some(qty) => {
+                        let qty = amounts::in_unit(qty.cast_signed(), known.unit_of(&line.stated.item));
+                        report.reject(line, &format!("this line of the document is already booked, with {qty}; correct that, or use another reference"))?;
+                    }
+                }
+            }
+            self.send(client, new, &known, &mut report).await?;
+            bar.inc(lines.len() as u64);
+        }
+        bar.finish_and_clear();
+        if self.list.dry_run {
+            out.note("a dry run does not check that the stores have the items and the stock");
+        }
+        report.finish(out, if kind == TransferKind::SupplierReturns { "reference" } else { "transfer" })
+    }
+
+    async fn send(
+        &self,
+        client: &Client,
+        new: Vec<(&Line<TransferLine>, BatchCommand)>,
+        known: &KnownItems,
+        report: &mut ListReport<'_>,
+    ) -> CliResult {
+        let (lines, commands): (Vec<_>, Vec<_>) = new.into_iter().unzip();
+        let mut replies = Vec::new();
+        if !self.list.dry_run && !commands.is_empty() {
+            replies = client.batch(commands).await.map_err(|error| report.interrupted(error))?;
+        }
+        for (index, line) in lines.into_iter().enumerate() {
+            let stated = &line.stated;
+            if let Some(refusal) = replies.get(index).and_then(|reply| reply.result.as_ref().err()) {
+                report
+                    .reject(line, &Failure::from(Error::Refused(Box::new(Problem::from(refusal)))).text())?;
+                continue;
+            }
+            let end = |store: &Option<StoreId>| {
+                store
+                    .as_ref()
+                    .map_or(stated.supplier.as_ref().map_or("a supplier", Reference::as_str), StoreId::as_str)
+                    .to_owned()
+            };
+            let qty = amounts::in_unit(stated.qty.get().cast_signed(), known.unit_of(&stated.item));
+            let id = match (&stated.to, &stated.reference) {
+                (None, Some(reference)) => reference.to_string(),
+                _ => id_of(stated).to_string(),
+            };
+            report.record(
+                line,
+                id,
+                format!("{qty} of {} from {} to {}", stated.item, end(&stated.from), end(&stated.to)),
+            );
+        }
+        Ok(())
+    }
+}
+
+/// Rejects the lines that repeat another, name an unknown store or make no valid command. Returns the others with their commands.
+async fn check(
+    client: &Client,
+    kind: TransferKind,
+    lines: Vec<Line<TransferLine>>,
+    report: &mut ListReport<'_>,
+) -> Result<Vec<(Line<TransferLine>, Command)>, Failure> {
+    let directory = known_stores::directory(client).await?;
+    let stores: Option<BTreeSet<StoreId>> =
+        directory.map(|all| all.into_iter().map(|it| it.store_id).collect());
+    let (mut first_lines, mut usable) = (HashMap::new(), Vec::new());
+    for line in lines {
+        let stated = &line.stated;
+        let first = *first_lines.entry(id_of(stated)).or_insert(line.number);
+        let unknown = stores.as_ref().and_then(|stores| {
+            let store = stated.from.iter().chain(&stated.to).find(|store| !stores.contains(store))?;
+            Some(known_stores::unknown(store, stores))
+        });
+        let command = match unknown {
+            Some(reason) => Err(reason),
+            None if first != line.number => Err(format!(
+                "duplicate of line {first}; state an item once for each document and pair of stores"
+            )),
+            None => command_of(kind, stated),
+        };
+        match command {
+            Ok(command) => usable.push((line, command)),
+            Err(reason) => report.reject(&line, &reason)?,
+        }
+    }
+    Ok(usable)
+}
+
+/// Changing how the ID is derived would make a file that is imported again count twice.
+fn id_of(line: &TransferLine) -> TransferId {
+    line.id.unwrap_or_else(|| {
+        let [from, to] = [&line.from, &line.to].map(|store| store.as_ref().map_or("", StoreId::as_str));
+        let reference = line.reference.as_ref().map_or("", Reference::as_str);
+        let hash = Sha256::digest(format!("transfer\n{reference}\n{from}\n{to}\n{}", line.item));
+        let bytes = *hash.first_chunk().expect("the hash has 32 bytes");
+        TransferId::from_uuid(Builder::from_custom_bytes(bytes).into_uuid())
+    })
+}
+
+fn command_of(kind: TransferKind, line: &TransferLine) -> Result<Command, String> {
+    let Some(to) = &line.to else {
+        let store = line.from.clone().ok_or("the line has no store")?;
+        let reason = Reason::new(line.supplier.as_ref().map_or(SUPPLIER_RETURN, Reference::as_str));
+        let mut body =
+            Adjustment::new(-line.qty.get().cast_signed(), reason.map_err(|error| error.to_string())?);
+        (body.to_supplier, body.reference) = (true, line.reference.clone());
+        return Ok(body.into_command(store, line.item.clone()));
+    };
+    if line.from.as_ref() == Some(to) {
+        return Err("the source and the destination are the same store".to_owned());
+    }
+    let mut body = NewShipment::new(line.item.clone(), to.clone(), line.qty);
+    body.transfer_id = Some(id_of(line));
+    body.from_store_id.clone_from(&line.from);
+    body.supplier = line.supplier.clone().filter(|_| kind == TransferKind::Deliveries);
+    body.reference.clone_from(&line.reference);
+    body.expected_at = line.expected_at.map(rfc3339);
+    body.requested = kind == TransferKind::Requests;
+    body.into_command()
+}
+
+/// Returns the quantity with which an earlier import has booked the line, if one has.
+async fn booked_qty(client: &Client, line: &TransferLine) -> Result<Option<u64>, Error> {
+    if line.to.is_none() {
+        return returned_qty(client, line).await;
+    }
+    match client.transfer_details(id_of(line)).await {
+        Err(error) if error.code() == Some(ErrorCode::UnknownTransfer) => Ok(None),
+        // The file may state what was requested or what was sent, and an export what is still in transit.
+        found => found.map(|it| {
+            let is_stated = it.requested_qty == Some(line.qty.get()) || line.id.is_some();
+            Some(if is_stated { line.qty.get() } else { it.qty })
+        }),
+    }
+}
+
+async fn returned_qty(client: &Client, line: &TransferLine) -> Result<Option<u64>, Error> {
+    let mut query = MovementQuery::default();
+    (query.store_id, query.item_id) = (line.from.clone(), Some(line.item.clone()));
+    query.reference.clone_from(&line.reference);
+    let mut returns = HashMap::new();
+    loop {
+        let page = match client.find_movements(&query).await {
+            Err(error) if error.code() == Some(ErrorCode::UnknownItem) => return Ok(None),
+            page => page?,
+        };
+        for record in page.movements {
+            let Record::Movement(movement) = record else { continue };
+            let code = movement.reason.as_deref().and_then(ReasonCode::of_reason);
+            if let Some(seq) = movement.reverses_seq {
+                returns.remove(&seq);
+            } else if code == Some(ReasonCode::SupplierReturn) {
+                returns.insert(movement.seq, movement.qty.unsigned_abs());
+            }
+        }
+        query.after = page.next;
+        if query.after.is_none() {
+            return Ok(returns.into_values().reduce(u64::saturating_add));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_id_of_a_line_is_stable_and_does_not_depend_on_its_quantity() {
+        let line = |qty: u64| TransferLine {
+            id: None,
+            from: "S1".parse().ok(),
+            to: "S2".parse().ok(),
+            item: "MUG".parse().unwrap(),
+            qty: holdfast_sdk::model::Quantity::new(qty).unwrap(),
+            supplier: None,
+            reference: "TR-1".parse().ok(),
+            expected_at: None,
+        };
+        assert_eq!(
+            [1, 2].map(|qty| id_of(&line(qty)).to_string()),
+            ["T-9e5ac207-6e1f-8df0-8e6f-7d911eda3240"; 2]
+        );
+    }
+}

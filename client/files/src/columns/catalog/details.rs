@@ -1,0 +1,211 @@
+//! Reads an item's category, supplier, attributes, cost and stop-sale from the current record.
+
+use std::collections::BTreeMap;
+
+use holdfast_api::ItemCost;
+use holdfast_model::{Amount, Currency, ItemId, Metadata, Reason, Reference};
+use serde_json::Value;
+
+use super::reader::{exact_name, tidy_name};
+use crate::columns::ids::is_placeholder;
+use crate::columns::source::Source;
+use crate::columns::stock::layout::Layout;
+use crate::columns::stock::plan::Plan;
+use crate::columns::units;
+use crate::columns::warnings::quoted;
+use crate::money;
+
+/// The decimals beyond its currency's that a cost may have. Purchasing systems keep average costs to four or six places.
+const EXTRA_COST_DECIMALS: u8 = 4;
+
+/// What a record states about an item's purchasing and sale. `None` leaves a value as it is.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct StatedDetails {
+    /// The group of goods.
+    pub category: Option<Reference>,
+    /// Who supplies the item.
+    pub supplier: Option<Reference>,
+    /// Pairs that replace all earlier ones.
+    pub attributes: Option<Metadata>,
+    /// The cost of a piece, or of one whole unit.
+    pub cost: Option<Amount>,
+    /// The reason for which the sale is to be stopped, or `Some(None)` if the record says that it is not stopped.
+    pub stop_sale: Option<Option<Reason>>,
+}
+
+/// Reads the details of `item`, and adds the reason for each value that is left out to `faults`.
+pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<String>) -> StatedDetails {
+    let (columns, is_exact) = (&plan.catalog, plan.layout == Layout::HoldfastCatalog);
+    let [category, supplier, attributes, cost, stop_sale] =
+        [columns.category, columns.supplier, columns.attributes, columns.cost, columns.stop_sale]
+            .map(|column| column.filter(|column| !source.text(*column).is_empty()));
+    StatedDetails {
+        category: category.and_then(|column| usable(read_label(source, column, is_exact), faults)),
+        supplier: supplier.and_then(|column| usable(read_label(source, column, is_exact), faults)),
+        attributes: attributes.and_then(|column| usable(read_attributes(source, column), faults)),
+        cost: cost.and_then(|column| usable(read_cost(source, plan, column, item), faults)),
+        stop_sale: stop_sale
+            .and_then(|column| usable(read_stop_sale(source, column, is_exact).map(Some), faults)),
+    }
+}
+
+fn usable<T>(read: Result<Option<T>, String>, faults: &mut Vec<String>) -> Option<T> {
+    read.unwrap_or_else(|fault| {
+        faults.push(fault);
+        None
+    })
+}
+
+fn left_out(source: &Source, column: usize, why: impl std::fmt::Display) -> String {
+    format!("{} {} was left out: {why}", source.header.name(column), quoted(source.text(column)))
+}
+
+fn text(source: &Source, column: usize, is_exact: bool) -> Result<Option<String>, String> {
+    let text = if is_exact { exact_name(source, column) } else { tidy_name(source, column) }?;
+    Ok(Some(text).filter(|text| !text.is_empty()))
+}
+
+fn read_label(source: &Source, column: usize, is_exact: bool) -> Result<Option<Reference>, String> {
+    let label = text(source, column, is_exact)?.map(Reference::new).transpose();
+    label.map_err(|error| left_out(source, column, error))
+}
+
+/// Reads a JSON object, or a list such as `size=M; colour: red`.
+fn read_attributes(source: &Source, column: usize) -> Result<Option<Metadata>, String> {
+    let text = source.unescaped(column);
+    if is_placeholder(&text) {
+        return Ok(None);
+    }
+    let pairs = if text.starts_with('{') { json_pairs(&text) } else { listed_pairs(&text) };
+    let pairs = pairs.ok_or_else(|| {
+        left_out(source, column, "expected pairs such as size=M; colour=red, each key once")
+    })?;
+    Metadata::try_from(pairs).map(Some).map_err(|error| left_out(source, column, error))
+}
+
+fn json_pairs(text: &str) -> Option<BTreeMap<String, String>> {
+    let pair = |(key, value): (String, Value)| match value {
+        Value::String(text) => Some((key, text)),
+        Value::Number(_) | Value::Bool(_) => Some((key, value.to_string())),
+        Value::Null | Value::Array(_) | Value::Object(_) => None,
+    };
+    serde_json::from_str::<BTreeMap<String, Value>>(text).ok()?.into_iter().map(pair).collect()
+}
+
+fn listed_pairs(text: &str) -> Option<BTreeMap<String, String>> {
+    let mut parts: Vec<&str> =
+        text.split([';', '|', '\n']).map(str::trim).filter(|part| !part.is_empty()).collect();
+    // A comma separates pairs only if a pair follows each one, because a value may have a decimal comma.
+    if parts.len() == 1 && text.split(',').all(|part| part.contains(['=', ':'])) {
+        parts = text.split(',').collect();
+    }
+    let mut pairs = BTreeMap::new();
+    for part in parts {
+        let (key, value) = part.split_once('=').or_else(|| part.split_once(':'))?;
+        if pairs.insert(key.trim().to_owned(), value.trim().to_owned()).is_some() {
+            return None;
+        }
+    }
+    Some(pairs)
+}
+
+fn read_stop_sale(source: &Source, column: usize, is_exact: bool) -> Result<Option<Reason>, String> {
+    if source.flag(column) == Ok(false) {
+        return Ok(None);
+    }
+    let in_json = serde_json::from_str::<Value>(source.text(column)).ok();
+    let reason = match in_json.as_ref().and_then(|stop| stop["reason"].as_str()) {
+        Some(reason) => Some(reason.to_owned()),
+        None if source.flag(column).is_ok() => Some(source.text(column).to_owned()),
+        None => text(source, column, is_exact)?,
+    };
+    reason.map(Reason::new).transpose().map_err(|error| left_out(source, column, error))
+}
+
+fn read_cost(
+    source: &mut Source,
+    plan: &Plan,
+    column: usize,
+    item: &ItemId,
+) -> Result<Option<Amount>, String> {
+    let (cell, line) = (source.text(column).to_owned(), source.record.line());
+    if let Ok(cost) = serde_json::from_str::<ItemCost>(&cell) {
+        return Ok(Some(cost.into()));
+    }
+    if is_placeholder(&cell) {
+        return Ok(None);
+    }
+    let (number, in_cell) = split_currency(&cell);
+    let Some(currency) = currency(source, plan, column, in_cell)? else {
+        source.warnings.once("no currency", || {
+            format!("line {line} is the first whose cost was not read, because it has no currency; add a currency column, or pass --currency")
+        });
+        return Ok(None);
+    };
+    if let Some((stated, unit)) =
+        plan.unit.and_then(|column| units::stated(source, column)).zip(source.items.unit_of(item))
+        && unit.is_measure()
+        && !unit.is_named(stated)
+    {
+        let why = format!("the line is in {}, and the cost of {item} is per {}", quoted(stated), unit.name());
+        return Err(left_out(source, column, why));
+    }
+    let (decimals, scale) = (money::decimals(currency), 10_u64.pow(EXTRA_COST_DECIMALS.into()));
+    // Holdfast writes a thousandth of a dinar as 0.001, which in another file could be a grouped number.
+    let has_point = plan.layout == Layout::HoldfastCatalog && decimals == 3 && number.contains('.');
+    let exact = source.amount(column, number, decimals + EXTRA_COST_DECIMALS, has_point)?;
+    let exact = source.not_negative(column, exact)?;
+    if exact % scale != 0 {
+        source.warnings.once("rounded cost", || {
+            format!(
+                "line {line} is the first whose cost was rounded to the {decimals} decimals of {currency}"
+            )
+        });
+    }
+    // Shops export 0 for a cost that nobody has entered.
+    let is_unknown =
+        exact == 0 && !matches!(plan.layout, Layout::Plain | Layout::Holdfast | Layout::HoldfastCatalog);
+    Ok(Amount::new((exact + scale / 2) / scale, currency).ok().filter(|_| !is_unknown))
+}
+
+/// The currency of the cost in `column`: that of its own cell or of the currency's column, or else `--currency`.
+fn currency(
+    source: &Source,
+    plan: &Plan,
+    column: usize,
+    in_cell: Option<Currency>,
+) -> Result<Option<Currency>, String> {
+    let code = plan.catalog.currency.map(|column| source.text(column)).filter(|code| !code.is_empty());
+    let parse = |code: &str| {
+        let symbol = || split_currency(code).1.filter(|_| !code.contains(char::is_alphanumeric));
+        code.parse().ok().or_else(symbol).ok_or_else(|| {
+            left_out(source, column, format!("its currency {} is not a code such as EUR", quoted(code)))
+        })
+    };
+    match (in_cell, code.map(parse).transpose()?) {
+        (Some(own), Some(other)) if own != other => {
+            Err(left_out(source, column, format!("its line's currency is {other}")))
+        }
+        (own, other) => Ok(own.or(other).or(source.currency)),
+    }
+}
+
+/// Splits a cell such as `€9,50` or `9.50 USD` into its number and its currency. Several currencies share `$` and `¥`.
+pub fn split_currency(cell: &str) -> (&str, Option<Currency>) {
+    for (symbol, code) in [("€", "EUR"), ("£", "GBP"), ("R$", "BRL"), ("$", ""), ("¥", "")] {
+        if let Some(number) = cell.strip_prefix(symbol).or_else(|| cell.strip_suffix(symbol)) {
+            let (number, named) = split_code(number.trim());
+            return (number, named.or(code.parse().ok()));
+        }
+    }
+    split_code(cell)
+}
+
+fn split_code(text: &str) -> (&str, Option<Currency>) {
+    let is_letter = |c: char| c.is_ascii_uppercase();
+    let number = text.trim_matches(is_letter);
+    match text.trim_matches(|c: char| !is_letter(c)).parse() {
+        Ok(currency) if number.len() + 3 == text.len() => (number.trim(), Some(currency)),
+        _ => (text, None),
+    }
+}

@@ -1,0 +1,339 @@
+//! Reads a list of goods that move between stores and suppliers, for `transfer import`.
+
+use std::path::Path;
+
+use clap::{Args, ValueEnum};
+use holdfast_model::{Code, ItemId, Quantity, Reference, StoreId, TransferId, UtcMillis};
+
+use super::catalog::tidy_name;
+use super::header::{Field, Header, Names};
+use super::lists::{List, ListArgs, Parsed, filled, read_all};
+use super::number::DecimalMark;
+use super::source::{Mapping, Source};
+use super::stock::layout::{Layout, UNTRACKED};
+use super::stock::plan::StoreSource;
+use super::warnings::quoted;
+use super::words::{
+    BARCODE, BARCODE_ES_PT, CASES, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY, QUANTITY_ES_PT, SHOP,
+    SHOP_ES_PT, SITE, SKU, SKU_ES_PT, SUPPLIER, SUPPLIER_ES_PT,
+};
+use super::{KnownItems, units};
+use crate::FileError;
+
+const SOURCE: &str = "fromstoreid fromstore from source sourcestore origin fromlocation origen origem desde \
+    tiendaorigen sucursalorigen lojaorigem";
+const DESTINATION: &str = "tostoreid tostore to destination destinationstore tolocation destino hacia \
+    tiendadestino sucursaldestino lojadestino";
+const ITEM: Names = Names {
+    field: Field::Item,
+    exact: "itemId",
+    tiers: &[
+        &["itemid"],
+        &[SKU, "productid"],
+        &[SKU_ES_PT],
+        &[BARCODE],
+        &[BARCODE_ES_PT],
+        &[PRODUCT],
+        &[PRODUCT_ES_PT],
+    ],
+};
+const QTY: Names = Names {
+    field: Field::Quantity,
+    exact: "qty",
+    tiers: &[&[QUANTITY], &["units"], &[QUANTITY_ES_PT], &[PIECES_ES_PT]],
+};
+const FROM: Names = Names { field: Field::From, exact: "fromStoreId", tiers: &[&[SOURCE]] };
+/// A return has only one store, so a plain name is its source.
+const RETURNED_FROM: Names =
+    Names { tiers: &[&[SOURCE], &["storeid"], &[SHOP, SITE], &[SHOP_ES_PT]], ..FROM };
+const TO: Names = Names {
+    field: Field::To,
+    exact: "toStoreId",
+    tiers: &[&[DESTINATION], &["storeid"], &[SHOP, SITE], &[SHOP_ES_PT]],
+};
+const SUPPLIER_NAMES: Names =
+    Names { field: Field::Supplier, exact: "supplier", tiers: &[&[SUPPLIER], &[SUPPLIER_ES_PT]] };
+const DOCUMENT: Names = Names {
+    field: Field::Reference,
+    exact: "reference",
+    tiers: &[
+        &["document documentno deliverynote purchaseorder po ponumber transfernumber transferno"],
+        &["documento albaran remision folio pedido notafiscal"],
+        &["reference ref referencia"],
+    ],
+};
+const EXPECTED_AT: Names = Names {
+    field: Field::ExpectedAt,
+    exact: "expectedAt",
+    tiers: &[&[
+        "expectedat expecteddate eta deliverydate duedate fechaprevista fechaentrega dataprevista dataentrega",
+    ]],
+};
+
+/// What the lines of a file are.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum TransferKind {
+    /// Transfers between stores that have yet to be packed
+    Requests,
+    /// Transfers between stores that leave now
+    Shipments,
+    /// Deliveries that are expected from suppliers
+    Deliveries,
+    /// Goods that go back to their suppliers now
+    SupplierReturns,
+}
+
+/// The options that say how to read a list of transfers.
+#[derive(Debug, Clone, Args)]
+pub struct TransferArgs {
+    /// What the lines are
+    #[arg(long = "as", value_enum, value_name = "KIND")]
+    pub kind: TransferKind,
+    /// Source store of the lines that name none
+    #[arg(long, value_name = "STORE")]
+    from: Option<StoreId>,
+    /// Destination store of the lines that name none
+    #[arg(long, value_name = "STORE")]
+    to: Option<StoreId>,
+    /// Supplier of the lines that name none
+    #[arg(long)]
+    supplier: Option<Reference>,
+    /// Reference of the lines that have none. The lines with one reference are one document
+    #[arg(long)]
+    reference: Option<Reference>,
+    /// Decimal mark of the file's numbers, which decides values such as 1,200 [default: the one that the file's other
+    /// quantities prove]
+    #[arg(long, value_enum, value_name = "MARK")]
+    decimal_mark: Option<DecimalMark>,
+    /// Take quantities as the API's whole numbers, such as grams, instead of in each item's unit, such as kilograms
+    #[arg(long)]
+    whole_numbers: bool,
+    /// The options that other lists have too.
+    #[command(flatten)]
+    pub list: ListArgs,
+}
+
+/// Units of one item on their way.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TransferLine {
+    /// The ID that an export has given the line. Without one, the line has a `reference`.
+    pub id: Option<TransferId>,
+    /// The source store. A delivery has none.
+    pub from: Option<StoreId>,
+    /// The destination store. A return to a supplier has none.
+    pub to: Option<StoreId>,
+    /// The item, which is never an alias.
+    pub item: ItemId,
+    /// The units.
+    pub qty: Quantity,
+    /// The supplier of a delivery or a return.
+    pub supplier: Option<Reference>,
+    /// The document that the line belongs to.
+    pub reference: Option<Reference>,
+    /// When the goods are expected.
+    pub expected_at: Option<UtcMillis>,
+}
+
+struct Columns {
+    from: Option<usize>,
+    to: Option<usize>,
+    item: usize,
+    quantity: usize,
+    supplier: Option<usize>,
+    reference: Option<usize>,
+    expected_at: Option<usize>,
+    /// Set for Holdfast's own export, which has transfers of every kind.
+    export: Option<ExportColumns>,
+}
+
+#[derive(Clone, Copy)]
+struct ExportColumns {
+    id: usize,
+    status: usize,
+    in_transit: usize,
+}
+
+impl TransferKind {
+    const fn has_source(self) -> bool {
+        !matches!(self, Self::Deliveries)
+    }
+
+    const fn has_destination(self) -> bool {
+        !matches!(self, Self::SupplierReturns)
+    }
+}
+
+/// Reads a list of transfers, with quantities in the units of `items`.
+///
+/// # Errors
+/// Fails if the file cannot be read to its end, if a required column is missing, or if several compete for a field.
+pub fn read_transfers(
+    path: &Path,
+    args: &TransferArgs,
+    items: &mut KnownItems,
+) -> Result<List<TransferLine>, FileError> {
+    let is_header = |header: &Header| header.offers(&ITEM) && header.offers(&QTY);
+    let mut source = args.list.open(path, args.decimal_mark, is_header)?;
+    (source.items, source.has_whole_numbers) = (std::mem::take(items), args.whole_numbers);
+    let list = read_all(
+        &mut source,
+        |source| match_columns(source, args),
+        |source, columns| parse(source, columns, args),
+    );
+    *items = source.items;
+    list
+}
+
+fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, String> {
+    use Field::{ExpectedAt, From, Item, Quantity, Reference, Supplier, To, Unit};
+    let (header, kind) = (&source.header, args.kind);
+    let fields = [From, To, Item, Quantity, Unit, Supplier, Reference, ExpectedAt];
+    header.check_choices(&fields)?;
+    let export = || {
+        let (id, status) = (header.position("transferid")?, header.position("status")?);
+        Some(ExportColumns { id, status, in_transit: header.position("intransit")? })
+    };
+    let found = Columns {
+        from: header.find(if kind.has_destination() { &FROM } else { &RETURNED_FROM })?,
+        to: if kind.has_destination() { header.find(&TO)? } else { None },
+        item: header.require(&ITEM, "itemId")?,
+        quantity: header.require(&QTY, "qty")?,
+        supplier: header.find(&SUPPLIER_NAMES)?,
+        reference: header.find(&DOCUMENT)?,
+        expected_at: header.find(&EXPECTED_AT)?,
+        export: export(),
+    };
+    if let Some(column) = header.position(CASES).filter(|_| !header.is_chosen(Quantity)) {
+        return Err(units::unread_cases(header, column));
+    }
+    for (field, is_missing) in [
+        (From, kind.has_source() && args.from.is_none() && found.from.is_none()),
+        (To, kind.has_destination() && args.to.is_none() && found.to.is_none()),
+        (Reference, args.reference.is_none() && found.reference.is_none()),
+    ] {
+        if is_missing && found.export.is_none() {
+            let name = field.name();
+            return Err(format!(
+                "the header has no column {name}; pass --{name}, or name one with --column {name}=HEADER"
+            ));
+        }
+    }
+    let unit = units::column(header, Some(found.quantity))?;
+    let Columns { from, to, item, quantity, supplier, reference, expected_at, .. } = found;
+    let used = fields.into_iter().zip([
+        from,
+        to,
+        Some(item),
+        Some(quantity),
+        unit,
+        supplier,
+        reference,
+        expected_at,
+    ]);
+    let columns = used.filter_map(|(field, column)| Some((field, column?, None))).collect();
+    let layout = if found.export.is_some() { Layout::Holdfast } else { Layout::Plain };
+    // Holdfast's exports and plans have the API's whole numbers.
+    source.has_whole_numbers |= found.export.is_some() || header.has_spelling("daysOfCover");
+    source.mapping = Mapping { layout: layout.name(), columns };
+    Ok(found)
+}
+
+fn parse(
+    source: &mut Source,
+    columns: &Columns,
+    args: &TransferArgs,
+) -> Result<Parsed<TransferLine>, String> {
+    let Some(quantity) = quantity_column(source, columns, args.kind) else {
+        return Ok(Parsed::Skipped("another kind of transfer"));
+    };
+    let (item, per_line) = item(source, columns.item)?;
+    if source.items.is_untracked(&item) {
+        return Ok(Parsed::Skipped(UNTRACKED));
+    }
+    let units = match per_line {
+        1 => units::unsigned(source, quantity, &item)?,
+        units => source.unsigned(quantity)?.saturating_mul(units),
+    };
+    if units == 0 {
+        return Ok(Parsed::Skipped("no units"));
+    }
+    let id = columns.export.and_then(|export| filled(source, Some(export.id)));
+    let line = TransferLine {
+        id: id
+            .map(|column| source.text(column).parse::<TransferId>())
+            .transpose()
+            .map_err(|error| error.to_string())?,
+        from: store(source, columns.from, args.from.as_ref(), Field::From, args.kind.has_source())?,
+        to: store(source, columns.to, args.to.as_ref(), Field::To, args.kind.has_destination())?,
+        item,
+        qty: Quantity::new(units).map_err(|error| error.to_string())?,
+        supplier: label(source, columns.supplier)?.or_else(|| args.supplier.clone()),
+        reference: label(source, columns.reference)?.or_else(|| args.reference.clone()),
+        // Goods that are due on a day may arrive at its end, and must not be promised before.
+        expected_at: filled(source, columns.expected_at)
+            .map(|at| args.list.time(source, at, "23:59"))
+            .transpose()?,
+    };
+    if line.id.is_none() && line.reference.is_none() {
+        return Err(
+            "the line has no reference, by which a rerun would recognise it; pass --reference".to_owned()
+        );
+    }
+    Ok(Parsed::Data(line))
+}
+
+/// Returns the column of the units that are still to move, unless the record is not of this `kind`.
+fn quantity_column(source: &Source, columns: &Columns, kind: TransferKind) -> Option<usize> {
+    let has_source = filled(source, columns.from).is_some();
+    let Some(ExportColumns { status, in_transit, .. }) = columns.export else {
+        // A plan lists transfers and deliveries together.
+        let is_other = source.header.has_spelling("daysOfCover") && has_source != kind.has_source();
+        return (!is_other).then_some(columns.quantity);
+    };
+    match (kind, source.text(status), has_source) {
+        (TransferKind::Requests, "REQUESTED", true) => Some(columns.quantity),
+        (TransferKind::Shipments, "SHIPPED", true) | (TransferKind::Deliveries, "SHIPPED", false) => {
+            Some(in_transit)
+        }
+        _ => None,
+    }
+}
+
+/// Returns the record's item, and the units of it that a quantity of 1 stands for.
+fn item(source: &mut Source, column: usize) -> Result<(ItemId, u64), String> {
+    source.check_names_something(column)?;
+    let named = source.item(column)?;
+    let is_barcode = [BARCODE, BARCODE_ES_PT].iter().any(|keys| source.header.is_named(column, keys));
+    let owner =
+        Code::new(named.as_str()).ok().filter(|_| is_barcode).and_then(|code| source.items.owner(&code));
+    let (item, units) = owner.map_or((&named, 1), |(item, units)| (item, units.get()));
+    Ok((source.items.target(item).clone(), units))
+}
+
+fn store(
+    source: &mut Source,
+    column: Option<usize>,
+    default: Option<&StoreId>,
+    field: Field,
+    is_needed: bool,
+) -> Result<Option<StoreId>, String> {
+    let name = field.name();
+    match (filled(source, column), is_needed) {
+        (Some(column), true) => {
+            source.check_names_something(column)?;
+            source.store(&StoreSource::Column(column)).map(Some)
+        }
+        (None, true) => default.cloned().map(Some).ok_or_else(|| format!("the store in {name} is missing")),
+        (Some(column), false) => Err(format!(
+            "{} is {}, but a delivery has no source store; if that is the supplier, pass --column supplier=HEADER",
+            source.header.name(column),
+            quoted(source.text(column))
+        )),
+        (None, false) => Ok(None),
+    }
+}
+
+fn label(source: &Source, column: Option<usize>) -> Result<Option<Reference>, String> {
+    let text = column.map(|column| tidy_name(source, column)).transpose()?;
+    text.filter(|text| !text.is_empty()).map(Reference::new).transpose().map_err(|error| error.to_string())
+}
