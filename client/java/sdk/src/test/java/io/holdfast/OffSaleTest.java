@@ -38,7 +38,8 @@ class OffSaleTest {
 
   private final String store = "S-" + UUID.randomUUID();
   private final String item = "I-" + UUID.randomUUID();
-  private final PlaceOrder basket = PlaceOrder.builder().lines(SourcedLineBody.builder().storeId(store).itemId(item).qty(1).build()).build();
+  private final PlaceOrder basket =
+      PlaceOrder.builder().lines(SourcedLineBody.builder().storeId(store).itemId(item).qty(1).build()).build();
 
   @BeforeEach
   void stock() {
@@ -86,7 +87,8 @@ class OffSaleTest {
     assertTrue(CLIENT.categories().categories().stream().anyMatch(it -> it.name().equals(item)));
 
     CLIENT.createSku(NewSku.builder().storeId(store + "-B").itemId(item).available(0).build());
-    Transfer request = CLIENT.transfer(NewTransfer.builder().itemId(item).fromStoreId(store).toStoreId(store + "-B").qty(6).requested(true).build());
+    Transfer request = CLIENT.transfer(
+        NewTransfer.builder().itemId(item).fromStoreId(store).toStoreId(store + "-B").qty(6).requested(true).build());
     assertEquals("REQUESTED", request.status());
     assertEquals(4, CLIENT.shipTransfer(request.transferId(), RequestShipment.builder().qty(4).build()).inTransit());
     assertEquals(4, CLIENT.itemReport(ItemReportQuery.builder().storeId(store).build()).toList().get(0).transferredOut());
