@@ -1,13 +1,16 @@
 // @ts-check
 // The minor units of currencies, in which the cluster keeps amounts of money.
 
-/** Browsers show these without decimals, but ISO 4217 and payment providers give them a minor unit. */
-const WITH_CENTS = ["AFN", "ALL", "COP", "HUF", "IDR", "IRR", "LAK", "LBP", "MGA", "MMK", "PKR", "RSD", "SOS", "SYP", "YER"];
+/**
+ * The ISO 4217 currencies whose minor unit is not a hundredth, as in client/files/src/money.rs. Browsers show fewer decimals for some,
+ * such as the Colombian peso.
+ * @type {[decimals: number, codes: string][]}
+ */
+const DECIMALS = [
+  [0, "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF"],
+  [3, "BHD IQD JOD KWD LYD OMR TND"],
+  [4, "CLF UYW"],
+];
 
 /** @param {string} currency */
-export function minorDigits(currency) {
-  if (currency === "IQD") return 3;
-  return WITH_CENTS.includes(currency)
-    ? 2
-    : (new Intl.NumberFormat("en", { style: "currency", currency }).resolvedOptions().maximumFractionDigits ?? 2);
-}
+export const minorDigits = (currency) => DECIMALS.find(([, codes]) => codes.split(" ").includes(currency))?.[0] ?? 2;

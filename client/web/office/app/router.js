@@ -7,6 +7,8 @@ import { matchPath, startNavigation, url, visit } from "../../shared/navigation.
 import { RequestError } from "../../shared/transport.js";
 import { forgetItems } from "../data/catalog.js";
 import { failureText } from "../data/failures.js";
+import { loadOffSale } from "../data/off-sale.js";
+import { loadStoreNames } from "../data/stores.js";
 import { text } from "../messages/messages-office.js";
 
 /**
@@ -57,8 +59,12 @@ export const withFilters = (changes) => url(location.pathname, { ...Object.fromE
 async function load(signal) {
   try {
     for (const [pattern, screen] of routes) {
-      const ids = matchPath(pattern, location.pathname);
-      if (ids) return await screen({ ids, query: new URLSearchParams(location.search), signal });
+      const [ids, query] = [matchPath(pattern, location.pathname), new URLSearchParams(location.search)];
+      if (!ids) continue;
+      await Promise.all([loadOffSale(signal), loadStoreNames()]);
+      // A screen that starts after the viewer has left could not hear of it.
+      if (signal.aborted) break;
+      return await screen({ ids, query, signal });
     }
     return problemPage(text.notFound(), text.notFoundHint());
   } catch (error) {

@@ -5,16 +5,21 @@ import { attentionScreen } from "../screens/attention/attention-screen.js";
 import { letterGroupScreen } from "../screens/attention/letter-screen.js";
 import { balanceScreen } from "../screens/catalog/balance-screen.js";
 import { itemScreen, itemsScreen } from "../screens/catalog/item-screens.js";
+import { itemOrdersScreen } from "../screens/catalog/stop-sale.js";
 import { storeScreen, storesScreen } from "../screens/catalog/store-screens.js";
+import { listUploadScreen } from "../screens/files/list-upload-screen.js";
 import { runScreen } from "../screens/files/run-screen.js";
 import { uploadScreen } from "../screens/files/upload-screen.js";
 import { stocktakeScreen, stocktakesScreen } from "../screens/goods/stocktake-screens.js";
+import { supplierReturnScreen } from "../screens/goods/supplier-return.js";
 import { newTransferScreen } from "../screens/goods/transfer-form.js";
 import { transferScreen, transfersScreen } from "../screens/goods/transfer-screens.js";
 import { homeScreen } from "../screens/home-screen.js";
 import { activityScreen, actorScreen, movementsScreen, personScreen } from "../screens/insight/activity-screens.js";
+import { itemReportScreen } from "../screens/insight/item-report-screen.js";
 import { planScreen } from "../screens/insight/plan-screen.js";
 import { reportScreen } from "../screens/insight/report-screen.js";
+import { stockValueScreen } from "../screens/insight/stock-value-screen.js";
 import { holdScreen } from "../screens/orders/hold-screen.js";
 import { orderScreen, ordersScreen } from "../screens/orders/order-screens.js";
 import { searchScreen } from "../screens/search-screen.js";
@@ -28,6 +33,7 @@ export const ROUTES = [
   ["/attention/*", attentionScreen],
   ["/items", itemsScreen],
   ["/items/*", itemScreen],
+  ["/items/*/orders", itemOrdersScreen],
   ["/stores", storesScreen],
   ["/stores/*", storeScreen],
   ["/stores/*/items/*", balanceScreen],
@@ -36,14 +42,18 @@ export const ROUTES = [
   ["/holds/*", holdScreen],
   ["/transfers", transfersScreen],
   ["/transfers/new", newTransferScreen],
+  ["/transfers/return", supplierReturnScreen],
   ["/transfers/*", transferScreen],
   ["/stocktakes", stocktakesScreen],
   ["/stocktakes/*", stocktakeScreen],
   ["/upload", uploadScreen],
+  ["/upload/*", listUploadScreen],
   ["/runs/*", runScreen],
   ["/plan", planScreen],
   ["/plan/*", planScreen],
   ["/reports", reportScreen],
+  ["/reports/stock-value", stockValueScreen],
+  ["/reports/items", itemReportScreen],
   ["/movements", movementsScreen],
   ["/activity", activityScreen],
   ["/activity/devices/*", actorScreen],

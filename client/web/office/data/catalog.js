@@ -5,6 +5,7 @@ import { amountIn } from "../../shared/amounts.js";
 import { canBeId } from "../../shared/ids.js";
 import { isMeasure } from "../../shared/store-measures.js";
 import { PAGE_SIZE, at, find, request } from "./client.js";
+import { hasVersion9 } from "./viewer.js";
 
 /** @typedef {import("../../shared/api-types.d.ts").CatalogItem} CatalogItem */
 
@@ -54,6 +55,13 @@ export const amount = (qty, item) => amountIn(qty, unitOf(item));
 
 /** @type {(qty: number, item: string) => string} */
 export const signed = (qty, item) => `${qty > 0 ? "+" : ""}${amount(qty, item)}`;
+
+/** @param {CatalogItem} entry As filters and files write them. */
+export const attributesOf = ({ attributes }) => Object.entries(attributes ?? {}).map(([name, value]) => `${name}=${value}`);
+
+/** @type {() => Promise<string[]>} */
+export const categoryNames = async () =>
+  hasVersion9() ? (await request("/categories")).categories.map((/** @type {{ name: string }} */ { name }) => name) : [];
 
 /**
  * The item that a barcode or an id names, and the units of one scan. An item with rows is found even if it has no entry.

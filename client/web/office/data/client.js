@@ -64,14 +64,16 @@ export const ifVersionOf = ({ version }) => ({ ifVersion: version ?? undefined }
  * @param {string} member The member of a page that has the records.
  * @param {Parameters} [filters]
  * @param {"after" | "before"} [direction]
+ * @param {(page: any) => void} [onPage] Gets each page, for its other members.
  * @returns {Source<T>}
  */
-export function listOf(path, member, filters = {}, direction = "after") {
+export function listOf(path, member, filters = {}, direction = "after", onPage) {
   return async (cursor, limit) => {
     const records = [];
     let next = cursor ?? (direction === "before" ? Number.MAX_SAFE_INTEGER : undefined);
     for (let pages = 0; next !== null && pages < MAX_SHORT_PAGES && records.length < limit; pages++) {
       const page = await request(path, { ...filters, [direction]: next, limit: limit - records.length });
+      onPage?.(page);
       records.push(...page[member]);
       next = page.next;
     }
@@ -90,6 +92,23 @@ export const arrayOf =
     const end = Number(cursor) + limit;
     return { records: all.slice(Number(cursor), end), next: end < all.length ? end : null };
   };
+
+/**
+ * All the records of `first`, and then those of `second`.
+ * @template T
+ * @param {Source<T>} first
+ * @param {Source<T>} second
+ * @returns {Source<T>}
+ */
+export const chained = (first, second) => async (cursor, limit) => {
+  /** @type {[isInSecond: boolean, cursor?: string | number]} */
+  const [isInSecond, position] = cursor === undefined ? [false] : JSON.parse(String(cursor));
+  const head = isInSecond ? { records: [], next: null } : await first(position, limit);
+  if (head.next !== null) return { records: head.records, next: JSON.stringify([false, head.next]) };
+  if (head.records.length >= limit) return { records: head.records, next: JSON.stringify([true]) };
+  const { records, next } = await second(isInSecond ? position : undefined, limit - head.records.length);
+  return { records: [...head.records, ...records], next: next === null ? null : JSON.stringify([true, next]) };
+};
 
 /**
  * Reads a list to its end, or until it has more than `most` records.

@@ -1,7 +1,7 @@
 // @ts-check
 // Words a failure for head office: in the viewer's language, and with items' names.
 
-import { errorText } from "../../shared/errors.js";
+import { causeText, errorText } from "../../shared/errors.js";
 import { text as common } from "../../shared/messages/messages-errors.js";
 import { RequestError } from "../../shared/transport.js";
 import { text } from "../messages/messages-office-errors.js";
@@ -40,12 +40,17 @@ const shortLine = ({ storeId, itemId, available }) =>
   text.tooFew({ store: storeId, item: nameOf(itemId), amount: amount(Math.max(available, 0), itemId) });
 
 /** @type {(problem: Record<string, any>) => boolean} */
-const isStaleProblem = ({ code, failures }) => STALE.includes(code) || (code === "batch_aborted" && failures.every(isStaleProblem));
+const isStaleProblem = ({ code, cause, failures }) =>
+  (STALE.includes(code) && cause !== "NOT_SHIPPED") || (code === "batch_aborted" && failures.every(isStaleProblem));
 
 /** @param {Record<string, any>} problem */
 export function problemText(problem) {
   if (isStaleProblem(problem)) return text.stale();
-  return WORDINGS[problem.code]?.(problem) ?? errorText(problem);
+  if (problem.cause === "UNKNOWN_STORE") return text.unknownStore();
+  const wording = WORDINGS[problem.code]?.(problem);
+  if (!wording) return errorText(problem);
+  const cause = problem.cause === "SALE_STOPPED" ? text.saleStopped({ item: nameOf(problem.itemId) }) : causeText(problem.cause);
+  return cause ? `${wording} ${cause}` : wording;
 }
 
 /** @param {unknown} error */

@@ -1,11 +1,46 @@
 // @ts-check
-// The list of stores. A large chain's whole list is read only when somebody looks for a store.
+// The list of stores, and their names.
 
 import { PAGE_SIZE, listOf, readAll } from "./client.js";
-import { viewer } from "./viewer.js";
+import { hasVersion9, viewer } from "./viewer.js";
 
-/** @type {import("./client.js").Source<import("../../shared/api-types.d.ts").StockedStore>} */
-export const storeList = listOf("/inventory", "stores");
+/** @typedef {import("../../shared/api-types.d.ts").StockedStore} StockedStore */
+/** @typedef {Pick<StockedStore, "storeId" | "name" | "tradingState">} StoreRecord */
+
+/** @type {Map<string, StoreRecord>} Each store as it was last read. */
+const known = new Map();
+let hasDirectory = false;
+
+/** @param {StoreRecord[]} records */
+export const rememberStores = (records) => records.forEach((record) => known.set(record.storeId, record));
+
+/** @param {string} store */
+export const recordOf = (store) => known.get(store);
+
+/** @param {string} store */
+export const storeName = (store) => known.get(store)?.name ?? store;
+
+/** @param {{ stores: StoreRecord[] }} page */
+const rememberPage = ({ stores }) => rememberStores(stores);
+
+/** @type {import("./client.js").Source<StockedStore>} */
+export const storeList = listOf("/inventory", "stores", {}, "after", rememberPage);
+
+/** The ids of all the chain's stores, including those outside the viewer's scope. It needs model version 9. */
+export async function chainStores() {
+  /** @type {StoreRecord[]} */
+  const stores = await readAll(listOf("/store-directory", "stores", {}, "after", rememberPage), Infinity);
+  hasDirectory = true;
+  return stores.map(({ storeId }) => storeId);
+}
+
+/** For a change of many stores at once. */
+export const forgetStoreNames = () => void (hasDirectory = false);
+
+/** Names rarely change, so a tab reads them all only once. */
+export async function loadStoreNames() {
+  if (hasVersion9() && !hasDirectory) await chainStores();
+}
 
 /** The ids of all the viewer's stores if they fit on one page, and otherwise null. */
 export async function fewStores() {
@@ -18,3 +53,12 @@ export const allStores = async () => viewer.stores ?? (await readAll(storeList, 
 
 /** @param {string} text Without case and accents. */
 export const folded = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+
+/**
+ * The one of `ids` that somebody means: by its id, whatever the case and accents, or else by a name that no other store has.
+ * @type {(ids: string[], typed: string) => string | undefined}
+ */
+export function matchStore(ids, typed) {
+  const named = ids.filter((id) => folded(storeName(id)) === folded(typed));
+  return ids.find((id) => id === typed) ?? ids.find((id) => folded(id) === folded(typed)) ?? (named.length === 1 ? named[0] : undefined);
+}

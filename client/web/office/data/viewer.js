@@ -18,8 +18,11 @@ export const seesChain = () => viewer.stores === null;
 /** Conditions, merges, units, requested refunds and undo need it. */
 export const hasVersion8 = () => viewer.modelVersion >= 8;
 
-/** Held refunds and won disputes need it. */
+/** Held refunds, won disputes, store records, stop-sales, transfer requests and costs need it. */
 export const hasVersion9 = () => viewer.modelVersion >= 9;
+
+/** The cluster sends no costs to a limited role, so the pages leave out their columns and what they say about missing ones. */
+export const seesCosts = () => hasVersion9() && (has("stock") || !viewer.limitedRoles?.length);
 
 export const may = {
   /** @type {(store?: string) => boolean} */

@@ -150,6 +150,18 @@ export const causes = messages({
     es: "Una caja cambió la fecha de un registro antiguo",
     pt: "Um caixa mudou a data de um registro antigo",
   },
+  stopped_item_sold: {
+    en: "Sold although its sale is stopped",
+    es: "Vendido aunque su venta está detenida",
+    pt: "Vendido embora a venda esteja suspensa",
+  },
+  unknown_store: { en: "Unknown store", es: "Tienda desconocida", pt: "Loja desconhecida" },
+  store_corrected: { en: "A store's id was corrected", es: "Se corrigió el ID de una tienda", pt: "O ID de uma loja foi corrigido" },
+  request_cancelled: {
+    en: "Shipped although the request was cancelled",
+    es: "Enviado aunque la solicitud estaba cancelada",
+    pt: "Enviado embora a solicitação estivesse cancelada",
+  },
 });
 
 export const remedies = messages({
@@ -398,5 +410,25 @@ export const remedies = messages({
     en: "The record is from before the till was connected, and was not booked. Have it entered only if its goods have moved just now.",
     es: "El registro es anterior a la conexión de la caja y no se aplicó. Pida que lo ingresen solo si la mercadería se movió ahora.",
     pt: "O registro é anterior à conexão do caixa e não foi lançado. Peça para lançá-lo só se a mercadoria foi movimentada agora.",
+  },
+  stopped_item_sold: {
+    en: "The sale is booked. Have the store take the item off its shelves, and reach the buyer if you can.",
+    es: "La venta quedó registrada. Pida a la tienda que retire el artículo de los estantes y, si puede, contacte al comprador.",
+    pt: "A venda foi registrada. Peça à loja que retire o item das prateleiras e, se puder, avise o comprador.",
+  },
+  unknown_store: {
+    en: "If the store is real, add it under Stores and book the events again. If its id is misspelt, correct it at the sender and enter the movements under the right store.",
+    es: "Si la tienda existe, agréguela en Tiendas y registre de nuevo los eventos. Si su ID está mal escrito, corríjalo en el origen e ingrese los movimientos en la tienda correcta.",
+    pt: "Se a loja existe, adicione-a em Lojas e registre os eventos de novo. Se o ID está errado, corrija-o na origem e lance os movimentos na loja certa.",
+  },
+  store_corrected: {
+    en: "The goods were booked to the known store with almost the same id. Check that they went there.",
+    es: "La mercadería se registró para la tienda conocida con un ID casi igual. Compruebe que fue allí.",
+    pt: "A mercadoria foi registrada para a loja conhecida com um ID quase igual. Confira se foi para lá.",
+  },
+  request_cancelled: {
+    en: "The goods have left, and the transfer is on its way again. Tell the receiving store, or cancel it if they come back.",
+    es: "La mercadería salió, y la transferencia vuelve a estar en camino. Avise a la tienda de destino, o cancélela si la mercadería regresa.",
+    pt: "A mercadoria saiu, e a transferência está de novo a caminho. Avise a loja de destino, ou cancele-a se a mercadoria voltar.",
   },
 });

@@ -75,4 +75,10 @@ export const text = messages({
     es: "Su sesión venció durante la tarea. Lo que guardó queda guardado. Ejecútela de nuevo para terminar.",
     pt: "Sua sessão expirou durante a tarefa. O que foi salvo continua salvo. Execute-a de novo para terminar.",
   },
+  unknownStore: {
+    en: "There is no such store. Check its id, or add it under Stores first.",
+    es: "Esa tienda no existe. Revise su ID, o agréguela primero en Tiendas.",
+    pt: "Essa loja não existe. Confira o ID, ou adicione-a primeiro em Lojas.",
+  },
+  saleStopped: { en: "The sale of {item} is stopped.", es: "La venta de {item} está detenida.", pt: "A venda de {item} está suspensa." },
 });

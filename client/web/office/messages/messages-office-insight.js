@@ -24,7 +24,6 @@ export const text = messages({
   counts: { en: "Counts", es: "Conteos", pt: "Contagens" },
   exactCounts: { en: "Exact counts", es: "Conteos exactos", pt: "Contagens exatas" },
   lostUnits: { en: "Units lost", es: "Unidades perdidas", pt: "Unidades perdidas" },
-  foundUnits: { en: "Units found", es: "Unidades encontradas", pt: "Unidades encontradas" },
   byStore: { en: "By store", es: "Por tienda", pt: "Por loja" },
   byDay: { en: "By day", es: "Por día", pt: "Por dia" },
   day: { en: "Day", es: "Día", pt: "Dia" },
@@ -104,7 +103,6 @@ export const text = messages({
   cover: { en: "Fill up for (days)", es: "Reponer para (días)", pt: "Repor para (dias)" },
   onlySuppliers: { en: "Only from suppliers", es: "Solo de proveedores", pt: "Só de fornecedores" },
   source: { en: "From", es: "Origen", pt: "Origem" },
-  supplier: { en: "Supplier", es: "Proveedor", pt: "Fornecedor" },
   supplierOptional: { en: "Supplier (optional)", es: "Proveedor (opcional)", pt: "Fornecedor (opcional)" },
   soldPerDay: { en: "Sold per day", es: "Ventas por día", pt: "Vendas por dia" },
   daysOfCover: { en: "Days left", es: "Días de stock", pt: "Dias de estoque" },
@@ -216,6 +214,109 @@ export const text = messages({
     es: "El historial no tiene nada con este nombre exacto.",
     pt: "O histórico não tem nada com este nome exato.",
   },
+  overview: { en: "Promises and losses", es: "Promesas y pérdidas", pt: "Promessas e perdas" },
+  stockValue: { en: "Stock value", es: "Valor del stock", pt: "Valor do estoque" },
+  itemReport: { en: "Item balances", es: "Saldos por artículo", pt: "Saldos por item" },
+  lost: { en: "Lost", es: "Perdido", pt: "Perdido" },
+  lostAtCost: { en: "Lost, at cost", es: "Perdido, al costo", pt: "Perdido, a preço de custo" },
+  foundAtCost: { en: "Found at counts, at cost", es: "Sobrante en conteos, al costo", pt: "Sobra em contagens, a preço de custo" },
+  lostWithoutCost: {
+    en: {
+      one: "{count} lost item has no cost, and is missing from the values.",
+      other: "{count} lost items have no cost, and are missing from the values.",
+    },
+    es: {
+      one: "{count} artículo perdido no tiene costo y falta en los valores.",
+      other: "{count} artículos perdidos no tienen costo y faltan en los valores.",
+    },
+    pt: {
+      one: "{count} item perdido não tem custo e falta nos valores.",
+      other: "{count} itens perdidos não têm custo e faltam nos valores.",
+    },
+  },
+  largestLosses: { en: "Largest losses", es: "Mayores pérdidas", pt: "Maiores perdas" },
+  largestLossesAbout: {
+    en: "Up to 50 items, by value at today's cost. Items without a cost come last.",
+    es: "Hasta 50 artículos, por valor al costo actual. Los artículos sin costo van al final.",
+    pt: "Até 50 itens, por valor ao custo atual. Os itens sem custo vêm por último.",
+  },
+  valueExplained: {
+    en: "The units on hand now, at today's costs. Goods on their way between stores are left out.",
+    es: "Las unidades que hay ahora en las tiendas, al costo actual. No incluye la mercadería en camino entre tiendas.",
+    pt: "As unidades que estão agora nas lojas, ao custo atual. Não inclui a mercadoria a caminho entre lojas.",
+  },
+  valueAtCost: { en: "Value at cost", es: "Valor al costo", pt: "Valor a preço de custo" },
+  stockedItems: { en: "Items with stock", es: "Artículos con stock", pt: "Itens com estoque" },
+  withoutCost: { en: "Without a cost", es: "Sin costo", pt: "Sem custo" },
+  belowZero: { en: "Below zero", es: "Con stock negativo", pt: "Com estoque negativo" },
+  countsExplained: {
+    en: "An item counts once in each store that has it. Items without a cost are missing from the value, and those below zero lower it.",
+    es: "Un artículo cuenta una vez en cada tienda que lo tiene. Los artículos sin costo faltan en el valor, y los de stock negativo lo reducen.",
+    pt: "Um item conta uma vez em cada loja que o tem. Os itens sem custo faltam no valor, e os de estoque negativo o reduzem.",
+  },
+  byCategory: { en: "By category", es: "Por categoría", pt: "Por categoria" },
+  byStoreAndCategory: { en: "By store and category", es: "Por tienda y categoría", pt: "Por loja e categoria" },
+  noCategory: { en: "No category", es: "Sin categoría", pt: "Sem categoria" },
+  chooseStoreFirst: {
+    en: "Choose a store to see its items.",
+    es: "Elija una tienda para ver sus artículos.",
+    pt: "Escolha uma loja para ver os itens.",
+  },
+  balancesAbout: {
+    en: "Each line adds up from its opening to its closing balance. The download has a column for each kind of movement.",
+    es: "Cada línea suma desde el saldo inicial hasta el final. La descarga tiene una columna por cada tipo de movimiento.",
+    pt: "Cada linha soma do saldo inicial até o final. O download tem uma coluna para cada tipo de movimento.",
+  },
+  noBalances: {
+    en: "No item had stock or movements on these days.",
+    es: "Ningún artículo tuvo stock ni movimientos en estos días.",
+    pt: "Nenhum item teve estoque nem movimentos nestes dias.",
+  },
+  trimmedIntoOpening: {
+    en: "The history before {time} has been archived, so earlier movements are part of the opening balances.",
+    es: "El historial anterior a {time} está archivado, así que los movimientos previos forman parte de los saldos iniciales.",
+    pt: "O histórico anterior a {time} foi arquivado, então os movimentos anteriores fazem parte dos saldos iniciais.",
+  },
+  otherChanges: { en: "Other", es: "Otros", pt: "Outros" },
+  closingAtCost: { en: "Closing, at cost", es: "Saldo final, al costo", pt: "Saldo final, a preço de custo" },
+  requestsTransfers: {
+    en: {
+      one: "{count} transfer line is requested. Its units are reserved until its store ships them.",
+      other: "{count} transfer lines are requested. Their units are reserved until their stores ship them.",
+    },
+    es: {
+      one: "Se solicita {count} línea de transferencia. Sus unidades quedan reservadas hasta que su tienda las envíe.",
+      other: "Se solicitan {count} líneas de transferencia. Sus unidades quedan reservadas hasta que sus tiendas las envíen.",
+    },
+    pt: {
+      one: "{count} linha de transferência é solicitada. As unidades ficam reservadas até a loja enviá-las.",
+      other: "{count} linhas de transferência são solicitadas. As unidades ficam reservadas até as lojas enviá-las.",
+    },
+  },
+  bySupplier: { en: "Deliveries by supplier", es: "Entregas por proveedor", pt: "Entregas por fornecedor" },
+  noSupplier: { en: "No supplier", es: "Sin proveedor", pt: "Sem fornecedor" },
+  lineCount: { en: "Lines", es: "Líneas", pt: "Linhas" },
+  fallbackSupplierHint: {
+    en: "For the items that have no supplier in the catalog.",
+    es: "Para los artículos que no tienen proveedor en el catálogo.",
+    pt: "Para os itens que não têm fornecedor no catálogo.",
+  },
+  leftOutStores: {
+    en: "Left out, because they are closed: {names}.",
+    es: "No se incluyen por estar cerradas: {names}.",
+    pt: "Ficam de fora por estarem fechadas: {names}.",
+  },
+  leftOutItems: {
+    en: "Left out, because their sale is stopped: {names}.",
+    es: "No se incluyen por tener la venta detenida: {names}.",
+    pt: "Ficam de fora por terem a venda suspensa: {names}.",
+  },
+  pausedStores: {
+    en: "Paused stores are replenished, but give nothing away: {names}.",
+    es: "Las tiendas en pausa se reponen, pero no ceden nada: {names}.",
+    pt: "As lojas pausadas são repostas, mas não cedem nada: {names}.",
+  },
+  andOthers: { en: "{names} and {count} more", es: "{names} y {count} más", pt: "{names} e mais {count}" },
 });
 
 export const countReasons = messages({
@@ -223,4 +324,20 @@ export const countReasons = messages({
   GONE_QUIET: { en: "In stock, but has stopped selling", es: "Hay stock, pero dejó de venderse", pt: "Há estoque, mas parou de vender" },
   SHORT_PICKED: { en: "A picker did not find it", es: "No se encontró al preparar un pedido", pt: "Não foi encontrado na separação" },
   LONG_UNCOUNTED: { en: "Not counted for a long time", es: "Hace mucho que no se cuenta", pt: "Não é contado há muito tempo" },
+});
+
+/** The figures of the item report, by their names in the API. */
+export const itemFigures = messages({
+  opening: { en: "Opening", es: "Saldo inicial", pt: "Saldo inicial" },
+  received: { en: "Received", es: "Recibido", pt: "Recebido" },
+  transferredIn: { en: "From other stores", es: "De otras tiendas", pt: "De outras lojas" },
+  transferredOut: { en: "To other stores", es: "A otras tiendas", pt: "Para outras lojas" },
+  sold: { en: "Sold", es: "Vendido", pt: "Vendido" },
+  returned: { en: "Returned by customers", es: "Devuelto por clientes", pt: "Devolvido por clientes" },
+  lost: { en: "Lost", es: "Perdido", pt: "Perdido" },
+  found: { en: "Found at counts", es: "Sobrante en conteos", pt: "Sobra em contagens" },
+  toSupplier: { en: "Returned to suppliers", es: "Devuelto a proveedores", pt: "Devolvido a fornecedores" },
+  corrected: { en: "Corrections", es: "Correcciones", pt: "Correções" },
+  closing: { en: "Closing", es: "Saldo final", pt: "Saldo final" },
+  lostInTransit: { en: "Lost on the way here", es: "Perdido en camino", pt: "Perdido a caminho" },
 });

@@ -178,6 +178,18 @@ export const text = messages({
   run: { en: "Bulk change", es: "Cambio masivo", pt: "Alteração em massa" },
   undoOfRun: { en: "undo of a bulk change", es: "anulación de un cambio masivo", pt: "estorno de uma alteração em massa" },
   reported: { en: "Reported", es: "Informado", pt: "Informado" },
+  category: { en: "Category", es: "Categoría", pt: "Categoria" },
+  allCategories: { en: "All categories", es: "Todas las categorías", pt: "Todas as categorias" },
+  supplier: { en: "Supplier", es: "Proveedor", pt: "Fornecedor" },
+  currency: { en: "Currency", es: "Moneda", pt: "Moeda" },
+  pieces: {
+    en: { one: "{count} piece", other: "{count} pieces" },
+    es: { one: "{count} unidad", other: "{count} unidades" },
+    pt: { one: "{count} unidade", other: "{count} unidades" },
+  },
+  inPieces: { en: "pieces", es: "unidades", pt: "unidades" },
+  saleStopped: { en: "Sale stopped", es: "Venta detenida", pt: "Venda suspensa" },
+  badCost: { en: "Enter an amount such as {example}.", es: "Ingrese un importe como {example}.", pt: "Digite um valor como {example}." },
 });
 
 export const steps = messages({
@@ -189,4 +201,10 @@ export const steps = messages({
   undo: { en: "Movements", es: "Movimientos", pt: "Movimentos" },
   ledger: { en: "Reading the history", es: "Leyendo el historial", pt: "Lendo o histórico" },
   settle: { en: "Booking", es: "Registrando", pt: "Registrando" },
+});
+
+export const tradingStates = messages({
+  OPEN: { en: "Open", es: "Abierta", pt: "Aberta" },
+  PAUSED: { en: "Paused", es: "En pausa", pt: "Pausada" },
+  CLOSED: { en: "Closed", es: "Cerrada", pt: "Fechada" },
 });

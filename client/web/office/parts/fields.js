@@ -4,9 +4,11 @@
 import { h } from "../../shared/elements.js";
 import { number, parseNumber } from "../../shared/locale.js";
 import { filterBy } from "../app/router.js";
-import { decimalsOf, unitOf } from "../data/catalog.js";
-import { allStores, fewStores, folded } from "../data/stores.js";
+import { categoryNames, decimalsOf, unitOf } from "../data/catalog.js";
+import { PAGE_SIZE } from "../data/client.js";
+import { allStores, fewStores, folded, matchStore } from "../data/stores.js";
 import { text } from "../messages/messages-office.js";
+import { storeLabel } from "./marks.js";
 
 /** @typedef {import("../../shared/components.js").Child} Child */
 
@@ -89,11 +91,13 @@ export const endOfDay = (control) => (control.value ? new Date(`${control.value}
 /**
  * A choice of store. A large chain gets a text field with suggestions.
  * @param {string} name
- * @param {{ chosen?: string, none?: string }} options `none` is the label of choosing no store, if that is allowed.
+ * @param {{ chosen?: string, none?: string, among?: string[] }} options `none` is the label of choosing no store, if that is allowed.
+ *   `among` replaces the viewer's stores.
  * @returns {Promise<{ element: HTMLElement, control: HTMLInputElement | HTMLSelectElement, read: () => Promise<string> }>}
  */
-export async function storeInput(name, { chosen = "", none } = {}) {
-  const few = await fewStores();
+export async function storeInput(name, { chosen = "", none, among } = {}) {
+  const few = !among ? await fewStores() : among.length <= PAGE_SIZE ? among : null;
+  const choices = async () => among ?? allStores();
   if (few?.length === 0) {
     // The first store is created by naming it.
     const first = input(name, { value: chosen, required: none === undefined });
@@ -103,7 +107,7 @@ export async function storeInput(name, { chosen = "", none } = {}) {
     const ids = chosen && !few.includes(chosen) ? [chosen, ...few] : few;
     /** @type {[string, string][]} */
     const blank = none !== undefined || (!chosen && ids.length !== 1) ? [["", none ?? text.chooseStore()]] : [];
-    const control = select(name, [...blank, ...ids.map((id) => /** @type {[string, string]} */ ([id, id]))], chosen);
+    const control = select(name, [...blank, ...ids.map((id) => /** @type {[string, string]} */ ([id, storeLabel(id)]))], chosen);
     control.required = none === undefined;
     return { element: control, control, read: async () => control.value };
   }
@@ -118,8 +122,8 @@ export async function storeInput(name, { chosen = "", none } = {}) {
   control.addEventListener(
     "focus",
     () =>
-      allStores().then(
-        (ids) => suggestions.append(...ids.map((value) => h("option", { value }))),
+      choices().then(
+        (ids) => suggestions.append(...ids.map((value) => h("option", { value }, storeLabel(value)))),
         () => {},
       ),
     { once: true },
@@ -127,8 +131,7 @@ export async function storeInput(name, { chosen = "", none } = {}) {
   async function read() {
     const typed = control.value.trim();
     if (!typed) return "";
-    const ids = await allStores();
-    const found = ids.find((id) => id === typed) ?? ids.find((id) => folded(id) === folded(typed));
+    const found = matchStore(await choices(), typed);
     if (!found) throw new InputError(text.unknownStore({ store: typed }), control);
     return found;
   }
@@ -146,6 +149,25 @@ export async function storeFilter(chosen, { isRequired = false } = {}) {
     );
   });
   return field(text.store(), element);
+}
+
+/** @type {(chosen: string, none: string) => Promise<HTMLSelectElement>} `none` is the label of choosing no category. */
+export async function categoryInput(chosen, none) {
+  const names = await categoryNames();
+  const current = names.find((name) => folded(name) === folded(chosen)) ?? chosen;
+  const all = new Set(["", ...names, current]);
+  return select(
+    "category",
+    [...all].map((name) => [name, name || none]),
+    current,
+  );
+}
+
+/** @param {URLSearchParams} query Sets the URL's parameter `category`. */
+export async function categoryFilter(query) {
+  const control = await categoryInput(query.get("category") ?? "", text.allCategories());
+  control.addEventListener("change", () => filterBy({ category: control.value }));
+  return field(text.category(), control);
 }
 
 /**

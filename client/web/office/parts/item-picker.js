@@ -7,6 +7,8 @@ import { identify, nameOf, searchItems } from "../data/catalog.js";
 import { failureText } from "../data/failures.js";
 import { text } from "../messages/messages-office.js";
 import { InputError, input, newId } from "./fields.js";
+import { marked } from "./links.js";
+import { stopBadge } from "./marks.js";
 
 /** @typedef {import("../../shared/api-types.d.ts").CatalogItem} CatalogItem */
 
@@ -38,7 +40,7 @@ export function itemPicker(onPick) {
       h(
         "li",
         { id: `${list.id}-${at}`, role: "option", "aria-selected": String(at === active), onclick: () => pick(entry, 1) },
-        userText(nameOf(entry.itemId)),
+        marked(userText(nameOf(entry.itemId)), stopBadge(entry.itemId)),
         h("small", {}, userText(entry.itemId)),
       );
     list.replaceChildren(...found.map(option));

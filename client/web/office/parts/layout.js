@@ -51,12 +51,16 @@ export const facts = (entries) =>
     entries.map(([label, value]) => (value ? h("div", {}, h("dt", {}, label), h("dd", {}, value)) : null)),
   );
 
-/** @type {(entries: [label: string, value: string, state?: "bad" | "warn" | false][]) => HTMLElement} */
+/** @typedef {[label: string, value: Child | Child[], state?: "bad" | "warn" | false]} Figure */
+
+/** @type {(entries: (Figure | false)[]) => HTMLElement} */
 export const figures = (entries) =>
   h(
     "dl",
     { class: "o-figures" },
-    entries.map(([label, value, state]) => h("div", { "data-state": state }, h("dt", {}, label), h("dd", {}, value))),
+    entries
+      .filter((entry) => entry !== false)
+      .map(([label, value, state]) => h("div", { "data-state": state }, h("dt", {}, label), h("dd", {}, value))),
   );
 
 /** @type {(entries: [href: string, label: string, isCurrent: boolean][]) => HTMLElement} */

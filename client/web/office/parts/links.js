@@ -6,11 +6,16 @@ import { h } from "../../shared/elements.js";
 import { tail } from "../../shared/ids.js";
 import { entryOf, nameOf } from "../data/catalog.js";
 import { at, find } from "../data/client.js";
+import { storeName } from "../data/stores.js";
 import { sees } from "../data/viewer.js";
 import { text } from "../messages/messages-office.js";
+import { stopBadge, storeBadge } from "./marks.js";
 
 /** @type {(href: string, label: string) => HTMLElement} */
 export const link = (href, label) => h("a", { href }, userText(label));
+
+/** @type {(element: HTMLElement, ...marks: (HTMLElement | false)[]) => HTMLElement} */
+export const marked = (element, ...marks) => (marks.some(Boolean) ? h("span", { class: "o-badges" }, element, marks) : element);
 
 /** @param {string} item */
 export const itemUrl = (item) => at`/items/${item}`;
@@ -23,12 +28,19 @@ export const itemLink = (item, store) =>
   h(
     "span",
     { class: "o-item" },
-    link(store && sees(store) ? balanceUrl(store, item) : itemUrl(item), nameOf(item)),
+    marked(link(store && sees(store) ? balanceUrl(store, item) : itemUrl(item), nameOf(item)), stopBadge(item)),
     entryOf(item)?.name ? h("small", {}, userText(item)) : null,
   );
 
-/** @param {string} store */
-export const storeLink = (store) => (sees(store) ? link(at`/stores/${store}`, store) : userText(store));
+/** @type {(store: string, href?: string) => HTMLElement} For running text. */
+export const storeLink = (store, href = at`/stores/${store}`) =>
+  marked(sees(store) ? link(href, storeName(store)) : userText(storeName(store)), storeBadge(store));
+
+/** @type {(store: string, href?: string) => HTMLElement} For a table, which shows the id of a store that has a name too. */
+export const storeCell = (store, href) =>
+  storeName(store) === store
+    ? storeLink(store, href)
+    : h("span", { class: "o-item" }, storeLink(store, href), h("small", {}, userText(store)));
 
 /** @param {{ orderId: string, reference?: string | null }} order */
 export const orderName = ({ orderId, reference }) => reference ?? tail(orderId);

@@ -1,30 +1,23 @@
 // @ts-check
 // Amounts of money, which the cluster keeps in a currency's minor unit.
 
+import { minorDigits } from "../../shared/currencies.js";
 import { number, parseNumber } from "../../shared/locale.js";
 import { text } from "../messages/messages-office.js";
 import { InputError, input } from "./fields.js";
-
-/** Browsers show these without decimals, but ISO 4217 and payment providers give them a minor unit. */
-const WITH_CENTS = ["AFN", "ALL", "COP", "HUF", "IDR", "IRR", "LAK", "LBP", "MGA", "MMK", "PKR", "RSD", "SOS", "SYP", "YER"];
-
-/** @param {string} currency */
-export function minorDigits(currency) {
-  if (currency === "IQD") return 3;
-  return WITH_CENTS.includes(currency)
-    ? 2
-    : (new Intl.NumberFormat("en", { style: "currency", currency }).resolvedOptions().maximumFractionDigits ?? 2);
-}
 
 /** @type {(priced: { amountMinor?: number | null, currency?: string | null }) => string | null} */
 export const money = ({ amountMinor, currency }) =>
   typeof amountMinor === "number" && currency ? `${number(amountMinor, minorDigits(currency))} ${currency}` : null;
 
+/** @param {import("../../shared/api-types.d.ts").Money} value As a spreadsheet has it: 12.5 for 1250 cents. */
+export const inMajorUnits = ({ amountMinor, currency }) => amountMinor / 10 ** minorDigits(currency);
+
 /**
- * @type {(isRequired: boolean) => { control: HTMLInputElement, set: (amountMinor: number, currency: string) => void,
- *   read: (currency: string) => number | undefined }}
+ * @type {(isRequired: boolean, options?: { allowsZero?: boolean }) => { control: HTMLInputElement,
+ *   set: (amountMinor: number, currency: string) => void, read: (currency: string) => number | undefined }}
  */
-export function moneyInput(isRequired) {
+export function moneyInput(isRequired, { allowsZero = false } = {}) {
   const control = input("amount", { inputmode: "decimal", required: isRequired });
   return {
     control,
@@ -32,9 +25,11 @@ export function moneyInput(isRequired) {
     read(currency) {
       if (!control.value.trim()) return undefined;
       const [digits, amountMinor] = [minorDigits(currency), parseNumber(control.value, minorDigits(currency))];
-      if (!amountMinor)
+      if (amountMinor === null || (amountMinor === 0 && !allowsZero))
         throw new InputError(
-          text.badAmount({ example: number(digits > 0 ? 125 * 10 ** (digits - 1) : 1250, digits, { isGrouped: false }) }),
+          (allowsZero ? text.badCost : text.badAmount)({
+            example: number(digits > 0 ? 125 * 10 ** (digits - 1) : 1250, digits, { isGrouped: false }),
+          }),
           control,
         );
       return amountMinor;

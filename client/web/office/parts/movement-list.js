@@ -66,6 +66,9 @@ function what(record) {
 /** @param {LedgerRecord} record */
 function why(record) {
   if (!record.reason || (isMovement(record) && record.alreadyCounted)) return "";
+  // The label says that the goods went back to the supplier.
+  if (isMovement(record) && record.reasonCode === "SUPPLIER_RETURN")
+    return reasonText(record.reason.replace(/^supplier return(: |$)/i, ""));
   return isMovement(record) && record.reasonCode === "MERGED"
     ? record.reason.replace(" was merged into ", " → ")
     : reasonText(record.reason).replace(/^undo of RUN-.*/, text.undoOfRun());

@@ -12,7 +12,7 @@ import { failureText } from "../data/failures.js";
 import { text } from "../messages/messages-office.js";
 import { downloadButton } from "./download.js";
 import { action } from "./layout.js";
-import { itemLink, storeLink } from "./links.js";
+import { itemLink, storeCell } from "./links.js";
 
 /** @typedef {import("../../shared/components.js").Child | undefined} Child */
 /** @typedef {string | number | Date | null | undefined} Value */
@@ -115,7 +115,7 @@ export const itemColumns = (itemOf, storeOf) => [
  * @param {(record: T) => string} storeOf
  * @returns {Column<T>}
  */
-export const storeColumn = (storeOf, title = text.store()) => ({ title, value: storeOf, show: (record) => storeLink(storeOf(record)) });
+export const storeColumn = (storeOf, title = text.store()) => ({ title, value: storeOf, show: (record) => storeCell(storeOf(record)) });
 
 /**
  * A quantity in its item's unit.

@@ -8,7 +8,8 @@ import { url } from "../../shared/navigation.js";
 import { go } from "../app/router.js";
 import { identify, searchItems } from "../data/catalog.js";
 import { at, find } from "../data/client.js";
-import { allStores, folded } from "../data/stores.js";
+import { allStores, folded, storeName } from "../data/stores.js";
+import { hasVersion9 } from "../data/viewer.js";
 import { text } from "../messages/messages-office.js";
 import { hint, page } from "../parts/layout.js";
 import { itemUrl, link } from "../parts/links.js";
@@ -34,9 +35,9 @@ export async function searchScreen({ query, signal }) {
     return open(`/${SCREENS[kind.toUpperCase()]}/${kind.toUpperCase()}-${uuid.toLowerCase()}`);
   if (!typed) return open("/items");
 
-  /** @type {(path: string, member: string, filter: string) => Promise<any[]>} People rarely type a reference's capitals. */
-  const exactly = async (path, member, filter) =>
-    (await Promise.all([...new Set([typed, typed.toUpperCase()])].map((value) => find(path, { [filter]: value })))).flatMap(
+  /** @type {(path: string, member: string, filter: string, more?: object) => Promise<any[]>} People rarely type a reference's capitals. */
+  const exactly = async (path, member, filter, more) =>
+    (await Promise.all([...new Set([typed, typed.toUpperCase()])].map((value) => find(path, { ...more, [filter]: value })))).flatMap(
       (found) => found?.[member] ?? [],
     );
   const [exact, items, byReference, byOwner, transfers, stores] = await Promise.all([
@@ -44,9 +45,14 @@ export async function searchScreen({ query, signal }) {
     searchItems(typed),
     exactly("/orders", "orders", "reference"),
     exactly("/orders", "orders", "owner"),
-    exactly("/transfers", "transfers", "reference"),
+    Promise.all([
+      hasVersion9() ? exactly("/transfers", "transfers", "reference", { status: "REQUESTED" }) : [],
+      exactly("/transfers", "transfers", "reference"),
+    ]).then((lists) => lists.flat()),
     // A barcode names no store, and the list of stores grows with the chain.
-    /^\d{8,}$/.test(typed) ? [] : allStores().then((ids) => ids.filter((id) => folded(id).includes(folded(typed)))),
+    /^\d{8,}$/.test(typed)
+      ? []
+      : allStores().then((ids) => ids.filter((id) => [id, storeName(id)].some((name) => folded(name).includes(folded(typed))))),
   ]);
   const orders = [...new Map([...byReference, ...byOwner].map((order) => [order.orderId, order])).values()];
   const total = items.length + orders.length + transfers.length + stores.length;

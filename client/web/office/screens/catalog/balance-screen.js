@@ -6,27 +6,39 @@ import { h } from "../../../shared/elements.js";
 import { url } from "../../../shared/navigation.js";
 import { reasonText } from "../../../shared/store-reasons.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
-import { at, listOf, request } from "../../data/client.js";
-import { may } from "../../data/viewer.js";
+import { at, listOf, readAll, request } from "../../data/client.js";
+import { isStopped } from "../../data/off-sale.js";
+import { storeName } from "../../data/stores.js";
+import { hasVersion9, may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
+import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
 import { balanceChart } from "../../parts/balance-chart.js";
+import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page, sideBySide } from "../../parts/layout.js";
 import { itemUrl, link, loadOrderReferences, orderLink, storeLink } from "../../parts/links.js";
+import { stopBadge } from "../../parts/marks.js";
 import { movementList } from "../../parts/movement-list.js";
 import { listCard, timeColumn } from "../../parts/table.js";
+import { openBlockReturn } from "../goods/supplier-return.js";
 import { transferList } from "../goods/transfer-screens.js";
 import { holdName } from "../orders/hold-screen.js";
+import { stopBanner } from "./stop-sale.js";
 import { rowBadges, silenceBanner } from "./store-screens.js";
+import { tradingBanner } from "./trading-card.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Hold} Hold */
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
+/** @typedef {import("../../../shared/api-types.d.ts").Transfer} Transfer */
 
 /** The chart draws this many of the latest movements. */
 const CHARTED_MOVEMENTS = 500;
 
-/** @param {Row} row */
-function sum({ itemId, onHand, reserved, committed, blocked, safetyStock, backorderLimit, sellable, incoming, retired }) {
+/**
+ * @param {Row} row
+ * @param {number} requested The reserved units that other stores have requested.
+ */
+function sum({ itemId, onHand, reserved, committed, blocked, safetyStock, backorderLimit, sellable, incoming, retired }, requested) {
   /** @type {(label: string, qty: number, sign?: string) => HTMLElement | null} A term without a sign is a total. */
   const term = (label, qty, sign) =>
     sign && qty === 0
@@ -35,10 +47,12 @@ function sum({ itemId, onHand, reserved, committed, blocked, safetyStock, backor
   const terms = [
     term(common.onHand(), onHand),
     term(text.forOrders(), committed, "−"),
-    term(text.inCarts(), reserved - committed - blocked, "−"),
+    term(text.forTransfers(), requested, "−"),
+    term(text.inCarts(), reserved - committed - blocked - requested, "−"),
     term(text.blocked(), blocked, "−"),
     term(text.safetyStock(), safetyStock, "−"),
     term(text.backorders(), backorderLimit, "+"),
+    isStopped(itemId) && term(common.saleStopped(), Math.max(0, onHand - reserved - safetyStock + backorderLimit), "−"),
     term(text.forSale(), sellable),
   ];
   return card(
@@ -50,7 +64,7 @@ function sum({ itemId, onHand, reserved, committed, blocked, safetyStock, backor
 }
 
 /** @param {Row} row */
-function holders({ storeId, itemId }) {
+function holders({ storeId, itemId, blocked }) {
   const held = (/** @type {Hold} */ { lines }) =>
     lines.filter((line) => line.storeId === storeId && line.itemId === itemId).reduce((total, line) => total + line.reserved, 0);
   return listCard({
@@ -68,6 +82,14 @@ function holders({ storeId, itemId }) {
       },
       { title: common.quantity(), isNumber: true, show: (hold) => amount(held(hold), itemId) },
       timeColumn(text.until(), ({ expiresAt }) => expiresAt),
+      hasVersion9() &&
+        may.stock(storeId) &&
+        blocked > 0 && {
+          title: common.actions(),
+          show: (hold) =>
+            hold.kind === "BLOCK" &&
+            dialogAction("return-block", goods.returnToSupplier(), () => openBlockReturn(hold, { storeId, itemId, qty: held(hold) })),
+        },
     ],
   });
 }
@@ -79,7 +101,12 @@ export async function balanceScreen({ ids: [store, named] }) {
   const item = row.itemId;
   await loadItems([item]);
   const history = listOf(at`/inventory/${store}/items/${item}/movements`, "movements", {}, "before");
-  const [status, { records }, movements, held, incoming] = await Promise.all([
+  /** @type {Transfer[]} */
+  const requests = hasVersion9()
+    ? await readAll(listOf("/transfers", "transfers", { storeId: store, itemId: item, status: "REQUESTED" }), Infinity)
+    : [];
+  const requested = requests.filter(({ fromStoreId }) => fromStoreId === store).reduce((total, { qty }) => total + qty, 0);
+  const [status, { records }, movements, held, incoming, requestList, stop] = await Promise.all([
     request(at`/stores/${store}`),
     history(row.lastSeq + 1, CHARTED_MOVEMENTS),
     // The table starts where the row was read, so that the two agree.
@@ -89,7 +116,7 @@ export async function balanceScreen({ ids: [store, named] }) {
       title: text.history(),
       source: (cursor, limit) => history(cursor ?? row.lastSeq + 1, limit),
     }),
-    row.reserved > 0 && holders(row),
+    row.reserved > requested && holders(row),
     row.incoming > 0 &&
       listCard({
         ...transferList(),
@@ -97,20 +124,32 @@ export async function balanceScreen({ ids: [store, named] }) {
         source: listOf("/transfers", "transfers", { toStoreId: store, itemId: item, status: "SHIPPED" }),
         isDownloadable: false,
       }),
+    requests.length > 0 &&
+      listCard({ ...transferList(), name: "requests", title: text.requests(), source: requests, isDownloadable: false }),
+    stopBanner(item),
   ]);
   const actions = [
     actionLink(itemUrl(item), text.inEveryStore()),
+    hasVersion9() && may.stock(store) && actionLink(url("/transfers/return", { item, store }), goods.returnToSupplier()),
     may.floor() && actionLink(url("/transfers/new", { item, to: store }), common.newTransfer()),
   ];
   const chart = card(text.onHandOverTime(), balanceChart(records, item) ?? hint(text.noChanges()));
-  const top = sideBySide(sum(row), chart);
+  const top = sideBySide(sum(row, requested), chart);
   top.classList.add("o-narrow-wide");
   return page(
     nameOf(item),
-    { back: [at`/stores/${store}`, store], badges: rowBadges(row), detail: [storeLink(store), " · ", userText(item)], actions },
+    {
+      back: [at`/stores/${store}`, storeName(store)],
+      badges: [stopBadge(item), ...rowBadges(row)],
+      detail: [storeLink(store), " · ", userText(item)],
+      actions,
+    },
+    stop,
+    tradingBanner(status),
     silenceBanner(status),
     top,
     held,
+    requestList,
     incoming,
     movements,
   );

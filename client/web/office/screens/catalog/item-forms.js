@@ -5,17 +5,19 @@ import { h } from "../../../shared/elements.js";
 import { canBeId } from "../../../shared/ids.js";
 import { parseNumber } from "../../../shared/locale.js";
 import { RequestError } from "../../../shared/transport.js";
-import { decimalsOf, loadItems, nameOf } from "../../data/catalog.js";
+import { categoryNames, decimalsOf, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
-import { allStores, folded } from "../../data/stores.js";
-import { hasVersion8 } from "../../data/viewer.js";
+import { allStores, matchStore } from "../../data/stores.js";
+import { hasVersion8, hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, checkbox, choice, field, input, optional, quantityInput, select, storeInput } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { action, banner } from "../../parts/layout.js";
 import { balanceUrl, itemUrl } from "../../parts/links.js";
+import { storeLabel } from "../../parts/marks.js";
+import { detailFields } from "./detail-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
 
@@ -62,8 +64,11 @@ function codeFields(codes) {
   };
 }
 
-/** @param {CatalogItem} entry */
-function entryFields(entry) {
+/**
+ * @param {CatalogItem} entry
+ * @param {string[]} categories
+ */
+function entryFields(entry, categories) {
   const units = [
     null,
     ...UNITS,
@@ -86,7 +91,10 @@ function entryFields(entry) {
   const version8 = hasVersion8()
     ? [field(common.unit(), unit), keepChoice, choice(tracked, text.tracked(), text.trackedHint()), untracking]
     : [];
+  const details = hasVersion9() ? detailFields(entry, categories) : null;
+  unit.addEventListener("change", () => details?.showUnit(units[Number(unit.value)]));
   const read = () => ({
+    ...details?.read(),
     name: optional(name),
     codes: codes.read(),
     components: entry.components,
@@ -97,7 +105,11 @@ function entryFields(entry) {
       ifVersion: entry.version,
     }),
   });
-  return { elements: [field(common.name(), name), ...codes.elements, ...version8], read, unit: () => units[Number(unit.value)] };
+  return {
+    elements: [field(common.name(), name), ...codes.elements, ...version8, ...(details?.elements ?? [])],
+    read,
+    unit: () => units[Number(unit.value)],
+  };
 }
 
 /** @type {(attempt: import("../../parts/forms.js").Attempt, item: string, body: object, version?: number | null) => Promise<void>} */
@@ -111,8 +123,8 @@ async function put({ key, isRetry }, item, body, version) {
 }
 
 /** @param {CatalogItem} entry */
-export function openEditItem(entry) {
-  const fields = entryFields(entry);
+export async function openEditItem(entry) {
+  const fields = entryFields(entry, await categoryNames());
   async function act(/** @type {import("../../parts/forms.js").Attempt} */ attempt) {
     await put(attempt, entry.itemId, fields.read(), entry.version);
     return { message: text.saved() };
@@ -124,17 +136,18 @@ export function openEditItem(entry) {
 const createRow = (key, storeId, itemId, available) => write(key, "POST", "/admin/newSKU", { storeId, itemId, available });
 
 export async function openNewItem() {
-  const [stores, suggestions] = [await allStores(), h("datalist", { id: "known-stores" })];
-  const [id, fields] = [input("id", { required: true }), entryFields({ itemId: "", name: null, codes: [], components: [], version: 0 })];
+  const [stores, categories] = await Promise.all([allStores(), categoryNames()]);
+  const suggestions = h("datalist", { id: "known-stores" });
+  const id = input("id", { required: true });
+  const fields = entryFields({ itemId: "", name: null, codes: [], components: [], version: 0 }, categories);
   const [store, qty] = [input("store", { list: suggestions.id }), input("qty", { inputmode: "decimal" })];
   const isNew = h("small", { role: "status" });
-  const knownStore = () =>
-    stores.find((known) => known === optional(store)) ?? stores.find((known) => folded(known) === folded(store.value.trim()));
+  const knownStore = () => matchStore(stores, store.value.trim());
   store.addEventListener(
     "input",
     () => (isNew.textContent = optional(store) && !knownStore() ? text.createsStore({ store: store.value.trim() }) : ""),
   );
-  suggestions.append(...stores.map((value) => h("option", { value })));
+  suggestions.append(...stores.map((value) => h("option", { value }, storeLabel(value))));
   /** The item whose entry an earlier attempt has created, before its row was refused. */
   let created = "";
 

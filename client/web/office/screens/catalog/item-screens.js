@@ -6,19 +6,25 @@ import { h } from "../../../shared/elements.js";
 import { around } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
-import { amount, loadItems, nameOf, rememberItems } from "../../data/catalog.js";
+import { filterBy } from "../../app/router.js";
+import { amount, attributesOf, loadItems, nameOf, rememberItems } from "../../data/catalog.js";
 import { arrayOf, at, find, listOf } from "../../data/client.js";
 import { fewStores } from "../../data/stores.js";
-import { hasVersion8, may, viewer } from "../../data/viewer.js";
+import { hasVersion8, hasVersion9, may, seesCosts, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
-import { storeFilter, textFilter } from "../../parts/fields.js";
+import { categoryFilter, checkbox, choice, storeFilter, textFilter } from "../../parts/fields.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, banner, card, facts, filterBar, page } from "../../parts/layout.js";
-import { balanceUrl, itemLink, link } from "../../parts/links.js";
+import { balanceUrl, itemLink, link, marked, storeCell } from "../../parts/links.js";
+import { stopBadge } from "../../parts/marks.js";
+import { money } from "../../parts/money.js";
 import { itemColumns, listCard } from "../../parts/table.js";
+import { valueColumns } from "../../parts/total-columns.js";
+import { costLabel } from "./detail-fields.js";
 import { openAddToStore, openEditItem, openNewItem } from "./item-forms.js";
 import { openMerge } from "./merge-form.js";
+import { ordersLink, stopBanner, stopSaleAction } from "./stop-sale.js";
 import { balanceColumns } from "./store-screens.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
@@ -29,6 +35,15 @@ const badgesOf = ({ tracked, components, mergedInto }) => [
   tracked === false && badge(text.untracked()),
   components.length > 0 && badge(text.kit()),
   Boolean(mergedInto) && badge(text.merged()),
+];
+
+/** @returns {import("../../parts/table.js").Column<CatalogItem>[]} */
+const detailColumns = () => [
+  { title: common.category(), value: ({ category }) => category },
+  { title: common.supplier(), value: ({ supplier }) => supplier },
+  { title: text.attributes(), value: (entry) => attributesOf(entry).join("; "), isHidden: true },
+  ...(seesCosts() ? valueColumns(text.cost(), (/** @type {CatalogItem} */ { cost }) => cost, common.currency()) : []),
+  { title: common.saleStopped(), value: ({ stopSale }) => stopSale?.reason, isHidden: true },
 ];
 
 /**
@@ -43,15 +58,44 @@ export const catalogList = (source) => ({
   columns: [
     ...itemColumns((/** @type {CatalogItem} */ { itemId }) => itemId),
     { title: text.barcodes(), value: ({ codes }) => codes.map(({ code }) => code).join(" ") },
+    ...(hasVersion9() ? detailColumns() : []),
     { title: common.notes(), show: (entry) => [entry.unit ? badge(entry.unit.name) : null, ...badgesOf(entry)] },
   ],
 });
 
+/** @param {URLSearchParams} query */
+async function detailFilters(query) {
+  const stopped = checkbox("stopped", query.has("stopped"));
+  stopped.addEventListener("change", () => filterBy({ stopped: stopped.checked ? "true" : "" }));
+  return [
+    await categoryFilter(query),
+    textFilter("supplier", common.supplier(), query),
+    textFilter("attribute", text.attribute(), query, { placeholder: text.attributeExample() }),
+    choice(stopped, text.onlyStopped()),
+  ];
+}
+
 /** @type {import("../../app/router.js").Screen} */
 export async function itemsScreen({ query }) {
-  const list = await listCard({ ...catalogList(listOf("/catalog", "items", { q: query.get("q") })), title: text.catalog() });
+  const [, name, value] = /^([^=]+?)\s*=\s*(.*)$/.exec(query.get("attribute") ?? "") ?? [];
+  const details = hasVersion9() && {
+    category: query.get("category"),
+    supplier: query.get("supplier"),
+    attribute: name && `${name}=${value}`,
+    stopped: query.has("stopped"),
+  };
+  const [list, filters] = await Promise.all([
+    listCard({ ...catalogList(listOf("/catalog", "items", { q: query.get("q"), ...details })), title: text.catalog() }),
+    hasVersion9() ? detailFilters(query) : [],
+  ]);
   const actions = [may.editCatalog() && dialogAction("add-item", common.addItem(), openNewItem, "primary")];
-  return page(common.items(), { actions }, filterBar(textFilter("q", text.nameContains(), query, { type: "search" })), list);
+  return page(
+    common.items(),
+    { actions },
+    filterBar(textFilter("q", text.nameContains(), query, { type: "search" }), ...filters),
+    query.has("attribute") && !name && banner("warn", text.badAttributeFilter()),
+    list,
+  );
 }
 
 /**
@@ -87,6 +131,7 @@ export async function itemScreen({ ids: [itemId], query }) {
       !isKit &&
       (!target || first.records.length > 0) &&
       dialogAction("merge", target ? text.finishMerge() : text.merge(), () => openMerge(entry)),
+    stopSaleAction(entry),
     may.editCatalog() && !target && dialogAction("edit", text.edit(), () => openEditItem(entry), "primary"),
   ];
   const code = (/** @type {CatalogItem["codes"][number]} */ { code: digits, qty }) =>
@@ -95,11 +140,24 @@ export async function itemScreen({ ids: [itemId], query }) {
     [common.itemId(), userText(itemId)],
     [text.barcodes(), entry.codes.length > 0 ? entry.codes.map(code) : text.none()],
     [common.unit(), entry.unit?.name ?? text.pieces()],
+    [common.category(), entry.category && link(url("/items", { category: entry.category }), entry.category)],
+    [common.supplier(), entry.supplier && link(url("/items", { supplier: entry.supplier }), entry.supplier)],
+    [costLabel(entry.unit), money(entry.cost ?? {})],
+    [
+      text.attributes(),
+      entry.attributes &&
+        attributesOf(entry).map((attribute) => h("div", {}, link(url("/items", { attribute }), attribute.replace("=", ": ")))),
+    ],
     [
       text.components(),
       isKit &&
         entry.components.map((part) =>
-          h("div", {}, `${amount(part.qty, part.itemId)} × `, link(at`/items/${part.itemId}`, nameOf(part.itemId))),
+          h(
+            "div",
+            {},
+            `${amount(part.qty, part.itemId)} × `,
+            marked(link(at`/items/${part.itemId}`, nameOf(part.itemId)), stopBadge(part.itemId)),
+          ),
         ),
     ],
   ]);
@@ -113,7 +171,7 @@ export async function itemScreen({ ids: [itemId], query }) {
       source: store ? [await find(at`/inventory/${store}/items/${itemId}`)].filter(Boolean) : rowsOf(itemId),
       empty: store ? text.notInStore({ store }) : text.inNoStore(),
       columns: [
-        { title: common.store(), value: ({ storeId }) => storeId, show: ({ storeId }) => link(balanceUrl(storeId, itemId), storeId) },
+        { title: common.store(), value: ({ storeId }) => storeId, show: ({ storeId }) => storeCell(storeId, balanceUrl(storeId, itemId)) },
         ...itemColumns((/** @type {Row} */ row) => row.itemId).filter((column) => column.isHidden),
         ...balanceColumns(),
       ],
@@ -126,9 +184,10 @@ export async function itemScreen({ ids: [itemId], query }) {
     : null;
   return page(
     nameOf(itemId),
-    { back: ["/items", common.items()], badges: badgesOf(entry), actions },
+    { back: ["/items", common.items()], badges: [stopBadge(itemId), ...badgesOf(entry)], actions },
     alias,
-    card(common.details(), details),
+    await stopBanner(itemId),
+    card(common.details(), details, ordersLink(itemId)),
     filter,
     stores,
   );

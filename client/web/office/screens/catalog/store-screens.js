@@ -7,26 +7,32 @@ import { dateTime } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
 import { at, listOf, request } from "../../data/client.js";
-import { storeList } from "../../data/stores.js";
+import { isStopped } from "../../data/off-sale.js";
+import { rememberStores, storeList, storeName } from "../../data/stores.js";
 import { hasVersion9, may, settings } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
-import { text as common } from "../../messages/messages-office.js";
+import { text as trading } from "../../messages/messages-office-trading.js";
+import { text as common, tradingStates } from "../../messages/messages-office.js";
+import { dialogAction } from "../../parts/forms.js";
 import { actionLink, banner, page, tabs } from "../../parts/layout.js";
-import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/table.js";
+import { storeBadge } from "../../parts/marks.js";
+import { itemColumns, listCard, quantityColumn, storeColumn, timeColumn } from "../../parts/table.js";
 import { tillColumns } from "../../parts/till-status.js";
+import { openNewStore } from "./store-forms.js";
 import { tillCard } from "./till-card.js";
+import { stayingOrders, tradingBanner, tradingCard } from "./trading-card.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
 /** @typedef {import("../../../shared/api-types.d.ts").StoreStatus} StoreStatus */
 /** @typedef {import("../../../shared/api-types.d.ts").StockedStore & { status?: StoreStatus }} Store */
 
 /** @param {Row} row */
-export function rowBadges({ oversold, retired, sellable, onHand, lowStockAt, signalBasis }) {
+export function rowBadges({ itemId, oversold, retired, sellable, onHand, lowStockAt, signalBasis }) {
   const isLow = !retired && typeof lowStockAt === "number" && (signalBasis === "SHELF" ? onHand : sellable) <= lowStockAt;
   return [
     oversold && badge(text.oversold(), "bad"),
     retired && badge(text.offSale()),
-    !oversold && !retired && (sellable <= 0 ? badge(text.soldOut(), "warn") : isLow && badge(text.low(), "warn")),
+    !oversold && !retired && !isStopped(itemId) && (sellable <= 0 ? badge(text.soldOut(), "warn") : isLow && badge(text.low(), "warn")),
   ];
 }
 
@@ -53,6 +59,14 @@ async function storesWithStatus(cursor, limit) {
   return { records: records.map((store) => ({ ...store, status: statuses.get(store.storeId) })), next };
 }
 
+/** @returns {import("../../parts/table.js").Column<Store>[]} The screen has the name and the state in the store's own column. */
+const recordColumns = () => [
+  { title: common.name(), value: ({ name }) => name, isHidden: true },
+  { title: common.status(), value: ({ tradingState }) => tradingStates[tradingState ?? "OPEN"](), isHidden: true },
+  { ...timeColumn(trading.pausedFrom(), (/** @type {Store} */ { pausedFrom }) => pausedFrom), isHidden: true },
+  { ...timeColumn(trading.pausedUntil(), (/** @type {Store} */ { pausedUntil }) => pausedUntil), isHidden: true },
+];
+
 /** @type {import("../../app/router.js").Screen} */
 export async function storesScreen() {
   const list = await listCard({
@@ -62,18 +76,20 @@ export async function storesScreen() {
     empty: text.noStores(),
     columns: [
       storeColumn((/** @type {Store} */ { storeId }) => storeId),
+      ...(hasVersion9() ? recordColumns() : []),
       { title: common.items(), value: ({ rows }) => rows, isNumber: true },
       { title: text.tills(), show: ({ status }) => linkBadge(status) },
       { title: text.salesUntil(), value: ({ status }) => (status?.completeThrough ? new Date(status.completeThrough) : null) },
       ...(hasVersion9() ? tillColumns((/** @type {Store} */ { status }) => status) : []),
     ],
   });
-  return page(common.stores(), {}, list);
+  const actions = [hasVersion9() && may.editCatalog() && dialogAction("add-store", trading.addStore(), openNewStore, "primary")];
+  return page(common.stores(), { actions }, list);
 }
 
 /** @param {StoreStatus} status */
 export const silenceBanner = ({ storeId, silent, completeThrough }) =>
-  silent && banner("warn", text.silentSince({ store: storeId, time: completeThrough ? dateTime(completeThrough) : "" }));
+  silent && banner("warn", text.silentSince({ store: storeName(storeId), time: completeThrough ? dateTime(completeThrough) : "" }));
 
 /** @type {import("../../app/router.js").Screen} */
 export async function storeScreen({ ids: [store], query }) {
@@ -104,7 +120,8 @@ export async function storeScreen({ ids: [store], query }) {
     }),
     request(path, { limit: 1 }),
   ]);
-  if (any.rows.length === 0 && !status.monitored) throw new RequestError(404);
+  if (any.rows.length === 0 && !status.monitored && !status.tradingState) throw new RequestError(404);
+  rememberStores([status]);
   const actions = [
     ...[
       ["/orders", common.orders()],
@@ -119,13 +136,18 @@ export async function storeScreen({ ids: [store], query }) {
           common.storeView(),
         )
       : null,
-    may.floor(store) && actionLink(url("/transfers/new", { to: store }), common.newTransfer(), "primary"),
+    // What a closed store still has must leave it.
+    may.floor(store) &&
+      actionLink(url("/transfers/new", { [status.tradingState === "CLOSED" ? "from" : "to"]: store }), common.newTransfer(), "primary"),
   ];
   return page(
-    store,
-    { back: ["/stores", common.stores()], badges: [linkBadge(status)], actions },
+    storeName(store),
+    { back: ["/stores", common.stores()], badges: [storeBadge(store), linkBadge(status)], actions },
+    tradingBanner(status),
     silenceBanner(status),
     status.warning ? banner("warn", userText(status.warning)) : null,
+    hasVersion9() && tradingCard(status),
+    status.tradingState === "CLOSED" && (await stayingOrders(store)),
     // The differences would push a filtered list out of sight.
     await tillCard(status, { showsDifferences: !filter }),
     tabs(views.map(([name, label]) => [url(at`/stores/${store}`, { view: name }), label, name === filter])),

@@ -2,12 +2,12 @@
 // The form that says how to read and apply a stock file. Its fields are the options of `holdfast import`.
 
 import { h } from "../../../shared/elements.js";
-import { hasVersion8, may } from "../../data/viewer.js";
+import { hasVersion8, hasVersion9, may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { InputError, checkbox, choice, field, input, localTime, optional, radio, select } from "../../parts/fields.js";
 
 /** The columns that somebody may have to point out. */
-export const NAMED_COLUMNS = /** @type {const} */ (["store", "item", "quantity", "name", "barcode"]);
+export const NAMED_COLUMNS = /** @type {const} */ (["store", "item", "quantity", "name", "barcode", "category", "supplier", "cost"]);
 
 /** @type {Record<string, () => string>} The command's messages name its flags, and the page has a field for each of these. */
 const FIELD_OF_FLAG = {
@@ -17,6 +17,10 @@ const FIELD_OF_FLAG = {
   separator: text.separator,
   encoding: text.encoding,
   sheet: text.sheet,
+  currency: text.currencyOfCosts,
+  from: text.field_from,
+  to: text.field_to,
+  reference: text.field_reference,
   location: text.location,
   column: text.readDifferently,
   "as-of": text.asOf,
@@ -32,9 +36,16 @@ export const withFieldNames = (message) =>
     Object.hasOwn(FIELD_OF_FLAG, name) ? `“${FIELD_OF_FLAG[name]()}”` : flag,
   );
 
+export const decimalMarkInput = () =>
+  select("decimal-mark", [
+    ["", text.detect()],
+    ["point", "1,250.5"],
+    ["comma", "1.250,5"],
+  ]);
+
 export function uploadOptions() {
   const [set, create, asOf] = [radio("mode", "set", true), radio("mode", "create"), input("as-of", { type: "datetime-local", step: 1 })];
-  const [store, sheet, encoding, location] = ["store", "sheet", "encoding", "location"].map((name) => input(name));
+  const [store, sheet, encoding, location, currency] = ["store", "sheet", "encoding", "location", "currency"].map((name) => input(name));
   const separator = select("separator", [
     ["", text.detect()],
     ["comma", ","],
@@ -42,11 +53,7 @@ export function uploadOptions() {
     ["tab", text.tab()],
     ["pipe", "|"],
   ]);
-  const decimalMark = select("decimal-mark", [
-    ["", text.detect()],
-    ["point", "1,250.5"],
-    ["comma", "1.250,5"],
-  ]);
+  const decimalMark = decimalMarkInput();
   const switches = Object.fromEntries(
     ["physical-count", "zero-absent", "sum-duplicates", "no-catalog", "catalog-only", "whole-numbers", "as-stock"].map((name) => [
       name,
@@ -92,6 +99,7 @@ export function uploadOptions() {
       field(text.encoding(), encoding),
       field(text.sheet(), sheet),
       field(text.location(), location),
+      hasVersion9() && may.editCatalog() && field(text.currencyOfCosts(), currency),
     ),
     choice(switches["sum-duplicates"], text.sumDuplicates()),
     may.editCatalog() && [choice(switches["no-catalog"], text.noCatalog()), choice(switches["catalog-only"], text.catalogOnly())],
@@ -106,7 +114,7 @@ export function uploadOptions() {
     return {
       mode: set.checked ? "set" : "create",
       "as-of": set.checked && new Date(asOf.value).toISOString(),
-      ...Object.fromEntries([store, sheet, encoding, location].map((control) => [control.name, optional(control)])),
+      ...Object.fromEntries([store, sheet, encoding, location, currency].map((control) => [control.name, optional(control)])),
       ...Object.fromEntries([separator, decimalMark].map((control) => [control.name, control.value])),
       ...Object.fromEntries(Object.keys(switches).map((name) => [name, isOn(name)])),
       column: columns.flatMap((control, at) => (optional(control) ? [`${NAMED_COLUMNS[at]}=${optional(control)}`] : [])),

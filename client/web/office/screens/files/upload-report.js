@@ -4,10 +4,11 @@
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { number } from "../../../shared/locale.js";
-import { loadItems, rememberItems } from "../../data/catalog.js";
+import { attributesOf, loadItems, rememberItems } from "../../data/catalog.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
 import { banner, card, facts, figures, hint } from "../../parts/layout.js";
+import { money } from "../../parts/money.js";
 import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/table.js";
 import { withFieldNames } from "./upload-options.js";
 
@@ -102,8 +103,37 @@ const rowList = (name, title, rows, total, about) =>
         ],
       });
 
+/** @type {(rejections: Rejection[], about: (string | false)[]) => Promise<HTMLElement>} */
+export const rejectedList = (rejections, about) =>
+  listCard({
+    name: "rejected",
+    title: text.rejectedLines(),
+    about: about.filter(Boolean).join(" "),
+    source: rejections,
+    pageSize: 20,
+    columns: [
+      { title: text.line(), value: ({ line }) => line, isNumber: true },
+      { title: common.reason(), value: ({ reason }) => reason, show: ({ reason }) => english(reason) },
+    ],
+  });
+
+/** @param {Record<string, number>} skippedByReason */
+export const skippedNotes = (skippedByReason) =>
+  Object.entries(skippedByReason).map(([reason, count]) => h("p", {}, text.skipped({ count }), " ", english(reason)));
+
 /** @param {CatalogItem | null} entry */
-const entryText = (entry) => entry && [entry.name, ...entry.codes.map(({ code }) => code), entry.unit?.name].filter(Boolean).join(" · ");
+function entryText(entry) {
+  if (!entry) return null;
+  const { name, codes, unit, category, supplier, cost, stopSale } = entry;
+  const details = [
+    category,
+    supplier,
+    ...attributesOf(entry),
+    money(cost ?? {}),
+    stopSale && `${common.saleStopped()}: ${stopSale.reason}`,
+  ];
+  return [name, ...codes.map(({ code }) => code), unit?.name, ...details].filter(Boolean).join(" · ");
+}
 
 /** @type {(report: ImportReport, mode: string) => Promise<(HTMLElement | null | false)[]>} */
 export async function importReport(report, mode) {
@@ -115,23 +145,11 @@ export async function importReport(report, mode) {
   const missing = absent?.rows.filter(({ onHand }) => onHand !== 0) ?? [];
   const lists = await Promise.all([
     problems.length > 0 &&
-      listCard({
-        name: "rejected",
-        title: text.rejectedLines(),
-        about: [
-          text.rejectedAbout(),
-          catalog?.changes.length && text.rejectedKeepNames(),
-          rejected > report.rejections.length && text.firstOf({ count: report.rejections.length, total: rejected }),
-        ]
-          .filter(Boolean)
-          .join(" "),
-        source: problems,
-        pageSize: 20,
-        columns: [
-          { title: text.line(), value: ({ line }) => line, isNumber: true },
-          { title: common.reason(), value: ({ reason }) => reason, show: ({ reason }) => english(reason) },
-        ],
-      }),
+      rejectedList(problems, [
+        text.rejectedAbout(),
+        Boolean(catalog?.changes.length) && text.rejectedKeepNames(),
+        rejected > report.rejections.length && text.firstOf({ count: report.rejections.length, total: rejected }),
+      ]),
     rowList("changes", text.stockChanges(), report.changes, changed + (report.dryRun ? created : 0)),
     rowList(
       "differences",
@@ -170,7 +188,7 @@ export async function importReport(report, mode) {
   ]);
   const notes = [
     newStores.length > 0 && h("p", {}, text.newStores({ count: newStores.length, stores: newStores.slice(0, 20).join(", ") })),
-    ...Object.entries(report.skippedByReason).map(([reason, count]) => h("p", {}, text.skipped({ count }), " ", english(reason))),
+    ...skippedNotes(report.skippedByReason),
     ...warnings.map((warning) => h("p", {}, warning.includes("OLD was renamed to NEW") ? text.maybeRenamed() : english(warning))),
   ].filter((note) => note !== false);
   const totals = figures([

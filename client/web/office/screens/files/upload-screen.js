@@ -13,12 +13,13 @@ import { JobError, runJob } from "../../data/jobs.js";
 import { may, settings, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, checkbox, choice, field, input } from "../../parts/fields.js";
+import { InputError, checkbox, choice, field } from "../../parts/fields.js";
 import { action, actionLink, banner, card, hint, page } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
 import { progressBar } from "../../parts/progress.js";
 import { uploadOptions } from "./upload-options.js";
-import { changesAnything, english, importReport, isLarge } from "./upload-report.js";
+import { errorBanner, fileInput, takeFile, uploadTabs } from "./upload-parts.js";
+import { changesAnything, importReport, isLarge } from "./upload-report.js";
 import { remember, running, uploads } from "./uploads.js";
 
 /** @typedef {import("./upload-report.js").ImportReport} ImportReport */
@@ -36,23 +37,12 @@ function recentUploads() {
   return own.length > 0 && card(text.recentUploads(), h("ul", { class: "o-entries" }, own.map(entry)));
 }
 
-/** @param {unknown} error */
-const errorBanner = (error) =>
-  Object.assign(banner("bad", error instanceof JobError ? english(error.message) : failureText(error)), { role: "alert" });
-
 /** @type {import("../../app/router.js").Screen} */
 export async function uploadScreen({ signal }) {
   if (!may.stock()) throw new RequestError(403, { code: "forbidden" });
-  const [chooser, options, result] = [
-    input("file", { type: "file" }),
-    uploadOptions(),
-    h("div", { class: "o-stack", id: "upload-result" }),
-  ];
+  const [chooser, options, result] = [fileInput(), uploadOptions(), h("div", { class: "o-stack", id: "upload-result" })];
   const fields = h("fieldset", {}, field(text.file(), chooser, text.fileHint({ most: settings.maxUploadMib })), options.elements);
-  /**
-   * A copy, because the file may be saved again between the preview and the import.
-   * @type {{ name: string, bytes: Promise<Blob> } | null}
-   */
+  /** @type {import("./upload-parts.js").ChosenFile | null} */
   let file = null;
   let previewing = new AbortController();
 
@@ -160,18 +150,16 @@ export async function uploadScreen({ signal }) {
 
   fields.addEventListener("change", (/** @type {Event} */ event) => {
     if (event.target !== chooser) return file && preview();
-    const chosen = chooser.files?.[0];
-    const isTooLarge = chosen !== undefined && chosen.size > settings.maxUploadMib * 2 ** 20;
-    file = chosen && !isTooLarge ? { name: chosen.name, bytes: chosen.arrayBuffer().then((bytes) => new Blob([bytes])) } : null;
-    if (chosen) options.startWith(chosen);
+    const taken = takeFile(chooser);
+    file = taken.file;
+    if (chooser.files?.[0]) options.startWith(chooser.files[0]);
     preview(true);
-    if (isTooLarge) result.replaceChildren(errorBanner(new InputError(text.tooLarge({ most: settings.maxUploadMib }))));
+    if (taken.error) result.replaceChildren(errorBanner(taken.error));
   });
-  // Choosing the same file again, after correcting it, must count as a change.
-  chooser.addEventListener("click", () => (chooser.value = ""));
   return page(
     common.uploadFile(),
     { detail: text.uploadExplained() },
+    uploadTabs(),
     h("div", { class: "o-card o-form" }, fields),
     result,
     recentUploads(),

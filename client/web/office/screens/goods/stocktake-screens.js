@@ -7,7 +7,8 @@ import { dateTime, number } from "../../../shared/locale.js";
 import { refresh, withFilters } from "../../app/router.js";
 import { at, ifVersionOf, listOf, readAll, request, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
-import { may } from "../../data/viewer.js";
+import { rankDifferences, sumByCurrency } from "../../data/totals.js";
+import { may, seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
 import { choice, radio, storeFilter } from "../../parts/fields.js";
@@ -15,6 +16,8 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { actionLink, banner, figures, filterBar, page, tabs } from "../../parts/layout.js";
 import { link, storeLink } from "../../parts/links.js";
 import { itemColumns, listCard, quantityColumn, storeColumn, timeColumn } from "../../parts/table.js";
+import { moneyLines, valueColumns } from "../../parts/total-columns.js";
+import { openNewStocktake } from "./stocktake-form.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Stocktake} Stocktake */
 /** @typedef {import("../../../shared/api-types.d.ts").StocktakeLine} Line */
@@ -66,7 +69,7 @@ export async function stocktakesScreen({ query }) {
   ]);
   return page(
     common.stocktakes(),
-    {},
+    { actions: [may.floor() && dialogAction("new-stocktake", text.newStocktake(), () => openNewStocktake(storeId), "primary")] },
     tabs(views.map(([name, label]) => [withFilters({ status: name }), label, name === status])),
     filterBar(filter),
     list,
@@ -90,6 +93,7 @@ async function tallied(stocktakeId) {
     status,
     heldItems,
     version,
+    lines,
     differing: differing.length,
     state: JSON.stringify([status, tallies, countedItems, heldItems, differing.map(({ itemId, counted }) => [itemId, counted])]),
   };
@@ -119,7 +123,11 @@ async function openPost(stocktake, { differing, state, version }) {
     {},
     h("legend", {}, text.uncountedRows({ count: uncounted.length })),
     choice(keep, text.keepUncounted()),
-    choice(zero, text.zeroUncounted(), text.zeroUncountedHint()),
+    choice(
+      zero,
+      text.zeroUncounted(),
+      stocktake.category ? text.zeroCategoryHint({ category: stocktake.category }) : text.zeroUncountedHint(),
+    ),
   );
   const act = ifUnchanged(stocktake, state, "post", () => ({ uncounted: zero.checked ? "ZERO" : "KEEP", ...ifVersionOf({ version }) }), {
     message: text.stocktakePosted(),
@@ -129,6 +137,29 @@ async function openPost(stocktake, { differing, state, version }) {
     submit: text.post(),
     act,
   });
+}
+
+/** @param {Line[]} lines What has not been counted yet follows the real differences. */
+const ranked = (lines) => [
+  ...rankDifferences(lines.filter(({ counted }) => counted !== null)),
+  ...rankDifferences(lines.filter(({ counted }) => counted === null)),
+];
+
+/** @type {(lines: Line[]) => import("../../parts/layout.js").Figure[]} */
+function valueFigures(lines) {
+  const values = lines.flatMap(({ counted, varianceValue }) => (counted !== null && varianceValue ? [varianceValue] : []));
+  /** @param {number} sign */
+  const total = (sign) =>
+    moneyLines(
+      sumByCurrency(
+        values.map((value) => ({ ...value, amountMinor: sign * value.amountMinor })).filter(({ amountMinor }) => amountMinor > 0),
+      ),
+    );
+  if (values.length === 0) return [];
+  return [
+    [text.missingAtCost(), total(-1)],
+    [text.foundAtCost(), total(1)],
+  ];
 }
 
 /** @param {Line} line */
@@ -155,7 +186,8 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
   const lines = await listCard({
     name: "stocktake",
     title,
-    source: linesOf(stocktakeId, view),
+    about: view === "variance" && reviewed.lines.some(({ varianceValue }) => varianceValue) ? text.rankedByValue() : undefined,
+    source: view === "variance" ? ranked(reviewed.lines) : linesOf(stocktakeId, view),
     items: ({ itemId }) => [itemId],
     empty: stocktake.linesRemoved ? text.linesRemoved() : undefined,
     columns: [
@@ -166,6 +198,7 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
       quantityColumn(text.inTheBooks(), (/** @type {Line} */ { expected }) => expected),
       quantityColumn(text.counted(), (/** @type {Line} */ { counted }) => counted),
       quantityColumn(text.difference(), (/** @type {Line} */ { variance }) => variance, { isChange: true }),
+      ...(seesCosts() ? valueColumns(text.atCost(), (/** @type {Line} */ { varianceValue }) => varianceValue) : []),
       timeColumn(common.when(), ({ countedAt }) => countedAt),
       { title: common.notes(), show: resultOf },
     ],
@@ -199,7 +232,7 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
     nameOf(stocktake),
     {
       back: ["/stocktakes", common.stocktakes()],
-      badges: [badge(...stateOf(stocktake))],
+      badges: [badge(...stateOf(stocktake)), stocktake.category ? badge(`${common.category()}: ${stocktake.category}`) : null],
       detail: [storeLink(storeId), " · ", dateTime(stocktake.openedAt), " · ", userText(countersOf(stocktake) ?? "")],
       actions,
     },
@@ -208,6 +241,7 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
     figures([
       [text.itemsCounted(), number(stocktake.countedItems)],
       [text.differences(), number(reviewed.differing), reviewed.differing > 0 && "warn"],
+      ...valueFigures(reviewed.lines),
       [text.itemsBooked(), number(stocktake.bookedItems)],
     ]),
     tabs(views.map(([name, label]) => [withFilters({ view: name }), label, name === view])),

@@ -1,5 +1,5 @@
 // @ts-check
-// Creates a transfer or an expected delivery. All of its lines are booked, or none.
+// Requests or sends a transfer, or creates an expected delivery. All of its lines are booked, or none.
 
 import { h } from "../../../shared/elements.js";
 import { derivedUuid, newUuid } from "../../../shared/ids.js";
@@ -8,19 +8,21 @@ import { RequestError } from "../../../shared/transport.js";
 import { refresh, withFilters } from "../../app/router.js";
 import { identify } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
-import { may, seesChain, viewer } from "../../data/viewer.js";
+import { chainStores } from "../../data/stores.js";
+import { hasVersion9, may, seesChain, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, endOfDay, field, input, localTime, optional, storeInput } from "../../parts/fields.js";
+import { InputError, choice, endOfDay, field, input, optional, radio, storeInput } from "../../parts/fields.js";
 import { isUnknown, writeForm } from "../../parts/forms.js";
 import { action, actionLink, banner, card, hint, page, tabs } from "../../parts/layout.js";
-import { lineEditor } from "./transfer-lines.js";
+import { lineEditor, referenceInput } from "./transfer-lines.js";
 
 /**
  * What has been entered, which the tab keeps until it is saved. The lines' ids derive from `id`, so a draft is booked once even across a
  * reload.
  * `sent` has the items of submissions whose outcome is unknown.
- * @typedef {{ id: string, fields: Record<string, string>, lines: [item: string, qty: string][], sent?: string[] }} Draft
+ * @typedef {{ id: string, fields: Record<string, string>, lines: [item: string, qty: string][], sent?: string[],
+ *   leavesNow?: boolean }} Draft
  */
 
 /** @type {(draftId: string, item: string) => string} */
@@ -49,19 +51,22 @@ export async function newTransferScreen({ query, signal }) {
   const stored = `holdfast-office-draft ${isDelivery} ${viewer.name}`;
   const { draft, saved } = await readDraft(stored);
   const [draftId, sentEarlier] = [draft?.id ?? newUuid(), draft?.sent ?? []];
-  const [from, known] = await Promise.all([isDelivery ? null : storeInput("from"), storeInput("to", { chosen: query.get("to") ?? "" })]);
-  // A viewer with a store scope may ship to a store that it cannot list.
-  const typed = !isDelivery && !seesChain() && input("to", { required: true, value: query.get("to") });
+  // A viewer with a store scope may ship to any store. Below model version 9 it cannot list the others.
+  const shipsBeyondScope = !isDelivery && !seesChain();
+  const among = shipsBeyondScope && hasVersion9() ? await chainStores() : undefined;
+  const [from, known] = await Promise.all([
+    isDelivery ? null : storeInput("from", { chosen: query.get("from") ?? "" }),
+    storeInput("to", { chosen: query.get("to") ?? "", among }),
+  ]);
+  const typed = shipsBeyondScope && !among && input("to", { required: true, value: query.get("to") });
   const to = typed ? { element: typed, control: typed, read: async () => typed.value.trim() } : known;
   const [supplier, date] = [
     input("supplier", { required: true, maxlength: 120 }),
     input("expected", { type: "date", required: isDelivery }),
   ];
-  const reference = input("reference", {
-    required: true,
-    maxlength: 120,
-    value: `${isDelivery ? "PO" : "TR"}-${localTime(new Date()).slice(2, 10).replaceAll("-", "")}-${newUuid().slice(-4).toUpperCase()}`,
-  });
+  const reference = referenceInput(isDelivery ? "PO" : "TR");
+  const canRequest = !isDelivery && hasVersion9();
+  const [later, now] = [radio("leaves", "later", !draft?.leavesNow), radio("leaves", "now", draft?.leavesNow)];
   const lines = lineEditor(async () => (await from?.read()) ?? "");
   from?.control.addEventListener("change", lines.showAllStock);
   const controls = [from?.control ?? supplier, to.control, date, reference];
@@ -80,6 +85,7 @@ export async function newTransferScreen({ query, signal }) {
         fields: Object.fromEntries(controls.map(({ name, value }) => [name, value])),
         lines: lines.asTyped(),
         sent,
+        leavesNow: now.checked,
       }),
     );
   function dropDraft() {
@@ -99,8 +105,10 @@ export async function newTransferScreen({ query, signal }) {
   async function act({ key, isRetry }) {
     const [fromStoreId, toStoreId, wanted] = [await from?.read(), await to.read(), lines.read()];
     if (fromStoreId === toStoreId) throw new InputError(text.sameStore(), to.control);
+    const isRequest = canRequest && later.checked;
     const shared = {
       op: "transfer",
+      requested: isRequest || undefined,
       fromStoreId,
       toStoreId,
       reference: optional(reference),
@@ -121,22 +129,33 @@ export async function newTransferScreen({ query, signal }) {
       throw error;
     }
     dropDraft();
+    const sentText = isDelivery ? text.deliveryCreated : text.transferCreated;
     return {
-      message: (isDelivery ? text.deliveryCreated : text.transferCreated)({ count: wanted.length }),
+      message: (isRequest ? text.transferRequested : sentText)({ count: wanted.length }),
       url: url("/transfers", { reference: shared.reference }),
     };
   }
   const header = h(
     "div",
     { class: "o-pair" },
-    from ? field(text.from(), from.element) : field(text.supplier(), supplier),
+    from ? field(text.from(), from.element) : field(common.supplier(), supplier),
     field(text.to(), to.element),
     field(text.expected(), date),
     field(common.reference(), reference),
   );
   header.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.preventDefault());
+  const timing = h(
+    "fieldset",
+    {},
+    h("legend", {}, text.whenItLeaves()),
+    choice(later, text.leavesLater(), text.leavesLaterHint()),
+    choice(now, text.leavesNow(), text.transferExplained()),
+  );
   const content = [
-    card(common.details(), hint(isDelivery ? text.deliveryExplained() : text.transferExplained()), header),
+    card(
+      common.details(),
+      canRequest ? [header, timing] : [hint(isDelivery ? text.deliveryExplained() : text.transferExplained()), header],
+    ),
     card(common.items(), lines.elements),
   ];
   const kinds = tabs([
@@ -160,6 +179,6 @@ export async function newTransferScreen({ query, signal }) {
     { back: ["/transfers", common.transfers()] },
     kinds,
     notice,
-    writeForm({ content, submit: isDelivery ? text.announce() : text.ship(), act }),
+    writeForm({ content, submit: isDelivery ? text.announce() : text.createTransfer(), act }),
   );
 }

@@ -1,5 +1,5 @@
 // @ts-check
-// The lines of a new transfer or delivery: scanned, searched for or pasted.
+// The lines of a new transfer, delivery or return to a supplier: scanned, searched for or pasted.
 
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
@@ -8,17 +8,27 @@ import { parseNumber } from "../../../shared/locale.js";
 import { amount, decimalsOf, entryOf, identify, loadItems, nameOf } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
+import { isStopped, stateOfStore } from "../../data/off-sale.js";
+import { storeName } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, field, quantityInput } from "../../parts/fields.js";
+import { InputError, field, input, localTime, quantityInput } from "../../parts/fields.js";
 import { itemPicker } from "../../parts/item-picker.js";
 import { action } from "../../parts/layout.js";
+import { marked } from "../../parts/links.js";
+import { stopBadge } from "../../parts/marks.js";
 import { tableFrame } from "../../parts/table.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
 
 /** An atomic batch of this many lines fits one log entry with room to spare. */
 const MAX_LINES = 500;
+
+/** @param {string} prefix The field of a new document's reference, with a suggestion such as TR-261124-7F3A. */
+export function referenceInput(prefix) {
+  const value = `${prefix}-${localTime(new Date()).slice(2, 10).replaceAll("-", "")}-${newUuid().slice(-4).toUpperCase()}`;
+  return input("reference", { required: true, maxlength: 120, value });
+}
 
 /** @param {string} line An id may contain spaces, and a quantity a decimal comma, so a comma separates only if nothing else does. */
 function parseLine(line) {
@@ -27,8 +37,11 @@ function parseLine(line) {
   return { line, typed, count };
 }
 
-/** @param {() => Promise<string>} readSource Resolves to the sending store, if there is one. */
-export function lineEditor(readSource) {
+/**
+ * @param {() => Promise<string>} readSource Resolves to the sending store, if there is one.
+ * @param {{ showsOnHand?: boolean }} [options] Shows the source's units on hand, and not those for sale.
+ */
+export function lineEditor(readSource, { showsOnHand = false } = {}) {
   /** @type {Map<string, { row: HTMLElement, qty: ReturnType<typeof quantityInput>, stock: HTMLElement }>} */
   const lines = new Map();
   const [body, status, stockHeading] = [
@@ -49,7 +62,14 @@ export function lineEditor(readSource) {
   /** @param {string[]} items */
   async function showStock(items) {
     const store = await readSource().catch(() => "");
-    stockHeading.textContent = store ? text.forSaleIn({ store }) : common.itemId();
+    // Goods can leave a store that is not open, or under a stop-sale, although nothing of them is for sale.
+    const isOnHand = showsOnHand || stateOfStore(store) !== "OPEN";
+    stockHeading.textContent = store ? (isOnHand ? text.onHandIn : text.forSaleIn)({ store: storeName(store) }) : common.itemId();
+    /** @type {(row: { onHand: number, sellable: number }, item: string) => string} */
+    function stockOf({ onHand, sellable }, item) {
+      if (isOnHand) return amount(onHand, item);
+      return isStopped(item) ? text.onHandOnly({ amount: amount(onHand, item) }) : amount(sellable, item);
+    }
     /** @type {import("../../../shared/api-types.d.ts").Availability | null} The figures are only a help, so a failure leaves them out. */
     const found =
       store && items.length > 0
@@ -57,7 +77,7 @@ export function lineEditor(readSource) {
         : null;
     items.forEach((item, position) => {
       const row = found?.items[position]?.stores[0];
-      lines.get(item)?.stock.replaceChildren(!store ? userText(item) : row ? amount(row.sellable, item) : found ? text.notStocked() : "");
+      lines.get(item)?.stock.replaceChildren(!store ? userText(item) : row ? stockOf(row, item) : found ? text.notStocked() : "");
     });
   }
 
@@ -75,7 +95,12 @@ export function lineEditor(readSource) {
       stock: h("td", { class: "number" }),
     };
     const remove = action("remove-line", common.remove(), () => (lines.delete(item), line.row.remove(), (table.hidden = lines.size === 0)));
-    line.row.append(h("td", {}, userText(nameOf(item))), line.stock, h("td", {}, line.qty.element), h("td", {}, remove));
+    line.row.append(
+      h("td", {}, marked(userText(nameOf(item)), stopBadge(item))),
+      line.stock,
+      h("td", {}, line.qty.element),
+      h("td", {}, remove),
+    );
     // Enter leads back to the search for the next line, and does not submit half a document.
     line.qty.control.addEventListener("keydown", (event) => event.key === "Enter" && (event.preventDefault(), picker.control.focus()));
     lines.set(item, line);

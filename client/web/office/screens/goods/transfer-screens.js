@@ -9,16 +9,17 @@ import { url } from "../../../shared/navigation.js";
 import { reportedText } from "../../../shared/reporters.js";
 import { withFilters } from "../../app/router.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
-import { at, ifVersionOf, listOf, readAll, request, write } from "../../data/client.js";
+import { at, chained, ifVersionOf, listOf, readAll, request, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
-import { may } from "../../data/viewer.js";
+import { hasVersion9, may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
 import { endOfDay, field, input, localTime, storeFilter, textFilter } from "../../parts/fields.js";
 import { dialogAction, openDialog } from "../../parts/forms.js";
 import { actionLink, card, facts, figures, filterBar, page, tabs } from "../../parts/layout.js";
-import { itemLink, link, storeLink } from "../../parts/links.js";
+import { itemLink, link, storeCell, storeLink } from "../../parts/links.js";
 import { itemColumns, listCard, quantityColumn, storeColumn, timeColumn } from "../../parts/table.js";
+import { requestActions } from "./request-forms.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Transfer} Transfer */
 
@@ -27,6 +28,7 @@ const MOST_LINES = 500;
 
 /** @type {(transfer: Transfer) => [string, ("good" | "bad" | "warn")?]} */
 function stateOf({ status, expectedAt, shortfall }) {
+  if (status === "REQUESTED") return [text.requested(), "warn"];
   if (status === "CANCELLED") return [text.cancelled()];
   if (status === "RECEIVED") return shortfall > 0 ? [text.closedShort(), "warn"] : [text.received(), "good"];
   return expectedAt && Date.parse(expectedAt) < Date.now() ? [text.overdue(), "bad"] : [text.onTheWay()];
@@ -35,20 +37,42 @@ function stateOf({ status, expectedAt, shortfall }) {
 /** @param {Transfer} transfer */
 const origin = ({ fromStoreId, supplier }) => (fromStoreId ? storeLink(fromStoreId) : userText(supplier ?? text.aSupplier()));
 
-/** @returns {Pick<import("../../parts/table.js").List<Transfer>, "name" | "columns" | "items">} */
-export const transferList = () => ({
+/** @param {Transfer} transfer */
+const quantity = ({ itemId, qty, requestedQty }) =>
+  h(
+    "span",
+    {},
+    amount(qty, itemId),
+    requestedQty && requestedQty !== qty
+      ? h("small", { class: "o-below" }, text.ofRequested({ amount: amount(requestedQty, itemId) }))
+      : null,
+  );
+
+/**
+ * A request is shipped as a whole, so its reference leads to its document, unless the list is that document.
+ * @type {(options?: { isDocument?: boolean }) => Pick<import("../../parts/table.js").List<Transfer>, "name" | "columns" | "items">}
+ */
+export const transferList = ({ isDocument = false } = {}) => ({
   name: "transfers",
   items: ({ itemId }) => [itemId],
   columns: [
     {
       title: common.reference(),
       value: ({ reference }) => reference,
-      show: ({ transferId, reference }) => link(at`/transfers/${transferId}`, reference ?? tail(transferId)),
+      show: ({ transferId, reference, status }) =>
+        reference && status === "REQUESTED" && !isDocument
+          ? link(url("/transfers", { reference }), reference)
+          : link(at`/transfers/${transferId}`, reference ?? tail(transferId)),
     },
     ...itemColumns((/** @type {Transfer} */ { itemId }) => itemId),
-    { title: text.from(), value: ({ fromStoreId, supplier }) => fromStoreId || supplier, show: origin },
+    {
+      title: text.from(),
+      value: ({ fromStoreId, supplier }) => fromStoreId || supplier,
+      show: (line) => (line.fromStoreId ? storeCell(line.fromStoreId) : origin(line)),
+    },
     storeColumn((/** @type {Transfer} */ { toStoreId }) => toStoreId, text.to()),
-    quantityColumn(common.quantity(), ({ qty }) => qty),
+    { ...quantityColumn(common.quantity(), (/** @type {Transfer} */ { qty }) => qty), show: quantity },
+    hasVersion9() && { ...quantityColumn(text.requested(), (/** @type {Transfer} */ { requestedQty }) => requestedQty), isHidden: true },
     quantityColumn(text.received(), ({ received }) => received),
     {
       ...timeColumn(text.expected(), (/** @type {Transfer} */ { expectedAt }) => expectedAt),
@@ -59,10 +83,14 @@ export const transferList = () => ({
   ],
 });
 
-/** @param {Transfer[]} open The open lines of one reference. Suppliers can share a reference, and then its lines are changed one by one. */
+/** @param {Transfer[]} lines Of one reference. Suppliers can share a reference, and then its lines are changed one by one. */
+const isOneDocument = (lines) =>
+  lines.length <= MOST_LINES &&
+  new Set(lines.map(({ fromStoreId, toStoreId, supplier }) => JSON.stringify([fromStoreId, toStoreId, supplier]))).size === 1;
+
+/** @param {Transfer[]} open The lines of one reference that are on their way. */
 function documentActions(open) {
-  const routes = new Set(open.map(({ fromStoreId, toStoreId, supplier }) => JSON.stringify([fromStoreId, toStoreId, supplier])));
-  if (open.length < 2 || open.length > MOST_LINES || routes.size > 1) return [];
+  if (open.length < 2 || !isOneDocument(open)) return [];
   const [{ fromStoreId, toStoreId }] = open;
   async function cancel(/** @type {import("../../parts/forms.js").Attempt} */ { key }) {
     await write(key, "POST", "/batch", {
@@ -86,25 +114,32 @@ function documentActions(open) {
 export async function transfersScreen({ query }) {
   const [storeId, reference] = [query.get("store") ?? "", query.get("reference")];
   const views = [
+    ...(hasVersion9() ? [["REQUESTED", text.requested()]] : []),
     ["SHIPPED", text.onTheWay()],
     ["RECEIVED", text.received()],
     ["CANCELLED", text.cancelled()],
     ["ALL", common.all()],
   ];
-  const [view, title] = views.find(([name]) => name === query.get("status")) ?? views[reference ? 3 : 0];
-  /** @type {import("../../data/client.js").Source<Transfer>} */
-  const source = listOf("/transfers", "transfers", { storeId, reference, status: view === "ALL" ? null : view, withReference: true });
+  const named = (/** @type {string | null} */ wanted) => views.find(([name]) => name === wanted);
+  const [view, title] = named(query.get("status")) ?? named(reference ? "ALL" : "SHIPPED") ?? views[0];
+  /** @type {(status?: string) => import("../../data/client.js").Source<Transfer>} */
+  const withStatus = (status) => listOf("/transfers", "transfers", { storeId, reference, status, withReference: true });
+  // The list without a status leaves out requests.
+  const all = hasVersion9() ? chained(withStatus("REQUESTED"), withStatus()) : withStatus();
+  const source = view === "ALL" ? all : withStatus(view);
   const [filter, list] = await Promise.all([
     storeFilter(storeId),
-    listCard({ ...transferList(), title: reference ?? title, source, empty: text.noTransfers() }),
+    listCard({ ...transferList({ isDocument: Boolean(reference) }), title: reference ?? title, source, empty: text.noTransfers() }),
   ]);
-  const open = reference ? (await readAll(source, MOST_LINES)).filter(({ status }) => status === "SHIPPED") : [];
-  const actions = [
-    ...documentActions(open),
-    ...(may.floor()
-      ? [actionLink("/transfers/new?kind=delivery", text.newDelivery()), actionLink("/transfers/new", common.newTransfer(), "primary")]
-      : []),
+  const lines = reference ? await readAll(source, MOST_LINES) : [];
+  const requests = lines.filter(({ status }) => status === "REQUESTED");
+  const shipping = isOneDocument(requests) ? requestActions(requests).filter(Boolean) : [];
+  const creating = [
+    hasVersion9() && may.stock() && actionLink(url("/transfers/return", { store: storeId }), text.returnToSupplier()),
+    may.floor() && actionLink("/transfers/new?kind=delivery", text.newDelivery()),
+    may.floor() && actionLink("/transfers/new", common.newTransfer(), "primary"),
   ];
+  const actions = [...documentActions(lines.filter(({ status }) => status === "SHIPPED")), ...(shipping.length > 0 ? shipping : creating)];
   return page(
     common.transfers(),
     { actions },
@@ -152,7 +187,7 @@ function openNewDate(lines) {
 export async function transferScreen({ ids: [transferId] }) {
   /** @type {Transfer} */
   const transfer = await request(at`/transfers/${transferId}`);
-  const { itemId, fromStoreId, toStoreId, reference, qty, received, inTransit, shortfall, expectedAt } = transfer;
+  const { itemId, fromStoreId, toStoreId, reference, qty, requestedQty, received, inTransit, shortfall, expectedAt } = transfer;
   await loadItems([itemId]);
   const missing = amount(inTransit, itemId);
   const actions =
@@ -174,7 +209,9 @@ export async function transferScreen({ ids: [transferId] }) {
               ),
             ),
         ]
-      : [];
+      : transfer.status === "REQUESTED"
+        ? requestActions([transfer])
+        : [];
   const details = facts([
     [common.item(), itemLink(itemId, toStoreId)],
     [text.from(), origin(transfer)],
@@ -185,7 +222,8 @@ export async function transferScreen({ ids: [transferId] }) {
     [common.id(), transferId],
   ]);
   const totals = figures([
-    [common.quantity(), amount(qty, itemId)],
+    requestedQty ? [text.requested(), amount(requestedQty, itemId)] : false,
+    [requestedQty ? text.shipped() : common.quantity(), amount(transfer.kind === "REQUEST" ? 0 : qty, itemId)],
     [text.received(), amount(received, itemId)],
     [text.onTheWay(), missing],
     [text.shortfall(), amount(shortfall, itemId), shortfall > 0 && "bad"],

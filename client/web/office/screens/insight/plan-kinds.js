@@ -1,6 +1,7 @@
 // @ts-check
 // The planner's three kinds of suggestions: their options, their columns, and what accepting some of them writes.
 
+import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { derivedUuid } from "../../../shared/ids.js";
 import { number } from "../../../shared/locale.js";
@@ -8,17 +9,19 @@ import { RequestError } from "../../../shared/transport.js";
 import { decimalsOf } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
 import { problemText } from "../../data/failures.js";
-import { may } from "../../data/viewer.js";
+import { hasVersion9, may, seesCosts } from "../../data/viewer.js";
 import { countReasons, text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
 import { checkbox, choice, endOfDay, field, input, localTime, optional } from "../../parts/fields.js";
-import { storeLink } from "../../parts/links.js";
+import { storeCell } from "../../parts/links.js";
 import { quantityColumn } from "../../parts/table.js";
+import { valueColumns } from "../../parts/total-columns.js";
+import { supplierTable, valueOf } from "./plan-suppliers.js";
 
 /**
  * A line of the command's JSON output.
  * @typedef {{ storeId: string, itemId: string } & Record<string, any>} Suggestion
- * @typedef {{ isDone: boolean, message: string, wasDone?: boolean }} Outcome
+ * @typedef {{ isDone: boolean, message: string, wasDone?: boolean, reference?: string }} Outcome
  *
  * @typedef {object} PlanKind
  * @property {string} name The job.
@@ -38,6 +41,14 @@ const wholeNumber = (name, value, max) => input(name, { type: "number", min: 1, 
 /** @type {(value: number | null | undefined, decimals?: number) => string} */
 const rounded = (value, decimals = 1) => (typeof value === "number" ? number(Math.round(value * 10 ** decimals), decimals) : "");
 
+/**
+ * Whether a suggestion of `suggested` units is new, although today's plan already has this transfer: it was cancelled, or shipped short
+ * and the planner asks for the rest. A colleague's plan from before the shipment suggests the requested quantity again.
+ * @type {(transfer: import("../../../shared/api-types.d.ts").Transfer, suggested: number) => boolean}
+ */
+const isSuperseded = ({ status, qty, requestedQty }, suggested) =>
+  status === "CANCELLED" || (qty < (requestedQty ?? 0) && suggested !== requestedQty);
+
 /** @returns {PlanKind} */
 const replenishment = () => ({
   name: "replenishment",
@@ -56,9 +67,11 @@ const replenishment = () => ({
     quantityColumn(common.quantity(), (line) => line.qty),
     {
       title: text.source(),
-      value: (line) => line.fromStoreId ?? text.supplier(),
-      show: (line) => (line.fromStoreId ? storeLink(line.fromStoreId) : text.supplier()),
+      value: (line) => line.fromStoreId ?? line.supplier ?? common.supplier(),
+      show: (line) => (line.fromStoreId ? storeCell(line.fromStoreId) : userText(line.supplier ?? common.supplier())),
     },
+    ...(seesCosts() ? valueColumns(text.valueAtCost(), valueOf) : []),
+    { title: common.reference(), value: (line) => line.reference, isHidden: true },
     {
       title: text.soldPerDay(),
       isNumber: true,
@@ -69,47 +82,52 @@ const replenishment = () => ({
   ],
   mayAccept: (line) => may.stock(line.fromStoreId ?? line.storeId),
   confirmation(lines, plannedOn) {
-    const transfers = lines.filter((line) => line.fromStoreId).length;
+    const deliveries = lines.filter((line) => !line.fromStoreId);
+    const transfers = lines.length - deliveries.length;
     const [date, supplier] = [
       input("expected", { type: "date", required: true, value: localTime(new Date(Date.now() + 3 * 86_400_000)).slice(0, 10) }),
       input("supplier", { maxlength: 120 }),
     ];
     const content = [
-      transfers > 0 && h("p", {}, text.shipsTransfers({ count: transfers })),
-      transfers < lines.length && h("p", {}, text.announcesDeliveries({ count: lines.length - transfers })),
+      transfers > 0 && h("p", {}, (hasVersion9() ? text.requestsTransfers : text.shipsTransfers)({ count: transfers })),
+      deliveries.length > 0 && h("p", {}, text.announcesDeliveries({ count: deliveries.length })),
+      deliveries.length > 0 && supplierTable(deliveries),
       field(text.expectedOn(), date),
-      transfers < lines.length && field(text.supplierOptional(), supplier),
+      deliveries.some((line) => !line.supplier) && field(text.supplierOptional(), supplier, text.fallbackSupplierHint()),
     ];
     /** @type {(attempt: import("../../parts/forms.js").Attempt, chosen?: Suggestion[], generation?: number) => Promise<Outcome[]>} */
     async function accept(attempt, chosen = lines, generation = 0) {
-      const commands = chosen.map(({ storeId, itemId, fromStoreId, qty }) => ({
+      const commands = chosen.map(({ storeId, itemId, fromStoreId, qty, reference, supplier: own }) => ({
         op: "transfer",
+        requested: (Boolean(fromStoreId) && hasVersion9()) || undefined,
         // Two people who accept the same suggestion on one day name the same transfer, so the goods are sent once. A suggestion whose
-        // transfer was cancelled gets the id of the next generation.
+        // earlier transfer does not cover it gets the id of the next generation.
         transferId: `T-${derivedUuid(plannedOn, storeId, itemId, fromStoreId ?? "", generation)}`,
-        ...{
-          itemId,
-          qty,
-          toStoreId: storeId,
-          fromStoreId: fromStoreId ?? undefined,
-          expectedAt: endOfDay(date),
-          reference: `PLAN-${plannedOn}`,
-        },
-        supplier: fromStoreId ? undefined : optional(supplier),
+        itemId,
+        qty,
+        toStoreId: storeId,
+        fromStoreId: fromStoreId ?? undefined,
+        expectedAt: endOfDay(date),
+        reference,
+        supplier: fromStoreId ? undefined : (own ?? optional(supplier)),
       }));
       /** @type {{ outcomes: { status: number, replayed: boolean, body: any }[] }} */
       const { outcomes } = await write(derivedUuid(attempt.key, generation), "POST", "/batch", { commands });
-      /** @type {(Outcome | null)[]} Null for a cancelled transfer. */
+      /** @type {(Outcome | null)[]} Null for a suggestion that needs the next generation. */
       const results = [];
       for (const [position, { status, replayed, body }] of outcomes.entries()) {
         const isEarlier = body.code === "transfer_exists" || (status < 400 && replayed && !attempt.isRetry);
         const transfer = isEarlier ? await find(at`/transfers/${commands[position].transferId}`) : body;
-        if (transfer?.status === "CANCELLED") results.push(null);
-        else if (isEarlier) results.push({ isDone: true, message: text.acceptedEarlier(), wasDone: true });
-        else results.push(status < 400 ? { isDone: true, message: text.accepted() } : { isDone: false, message: problemText(body) });
+        const { qty, reference } = commands[position];
+        if (transfer && isSuperseded(transfer, qty)) results.push(null);
+        else if (isEarlier) results.push({ isDone: true, message: text.acceptedEarlier(), wasDone: true, reference: transfer?.reference });
+        else
+          results.push(
+            status < 400 ? { isDone: true, message: text.accepted(), reference } : { isDone: false, message: problemText(body) },
+          );
       }
-      const cancelled = chosen.filter((_, position) => results[position] === null);
-      const again = cancelled.length > 0 ? await accept(attempt, cancelled, generation + 1) : [];
+      const uncovered = chosen.filter((_, position) => results[position] === null);
+      const again = uncovered.length > 0 ? await accept(attempt, uncovered, generation + 1) : [];
       return results.flatMap((result) => result ?? again.splice(0, 1));
     }
     return { content, accept };

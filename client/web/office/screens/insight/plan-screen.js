@@ -3,25 +3,54 @@
 
 import { badge } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
+import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
-import { nameOf } from "../../data/catalog.js";
+import { loadItems, nameOf } from "../../data/catalog.js";
 import { failureText } from "../../data/failures.js";
 import { runJob } from "../../data/jobs.js";
+import { storeName } from "../../data/stores.js";
 import { requiredStore, seesChain } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, localTime, storeInput } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { action, banner, card, hint, page, tabs } from "../../parts/layout.js";
+import { link } from "../../parts/links.js";
 import { progressBar } from "../../parts/progress.js";
 import { itemColumns, listCard, storeColumn } from "../../parts/table.js";
 import { planKinds } from "./plan-kinds.js";
+import { supplierList } from "./plan-suppliers.js";
 
 /** @typedef {import("./plan-kinds.js").Suggestion} Suggestion */
+/**
+ * @typedef {object} Plan
+ * @property {Suggestion[]} lines
+ * @property {number} unlistedLines
+ * @property {{ closedStores: string[], stoppedItems: string[] }} leftOut
+ * @property {string[]} [pausedStores]
+ * @property {import("./plan-suppliers.js").SupplierTotal[]} [suppliers]
+ */
 
 /** An older plan describes stock that has moved on, and cannot be accepted. */
 const PLAN_LIFETIME_MINUTES = 30;
 const PAGE_SIZE = 100;
+/** A note names this many stores or items, and counts the rest. */
+const MOST_NAMED = 10;
+
+/** @param {Plan} plan */
+async function omissions({ leftOut: { closedStores, stoppedItems }, pausedStores = [] }) {
+  await loadItems(stoppedItems.slice(0, MOST_NAMED));
+  /** @type {(message: (values: { names: string }) => string, ids: string[], name: (id: string) => string) => HTMLElement[]} */
+  function note(message, ids, name) {
+    const [names, count] = [ids.slice(0, MOST_NAMED).map(name).join(", "), ids.length - MOST_NAMED];
+    return ids.length === 0 ? [] : [hint(message({ names: count > 0 ? text.andOthers({ names, count }) : names }))];
+  }
+  return [
+    ...note(text.leftOutStores, closedStores, storeName),
+    ...note(text.leftOutItems, stoppedItems, nameOf),
+    ...note(text.pausedStores, pausedStores, storeName),
+  ];
+}
 
 /** @type {(kind: import("./plan-kinds.js").PlanKind, lines: Suggestion[], unlisted: number) => Promise<HTMLElement>} */
 async function suggestions(kind, lines, unlisted) {
@@ -60,9 +89,10 @@ async function suggestions(kind, lines, unlisted) {
       if (!attempt.isRetry && Date.now() - plannedAt > PLAN_LIFETIME_MINUTES * 60_000)
         throw new InputError(text.planIsOld({ minutes: PLAN_LIFETIME_MINUTES }));
       const outcomes = await write(attempt);
-      outcomes.forEach(({ isDone, message }, position) => {
+      outcomes.forEach(({ isDone, message, reference }, position) => {
         const entry = open.get(chosen[position]);
         entry?.result.replaceChildren(isDone ? badge(message, "good") : h("small", { "data-state": "bad" }, message));
+        if (reference) entry?.result.append(h("small", { class: "o-below" }, link(url("/transfers", { reference }), reference)));
         if (entry) Object.assign(entry.box, { checked: false, hidden: isDone });
         if (isDone) open.delete(chosen[position]);
       });
@@ -119,10 +149,14 @@ export async function planScreen({ ids: [name = "replenishment"], query, signal 
     start.disabled = true;
     result.replaceChildren(card(text.planning(), progress.element));
     try {
-      /** @type {{ lines: Suggestion[], unlistedLines: number }} */
+      /** @type {Plan} */
       const report = await runJob(kind.name, { store: await store.read(), ...options.read() }, { ...progress, signal });
       const total = kind.changes?.(report) ?? report.lines.length + report.unlistedLines;
-      result.replaceChildren(await suggestions(kind, report.lines.slice(0, total), Math.max(0, total - report.lines.length)));
+      result.replaceChildren(
+        ...(await omissions(report)),
+        await suggestions(kind, report.lines.slice(0, total), Math.max(0, total - report.lines.length)),
+        ...(report.suppliers?.length ? [await supplierList(report.suppliers)] : []),
+      );
     } catch (error) {
       result.replaceChildren(Object.assign(banner("bad", failureText(error)), { role: "alert" }));
     }

@@ -5,18 +5,22 @@ import { h } from "../../../shared/elements.js";
 import { dateTime, day, number } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { reasonText } from "../../../shared/store-reasons.js";
-import { RequestError } from "../../../shared/transport.js";
 import { refresh } from "../../app/router.js";
 import { request } from "../../data/client.js";
+import { seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
-import { storeFilter, textFilter } from "../../parts/fields.js";
+import { storeFilter } from "../../parts/fields.js";
 import { action, banner, card, figures, filterBar, hint, page, sideBySide } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
-import { listCard, storeColumn } from "../../parts/table.js";
+import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/table.js";
+import { currencyColumns, moneyLines, unitColumns, unitLines, valueColumns } from "../../parts/total-columns.js";
+import { inOwnZone, periodFilters, reportTabs } from "./report-parts.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Report} Report */
 /** @typedef {import("../../../shared/api-types.d.ts").ReportFigures} Figures */
+/** @typedef {import("../../../shared/api-types.d.ts").LostItem} LostItem */
+/** @typedef {Pick<Report, "lostByUnit" | "lostValue">} Losses */
 
 /** Each request reads the ledger for half a second. After this many, the page shows what there is and goes on by itself. */
 const MOST_REQUESTS = 6;
@@ -26,41 +30,75 @@ const share = (part, whole) => (whole === 0 ? "–" : `${number(Math.floor((1000
 
 /** @returns {import("../../parts/table.js").Column<Figures>[]} */
 const figureColumns = () =>
-  /** @type {const} */ (["kept", "broken", "moved", "counts", "exactCounts", "lostUnits", "foundUnits"]).map((name) => ({
+  /** @type {const} */ (["kept", "broken", "moved", "counts", "exactCounts"]).map((name) => ({
     title: text[name](),
     value: (all) => all[name],
     isNumber: true,
   }));
 
+/** @param {Report} report A node of release 0.4 reports only the sum over all units. */
+const hasOnlySums = ({ total, lostByUnit }) => total.lostUnits !== 0 && !lostByUnit;
+
+/**
+ * @template {Losses} T
+ * @param {Report} report
+ * @param {T[]} records
+ * @param {(record: T) => number} sumOf
+ * @returns {import("../../parts/table.js").Column<T>[]}
+ */
+function lossColumns(report, records, sumOf) {
+  if (hasOnlySums(report)) return [{ title: text.lostUnits(), value: sumOf, isNumber: true }];
+  return [
+    ...unitColumns(text.lost(), records, ({ lostByUnit }) => lostByUnit),
+    ...(seesCosts() ? currencyColumns(text.lostAtCost(), records, ({ lostValue }) => lostValue) : []),
+  ];
+}
+
+/** @param {Report} report */
+const largestLosses = ({ lostItems, complete }) =>
+  lostItems &&
+  listCard({
+    name: "report-lost-items",
+    title: text.largestLosses(),
+    about: seesCosts() ? text.largestLossesAbout() : undefined,
+    source: lostItems,
+    items: ({ itemId }) => [itemId],
+    pageSize: 10,
+    isDownloadable: complete,
+    columns: [
+      ...itemColumns((/** @type {LostItem} */ { itemId }) => itemId),
+      quantityColumn(text.lost(), (/** @type {LostItem} */ { qty }) => qty),
+      ...(seesCosts() ? valueColumns(text.lostAtCost(), (/** @type {LostItem} */ { value }) => value) : []),
+    ],
+  });
+
 /** @type {(parameters: import("../../data/client.js").Parameters) => Promise<Report>} */
 async function read(parameters) {
-  let { timeZone } = /** @type {{ timeZone?: string }} */ (Intl.DateTimeFormat().resolvedOptions());
   for (let requests = 1; ; requests++) {
-    /** @type {Report | null} */
-    const report = await request("/report", { ...parameters, timeZone }).catch((error) => {
-      // The nodes may not know the browser's zone.
-      if (!timeZone || !(error instanceof RequestError && error.status === 400)) throw error;
-      return null;
-    });
-    if (!report) timeZone = undefined;
-    else if (report.complete || requests >= MOST_REQUESTS) return report;
+    /** @type {Report} */
+    const report = await request("/report", parameters);
+    if (report.complete || requests >= MOST_REQUESTS) return report;
   }
 }
 
 /** @type {import("../../app/router.js").Screen} */
 export async function reportScreen({ query }) {
   const store = query.get("store") ?? "";
-  const report = await read({ storeId: store, from: query.get("from"), to: query.get("to") });
+  const report = await inOwnZone((timeZone) => read({ storeId: store, from: query.get("from"), to: query.get("to"), timeZone }));
   const { total, complete } = report;
   const noon = (/** @type {string} */ date) => new Date(`${date}T12:00`).getTime();
-  const [filter, stores, days, losses] = await Promise.all([
+  const [filter, stores, days, losses, items] = await Promise.all([
     storeFilter(store),
     listCard({
       name: "report-stores",
       title: text.byStore(),
       source: report.stores,
       isDownloadable: complete,
-      columns: [storeColumn((/** @type {Report["stores"][number]} */ row) => row.storeId), ...figureColumns()],
+      columns: [
+        storeColumn((/** @type {Report["stores"][number]} */ row) => row.storeId),
+        ...figureColumns(),
+        ...lossColumns(report, report.stores, ({ lostUnits }) => lostUnits),
+      ],
     }),
     listCard({
       name: "report-days",
@@ -68,7 +106,11 @@ export async function reportScreen({ query }) {
       source: report.days.toReversed(),
       pageSize: 7,
       isDownloadable: complete,
-      columns: [{ title: text.day(), value: ({ date }) => date, show: ({ date }) => day(noon(date)) }, ...figureColumns()],
+      columns: [
+        { title: text.day(), value: ({ date }) => date, show: ({ date }) => day(noon(date)) },
+        ...figureColumns(),
+        ...lossColumns(report, report.days, ({ lostUnits }) => lostUnits),
+      ],
     }),
     listCard({
       name: "report-losses",
@@ -82,11 +124,11 @@ export async function reportScreen({ query }) {
           value: ({ reason }) =>
             Object.hasOwn(text, `loss_${reason}`) ? text[/** @type {"loss_other"} */ (`loss_${reason}`)]() : reasonText(reason),
         },
-        { title: text.lostUnits(), value: ({ units }) => units, isNumber: true },
+        ...lossColumns(report, report.losses, ({ units }) => units),
       ],
     }),
+    largestLosses(report),
   ]);
-  const shown = new URLSearchParams({ from: report.from, to: report.to });
   /** @type {[string, string][]} */
   const lists = [
     [store ? `/stores/${encodeURIComponent(store)}` : "/stores", text.stockOfStore()],
@@ -99,18 +141,23 @@ export async function reportScreen({ query }) {
   return page(
     common.reports(),
     { detail: text.daysIn({ zone: report.timeZone ?? "UTC" }) },
-    filterBar(filter, textFilter("from", text.from(), shown, { type: "date" }), textFilter("to", text.to(), shown, { type: "date" })),
+    reportTabs("/reports", query),
+    filterBar(filter, ...periodFilters(report)),
     !complete && banner("warn", text.partial({ count: report.unreadRecords }), action("continue", text.readOn(), refresh)),
     report.ledgerStartsAt ? banner("warn", text.trimmed({ time: dateTime(report.ledgerStartsAt) })) : null,
     figures([
       [text.keptShare(), share(total.kept, total.kept + total.broken)],
       [text.broken(), number(total.broken), total.broken > 0 && "bad"],
       [text.exactShare(), share(total.exactCounts, total.counts)],
-      [text.lostUnits(), number(total.lostUnits)],
+      hasOnlySums(report) ? [text.lostUnits(), number(total.lostUnits)] : [text.lost(), unitLines(report.lostByUnit)],
+      seesCosts() && [text.lostAtCost(), moneyLines(report.lostValue)],
+      seesCosts() && [text.foundAtCost(), moneyLines(report.foundValue)],
     ]),
+    seesCosts() && report.itemsWithoutCost ? banner("warn", text.lostWithoutCost({ count: report.itemsWithoutCost })) : null,
     hint(text.promiseExplained()),
     stores,
     days,
+    items,
     sideBySide(
       losses,
       card(

@@ -20,6 +20,7 @@ import { dialogAction } from "../../parts/forms.js";
 import { banner, card, facts, filterBar, hint, page, sideBySide, tabs } from "../../parts/layout.js";
 import { causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { link, orderName, storeLink } from "../../parts/links.js";
+import { stopBadge } from "../../parts/marks.js";
 import { money } from "../../parts/money.js";
 import { labelOf } from "../../parts/movement-list.js";
 import { itemColumns, listCard, quantityColumn, storeColumn, timeColumn } from "../../parts/table.js";
@@ -51,6 +52,7 @@ const statusLabel = (order) => orderStatuses[statusOf(order)]?.() ?? order.statu
 const badgesOf = (order) => [
   badge(statusLabel(order), ["FULFILLED", "PAID", "READY"].includes(statusOf(order)) ? "good" : undefined),
   order.lines.some(({ backordered }) => backordered) && badge(text.short(), "bad"),
+  order.lines.map(({ itemId, reserved }) => reserved > 0 && stopBadge(itemId)).find(Boolean),
   order.refundDue && badge(orderStatuses.REFUND_DUE(), "warn"),
   Boolean(order.heldRefunds?.length) && badge(orderStatuses.REFUND_HELD(), "warn"),
 ];
@@ -81,6 +83,12 @@ const held = ({ heldRefunds = [] }) => heldRefunds.map((refund) => money(refund)
 /** @param {Order} order */
 const storesOf = (order) => [...new Set(linesOf(order).map(({ storeId }) => storeId))];
 
+/** @param {Order} order */
+const storeLinks = (order) =>
+  storesOf(order)
+    .flatMap((store) => [storeLink(store), ", "])
+    .slice(0, -1);
+
 /**
  * @type {(options?: { showsDue?: boolean, showsHeld?: boolean }) =>
  *   Pick<import("../../parts/table.js").List<Order>, "name" | "columns" | "items">}
@@ -95,7 +103,7 @@ export const orderList = ({ showsDue = false, showsHeld = false } = {}) => ({
     { title: text.order(), value: ({ reference }) => reference, show: (order) => link(at`/orders/${order.orderId}`, orderName(order)) },
     timeColumn(text.placed(), ({ createdAt }) => createdAt),
     { title: common.status(), value: statusLabel, show: badgesOf },
-    { title: common.store(), value: (order) => storesOf(order).join(", ") },
+    { title: common.store(), value: (order) => storesOf(order).join(", "), show: storeLinks },
     {
       title: common.items(),
       value: (order) =>
@@ -290,12 +298,7 @@ export async function orderScreen({ ids: [orderId] }) {
   );
   const details = facts([
     [text.customer(), order.owner && userText(order.owner)],
-    [
-      common.stores(),
-      storesOf(order)
-        .flatMap((store) => [storeLink(store), ", "])
-        .slice(0, -1),
-    ],
+    [common.stores(), storeLinks(order)],
     [text.expires(), order.status === "PLACED" && order.expiresAt && dateTime(order.expiresAt)],
     ...Object.entries(order.metadata ?? {}).map(([label, value]) => /** @type {[string, Node]} */ ([label, userText(value)])),
     [common.id(), orderId],

@@ -1,0 +1,107 @@
+// @ts-check
+// The fields of an item's category, supplier, attributes and cost.
+
+import { h } from "../../../shared/elements.js";
+import { folded } from "../../data/stores.js";
+import { text } from "../../messages/messages-office-catalog.js";
+import { text as common } from "../../messages/messages-office.js";
+import { InputError, field, input, newId, optional } from "../../parts/fields.js";
+import { action } from "../../parts/layout.js";
+import { moneyInput } from "../../parts/money.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
+
+/** A chain's costs are mostly in one currency, so the browser suggests the last that was saved. */
+const LAST_CURRENCY = "holdfast-office-currency";
+
+/** @param {CatalogItem["unit"]} unit */
+export const costLabel = (unit) => (unit ? text.costOfUnit({ unit: unit.name }) : text.costOfPiece());
+
+/** @param {Record<string, string>} attributes */
+function attributeFields(attributes) {
+  const list = h("div", { class: "o-codes o-attributes" });
+  /** @type {Map<HTMLElement, [HTMLInputElement, HTMLInputElement]>} */
+  const rows = new Map();
+  function add(name = "", value = "") {
+    const [nameInput, valueInput] = [input("attribute", { value: name }), input("attribute-value", { value })];
+    const row = h("div", {}, field(text.attribute(), nameInput), field(text.attributeValue(), valueInput));
+    row.append(action("remove-attribute", common.remove(), () => (rows.delete(row), row.remove())));
+    rows.set(row, [nameInput, valueInput]);
+    list.append(row);
+    return nameInput;
+  }
+  for (const [name, value] of Object.entries(attributes)) add(name, value);
+  function read() {
+    /** @type {Map<string, string>} */
+    const pairs = new Map();
+    for (const [nameInput, valueInput] of rows.values()) {
+      const name = optional(nameInput);
+      if (!name && optional(valueInput)) throw new InputError(text.attributeNeedsName(), nameInput);
+      if (name && pairs.has(name)) throw new InputError(text.attributeTwice({ name }), nameInput);
+      if (name) pairs.set(name, valueInput.value.trim());
+    }
+    return pairs.size > 0 ? Object.fromEntries(pairs) : null;
+  }
+  return {
+    elements: [
+      list,
+      h(
+        "div",
+        {},
+        action("add-attribute", text.addAttribute(), () => add().focus()),
+      ),
+    ],
+    read,
+  };
+}
+
+/** @param {CatalogItem} entry */
+function costFields({ cost, unit }) {
+  const amount = moneyInput(false, { allowsZero: true });
+  const currency = input("currency", { value: cost?.currency ?? localStorage.getItem(LAST_CURRENCY), maxlength: 3 });
+  if (cost) amount.set(cost.amountMinor, cost.currency);
+  const amountField = field(costLabel(unit), amount.control);
+  function read() {
+    if (!optional(amount.control)) return null;
+    const code = currency.value.trim().toUpperCase();
+    if (code !== cost?.currency && !Intl.supportedValuesOf("currency").includes(code)) throw new InputError(text.badCurrency(), currency);
+    localStorage.setItem(LAST_CURRENCY, code);
+    return { amountMinor: amount.read(code), currency: code };
+  }
+  /** @param {CatalogItem["unit"]} chosen */
+  const showUnit = (chosen) => amountField.querySelector("label")?.replaceChildren(costLabel(chosen));
+  return { element: h("div", { class: "o-pair" }, amountField, field(common.currency(), currency)), read, showUnit };
+}
+
+/**
+ * An empty field is read as null, which removes what the entry has.
+ * @param {CatalogItem} entry
+ * @param {string[]} categories
+ */
+export function detailFields(entry, categories) {
+  const suggestions = h(
+    "datalist",
+    { id: newId() },
+    categories.map((value) => h("option", { value })),
+  );
+  const category = input("category", { value: entry.category, list: suggestions.id, maxlength: 120 });
+  const supplier = input("supplier", { value: entry.supplier, maxlength: 120 });
+  const [attributes, cost] = [attributeFields(entry.attributes ?? {}), costFields(entry)];
+  function readCategory() {
+    const typed = optional(category);
+    // Only an item that is in the category already can correct its spelling.
+    if (!typed || folded(typed) === folded(entry.category ?? "")) return typed ?? null;
+    return categories.find((name) => folded(name) === folded(typed)) ?? typed;
+  }
+  const names = h(
+    "div",
+    { class: "o-pair" },
+    field(common.category(), h("span", {}, category, suggestions)),
+    field(common.supplier(), supplier),
+  );
+  return {
+    elements: [names, cost.element, ...attributes.elements],
+    read: () => ({ category: readCategory(), supplier: optional(supplier) ?? null, attributes: attributes.read(), cost: cost.read() }),
+    showUnit: cost.showUnit,
+  };
+}

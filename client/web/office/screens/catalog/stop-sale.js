@@ -1,0 +1,136 @@
+// @ts-check
+// Stops and resumes the sale of an item, and lists the orders whose buyers a recall has to reach.
+
+import { userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { dateTime } from "../../../shared/locale.js";
+import { entryOf, loadItems, nameOf } from "../../data/catalog.js";
+import { at, listOf, write } from "../../data/client.js";
+import { isStopped } from "../../data/off-sale.js";
+import { hasVersion9, may, seesChain } from "../../data/viewer.js";
+import { text as orders } from "../../messages/messages-office-orders.js";
+import { text } from "../../messages/messages-office-trading.js";
+import { text as common } from "../../messages/messages-office.js";
+import { actorName, loadAuthors } from "../../parts/authors.js";
+import { InputError, field, input, optional, textFilter } from "../../parts/fields.js";
+import { dialogAction, openDialog } from "../../parts/forms.js";
+import { actionLink, banner, filterBar, page } from "../../parts/layout.js";
+import { itemUrl, link, orderName } from "../../parts/links.js";
+import { itemColumns, listCard, quantityColumn, storeColumn, timeColumn } from "../../parts/table.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
+/** @typedef {import("../../../shared/api-types.d.ts").ItemOrder} ItemOrder */
+
+/** @param {string} item */
+const ordersUrl = (item) => at`/items/${item}/orders`;
+
+/** @param {string} item The list covers every store. */
+export const ordersLink = (item) => hasVersion9() && seesChain() && actionLink(ordersUrl(item), text.itsOrders());
+
+/** @param {string} item */
+function openStop(item) {
+  const reason = input("reason", { required: true, maxlength: 120, spellcheck: "true" });
+  openDialog(text.stopSaleOf({ item: nameOf(item) }), {
+    content: [h("p", {}, text.stopExplained()), field(common.reason(), reason, text.reasonHint())],
+    submit: text.stopSale(),
+    isDangerous: true,
+    async act({ key }) {
+      if (!optional(reason)) throw new InputError(text.reasonNeeded(), reason);
+      await write(key, "PUT", at`/catalog/${item}/stop-sale`, { reason: optional(reason) });
+      return { message: text.stopped(), url: ordersUrl(item) };
+    },
+  });
+}
+
+/** @param {string} item */
+const openResume = (item) =>
+  openDialog(text.resumeSale(), {
+    content: [h("p", {}, text.resumeExplained({ item: nameOf(item) }))],
+    submit: text.resumeSale(),
+    async act({ key }) {
+      await write(key, "DELETE", at`/catalog/${item}/stop-sale`, {});
+      return { message: text.resumed() };
+    },
+  });
+
+/** @param {CatalogItem} entry */
+export function stopSaleAction({ itemId, stopSale, mergedInto }) {
+  if (!hasVersion9() || !may.editCatalog() || mergedInto) return null;
+  return stopSale
+    ? dialogAction("resume-sale", text.resumeSale(), () => openResume(itemId))
+    : dialogAction("stop-sale", text.stopSale(), () => openStop(itemId));
+}
+
+/** @param {string} item Its entry must be loaded. */
+export async function stopBanner(item) {
+  const { stopSale, components = [] } = entryOf(item) ?? {};
+  if (!stopSale) return isStopped(item) && components.length > 0 && banner("bad", text.stoppedThroughPart());
+  await loadAuthors(seesChain() ? [{ actor: stopSale.by }] : []);
+  return banner(
+    "bad",
+    h(
+      "p",
+      {},
+      h("strong", {}, text.stoppedSince({ time: dateTime(stopSale.since) })),
+      stopSale.by && [" · ", userText(actorName(stopSale.by))],
+    ),
+    h("p", {}, userText(stopSale.reason)),
+  );
+}
+
+/** @returns {import("../../parts/table.js").Column<ItemOrder>[]} */
+const orderColumns = () => [
+  {
+    title: orders.order(),
+    value: ({ reference }) => reference,
+    show: ({ orderId, holdId, reference }) =>
+      orderId ? link(at`/orders/${orderId}`, orderName({ orderId, reference })) : link(at`/holds/${holdId}`, common.hold()),
+  },
+  { title: orders.customer(), value: ({ owner }) => owner },
+  storeColumn((/** @type {ItemOrder} */ { storeId }) => storeId),
+  ...itemColumns((/** @type {ItemOrder} */ { itemId }) => itemId),
+  quantityColumn(common.quantity(), (/** @type {ItemOrder} */ { qty }) => qty),
+  { title: common.id(), value: ({ orderId, holdId }) => orderId ?? holdId, isHidden: true },
+];
+
+/** @type {import("../../app/router.js").Screen} */
+export async function itemOrdersScreen({ ids: [item], query }) {
+  await loadItems([item]);
+  const path = at`/catalog/${item}/orders`;
+  const since = new Date(`${query.get("since")}T00:00`).toJSON();
+  /** @type {string | null | undefined} */
+  let archivedUntil;
+  /** @param {import("../../../shared/api-types.d.ts").ItemOrderPage} found */
+  const onPage = (found) => void (archivedUntil ??= found.ledgerStartsAt);
+  const items = (/** @type {ItemOrder} */ { itemId }) => [itemId];
+  const [notice, open, shipped] = await Promise.all([
+    stopBanner(item),
+    listCard({
+      name: "open-orders",
+      title: text.openOrders(),
+      empty: text.noOpenOrders(),
+      source: listOf(path, "orders", { stage: "OPEN" }),
+      items,
+      columns: orderColumns(),
+    }),
+    listCard({
+      name: "shipped-orders",
+      title: text.shippedOrders(),
+      about: text.shippedAbout(),
+      empty: text.noShippedOrders(),
+      source: listOf(path, "orders", { stage: "SHIPPED", since }, "after", onPage),
+      items,
+      columns: [...orderColumns(), timeColumn(text.shippedAt(), (/** @type {ItemOrder} */ { shippedAt }) => shippedAt)],
+    }),
+  ]);
+  const entry = entryOf(item);
+  return page(
+    text.ordersOf({ item: nameOf(item) }),
+    { back: [itemUrl(item), nameOf(item)], actions: [entry && stopSaleAction(entry)] },
+    notice,
+    open,
+    filterBar(textFilter("since", text.shippedSince(), query, { type: "date" })),
+    archivedUntil ? banner("warn", text.earlierArchived({ time: dateTime(archivedUntil) })) : null,
+    shipped,
+  );
+}

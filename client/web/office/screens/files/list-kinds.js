@@ -1,0 +1,109 @@
+// @ts-check
+// The two kinds of lists that can be uploaded. Their fields are the options of `holdfast store import` and `holdfast transfer import`.
+
+import { h } from "../../../shared/elements.js";
+import { chainStores } from "../../data/stores.js";
+import { text } from "../../messages/messages-office-files.js";
+import { checkbox, choice, field, input, optional, select, storeInput } from "../../parts/fields.js";
+import { hint } from "../../parts/layout.js";
+import { decimalMarkInput } from "./upload-options.js";
+
+/**
+ * @typedef {object} ListKind
+ * @property {string} job
+ * @property {string} title
+ * @property {string} fileHint
+ * @property {string} [caveat] What a preview cannot tell.
+ * @property {HTMLElement[]} elements
+ * @property {() => Promise<import("../../data/client.js").Parameters>} read
+ */
+
+/** @typedef {keyof typeof text extends infer Key ? (Key extends `field_${infer Name}` ? Name : never) : never} FieldName */
+
+/**
+ * @param {FieldName[]} names
+ * @param {HTMLElement[]} more
+ */
+function readingOptions(names, more = []) {
+  const [sheet, encoding] = [input("sheet"), input("encoding")];
+  const columns = names.map((name) => input(`column-${name}`, { placeholder: text.detect() }));
+  const fields = columns.map((control, at) => field(text.columnFor({ field: text[`field_${names[at]}`]() }), control));
+  const element = h(
+    "details",
+    {},
+    h("summary", {}, text.readDifferently()),
+    h("div", { class: "o-pair" }, fields, field(text.encoding(), encoding), field(text.sheet(), sheet)),
+    more,
+  );
+  const read = () => ({
+    sheet: optional(sheet),
+    encoding: optional(encoding),
+    column: columns.flatMap((control, at) => (optional(control) ? [`${names[at]}=${optional(control)}`] : [])),
+    // The job would otherwise read a time in the server's zone.
+    "time-zone": Intl.DateTimeFormat().resolvedOptions().timeZone,
+  });
+  return { element, read };
+}
+
+/** @returns {Promise<ListKind>} */
+async function stores() {
+  const reading = readingOptions(["store", "name", "tradingState", "pausedFrom", "pausedUntil"]);
+  return {
+    job: "store-import",
+    title: text.uploadStores(),
+    fileHint: text.storesFileHint(),
+    elements: [reading.element],
+    read: async () => reading.read(),
+  };
+}
+
+/** @returns {Promise<ListKind>} */
+async function transfers() {
+  const among = await chainStores();
+  const [from, to] = await Promise.all(["from", "to"].map((name) => storeInput(name, { none: text.asInFile(), among })));
+  const kind = select("as", [
+    ["requests", text.asRequests()],
+    ["shipments", text.asShipments()],
+    ["deliveries", text.asDeliveries()],
+    ["supplier-returns", text.asReturns()],
+  ]);
+  const [supplier, reference] = ["supplier", "reference"].map((name) => input(name, { placeholder: text.asInFile() }));
+  const [decimalMark, whole] = [decimalMarkInput(), checkbox("whole-numbers")];
+  const reading = readingOptions(
+    ["item", "quantity", "from", "to", "supplier", "reference", "expectedAt"],
+    [field(text.decimalMark(), decimalMark), choice(whole, text.wholeNumbers())],
+  );
+  const [fromField, toField] = [field(text.field_from(), from.element), field(text.field_to(), to.element)];
+  const supplierField = field(text.field_supplier(), supplier);
+  function showFields() {
+    fromField.hidden = kind.value === "deliveries";
+    toField.hidden = kind.value === "supplier-returns";
+    supplierField.hidden = !fromField.hidden && !toField.hidden;
+  }
+  showFields();
+  kind.addEventListener("change", showFields);
+  const defaults = h("div", { class: "o-pair" }, fromField, toField, supplierField, field(text.field_reference(), reference));
+  return {
+    job: "transfer-import",
+    title: text.uploadGoods(),
+    fileHint: text.goodsFileHint(),
+    caveat: text.stockIsNotChecked(),
+    elements: [field(text.linesAre(), kind), defaults, hint(text.defaultsHint()), reading.element],
+    read: async () => ({
+      ...reading.read(),
+      as: kind.value,
+      from: !fromField.hidden && (await from.read()),
+      to: !toField.hidden && (await to.read()),
+      supplier: !supplierField.hidden && optional(supplier),
+      reference: optional(reference),
+      "decimal-mark": decimalMark.value,
+      "whole-numbers": whole.checked,
+    }),
+  };
+}
+
+/** By the last segment of their URLs. */
+export const LIST_KINDS = new Map([
+  ["stores", stores],
+  ["transfers", transfers],
+]);

@@ -1,0 +1,42 @@
+// @ts-check
+// What the uploads of stock and of lists share: their tabs, the choice of a file, and the notice of a failure.
+
+import { failureText } from "../../data/failures.js";
+import { JobError } from "../../data/jobs.js";
+import { hasVersion9, settings } from "../../data/viewer.js";
+import { text } from "../../messages/messages-office-files.js";
+import { text as common } from "../../messages/messages-office.js";
+import { InputError, input } from "../../parts/fields.js";
+import { banner, tabs } from "../../parts/layout.js";
+import { english } from "./upload-report.js";
+
+/** @typedef {{ name: string, bytes: Promise<Blob> }} ChosenFile A copy, because the file may be saved again after its preview. */
+
+export function uploadTabs() {
+  const kinds = [
+    ["/upload", text.stockAndCatalog()],
+    ["/upload/transfers", text.goodsLists()],
+    ["/upload/stores", common.stores()],
+  ];
+  return hasVersion9() && tabs(kinds.map(([path, label]) => [path, label, path === location.pathname]));
+}
+
+export function fileInput() {
+  const chooser = input("file", { type: "file" });
+  // Choosing the same file again, after correcting it, must count as a change.
+  chooser.addEventListener("click", () => (chooser.value = ""));
+  return chooser;
+}
+
+/** @type {(chooser: HTMLInputElement) => { file: ChosenFile | null, error?: InputError }} */
+export function takeFile(chooser) {
+  const chosen = chooser.files?.[0];
+  if (!chosen) return { file: null };
+  if (chosen.size > settings.maxUploadMib * 2 ** 20)
+    return { file: null, error: new InputError(text.tooLarge({ most: settings.maxUploadMib })) };
+  return { file: { name: chosen.name, bytes: chosen.arrayBuffer().then((bytes) => new Blob([bytes])) } };
+}
+
+/** @param {unknown} error */
+export const errorBanner = (error) =>
+  Object.assign(banner("bad", error instanceof JobError ? english(error.message) : failureText(error)), { role: "alert" });

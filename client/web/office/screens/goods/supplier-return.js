@@ -1,0 +1,87 @@
+// @ts-check
+// Books goods that go back to their supplier: free units as one document, or the units of a block.
+
+import { h } from "../../../shared/elements.js";
+import { url } from "../../../shared/navigation.js";
+import { RequestError } from "../../../shared/transport.js";
+import { amount, identify, nameOf } from "../../data/catalog.js";
+import { write } from "../../data/client.js";
+import { may } from "../../data/viewer.js";
+import { text } from "../../messages/messages-office-goods.js";
+import { text as common } from "../../messages/messages-office.js";
+import { InputError, field, input, optional, quantityInput, storeInput } from "../../parts/fields.js";
+import { openDialog, writeForm } from "../../parts/forms.js";
+import { card, hint, page } from "../../parts/layout.js";
+import { lineEditor, referenceInput } from "./transfer-lines.js";
+
+/** An adjustment needs a reason. The cluster begins that of every return with this phrase. */
+const DEFAULT_REASON = "supplier return";
+
+/** @type {(error: unknown, lines: { itemId: string }[]) => unknown} The refusal of an adjustment does not name its item. */
+function withItemNames(error, lines) {
+  /** @type {Record<string, any>[]} */
+  const failures = error instanceof RequestError ? (error.problem.failures ?? []) : [];
+  const messages = failures
+    .filter(({ code }) => code === "below_zero")
+    .map(({ index, available }) => {
+      const { itemId } = lines[index];
+      return text.tooFewToReturn({ amount: amount(Math.max(available, 0), itemId), item: nameOf(itemId) });
+    });
+  return messages.length > 0 ? new InputError(messages.slice(0, 5).join(" ")) : error;
+}
+
+/** @type {import("../../app/router.js").Screen} */
+export async function supplierReturnScreen({ query }) {
+  if (!may.stock()) throw new RequestError(403, { code: "forbidden" });
+  const store = await storeInput("store", { chosen: query.get("store") ?? "" });
+  const [reference, reason] = [referenceInput("RET"), input("reason", { maxlength: 120, spellcheck: "true" })];
+  const lines = lineEditor(store.read, { showsOnHand: true });
+  store.control.addEventListener("change", lines.showAllStock);
+  const first = query.get("item") && (await identify(query.get("item") ?? ""));
+  if (first) lines.addScan(first.entry, 1);
+
+  /** @param {import("../../parts/forms.js").Attempt} attempt */
+  async function act({ key }) {
+    const [storeId, wanted] = [await store.read(), lines.read()];
+    const shared = { op: "adjust", storeId, toSupplier: true, reason: optional(reason) ?? DEFAULT_REASON, reference: optional(reference) };
+    const commands = wanted.map(({ itemId, qty }) => ({ ...shared, itemId, delta: -qty }));
+    await write(key, "POST", "/batch", { atomic: true, commands }).catch((error) => Promise.reject(withItemNames(error, wanted)));
+    return {
+      message: text.returnBooked({ count: wanted.length }),
+      url: url("/movements", { store: storeId, reference: shared.reference }),
+    };
+  }
+  const header = h(
+    "div",
+    { class: "o-pair" },
+    field(common.store(), store.element),
+    field(common.reference(), reference),
+    field(common.reasonOptional(), reason),
+  );
+  header.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.preventDefault());
+  const content = [card(common.details(), hint(text.returnExplained()), header), card(common.items(), lines.elements)];
+  return page(
+    text.returnToSupplier(),
+    { back: ["/transfers", common.transfers()] },
+    writeForm({ content, submit: text.bookReturn(), act }),
+  );
+}
+
+/**
+ * @param {import("../../../shared/api-types.d.ts").Hold} block
+ * @param {{ storeId: string, itemId: string, qty: number }} line What it blocks of one row.
+ */
+export function openBlockReturn({ holdId, reason }, line) {
+  const [qty, reference] = [quantityInput(line.itemId, line.qty, common.quantity()), input("reference", { maxlength: 120 })];
+  openDialog(text.returnToSupplier(), {
+    content: [h("p", {}, text.blockReturnExplained()), field(common.quantity(), qty.element), field(text.referenceOptional(), reference)],
+    submit: text.bookReturn(),
+    async act({ key }) {
+      if (qty.read() > line.qty) throw new InputError(text.moreThanBlocked({ amount: amount(line.qty, line.itemId) }), qty.control);
+      const lines = [{ ...line, qty: qty.read() }];
+      const command = { op: "writeOff", holdId, lines, ifOpenQty: line.qty, toSupplier: true, reason, reference: optional(reference) };
+      await write(key, "POST", "/batch", { atomic: true, commands: [command] });
+      return { message: text.returnBooked({ count: 1 }) };
+    },
+  });
+}

@@ -1,0 +1,107 @@
+// @ts-check
+// How the balance of each item in a store changed during a period.
+
+import { emptyState } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { dateTime } from "../../../shared/locale.js";
+import { amount, signed } from "../../data/catalog.js";
+import { listOf } from "../../data/client.js";
+import { fewStores } from "../../data/stores.js";
+import { requiredStore, seesCosts } from "../../data/viewer.js";
+import { itemFigures, text } from "../../messages/messages-office-insight.js";
+import { text as common } from "../../messages/messages-office.js";
+import { categoryFilter, storeFilter } from "../../parts/fields.js";
+import { banner, filterBar, page } from "../../parts/layout.js";
+import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/table.js";
+import { valueColumns } from "../../parts/total-columns.js";
+import { inOwnZone, periodFilters, reportTabs } from "./report-parts.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").ItemMovements} Line */
+/** @typedef {keyof typeof itemFigures} Figure */
+
+/** @type {[Figure, sign: number][]} The screen has one column for the net of these. */
+const OTHER_CHANGES = [
+  ["transferredIn", 1],
+  ["transferredOut", -1],
+  ["returned", 1],
+  ["found", 1],
+  ["toSupplier", -1],
+  ["corrected", 1],
+];
+
+/** @param {Figure} name */
+const figureColumn = (name) => quantityColumn(itemFigures[name](), (/** @type {Line} */ line) => line[name]);
+
+/** @param {string} note */
+const below = (note) => h("small", { class: "o-below" }, note);
+
+/** @param {Line} line */
+function otherChanges(line) {
+  const net = OTHER_CHANGES.reduce((sum, [name, sign]) => sum + sign * line[name], 0);
+  const parts = OTHER_CHANGES.filter(([name]) => line[name] !== 0);
+  return [
+    h("span", { "data-state": net === 0 && "quiet" }, signed(net, line.itemId)),
+    ...parts.map(([name, sign]) => below(`${itemFigures[name]()}: ${signed(sign * line[name], line.itemId)}`)),
+  ];
+}
+
+/** @param {Line} line Goods that never arrived are part of its losses at cost, but never were of its balance. */
+const losses = (line) =>
+  h(
+    "span",
+    {},
+    figureColumn("lost").show?.(line),
+    line.lostInTransit !== 0 && below(`${itemFigures.lostInTransit()}: ${amount(line.lostInTransit, line.itemId)}`),
+  );
+
+/** @type {(store: string) => import("../../parts/table.js").Column<Line>[]} */
+const columns = (store) => [
+  { ...storeColumn(() => store), isHidden: true },
+  ...itemColumns(
+    (/** @type {Line} */ { itemId }) => itemId,
+    () => store,
+  ),
+  { title: common.category(), value: ({ category }) => category, isHidden: true },
+  figureColumn("opening"),
+  figureColumn("received"),
+  figureColumn("sold"),
+  { ...figureColumn("lost"), show: losses },
+  { title: text.otherChanges(), isNumber: true, show: otherChanges },
+  ...OTHER_CHANGES.map(([name]) => ({ ...figureColumn(name), isHidden: true })),
+  figureColumn("closing"),
+  { ...figureColumn("lostInTransit"), isHidden: true },
+  ...(seesCosts() ? valueColumns(text.closingAtCost(), (/** @type {Line} */ { closingValue }) => closingValue) : []),
+  ...(seesCosts() ? valueColumns(text.lostAtCost(), (/** @type {Line} */ { lostValue }) => lostValue) : []),
+];
+
+/** @type {import("../../app/router.js").Screen} */
+export async function itemReportScreen({ query }) {
+  const storeId = requiredStore(query) || ((await fewStores())?.[0] ?? "");
+  const [tabs, store] = [reportTabs("/reports/items", query), await storeFilter(storeId, { isRequired: true })];
+  if (!storeId)
+    return page(common.reports(), {}, tabs, filterBar(store), h("div", { class: "o-card" }, emptyState("", text.chooseStoreFirst())));
+
+  /** @type {Omit<import("../../../shared/api-types.d.ts").ItemReport, "items" | "next">} */
+  let period = { from: "", to: "" };
+  const filters = { storeId, from: query.get("from"), to: query.get("to"), category: query.get("category") };
+  /** @param {string | undefined} timeZone */
+  const read = (timeZone) =>
+    listCard({
+      name: "item-balances",
+      title: text.itemReport(),
+      about: text.balancesAbout(),
+      empty: text.noBalances(),
+      source: listOf("/report/items", "items", { ...filters, timeZone }, "after", (found) => (period = found)),
+      items: (/** @type {Line} */ { itemId }) => [itemId],
+      columns: columns(storeId),
+    });
+  const [list, category] = await Promise.all([inOwnZone(read), categoryFilter(query)]);
+  return page(
+    common.reports(),
+    { detail: text.daysIn({ zone: period.timeZone ?? "UTC" }) },
+    tabs,
+    filterBar(store, ...periodFilters(period), category),
+    period.ledgerStartsAt ? banner("warn", text.trimmedIntoOpening({ time: dateTime(period.ledgerStartsAt) })) : null,
+    list,
+  );
+}

@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { prefer } from "./support/language.js";
+
+prefer(["es"]);
+const { errorText } = await import("../shared/errors.js");
+const { describe } = await import("../shared/movement-labels.js");
+const { reasonText } = await import("../shared/store-reasons.js");
+
+test("only goods that leave are labelled as returned to their supplier", () => {
+  /** @type {(kind: string, qty: number) => string} */
+  const label = (kind, qty) => describe({ kind, qty, reasonCode: "SUPPLIER_RETURN" }).label;
+  assert.deepEqual(
+    [label("ADJUSTED", -2), label("WRITTEN_OFF", 2), label("BLOCKED", 2), label("ADJUSTED", 2)],
+    ["Devuelto al proveedor", "Devuelto al proveedor", "Bloqueado", "Corregido"],
+  );
+  assert.equal(reasonText("supplier return: Damaged"), "devolución al proveedor: Dañado");
+});
+
+test("a refusal is worded by its cause, and by its code if the cause is not known", () => {
+  assert.equal(errorText({ code: "stock_blocked", problem: { cause: "SALE_STOPPED" } }), "La venta de este artículo está detenida.");
+  assert.equal(errorText({ code: "insufficient_stock", cause: "constructor" }), "El sistema no tiene suficientes unidades.");
+});
