@@ -58,6 +58,7 @@ const VARYING: &[&str] = &[
     "readyAt",
     "role",
     "silentSince",
+    "since",
     "snapshotIndex",
     "snapshotSizeBytes",
     "term",
@@ -372,9 +373,15 @@ fn json_matches(shown: &Value, real: &Value, exactly: bool) -> bool {
                     let is_tally_time = name == "occurredAt" && shown.contains_key("tallyId");
                     // A stocktake's version is a hash that covers those times.
                     let is_stocktake_version = name == "version" && shown.contains_key("stocktakeId");
+                    // So is that of a catalog entry, which covers the start of its stop-sale.
+                    let is_stopped_version = name == "version" && shown.contains_key("stopSale");
+                    // A report's period ends today.
+                    let is_report_day = matches!(name.as_str(), "from" | "to") && shown.contains_key("items");
                     let exactly = exactly
                         && !is_tally_time
                         && !is_stocktake_version
+                        && !is_stopped_version
+                        && !is_report_day
                         && !VARYING.contains(&name.as_str());
                     real.get(name).is_some_and(|real| json_matches(value, real, exactly))
                 })
