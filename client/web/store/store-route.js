@@ -6,7 +6,7 @@ import { visit } from "../shared/navigation.js";
 /**
  * `q` is the search text, and `shown` the length to which the screen's list was extended.
  * @typedef {{ store: string, tab: string, q: string, filter: string, item: string, order: string, delivery: string, sender: string,
- *   stocktake: string, shown: number }} Route
+ *   request: string, stocktake: string, shown: number }} Route
  * @typedef {{ caller: import("./data/store-api.js").Caller, route: Route }} Context
  * @typedef {{ itemId: string, qty: number, at: string }} Scan
  */
@@ -34,6 +34,7 @@ const DEFAULTS = {
   order: "",
   delivery: "",
   sender: "",
+  request: "",
   stocktake: "",
   shown: PAGE_SIZE,
 };
@@ -75,6 +76,7 @@ export function currentRoute() {
     // A reference is free text, which the cluster does not normalize.
     delivery: given.get("delivery") ?? "",
     sender: given.get("sender") ?? "",
+    request: given.get("request") ?? "",
     stocktake: text("stocktake"),
     shown: Number.isSafeInteger(shown) && shown > PAGE_SIZE ? shown : PAGE_SIZE,
   };

@@ -16,7 +16,7 @@ import { foreign, openOutbox, refused, waiting } from "./data/store-outbox.js";
 import { syncState } from "./data/store-status.js";
 import { startSync } from "./data/store-sync.js";
 import { Camera } from "./scan/store-camera.js";
-import { Scans } from "./scan/store-scans.js";
+import { Scans, scanInto } from "./scan/store-scans.js";
 import { searchForm } from "./scan/store-search.js";
 import { countingScreen } from "./screens/store-counting.js";
 import { deliveryScreen, receiveScreen } from "./screens/store-deliveries.js";
@@ -26,11 +26,13 @@ import { blockedScreen, noMatches, searchRows, stockScreen } from "./screens/sto
 import { activityScreen } from "./screens/store-movements.js";
 import { pendingScreen } from "./screens/store-pending.js";
 import { orderScreen, pickScreen } from "./screens/store-pick.js";
+import { requestScreen, requestsScreen } from "./screens/store-sending.js";
 import { reviewScreen, stocktakesScreen } from "./screens/store-stocktakes.js";
 import { button, emptyState, icon, itemName, linkButton, loading, patch, userText } from "./store-dom.js";
 import { askForStore, mount } from "./store-frame.js";
 import { address, currentRoute, isStoreView, navigate } from "./store-route.js";
 import { guardTaps, trackShifts } from "./store-taps.js";
+import { tradingBanner } from "./store-warnings.js";
 
 /**
  * @typedef {import("./data/store-api.js").Caller} Caller
@@ -57,13 +59,16 @@ function screenOf(route) {
   if (route.item) return itemScreen;
   if (route.order) return orderScreen;
   if (route.delivery) return deliveryScreen;
+  if (route.request) return requestScreen;
+  if (route.tab === "pick" && route.filter === "transfers") return requestsScreen;
   if (route.stocktake) return route.filter === "review" ? reviewScreen : countingScreen;
   if (route.tab === "count" && route.filter === "gaps") return gapsScreen;
   return route.tab === "pending" ? pendingScreen : (TABS.find(({ tab }) => tab === route.tab) ?? TABS[0]).screen;
 }
 
 /** @param {Route} route */
-const subjectOf = ({ item, order, delivery, sender, stocktake }) => JSON.stringify([item, order, delivery, sender, stocktake]);
+const subjectOf = ({ item, order, delivery, sender, request, stocktake }) =>
+  JSON.stringify([item, order, delivery, sender, request, stocktake]);
 
 /**
  * A load brings the rows first, and then at most one name for each.
@@ -275,7 +280,7 @@ class StoreView {
     const choose = (itemId) => {
       const { screen, context } = this.#current();
       close();
-      screen.scan?.(context, { itemId, qty: 1, at: now() });
+      scanInto(screen, context, { itemId, qty: 1, at: now() });
     };
     const cancel = () => {
       screenOf(this.#route).deselect?.();
@@ -321,6 +326,7 @@ class StoreView {
           this.#refreshError,
           button(text.retry(), () => this.#refresh(), { class: "s-secondary" }),
         ),
+      tradingBanner(),
       ...deviceBanners(this.#route),
       hasNewVersion() &&
         banner(

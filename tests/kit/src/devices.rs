@@ -12,7 +12,13 @@ pub const STATUS: Request = Request("GET /stores/{store}");
 /// The stream that loads a phone's copy and keeps it current.
 pub const PHONE_COPY: Request =
     Request("GET /feed?storeId={store}&copy=rows,items,orders,transfers,blocks,stocktakes,activity");
-/// The same for an agent.
+/// The transfers that are requested from a phone's store.
+const REQUESTED: Request = Request("GET /transfers?fromStoreId={store}&status=REQUESTED&limit=1000");
+/// What a phone reads whenever its copy becomes current, because the stream only signals changes of these.
+pub const PHONE_REREADS: [Request; 2] = [REQUESTED, Request("GET /off-sale")];
+/// The stores that a phone can send goods to. It reads them at most once an hour, unless staff are sending goods.
+pub const DIRECTORY: Request = Request("GET /store-directory?limit=1000");
+/// The stream of an agent's copy.
 pub const AGENT_COPY: Request = Request("GET /feed?storeId={store}&copy=rows,catalog,transfers,movements");
 /// The rows of a released device.
 pub const SNAPSHOT: Request = Request("GET /snapshot?storeId={store}");
@@ -65,7 +71,7 @@ pub enum Device {
 impl Device {
     fn requests(self) -> Vec<Request> {
         match self {
-            Self::Phone => vec![STATUS, PHONE_COPY],
+            Self::Phone => [&[STATUS, PHONE_COPY, DIRECTORY][..], &PHONE_REREADS].concat(),
             Self::Agent => vec![STATUS, AGENT_COPY, HEARTBEAT, EVENTS],
             Self::ReleasedPhone => [[STATUS, SNAPSHOT, FEED, STORE_CATALOG], PHONE_LISTS].concat(),
             Self::ReleasedAgent => vec![STATUS, SNAPSHOT, FEED, CATALOG, INCOMING, HEARTBEAT, EVENTS],
@@ -101,8 +107,10 @@ fn kind(request: &str) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn phone_and(request: &str) -> [String; 3] {
-        ["GET /stores/S1".to_owned(), format!("GET {}&resume=a.1", PHONE_COPY.path("S1")), request.to_owned()]
+    fn phone_and(request: &str) -> Vec<String> {
+        let reads = [STATUS, DIRECTORY].into_iter().chain(PHONE_REREADS);
+        let reads = reads.map(|read| format!("GET {}", read.path("S1")));
+        reads.chain([format!("GET {}&resume=a.1", PHONE_COPY.path("S1")), request.to_owned()]).collect()
     }
 
     #[test]

@@ -5,14 +5,14 @@ import { amountIn } from "../../shared/amounts.js";
 import { number, parseNumber } from "../../shared/locale.js";
 import { text } from "../../shared/messages/messages-view.js";
 import { isMeasure } from "../../shared/store-measures.js";
-import { copy } from "./store-copy.js";
+import { entryOf } from "./store-copy.js";
 
 /**
  * The item's unit, if it is weighed or measured.
  * @param {string} item
  */
 export function unitOf(item) {
-  const unit = copy.catalog.items.get(item)?.unit;
+  const unit = entryOf(item)?.unit;
   return unit && isMeasure(unit) ? unit : undefined;
 }
 

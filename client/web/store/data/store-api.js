@@ -11,7 +11,8 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, itemId: string, onHand: number, reserved: number, committed: number, blocked: number,
  *   available: number, sellable: number, incoming: number, safetyStock: number, backorderLimit: number, lowStockAt?: number,
  *   preordered?: number, signalBasis?: string, oversold: boolean, retired: boolean, lastSeq: number }} Row
- * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[], mergedInto?: string,
+ * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: { itemId: string }[],
+ *   mergedInto?: string, category?: string, stopSale?: { reason: string, since: string },
  *   unit?: import("../../shared/store-measures.js").Unit }} CatalogItem
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string, reported?: Record<string, number> }} Line
@@ -24,6 +25,9 @@ import { request } from "./store-connection.js";
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
  *   received: number, inTransit: number, fromBlockId?: string, reference?: string, version?: number,
  *   reported?: Record<string, number> }} Transfer
+ * @typedef {{ transferId: string, status: string, itemId: string, toStoreId: string, qty: number, reference?: string,
+ *   version?: number }} TransferRequest
+ * @typedef {{ storeId: string, name?: string, tradingState: string, pausedFrom?: string, pausedUntil?: string }} StoreEntry
  * @typedef {{ seq: number, at: string, occurredAt?: string, kind: string, storeId: string, itemId: string, qty: number, onHand: number,
  *   available: number, reserved: number, committed?: number, blocked?: number, preordered?: number, actor?: string, reason?: string,
  *   reference?: string, orderId?: string, transferId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
@@ -32,14 +36,14 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
  *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number, submitted?: boolean, heldItems?: number,
- *   version?: number, uncounted?: string,
+ *   version?: number, uncounted?: string, category?: string,
  *   counters?: { counterId: string, name?: string, by?: string, status: string, at: string }[] }} Stocktake
  * @typedef {{ tallyId: string, qty: number, place?: string, occurredAt: string, revision: number, by?: string, withdrawn?: boolean }} Tally
  * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number,
- *   result?: string,
+ *   result?: string, varianceValue?: { amountMinor: number },
  *   held?: boolean, tallies: Tally[] }} StocktakeLine
  * @typedef {{ cursor: string, resume: string, now: string, loading?: boolean, totalRows?: number, current?: boolean,
- *   catalogDigest?: string,
+ *   catalogDigest?: string, requestsChanged?: boolean, storeChanged?: boolean,
  *   scaleLabels?: import("../scan/store-labels.js").ScaleLabel[],
  *   rows?: (Partial<Row> & Pick<Row, "itemId" | "lastSeq">)[], removedRows?: string[], items?: CatalogItem[], removedItems?: string[],
  *   orders?: Order[], removedOrders?: string[], transfers?: Transfer[], removedTransfers?: string[], blocks?: Block[],

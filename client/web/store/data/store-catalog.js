@@ -6,21 +6,21 @@ import { identify } from "../scan/store-labels.js";
 import { times, unitOf } from "./store-amounts.js";
 import { findCatalogItem, findRow, recover } from "./store-api.js";
 import { request } from "./store-connection.js";
-import { changed, copy, isFollowed, putRows } from "./store-copy.js";
+import { changed, copy, entryOf, isFollowed, putRows } from "./store-copy.js";
 
 /** @typedef {import("../scan/store-labels.js").Match} Match */
 
-/** @type {{ of: unknown, codes: Map<string, Match>, words: Map<string, string> }} */
+/** @type {{ of: unknown, stopped?: unknown, codes: Map<string, Match>, words: Map<string, string> }} */
 let index = { of: null, codes: new Map(), words: new Map() };
 
 /** @param {string} item */
-export const nameOf = (item) => copy.catalog.items.get(item)?.name || item;
+export const nameOf = (item) => entryOf(item)?.name || item;
 
 /** @type {(qty: number, item: string) => string} */
 export const units = (qty, item) => `${times(qty, item)} ${nameOf(item)}`;
 
 /** @param {string} item */
-export const isKit = (item) => (copy.catalog.items.get(item)?.components.length ?? 0) > 0;
+export const isKit = (item) => (entryOf(item)?.components.length ?? 0) > 0;
 
 /** @param {string} text */
 const wordsOf = (text) =>
@@ -32,9 +32,9 @@ const wordsOf = (text) =>
     .filter(Boolean);
 
 function indexed() {
-  if (index.of === copy.catalog) return index;
-  index = { of: copy.catalog, codes: new Map(), words: new Map() };
-  for (const { itemId, name, codes } of copy.catalog.items.values()) {
+  if (index.of === copy.catalog && index.stopped === copy.stopped) return index;
+  index = { of: copy.catalog, stopped: copy.stopped, codes: new Map(), words: new Map() };
+  for (const { itemId, name, codes } of [...copy.stopped.values(), ...copy.catalog.items.values()]) {
     for (const { code, qty } of codes) index.codes.set(codeKey(code), { itemId, qty });
     index.words.set(itemId, ` ${wordsOf(name ?? "").join(" ")}`);
   }
@@ -54,9 +54,9 @@ function putCatalogItem(item) {
  */
 export function matchInCopy(code) {
   const isItem = (/** @type {string} */ id) => copy.rows.has(id);
-  return isItem(code)
-    ? { itemId: code, qty: 1 }
-    : identify(code, { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
+  if (isItem(code)) return { itemId: code, qty: 1 };
+  if (copy.stopped.has(code)) return { itemId: copy.stopped.get(code)?.mergedInto ?? code, qty: 1 };
+  return identify(code, { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
 }
 
 /** @type {(code: string) => Promise<Match | null>} */

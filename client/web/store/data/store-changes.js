@@ -3,7 +3,19 @@
 
 import { markGap, remember } from "./store-activity.js";
 import { nodeTimeMs } from "./store-clock.js";
-import { PAIRING_VERSION, announceChange, changed, copy, dropArrivedWrites, idOf, merged, pruneDetails, putRow } from "./store-copy.js";
+import {
+  PAIRING_VERSION,
+  STORE_RECORDS_VERSION,
+  announceChange,
+  changed,
+  copy,
+  dropArrivedWrites,
+  idOf,
+  merged,
+  pruneDetails,
+  putRow,
+} from "./store-copy.js";
+import { reread, rereadStopsSoon } from "./store-rereads.js";
 
 /** @typedef {import("./store-api.js").StoreChanges} StoreChanges */
 
@@ -71,6 +83,7 @@ function applyLine(line) {
   const { rows = [], removedRows = [], movements = [] } = line;
   for (const item of removedRows) if (copy.rows.delete(item)) changed("rows");
   for (const row of rows) putRow({ storeId: copy.store, ...ROW_DEFAULTS, ...row });
+  followSignals(line);
   const droppedEntries = applyCatalog(line);
   applyScaleLabels(line);
   applyLists(line);
@@ -118,6 +131,18 @@ function applyScaleLabels({ catalogDigest, scaleLabels = [] }) {
 function detectPairing({ orders = [], transfers = [] }) {
   const hasReports = [...orders.flatMap(({ lines }) => lines), ...transfers].some(({ reported }) => reported);
   if (hasReports) copy.status.modelVersion = Math.max(copy.status.modelVersion, PAIRING_VERSION);
+}
+
+/**
+ * Each of these signs also shows that the model version has been raised.
+ * @param {StoreChanges} line
+ */
+function followSignals({ requestsChanged, storeChanged, catalogDigest, items = [] }) {
+  if (requestsChanged || storeChanged || items.some(({ stopSale }) => stopSale))
+    copy.status.modelVersion = Math.max(copy.status.modelVersion, STORE_RECORDS_VERSION);
+  if (requestsChanged) reread("requests");
+  if (storeChanged) reread("record");
+  if (catalogDigest && catalogDigest !== latestDigest) rereadStopsSoon();
 }
 
 /** @param {StoreChanges} line */

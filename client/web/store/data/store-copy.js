@@ -10,7 +10,8 @@ import { clear, save } from "./store-storage.js";
  * @typedef {import("./store-api.js").Row} Row
  * @typedef {import("./store-api.js").StocktakeLine} StocktakeLine
  * @typedef {{ orders: import("./store-api.js").Order, transfers: import("./store-api.js").Transfer,
- *   blocks: import("./store-api.js").Block, stocktakes: import("./store-api.js").Stocktake }} Records
+ *   blocks: import("./store-api.js").Block, stocktakes: import("./store-api.js").Stocktake,
+ *   requests: import("./store-api.js").TransferRequest }} Records
  * @typedef {keyof Records} ListName
  * @typedef {import("./store-api.js").Tally & { stocktakeId: string, itemId: string }} ItemTally
  * @typedef {{ [Name in ListName]?: Records[Name][] }} Lists
@@ -26,15 +27,17 @@ const SHOP_FLOOR_VERSION = 7;
 const STREAM_VERSION = 8;
 /** The model version that pairs the reports of several systems, and gives transfers and stocktakes a version. */
 export const PAIRING_VERSION = 9;
+/** The model version that added the records of stores, stop-sales, transfer requests and categories. */
+export const STORE_RECORDS_VERSION = 9;
 /** These parts are stored together with the position in the feed, and the others each by itself. */
 const CHECKPOINT_PARTS = /** @type {const} */ (["rows", "catalog", "lists"]);
-const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes"]);
+const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes", "stopped", "directory"]);
 const SAVE_DELAY_MS = 300;
 /** Changed rows are stored apart from the rest until there are this many, so that a sale does not rewrite a whole store. */
 const MAX_CHANGED_ROWS = 1000;
 /** The stream lists a stocktake within seconds. One that it lacks for this long has ended and expired while the device was away. */
 const STOCKTAKE_LAG_MS = 60_000;
-const ID_FIELDS = { orders: "orderId", transfers: "transferId", blocks: "holdId", stocktakes: "stocktakeId" };
+const ID_FIELDS = { orders: "orderId", transfers: "transferId", blocks: "holdId", stocktakes: "stocktakeId", requests: "transferId" };
 
 export const copy = {
   store: "",
@@ -45,7 +48,15 @@ export const copy = {
    *   scaleLabels?: import("../scan/store-labels.js").ScaleLabel[] }}
    */
   catalog: { digest: "", items: new Map() },
-  /** `cursor` is the feed position of the rows below model version 8, and `seenAt` the last time at which the node responded. */
+  /** @type {Map<string, import("./store-api.js").CatalogItem>} The entries of stopped items, aliases and kits that have no row here. */
+  stopped: new Map(),
+  /** @type {{ stores?: import("./store-api.js").StoreEntry[], readAt: number }} The stores are absent until they have been read. */
+  directory: { readAt: 0 },
+  /**
+   * `cursor` is the feed position of the rows below model version 8, and `seenAt` the last time at which the node responded.
+   * @type {{ modelVersion: number, clockOffsetMs: number, seenAt: number, snapshotAt: number, cursor: string,
+   *   record?: Partial<import("./store-api.js").StoreEntry> }}
+   */
   status: { modelVersion: 0, clockOffsetMs: 0, seenAt: 0, snapshotAt: 0, cursor: "" },
   /** The stream's token, and the ledger record up to which it has brought every change. */
   position: { resume: "", seq: 0 },
@@ -61,7 +72,8 @@ export const copy = {
   scopes: {},
   /**
    * What the user has entered, and the cluster does not keep.
-   * @type {{ place: string, destinations: string[], picks: Record<string, Map<string, number>>, gaps?: Gap[] }}
+   * @type {{ place: string, destinations: string[], picks: Record<string, Map<string, number>>, gaps?: Gap[],
+   *   packed?: Record<string, number> }}
    */
   notes: { place: "SALES_FLOOR", destinations: [], picks: {} },
 };
@@ -85,6 +97,11 @@ export const hasShopFloorFeatures = () => copy.status.modelVersion >= SHOP_FLOOR
 export const isStreamed = () => copy.status.modelVersion >= STREAM_VERSION;
 
 export const pairsReports = () => copy.status.modelVersion >= PAIRING_VERSION;
+
+export const hasStoreRecords = () => copy.status.modelVersion >= STORE_RECORDS_VERSION;
+
+/** @param {string} item */
+export const entryOf = (item) => copy.catalog.items.get(item) ?? (isFollowed(item) ? undefined : copy.stopped.get(item));
 
 /**
  * Whether the stream brings this item's row and catalog entry.
@@ -214,6 +231,7 @@ export function pruneDetails() {
     ["stocktakes", "tallies", copy.tallies],
     ["stocktakes", "scopes", copy.scopes],
     ["orders", "notes", copy.notes.picks],
+    ["requests", "notes", copy.notes.packed ?? {}],
   ];
   for (const [name, part, byId] of details) {
     for (const id of Object.keys(byId)) {
@@ -249,7 +267,8 @@ export function putStocktakeLines(stocktakeId, lines, replaced, readAt) {
 /** @type {(line: StocktakeLine | undefined, tally: ItemTally) => StocktakeLine} */
 export function withTally(line, tally) {
   const others = (line?.tallies ?? []).filter(({ tallyId }) => tallyId !== tally.tallyId);
-  return { ...line, itemId: tally.itemId, variance: undefined, tallies: tally.withdrawn ? others : [...others, tally] };
+  const tallies = tally.withdrawn ? others : [...others, tally];
+  return { ...line, itemId: tally.itemId, variance: undefined, varianceValue: undefined, tallies };
 }
 
 /**
@@ -259,17 +278,22 @@ export function withTally(line, tally) {
  * shown over it until it has reached the write.
  * @type {(id: string, effects: Effects, seq: number) => void}
  */
-export function absorb(id, { tally, ...lists }, seq) {
+export function absorb(id, { tally, requests, ...lists }, seq) {
   if (tally) absorbTally(tally);
+  // The stream does not bring requests.
+  if (requests) absorbRecords("requests", requests);
   if (isStreamed()) {
     if (!copy.confirmed.some((write) => write.id === id)) copy.confirmed.push({ id, seq, at: nodeTimeMs(), lists });
     return dropArrivedWrites();
   }
-  for (const [name, records] of /** @type {[ListName, any[]][]} */ (Object.entries(lists))) {
-    copy.lists[name] = merged(name, copy.lists[name] ?? [], records);
-    for (const record of records) writtenAt.set(idOf(name, record), performance.now());
-    changed("lists");
-  }
+  for (const [name, records] of /** @type {[ListName, any[]][]} */ (Object.entries(lists))) absorbRecords(name, records);
+}
+
+/** @type {(name: ListName, records: any[]) => void} */
+function absorbRecords(name, records) {
+  copy.lists[name] = merged(name, copy.lists[name] ?? [], records);
+  for (const record of records) writtenAt.set(idOf(name, record), performance.now());
+  changed("lists");
 }
 
 /** Forgets the confirmed writes that the lists include. A stocktake has no ledger record, but it is only ever opened and then ended. */

@@ -1,6 +1,6 @@
 // @ts-check
-// Books goods that have moved although their order, delivery or block has changed. `store-outbox` calls it, so it also covers writes that
-// were queued before the cluster or the page was upgraded.
+// Books goods that have moved although their order, delivery, request or block has changed. `store-outbox` calls it, so it also covers
+// writes that were queued before the cluster or the page was upgraded.
 //
 // A write is first sent with its conditions, which let only one of two devices book the same goods. If it is refused, the units that
 // no colleague has reported are sent as store events, which no state of their document can refuse.
@@ -8,6 +8,7 @@
 import { recover } from "./store-api.js";
 import { request } from "./store-connection.js";
 import { duplicateHandOvers, duplicateReceipts, lineOf } from "./store-reports.js";
+import { recordId } from "./store-write.js";
 
 /**
  * @typedef {import("./store-outbox.js").Entry} Entry
@@ -17,7 +18,9 @@ import { duplicateHandOvers, duplicateReceipts, lineOf } from "./store-reports.j
  */
 
 /** Sending one of these again changes nothing, even without an idempotency key. */
-const REPEATABLE = ["storeEvent", "receive", "block", "closeTransfer"];
+const REPEATABLE = ["storeEvent", "receive", "block", "closeTransfer", "shipTransfer", "transfer"];
+
+const CANCELLED = { code: "request_cancelled", detail: "the goods were shipped although their request had been cancelled", isBooked: true };
 
 /** @param {string} path */
 const findDocument = (path) => request(path).catch(recover([403, 404, 410], null));
@@ -49,11 +52,38 @@ const EVENTS = {
   },
 };
 
-/** @type {(command: any, eventId: string, entry: Entry) => Promise<{ command: any, duplicated?: string[] }>} */
+/** @typedef {{ command: any, duplicated?: string[], wasCancelled?: boolean }} Conversion */
+
+/**
+ * A request is shipped only once. If a colleague has done that, the units beyond theirs become a transfer of their own.
+ * @type {(command: any, store: string, effects: import("./store-copy.js").Effects) => Promise<Conversion>}
+ */
+async function convertedShipment(command, store, { requests = [] }) {
+  const { transferId, qty, occurredAt } = command;
+  const [{ itemId, toStoreId, reference }] = requests.filter((line) => line.transferId === transferId);
+  const now = await findDocument(`/transfers/${transferId}`);
+  if (now?.kind === "REQUEST")
+    return { command: { ...command, ifVersion: undefined }, wasCancelled: qty > 0 && now.status === "CANCELLED" };
+  const shipped = now ? now.qty - now.returned : 0;
+  const rest = {
+    op: "transfer",
+    transferId: recordId("T"),
+    itemId,
+    qty: qty - shipped,
+    fromStoreId: store,
+    toStoreId,
+    reference,
+    occurredAt,
+  };
+  return { command: qty > shipped && rest, duplicated: shipped > 0 ? [itemId] : [], wasCancelled: qty > 0 && shipped === 0 };
+}
+
+/** @type {(command: any, eventId: string, entry: Entry) => Promise<Conversion>} */
 async function converted(command, eventId, { store, createdAt, effects = {} }) {
   const { op, reason, reference, reporter, occurredAt = new Date(createdAt).toISOString() } = command;
   // A fact creates its row.
   if (op === "createSku") return { command: null };
+  if (op === "shipTransfer") return convertedShipment(command, store, effects);
   if (!(op in EVENTS)) return { command: { ...command, fromBlockId: undefined } };
   const { event, goods } = await EVENTS[op](command, effects);
   const lines = goods.map(({ itemId, qty, duplicates }) => ({ itemId, qty: qty - Math.max(0, duplicates) })).filter(({ qty }) => qty > 0);
@@ -75,7 +105,7 @@ async function converted(command, eventId, { store, createdAt, effects = {} }) {
 
 /** @type {(command: any) => boolean} */
 const movesGoods = ({ op, fromBlockId, occurredAt }) =>
-  op in EVENTS || op === "storeEvent" || op === "receive" || Boolean(fromBlockId && occurredAt);
+  op in EVENTS || ["storeEvent", "receive", "shipTransfer"].includes(op) || Boolean(fromBlockId && occurredAt);
 
 /** @type {(entry: Entry) => boolean} */
 export const hasFacts = ({ body }) => Boolean(body.atomic) && body.commands.some(movesGoods);
@@ -101,11 +131,11 @@ export async function asFacts(entry, { code, detail }) {
   };
   if (entered.some(({ fromBlockId }) => fromBlockId))
     return { ...facts, caveat: { code, detail: `shipped without its block: ${detail}`, isBooked: true } };
-  if (duplicated.length === 0) return facts;
+  if (duplicated.length === 0) return parts.some(({ wasCancelled }) => wasCancelled) ? { ...facts, caveat: CANCELLED } : facts;
   const caveat = {
     code: "reported_twice",
     detail: `units that somebody else had booked were not booked again: check ${duplicated.join(", ")}`,
     isBooked: true,
   };
-  return { ...facts, caveat, body: { commands: commands.some(movesGoods) ? commands : [] } };
+  return { ...facts, caveat, body: { commands: commands.some((command) => movesGoods(command) || command.fromStoreId) ? commands : [] } };
 }

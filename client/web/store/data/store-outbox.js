@@ -16,6 +16,7 @@ import { asFacts, hasFacts } from "./store-facts.js";
 import { hasInverse, inverseOf, withoutRepicks } from "./store-inverse.js";
 import { findingsOf, isPhysical, noticesOf } from "./store-notices.js";
 import { appended, isSafeToSend, mayHaveApplied, nextRequest } from "./store-queue.js";
+import { checkDestination, hasEndedRequest, isShipment } from "./store-shipments.js";
 import { staffName } from "./store-staff.js";
 import { readVersion } from "./store-status.js";
 import { load, update } from "./store-storage.js";
@@ -42,6 +43,7 @@ const RETRY_MS = 1000;
 /** The queue is stored as one value, which every change rewrites. */
 const MAX_ENTRIES = 5000;
 const UNKNOWN = { code: "outcome_unknown", detail: "the device cannot tell whether this was booked: check the item's history" };
+const REQUEST_ENDED = { code: "transfer_conflict", detail: "the request has been shipped or cancelled" };
 
 /** @type {import("./store-api.js").Caller} */
 let caller;
@@ -215,18 +217,50 @@ async function updateVersion({ id, body, basis, store, attempts }) {
   await changeEach([id], (entry) => (entry.attempts === 0 ? { ...entry, body: current } : entry));
 }
 
+/**
+ * Corrects a shipment whose destination or request is not as the device knew it. Returns false if the queue has changed.
+ * @param {Entry} entry
+ */
+async function reviewShipment(entry) {
+  /** @type {<T>(read: Promise<T>) => Promise<T | null>} If the read is refused, the response to the write explains why. */
+  const orNull = (read) => read.catch((error) => (isTransient(error) || error.status === 401 ? Promise.reject(error) : null));
+  const correction = await orNull(checkDestination(entry));
+  if (correction && "code" in correction) await refuse([entry], [correction]);
+  else if (correction) await changeEach([entry.id], (queued) => ({ ...queued, ...correction }));
+  else if (await orNull(hasEndedRequest(entry))) await convertToFacts(entry, REQUEST_ENDED, true);
+  else return true;
+  return false;
+}
+
+/**
+ * With `ifUnsent`, the write stays as it is if another tab has sent it meanwhile.
+ * @type {(head: Entry, refusal: import("./store-write.js").Refusal, ifUnsent?: boolean) => Promise<boolean>}
+ */
+async function convertToFacts(head, refusal, ifUnsent = false) {
+  const facts = await asFacts(head, refusal);
+  const isDue = (/** @type {Entry} */ entry) => !entry.entered && !(ifUnsent && entry.attempts > 0);
+  if (facts.caveat && facts.body.commands.length === 0) {
+    // Otherwise it would find its own shipment, and take that for a colleague's.
+    const isSentElsewhere = ifUnsent && !(await storedEntries()).some((entry) => entry.id === head.id && isDue(entry));
+    if (!isSentElsewhere) return refuse([head], [facts.caveat]);
+  }
+  await changeEach([head.id], (entry) => (isDue(entry) ? { ...entry, ...facts, attempts: 0 } : entry));
+  return true;
+}
+
 /** Makes one attempt, and returns false if it has to be repeated. */
 async function sendOldest() {
   // The cluster may have been upgraded while the write waited.
   await readVersion();
   const [expected] = nextRequest(stored, isOwn);
   if (expected) await updateVersion(expected);
+  if (expected && !(await reviewShipment(expected))) return true;
   /** @type {Entry[]} As they were before this attempt. */
   let group = [];
   await change((entries) => {
     group = nextRequest(entries, isOwn);
-    // Another tab has moved the queue on, to a write whose version is yet to be updated.
-    if (group[0]?.basis && group[0].id !== expected?.id) group = [];
+    // Another tab has moved the queue on, to a write that is yet to be checked.
+    if (group[0] && (group[0].basis || isShipment(group[0])) && group[0].id !== expected?.id) group = [];
     const first = { sentAt: nodeTimeMs(), sentBy: caller.name };
     return entries.map((entry) =>
       group.includes(entry) ? { ...entry, ...(entry.attempts === 0 ? first : {}), attempts: entry.attempts + 1 } : entry,
@@ -290,14 +324,11 @@ async function fail(group, error) {
     return postpone(group[0], isOutage(error) ? "" : errorText(error));
   }
   const [head] = group;
-  const failures = error.problem?.failures ?? [{ code: error.code, detail: error.message, lines: error.problem?.lines }];
+  const failures = error.problem?.failures ?? [
+    { code: error.code, detail: error.message, lines: error.problem?.lines, cause: error.problem?.cause },
+  ];
   // An order is forbidden once all of its lines have moved to other stores.
-  if (["batch_aborted", "forbidden"].includes(error.code) && sendsFacts() && hasFacts(head)) {
-    const facts = await asFacts(head, failures[0]);
-    if (facts.caveat && facts.body.commands.length === 0) return refuse(group, [facts.caveat]);
-    await changeEach([head.id], (entry) => (entry.entered ? entry : { ...entry, ...facts, attempts: 0 }));
-    return true;
-  }
+  if (["batch_aborted", "forbidden"].includes(error.code) && sendsFacts() && hasFacts(head)) return convertToFacts(head, failures[0]);
   const reversal = withoutRepicks(head, failures);
   if (reversal) {
     await changeEach([head.id], (entry) => (entry.entered ? entry : { ...entry, entered: entry.body, body: reversal, attempts: 0 }));

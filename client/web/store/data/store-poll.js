@@ -17,7 +17,7 @@ import {
 import { followStore } from "./store-feed.js";
 
 /**
- * @typedef {import("./store-copy.js").ListName} ListName
+ * @typedef {Exclude<import("./store-copy.js").ListName, "requests">} ListName
  * @typedef {import("./store-api.js").Movement} Movement
  */
 

@@ -25,6 +25,20 @@ export const blocks = () => current("blocks").filter((block) => openLines(block,
 
 export const stocktakes = () => current("stocktakes");
 
+export const requests = () => current("requests").filter(({ status }) => status === "REQUESTED");
+
+/** @param {import("./store-api.js").TransferRequest[]} lines Only this device knows what it has picked for requests. */
+export const packedOf = (lines) => lines.reduce((sum, { transferId }) => sum + (copy.notes.packed?.[transferId] ?? 0), 0);
+
+/**
+ * An item's units on open requests, and those of them that this device has picked.
+ * @param {string} item
+ */
+export function requestedUnits(item) {
+  const lines = requests().filter(({ itemId }) => itemId === item);
+  return { requested: lines.reduce((sum, { qty }) => sum + qty, 0), packed: packedOf(lines) };
+}
+
 /**
  * A stocktake's lines that this device knows of, by item.
  * @param {string} stocktakeId

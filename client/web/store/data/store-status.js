@@ -40,8 +40,9 @@ export async function readVersion() {
 /** @returns {Promise<{ catalogDigest: string }>} */
 export async function readStatus() {
   const sentAt = Date.now();
-  const sample = request(`/stores/${encodeURIComponent(copy.store)}`).then(({ cluster }) => {
+  const sample = request(`/stores/${encodeURIComponent(copy.store)}`).then(({ cluster, tradingState, pausedFrom, pausedUntil }) => {
     sampleClock(cluster.now, sentAt, Date.now());
+    copy.status.record = { tradingState, pausedFrom, pausedUntil };
     return cluster;
   });
   const [cluster] = await Promise.all([sample, readVersion()]);

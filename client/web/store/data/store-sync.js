@@ -6,6 +6,7 @@ import { RequestError } from "../../shared/transport.js";
 import { Backoff, connectionChange, isOnline, isOutage, setOnline, sleep } from "./store-connection.js";
 import { isStreamed } from "./store-copy.js";
 import { POLL_MS, poll, pollList } from "./store-poll.js";
+import { startRereads } from "./store-rereads.js";
 import { readStatus, setSyncState, syncState } from "./store-status.js";
 import { followStream, restartStream } from "./store-stream.js";
 import { isRelayed, joinTabs, lead, nextTurn } from "./store-tabs.js";
@@ -15,7 +16,7 @@ const waiters = [];
 
 /**
  * Resolves once these lists have been checked against the node, for a decision that must not rest on a connection that has died unnoticed.
- * @param {import("./store-copy.js").ListName[]} names
+ * @param {import("./store-poll.js").ListName[]} names
  */
 export function catchUp(...names) {
   if (!isStreamed()) return Promise.all(names.map(pollList));
@@ -27,6 +28,7 @@ export function catchUp(...names) {
 export async function startSync() {
   addEventListener("offline", () => setOnline(false));
   joinTabs();
+  startRereads();
   const backoff = new Backoff();
   /** @param {boolean} isCurrent */
   function onProgress(isCurrent) {

@@ -4,7 +4,7 @@
 import { openLines } from "./store-api.js";
 import { copy, isStreamed, listed } from "./store-copy.js";
 import { waiting } from "./store-outbox.js";
-import { blocks } from "./store-records.js";
+import { blocks, requestedUnits } from "./store-records.js";
 import { addedBy, lineOf } from "./store-reports.js";
 
 /** @type {(onHand: number, item: string, command: any, effects?: import("./store-copy.js").Effects) => number} */
@@ -14,6 +14,8 @@ function afterCommand(onHand, item, command, effects) {
     const after = effects?.transfers?.find((line) => line.transferId === transferId && line.itemId === item);
     return after ? onHand + addedBy(command, command.qty, after) : onHand;
   }
+  if (op === "shipTransfer")
+    return effects?.requests?.some((it) => it.transferId === transferId && it.itemId === item) ? onHand - command.qty : onHand;
   const units = lines.find((/** @type {{ itemId?: string }} */ line) => line.itemId === item);
   if (!units) return onHand;
   if (op === "count" || type === "COUNT") return units.counted;
@@ -42,3 +44,13 @@ export function blockedWithUnsent(item) {
   const unlisted = isStreamed() ? 0 : (copy.rows.get(item)?.blocked ?? 0) - unitsIn(listed("blocks"));
   return Math.max(0, unitsIn(blocks()) + unlisted);
 }
+
+/**
+ * The units of an item that its row still reserves for requests, although this device has shipped or ended those.
+ * @param {string} item
+ */
+export const unsentRequestedUnits = (item) => reservedForRequests(item) - requestedUnits(item).requested;
+
+/** @param {string} item */
+export const reservedForRequests = (item) =>
+  listed("requests").reduce((sum, { itemId, status, qty }) => sum + (itemId === item && status === "REQUESTED" ? qty : 0), 0);

@@ -1,7 +1,7 @@
 // @ts-check
 // What a write consists of, and how its refusal is worded. Tasks build writes, and `store-outbox` sends them.
 
-import { errorText } from "../../shared/errors.js";
+import { causeText, errorText } from "../../shared/errors.js";
 import { newUuid, randomHex } from "../../shared/ids.js";
 import { text } from "../messages/messages-outbox.js";
 import { nameOf } from "./store-catalog.js";
@@ -29,7 +29,7 @@ import { copy, hasShopFloorFeatures, pairsReports } from "./store-copy.js";
 /** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
 /**
  * @typedef {{ code: string, detail: string, retryable?: boolean, index?: number, tallyId?: string, lines?: { itemId: string }[],
- *   failures?: Refusal[] }} Refusal
+ *   cause?: string, failures?: Refusal[] }} Refusal
  */
 
 export const CHANGED = text.changed();
@@ -54,6 +54,7 @@ const REFUSALS = {
   already_reversed: text.alreadyUndone(),
   stocktake_closed: text.stocktakeClosed(),
   stocktake_limit: text.stocktakeLimit(),
+  unknown_store: text.unknownStore(),
 };
 
 export const randomId = () => `store-${randomHex(16)}`;
@@ -123,6 +124,8 @@ export const takesBlockedUnits = (items) => text.takesBlocked({ names: items.map
 /** @type {(failures: Refusal[], write: Write) => string} */
 export function refusalText(failures, { body, refusals, isByLine, items = [] }) {
   const [cause] = failures;
+  const explained = causeText(cause.cause);
+  if (explained) return explained;
   if (cause.code === "stock_blocked") return takesBlockedUnits(cause.lines?.map((line) => line.itemId) ?? []);
   const names = isByLine ? failures.flatMap(({ index }) => (index === undefined ? [] : nameOf(items[index]))) : [];
   const lines =
@@ -131,7 +134,13 @@ export function refusalText(failures, { body, refusals, isByLine, items = [] }) 
 }
 
 /** @type {Record<string, string>} */
-const CONFLICTS = { reported_twice: text.partlyReportedTwice(), order_conflict: text.orderEnded(), exceeds_order: text.orderReduced() };
+const CONFLICTS = {
+  reported_twice: text.partlyReportedTwice(),
+  order_conflict: text.orderEnded(),
+  exceeds_order: text.orderReduced(),
+  request_cancelled: text.requestCancelled(),
+  store_corrected: text.storeCorrected(),
+};
 
 /** @type {(conflict: Refusal, write: Write) => string} */
 export const conflictText = ({ code }, { refusals }) => refusals?.[code] ?? CONFLICTS[code] ?? text.conflict();

@@ -181,4 +181,17 @@ export const text = messages({
   joinedNamed: { en: "joined {name}", es: "se unió a {name}", pt: "entrada em {name}" },
   finishedNamed: { en: "finished counting in {name}", es: "terminó de contar en {name}", pt: "fim da contagem em {name}" },
   submittedNamed: { en: "submitted {name}", es: "se envió {name} a revisión", pt: "envio de {name} para revisão" },
+  categoryLabel: { en: "Category", es: "Categoría", pt: "Categoria" },
+  allCategories: { en: "All categories", es: "Todas las categorías", pt: "Todas as categorias" },
+  categoryScope: { en: "Only the category {category}", es: "Solo la categoría {category}", pt: "Somente a categoria {category}" },
+  prefixScope: {
+    en: "Only item ids that start with {prefix}",
+    es: "Solo artículos cuyo ID empieza por {prefix}",
+    pt: "Somente itens cujo ID começa com {prefix}",
+  },
+  otherCategory: {
+    en: "{name} was not counted: this stocktake covers only the category {category}.",
+    es: "No se contó {name}: este inventario solo abarca la categoría {category}.",
+    pt: "Não foi possível contar {name}: este inventário só abrange a categoria {category}.",
+  },
 });

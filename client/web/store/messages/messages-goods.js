@@ -1,5 +1,5 @@
 // @ts-check
-// Shelf counts, blocks, waste and shipments.
+// Shelf counts, blocks, waste, returns to suppliers and shipments.
 
 import { messages } from "../../shared/locale.js";
 
@@ -21,9 +21,9 @@ export const text = messages({
     pt: "Conte agora e inclua as unidades {kinds} que ainda estão na loja.",
   },
   setAsideKinds: {
-    en: "held, committed and blocked",
-    es: "reservadas, comprometidas y bloqueadas",
-    pt: "reservadas, comprometidas e bloqueadas",
+    en: "held, committed, requested and blocked",
+    es: "reservadas, comprometidas, solicitadas y bloqueadas",
+    pt: "reservadas, comprometidas, solicitadas e bloqueadas",
   },
   recordsSetAside: {
     en: "The records have {units} of that kind.",
@@ -91,29 +91,12 @@ export const text = messages({
   },
   wasted: { en: "waste of {goods}", es: "merma de {goods}", pt: "perda de {goods}" },
   beyondAvailable: {
-    en: "The records have only {goods} that are not ordered or blocked, and this takes {qty}.",
-    es: "Fuera de pedidos y bloqueos, el sistema solo tiene {goods}, y esto resta {qty}.",
-    pt: "Fora de pedidos e bloqueios, o sistema só tem {goods}, e isto retira {qty}.",
+    en: "The records have only {goods} that are not ordered, requested or blocked, and this takes {qty}.",
+    es: "Fuera de pedidos, solicitudes y bloqueos, el sistema solo tiene {goods}, y esto resta {qty}.",
+    pt: "Fora de pedidos, solicitações e bloqueios, o sistema só tem {goods}, e isto retira {qty}.",
   },
   sendTitle: { en: "Send to another store", es: "Enviar a otra tienda", pt: "Enviar para outra loja" },
   send: { en: "Send", es: "Enviar", pt: "Enviar" },
-  destination: { en: "To the store with this id", es: "Código de la tienda de destino", pt: "Código da loja de destino" },
-  enterDestination: { en: "Enter the store that the units go to.", es: "Ingrese la tienda de destino.", pt: "Informe a loja de destino." },
-  sameStore: {
-    en: "That is this store. Enter the store that the units go to.",
-    es: "Esa es esta tienda. Ingrese la tienda de destino.",
-    pt: "Essa é esta loja. Informe a loja de destino.",
-  },
-  noSuchStore: {
-    en: "No store with that id carries this item. Check the id: capital letters matter.",
-    es: "Ninguna tienda con ese código tiene este artículo. Revise el código, incluidas las mayúsculas.",
-    pt: "Nenhuma loja com esse código tem este item. Confira o código, inclusive as maiúsculas.",
-  },
-  storeUnchecked: {
-    en: "Without a connection, it cannot be checked that the store's id is exactly “{store}”.",
-    es: "Sin conexión no se puede comprobar que el código de la tienda sea exactamente “{store}”.",
-    pt: "Sem conexão, não é possível conferir se o código da loja é exatamente “{store}”.",
-  },
   retiredThere: {
     en: "That store has taken this item off sale.",
     es: "Esa tienda retiró este artículo de la venta.",
@@ -131,4 +114,48 @@ export const text = messages({
     pt: "As unidades saem agora do estoque desta loja e chegam bloqueadas.",
   },
   sent: { en: "sent {goods} to {store}", es: "envío de {goods} a {store}", pt: "envio de {goods} para {store}" },
+  destination: { en: "To which store?", es: "¿A qué tienda?", pt: "Para qual loja?" },
+  findStore: { en: "Search by name or id", es: "Buscar por nombre o código", pt: "Buscar por nome ou código" },
+  chooseDestination: { en: "Choose the store that the units go to.", es: "Elija la tienda de destino.", pt: "Escolha a loja de destino." },
+  sameStore: {
+    en: "That is this store. Choose the store that the units go to.",
+    es: "Esa es esta tienda. Elija la tienda de destino.",
+    pt: "Essa é esta loja. Escolha a loja de destino.",
+  },
+  noSuchStore: {
+    en: "No store with that id or name is known. Choose one from the list.",
+    es: "No se conoce ninguna tienda con ese código o nombre. Elija una de la lista.",
+    pt: "Não há loja conhecida com esse código ou nome. Escolha uma da lista.",
+  },
+  storeClosed: {
+    en: "That store is closed. Choose another.",
+    es: "Esa tienda está cerrada. Elija otra.",
+    pt: "Essa loja está fechada. Escolha outra.",
+  },
+  paused: { en: "paused", es: "en pausa", pt: "pausada" },
+  moreStores: { en: "{count} more: type to find them.", es: "{count} más: escriba para buscar.", pt: "Mais {count}: digite para buscar." },
+  storeUnchecked: {
+    en: "This device has no list of stores yet, so “{store}” is checked only when the change is sent.",
+    es: "Este dispositivo aún no tiene la lista de tiendas, así que “{store}” se comprobará al enviar el cambio.",
+    pt: "Este dispositivo ainda não tem a lista de lojas, então “{store}” só será conferido quando a alteração for enviada.",
+  },
+  supplierTitle: { en: "Return to the supplier", es: "Devolver al proveedor", pt: "Devolver ao fornecedor" },
+  saveSupplierReturn: { en: "Save return", es: "Guardar devolución", pt: "Salvar devolução" },
+  supplierIntro: {
+    en: "The units leave the stock now. Unlike waste, they do not count as a loss.",
+    es: "Las unidades salen ahora del stock. A diferencia de la merma, no cuentan como pérdida.",
+    pt: "As unidades saem agora do estoque e não contam como perda.",
+  },
+  useBlockReturn: {
+    en: "For units that are already blocked, use To supplier on their block instead.",
+    es: "Para unidades ya bloqueadas, use Al proveedor en su bloqueo.",
+    pt: "Para unidades já bloqueadas, use Ao fornecedor no bloqueio delas.",
+  },
+  optionalReason: { en: "Reason (optional)", es: "Motivo (opcional)", pt: "Motivo (opcional)" },
+  returnNumber: { en: "Return number (optional)", es: "Número de devolución (opcional)", pt: "Número da devolução (opcional)" },
+  returnedToSupplier: {
+    en: "returned {goods} to the supplier",
+    es: "devolución de {goods} al proveedor",
+    pt: "devolução de {goods} ao fornecedor",
+  },
 });

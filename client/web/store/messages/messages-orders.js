@@ -291,4 +291,9 @@ export const text = messages({
     es: "El reembolso espera que la oficina central lo libere.",
     pt: "O reembolso aguarda a liberação do escritório central.",
   },
+  requestedToo: {
+    en: "Transfers need {qty}: include any that are picked.",
+    es: "Las transferencias necesitan {qty}: incluya lo ya preparado.",
+    pt: "As transferências precisam de {qty}: inclua o que já foi separado.",
+  },
 });

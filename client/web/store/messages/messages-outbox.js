@@ -188,4 +188,19 @@ export const text = messages({
     es: "Deshaga esto solo si nunca ocurrió o si todo se ingresó dos veces.",
     pt: "Desfaça isto só se nunca aconteceu ou se tudo foi registrado duas vezes.",
   },
+  unknownStore: {
+    en: "There is no store with that id, so the goods are still in this store's records. Send them again, and choose the store from the list.",
+    es: "No hay ninguna tienda con ese código, así que la mercadería sigue registrada en esta tienda. Envíela de nuevo y elija la tienda de la lista.",
+    pt: "Não há loja com esse código, então a mercadoria continua registrada nesta loja. Envie de novo e escolha a loja na lista.",
+  },
+  storeCorrected: {
+    en: "The store's id was mistyped, so the goods were booked to the store whose id or name differs only in capitals or accents.",
+    es: "El código de la tienda estaba mal escrito, así que el envío se registró a la tienda cuyo código o nombre solo difiere en mayúsculas o acentos.",
+    pt: "O código da loja estava errado, então o envio foi lançado para a loja cujo código ou nome só difere em maiúsculas ou acentos.",
+  },
+  requestCancelled: {
+    en: "The request had been cancelled, but the goods were booked as shipped. If they have not left yet, undo that in the item's history.",
+    es: "La solicitud estaba cancelada, pero la mercadería se registró como enviada. Si aún no salió, deshágalo en el historial del artículo.",
+    pt: "A solicitação tinha sido cancelada, mas a mercadoria foi lançada como enviada. Se ainda não saiu, desfaça no histórico do item.",
+  },
 });

@@ -32,9 +32,9 @@ export const text = messages({
   },
   setAside: { en: "Picked or blocked", es: "Preparado o bloqueado", pt: "Separado ou bloqueado" },
   maybePicked: {
-    en: "Orders need {qty} more. Add any that a colleague has already picked.",
-    es: "Los pedidos necesitan {qty} más. Sume lo que un colega ya haya preparado.",
-    pt: "Os pedidos precisam de mais {qty}. Some o que um colega já tiver separado.",
+    en: "Orders and transfers need {qty} more. Add any that a colleague has already picked.",
+    es: "Los pedidos y las transferencias necesitan {qty} más. Sume lo que un colega ya haya preparado.",
+    pt: "Os pedidos e as transferências precisam de mais {qty}. Some o que um colega já tiver separado.",
   },
   saveCount: { en: "Save count", es: "Guardar conteo", pt: "Salvar contagem" },
   counted: { en: "counted {goods}", es: "conteo de {goods}", pt: "contagem de {goods}" },

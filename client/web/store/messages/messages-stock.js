@@ -123,4 +123,15 @@ export const text = messages({
     pt: "Nenhuma outra loja que você pode ver tem este item.",
   },
   showAllStores: { en: "Show all {count} stores", es: "Mostrar las {count} tiendas", pt: "Mostrar as {count} lojas" },
+  stopped: { en: "Stopped", es: "Venta detenida", pt: "Venda suspensa" },
+  noneStopped: {
+    en: "No item's sale is stopped.",
+    es: "Ningún artículo tiene la venta detenida.",
+    pt: "Nenhum item está com a venda suspensa.",
+  },
+  stoppedHint: { en: "the sale is stopped", es: "venta detenida", pt: "venda suspensa" },
+  requested: { en: "Requested", es: "Solicitado", pt: "Solicitado" },
+  requestedHint: { en: "for another store, to be shipped", es: "para otra tienda, por enviar", pt: "para outra loja, a enviar" },
+  toSupplier: { en: "To supplier", es: "Al proveedor", pt: "Ao fornecedor" },
+  returnToSupplier: { en: "Return to the supplier", es: "Devolver al proveedor", pt: "Devolver ao fornecedor" },
 });

@@ -1,9 +1,9 @@
 // @ts-check
 // Decides what a code stands for, and passes it to the screen on which it was scanned or opens its own.
 
-import { rejectScan } from "../../shared/store-toast.js";
+import { beep, rejectScan } from "../../shared/store-toast.js";
 import { unitOf } from "../data/store-amounts.js";
-import { matchInCluster, matchInCopy } from "../data/store-catalog.js";
+import { isKit, matchInCluster, matchInCopy } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { isOnline } from "../data/store-connection.js";
 import { copy, redraw } from "../data/store-copy.js";
@@ -11,7 +11,9 @@ import { catchUp } from "../data/store-sync.js";
 import { text } from "../messages/messages-sheet.js";
 import { deliveryWithCode } from "../screens/store-deliveries.js";
 import { ordersWithCode } from "../screens/store-pick.js";
+import { requestWithCode } from "../screens/store-sending.js";
 import { address, navigate } from "../store-route.js";
+import { stopText } from "../store-warnings.js";
 import { scanIntoSheet } from "../tasks/store-sheet.js";
 
 /**
@@ -22,13 +24,25 @@ import { scanIntoSheet } from "../tasks/store-sheet.js";
  */
 
 /**
- * The place of the order or delivery that has this number.
+ * The place of the order, delivery or request that has this number.
  * @type {(code: string) => Partial<import("../store-route.js").Route> | null}
  */
 function recordWith(code) {
   const [store, orders] = [copy.store, ordersWithCode(code)];
   if (orders.length > 0) return orders.length === 1 ? { store, tab: "pick", order: orders[0].orderId } : { store, tab: "pick", q: code };
-  return deliveryWithCode(code);
+  return deliveryWithCode(code) ?? requestWithCode(code);
+}
+
+/**
+ * Gives a scan to a task, which shows the warning for a stopped item beside that item. A kit is in no task, so it gets a message.
+ * @type {(screen: import("../store-route.js").Screen, context: import("../store-route.js").Context,
+ *   scan: import("../store-route.js").Scan) => void}
+ */
+export function scanInto(screen, context, scan) {
+  const warning = stopText(scan.itemId);
+  screen.scan?.(context, scan);
+  if (warning && isKit(scan.itemId)) rejectScan(warning);
+  else if (warning) beep("bad");
 }
 
 export class Scans {
@@ -95,7 +109,8 @@ export class Scans {
     if (document.querySelector("dialog[open]")) return rejectScan(text.scanIgnored());
     // The plain code of a weighed item does not mean one gram.
     const match = found?.qty === 1 && unitOf(found.itemId) ? { ...found, qty: 0 } : found;
-    if (match && screen.scan) return screen.scan(context, { ...match, at });
+    if (match && screen.scan) return scanInto(screen, context, { ...match, at });
+    if (match && stopText(match.itemId)) beep("bad");
     if (match) return navigate(address({ store: copy.store, item: match.itemId }), { scannedUnits: match.qty });
     const record = recordWith(code);
     if (record) return navigate(address(record));

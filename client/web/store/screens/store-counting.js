@@ -15,10 +15,11 @@ import { randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-counting.js";
 import { backLink, badge, button, card, emptyState, heading, linkButton, loading, moreButton, userText } from "../store-dom.js";
 import { address, navigate } from "../store-route.js";
+import { stopWarning, withStop } from "../store-warnings.js";
 import { ownStatus, reportStatus } from "../tasks/store-counters.js";
 import { quantityPad, withScan, withText } from "../tasks/store-quantity.js";
-import { PLACES, difference, findStocktake, placeName, saveTally, stocktakeName, total } from "../tasks/store-stocktaking.js";
-import { countedText, finishButton, reviewScreen } from "./store-stocktakes.js";
+import { PLACES, difference, findStocktake, isInCategory, placeName, saveTally, stocktakeName, total } from "../tasks/store-stocktaking.js";
+import { countedText, finishButton, reviewScreen, scopeNote } from "./store-stocktakes.js";
 
 /** @typedef {import("../data/store-copy.js").ItemTally} ItemTally */
 /** @typedef {import("../data/store-api.js").Stocktake} Stocktake */
@@ -113,6 +114,7 @@ function tallyCard(tally) {
   return h(
     "section",
     { class: "s-card s-tally", id: "store-tally", "data-key": tally.tallyId, "aria-label": text.beingCounted() },
+    stopWarning(tally.itemId),
     quantityPad(tally.itemId, quantity, { onChange: setQuantity, onRemove: remove, note }),
   );
 }
@@ -143,15 +145,32 @@ async function prefetchLines({ stocktakeId, scopeItems }) {
  * Where the device cannot tell, the cluster checks the tally. It lists an uncounted item only if the store has a row for it.
  * @type {(stocktake: Stocktake, itemId: string) => boolean}
  */
-function isOutOfScope({ stocktakeId, prefix = "", scopeItems = 0 }, itemId) {
+function isOutOfScope({ stocktakeId, prefix = "", scopeItems = 0, category }, itemId) {
   const scope = copy.scopes[stocktakeId];
+  if (category) return !scope?.has(itemId) && !isInCategory(itemId, category);
   if (!scope) return !itemId.startsWith(prefix);
   return !scope.has(itemId) && (scope.size >= scopeItems || copy.rows.has(itemId));
 }
 
-/** @param {import("../store-route.js").Context} context */
-function stillToCount({ route }) {
-  const [scope, lines] = [copy.scopes[route.stocktake], stocktakeLines(route.stocktake)];
+/** @type {(stocktake: Stocktake, itemId: string) => string | false} Why an item cannot be counted here. */
+function rejection(stocktake, itemId) {
+  const [name, { category }] = [nameOf(itemId), stocktake];
+  if (isKit(itemId)) return text.isKit({ name });
+  return isOutOfScope(stocktake, itemId) && (category ? text.otherCategory({ name, category }) : text.outOfScope({ name }));
+}
+
+/**
+ * The names of the items to count, by id. A stocktake that was started offline has no list from the cluster yet.
+ * @type {(stocktake: Stocktake) => Map<string, string> | undefined}
+ */
+function scopeOf({ stocktakeId, category }) {
+  if (copy.scopes[stocktakeId] || !category) return copy.scopes[stocktakeId];
+  return new Map([...copy.rows.keys()].filter((item) => isInCategory(item, category)).map((item) => [item, nameOf(item)]));
+}
+
+/** @type {(context: import("../store-route.js").Context, stocktake: Stocktake) => HTMLElement} */
+function stillToCount({ route }, stocktake) {
+  const [scope, lines] = [scopeOf(stocktake), stocktakeLines(route.stocktake)];
   if (!scope) return card("uncounted", text.stillToCount(), loading());
   const left = [...scope].filter(([itemId]) => !lines.get(itemId)?.tallies.length).sort(([, a], [, b]) => a.localeCompare(b));
   if (left.length === 0) return card("uncounted", text.allCounted());
@@ -217,10 +236,10 @@ export const countingScreen = {
       if (current) rejectScan(text.hasEnded({ name: nameOf(itemId) }));
       return navigate(address({ store, item: itemId }), { scannedUnits: qty });
     }
-    const problem = isKit(itemId) ? text.isKit : isOutOfScope(stocktake, itemId) && text.outOfScope;
+    const problem = rejection(stocktake, itemId);
     if (problem) {
       deselect();
-      return rejectScan(problem({ name: nameOf(itemId) }));
+      return rejectScan(withStop(itemId, problem));
     }
     const skipped = current && current.itemId !== itemId && current.revision < 0 && current.itemId;
     if (current?.itemId !== itemId) select(stocktakeId, itemId, at);
@@ -247,9 +266,10 @@ export const countingScreen = {
     return [
       backLink(text.stocktakes(), { store, tab: "count" }),
       heading(userText(stocktakeName(stocktake)), countedText(stocktake)),
+      scopeNote(stocktake),
       h("div", { class: "s-toolbar" }, h("div", { class: "s-switch", role: "group", "aria-label": text.where() }, places), review),
       current ? tallyCard(current) : emptyState(text.scanItem(), text.scanHint()),
-      stocktake.scopeItems ? stillToCount(context) : null,
+      stocktake.scopeItems || stocktake.category ? stillToCount(context, stocktake) : null,
       finishButton(stocktake),
     ];
   },

@@ -29,6 +29,7 @@ import {
   userText,
 } from "../store-dom.js";
 import { address, navigate } from "../store-route.js";
+import { stopBadge } from "../store-warnings.js";
 import { deliveryId, endDelivery, receiveGoods, receiveUnannounced, sender, senderId } from "../tasks/store-receipts.js";
 
 /**
@@ -95,6 +96,7 @@ export function transferCard({ caller, route }, transfer) {
       h("b", { class: "s-qty" }, times(inTransit, itemId)),
       itemLink(route.store, itemId),
       transfer.fromBlockId ? badge(text.blocked(), "warn") : null,
+      stopBadge(itemId),
     ),
     h("small", {}, origin(transfer), reference ? [" · ", userText(reference)] : null, receivedNote(transfer)),
     hasRole(caller, "floor") && actions(receiveButton(transfer)),
@@ -175,6 +177,7 @@ export const deliveryScreen = {
             text.expected({ qty: amount(line.inTransit, line.itemId) }),
             receivedNote(line),
             line.fromBlockId && badge(text.blocked(), "warn"),
+            stopBadge(line.itemId),
           ),
         ),
         mayReceive && receiveButton(line, { class: "s-secondary" }),

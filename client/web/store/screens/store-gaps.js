@@ -9,9 +9,11 @@ import { hasRole } from "../data/store-api.js";
 import { isKit, nameOf } from "../data/store-catalog.js";
 import { copy } from "../data/store-copy.js";
 import { pollList } from "../data/store-poll.js";
+import { stopOf } from "../data/store-stops.js";
 import { text } from "../messages/messages-shelves.js";
 import { actions, backLink, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice } from "../store-dom.js";
 import { address, navigate } from "../store-route.js";
+import { stopWarning, withStop } from "../store-warnings.js";
 import { addGap, gaps, mayBeRefilled, setGap } from "../tasks/store-gap-list.js";
 import { enterRemainder, remainderOf, saveRemainder } from "../tasks/store-remainder.js";
 
@@ -47,6 +49,7 @@ function gapCard(gap) {
     "li",
     { class: "s-card", "data-key": itemId },
     h("div", { class: "s-line" }, itemLink(copy.store, itemId), control(text.remove(), "gap-remove", remove, "s-secondary s-undo")),
+    stopWarning(itemId),
     h("small", {}, text.inBackRoom({ qty: amount(left, itemId) }), setAside > 0 && ` ${text.leaveOut({ qty: amount(setAside, itemId) })}`),
     actions(
       control(text.none(), "gap-none", () => answer(0)),
@@ -65,11 +68,11 @@ export const gapsScreen = {
     if (!hasRole(caller, "floor")) return navigate(address({ store, item: itemId }), { scannedUnits: qty });
     const name = nameOf(itemId);
     if (isKit(itemId)) return rejectScan(text.isKit({ name }));
-    if (!copy.rows.has(itemId)) return rejectScan(text.notCarried({ name }));
+    if (!copy.rows.has(itemId)) return rejectScan(withStop(itemId, text.notCarried({ name })));
     const remainder = remainderOf(itemId);
     if (remainder.left === 0) setGap(itemId, null);
     else addGap(remainder);
-    notify((remainder.left === 0 ? text.agrees : text.listed)({ name }), "good");
+    notify(withStop(itemId, (remainder.left === 0 ? text.agrees : text.listed)({ name })), stopOf(itemId) ? "bad" : "good");
     beep("good");
   },
 

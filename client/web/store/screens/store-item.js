@@ -8,14 +8,17 @@ import { amount } from "../data/store-amounts.js";
 import { hasRole, listHistory, stockElsewhere } from "../data/store-api.js";
 import { isKit, nameOf, readItem } from "../data/store-catalog.js";
 import { isOnline } from "../data/store-connection.js";
-import { copy, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
+import { copy, entryOf, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
 import { waiting } from "../data/store-outbox.js";
 import { pollList } from "../data/store-poll.js";
 import { blocks, transfers } from "../data/store-records.js";
+import { stopOf } from "../data/store-stops.js";
+import { reservedForRequests } from "../data/store-unsent.js";
 import { text } from "../messages/messages-stock.js";
 import { actions, button, card, emptyState, icon, itemLink, itemName, loading, moreButton, notice, userText } from "../store-dom.js";
 import { address } from "../store-route.js";
-import { recordWaste, sendGoods } from "../tasks/store-outgoing.js";
+import { stopWarning } from "../store-warnings.js";
+import { recordWaste, returnToSupplier, sendGoods } from "../tasks/store-outgoing.js";
 import { receiveUnannounced } from "../tasks/store-receipts.js";
 import { takeBack } from "../tasks/store-returns.js";
 import { blockGoods, countShelf } from "../tasks/store-tasks.js";
@@ -76,7 +79,7 @@ export const itemScreen = {
     const unsentNote =
       unsent.length > 0 &&
       notice(...around((changes) => text.unsent({ changes }), userText(unsent.map(({ summary }) => summary).join("; "))));
-    if (!row) return [back, title, unsentNote, ...(history || !isOnline() ? notCarried(context) : [loading()])];
+    if (!row) return [back, title, stopWarning(itemId), unsentNote, ...(history || !isOnline() ? notCarried(context) : [loading()])];
 
     const blocked = blocks().flatMap((block) => blockCards(context, block));
     const incoming = transfers().filter((transfer) => transfer.itemId === itemId);
@@ -107,7 +110,7 @@ export const itemScreen = {
       elsewhere && caller.stores?.length !== 1 ? otherStores(elsewhere, route.item) : null,
     ];
     const right = card("history", text.history(), history ? movements : loading(), history ? moreButton(route, history) : null);
-    return [back, title, h("div", { class: "s-columns" }, h("div", {}, left), h("div", {}, right))];
+    return [back, title, stopWarning(itemId), h("div", { class: "s-columns" }, h("div", {}, left), h("div", {}, right))];
   },
 };
 
@@ -127,7 +130,7 @@ const arrivals = (route) => [
 ];
 
 /** @type {(context: Context, row: Row) => HTMLElement} */
-function tasks({ caller, route }, row) {
+function tasks({ route }, row) {
   const qty = scannedUnits();
   return h(
     "div",
@@ -135,17 +138,18 @@ function tasks({ caller, route }, row) {
     button(text.countShelf(), () => countShelf(row, qty), { "data-action": "count" }),
     arrivals(route),
     task(text.waste(), "waste", () => recordWaste(row, qty)),
-    task(text.sendAway(), "transfer", () => sendGoods(caller, row, qty)),
+    task(text.sendAway(), "transfer", () => sendGoods(row, qty)),
     task(text.block(), "block", () => blockGoods(row, qty)),
+    task(text.returnToSupplier(), "to-supplier", () => returnToSupplier(row, qty)),
   );
 }
 
 /** @param {Context} context */
 function notCarried({ caller, route }) {
-  const successor = copy.catalog.items.get(route.item)?.mergedInto;
+  const successor = entryOf(route.item)?.mergedInto;
   if (successor) return [notice(...around((name) => text.merged({ name }), itemLink(route.store, successor)))];
   if (isKit(route.item)) return [emptyState(text.kit(), text.scanParts())];
-  if (!copy.catalog.items.has(route.item)) return [emptyState(text.notHere(), text.notCarried())];
+  if (!entryOf(route.item)) return [emptyState(text.notHere(), text.notCarried())];
   return [emptyState(text.notHereYet(), text.howToAdd()), hasRole(caller, "floor") && actions(...arrivals(route))];
 }
 
@@ -177,17 +181,22 @@ function balance(row) {
       ),
     );
   const ifOnSale = row.available - row.safetyStock + row.backorderLimit;
+  const held = row.reserved - row.committed - row.blocked;
+  // The row and the requests arrive separately.
+  const requested = Math.max(0, Math.min(held, reservedForRequests(row.itemId)));
+  const offSaleHint = row.retired ? text.offSaleHint() : stopOf(row.itemId) && text.stoppedHint();
   return h(
     "dl",
     { class: "s-sum", id: "store-balance" },
     term("onHand", "", text.onHand(), row.onHand, text.onHandHint()),
-    term("held", "−", text.held(), row.reserved - row.committed - row.blocked, text.heldHint()),
+    term("held", "−", text.held(), held - requested, text.heldHint()),
+    requested > 0 && term("requested", "−", text.requested(), requested, text.requestedHint()),
     term("committed", "−", text.committed(), row.committed, text.committedHint()),
     term("blocked", "−", text.blocked(), row.blocked, text.blockedHint()),
     term("available", "=", text.available(), row.available),
     term("safetyStock", "−", text.safetyStock(), row.safetyStock, text.safetyStockHint()),
     row.backorderLimit > 0 ? term("backorderLimit", "+", text.backorders(), row.backorderLimit, text.backordersHint()) : null,
-    row.retired ? term("retired", ifOnSale < 0 ? "+" : "−", text.offSale(), Math.abs(ifOnSale), text.offSaleHint()) : null,
+    offSaleHint ? term("retired", ifOnSale < 0 ? "+" : "−", text.offSale(), Math.abs(ifOnSale), offSaleHint) : null,
     term("sellable", "=", text.sellable(), row.sellable),
     term("incoming", "", text.incoming(), row.incoming, text.incomingHint()),
   );

@@ -9,9 +9,11 @@ import { matcher, nameOf } from "../data/store-catalog.js";
 import { copy, hasShopFloorFeatures } from "../data/store-copy.js";
 import { pollList } from "../data/store-poll.js";
 import { blocks, transfers } from "../data/store-records.js";
+import { stopOf } from "../data/store-stops.js";
 import { text } from "../messages/messages-stock.js";
 import { actions, badge, button, emptyState, heading, itemLink, itemName, loading, moreButton, userText } from "../store-dom.js";
 import { address } from "../store-route.js";
+import { stopBadge } from "../store-warnings.js";
 import { sendBlock } from "../tasks/store-outgoing.js";
 import { endBlock } from "../tasks/store-tasks.js";
 
@@ -22,17 +24,22 @@ import { endBlock } from "../tasks/store-tasks.js";
 
 /** @param {Row} row */
 const isLow = (row) =>
-  !row.retired && row.lowStockAt !== undefined && row.sellable - (row.signalBasis === "SHELF" ? row.backorderLimit : 0) <= row.lowStockAt;
+  !row.retired &&
+  !stopOf(row.itemId) &&
+  row.lowStockAt !== undefined &&
+  row.sellable - (row.signalBasis === "SHELF" ? row.backorderLimit : 0) <= row.lowStockAt;
 
 /** @type {{ filter: string, label: string, keeps: (row: Row) => boolean, none: string }[]} */
 const FILTERS = [
   { filter: "", label: text.all(), keeps: () => true, none: text.noItems() },
   { filter: "low", label: text.lowStock(), keeps: isLow, none: text.noneLow() },
   { filter: "oversold", label: text.oversold(), keeps: (row) => row.oversold, none: text.noneOversold() },
+  { filter: "stopped", label: text.stopped(), keeps: (row) => stopOf(row.itemId) !== null, none: text.noneStopped() },
 ];
 
 /** @param {Row} row */
 export function stockBadge(row) {
+  if (stopOf(row.itemId)) return stopBadge(row.itemId);
   if (row.oversold) return badge(text.oversold(), "bad");
   if (row.retired) return badge(text.offSale());
   if (row.sellable <= 0) return badge(text.soldOut(), "warn");
@@ -51,6 +58,12 @@ export function searchRows(query, wanted, keeps = () => true) {
   return { items, hasMore: false };
 }
 
+/** A stopped item has nothing to sell, which spares most rows the look-up. */
+function hasStoppedRows() {
+  for (const row of copy.rows.values()) if (row.sellable <= 0 && stopOf(row.itemId)) return true;
+  return false;
+}
+
 /** @param {string} query */
 export const noMatches = (query, isFiltered = false) =>
   emptyState(text.nothingFound(), (isFiltered ? text.noFilteredMatch : text.noMatch)({ query }));
@@ -62,7 +75,8 @@ export const stockScreen = {
     if (copy.status.snapshotAt === 0) return [heading(text.stock()), loading()];
     const active = FILTERS.find(({ filter }) => filter === route.filter) ?? FILTERS[0];
     const rows = searchRows(q, route.shown, active.keeps);
-    const chips = FILTERS.map(({ filter, label }) =>
+    const hasStops = active.filter === "stopped" || hasStoppedRows();
+    const chips = FILTERS.filter(({ filter }) => filter !== "stopped" || hasStops).map(({ filter, label }) =>
       h(
         "a",
         {
@@ -118,10 +132,10 @@ export function blockCards({ caller, route }, block) {
   const lines = openLines(block, route.store).filter((line) => !route.item || line.itemId === route.item);
   return lines.map((line) => {
     const name = nameOf(line.itemId);
-    /** @type {(label: string, ending: "release" | "write-off") => HTMLElement} */
+    /** @type {(label: string, ending: "release" | "write-off" | "supplier") => HTMLElement} */
     const action = (label, ending) =>
       button(label, () => endBlock(block, line, ending), { class: "s-secondary", "data-action": ending, "aria-label": `${label} ${name}` });
-    const send = button(text.send(), () => sendBlock(caller, block, line), {
+    const send = button(text.send(), () => sendBlock(block, line), {
       class: "s-secondary",
       "data-action": "send",
       "aria-label": text.sendItem({ name }),
@@ -132,7 +146,12 @@ export function blockCards({ caller, route }, block) {
       h("div", { class: "s-line" }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(route.store, line.itemId)),
       h("small", {}, userText(reasonText(block.reason))),
       hasRole(caller, "floor") &&
-        actions(action(text.release(), "release"), action(text.writeOff(), "write-off"), hasShopFloorFeatures() && send),
+        actions(
+          action(text.release(), "release"),
+          action(text.writeOff(), "write-off"),
+          action(text.toSupplier(), "supplier"),
+          hasShopFloorFeatures() && send,
+        ),
     );
   });
 }

@@ -13,6 +13,7 @@ import { copy, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
 import { pollList } from "../data/store-poll.js";
 import { orders } from "../data/store-records.js";
 import { othersOnly } from "../data/store-reports.js";
+import { stopOf } from "../data/store-stops.js";
 import { text } from "../messages/messages-orders.js";
 import {
   actions,
@@ -29,6 +30,7 @@ import {
   userText,
 } from "../store-dom.js";
 import { address, navigate } from "../store-route.js";
+import { orderWarnings, stopBadge, stopText } from "../store-warnings.js";
 import { forgetPickChecks, pickCheck } from "../tasks/store-pick-check.js";
 import {
   findOrder,
@@ -46,6 +48,7 @@ import {
 } from "../tasks/store-picking.js";
 import { quantityPad, withScan, withText } from "../tasks/store-quantity.js";
 import { isTooHeavy, ordered, pickTotal, substitute, weigh } from "../tasks/store-substitutes.js";
+import { pickChips } from "./store-sending.js";
 
 /**
  * @typedef {import("../data/store-api.js").Order} Order
@@ -81,6 +84,7 @@ function badges(order) {
 
 /** @param {Line} line */
 const lineNotes = ({ itemId, confirmed, backordered, expectedAt, reported }) => [
+  stopBadge(itemId),
   confirmed > 0 && badge(text.qtyHandedOver({ qty: amount(confirmed, itemId) })),
   othersOnly({ reported }) > 0 && badge(reportedText({ itemId, reported }, amount), "warn"),
   copy.rows.get(itemId)?.oversold && badge(text.short(), "bad"),
@@ -157,6 +161,7 @@ export const pickScreen = {
     const none = copy.lists.orders ? emptyState(text.nothingToPick(), q ? text.noSuchOrder({ code: q }) : text.ordersAppear()) : loading();
     return [
       heading(text.ordersToPick(), text.oldestFirst()),
+      pickChips(context.route),
       q ? backLink(text.allOrders(), { store, tab: "pick" }) : null,
       all.length === 0
         ? none
@@ -189,6 +194,8 @@ const entered = (order, line) =>
 function pick(caller, order, line, quantity) {
   const [{ itemId }, total] = [line, totalOf(quantity)];
   const [name, wanted] = [nameOf(itemId), amount(ordered(order, line), itemId)];
+  const stopped = total > picked(order, line) && stopText(itemId);
+  if (stopped) return rejectScan(stopped);
   if (!unitOf(itemId) && total > line.reserved) return rejectScan(text.tooMany({ goods: units(total, itemId), qty: wanted }));
   if (line.backordered && total > unitsInStore(line)) return rejectScan(text.noMoreInRecords({ name }));
   if (isTooHeavy(order, line, total)) return weigh(caller, order, line, total);
@@ -227,14 +234,15 @@ function checkedLine(caller, order, line, mayChange) {
       disabled: isPossible ? undefined : "",
     });
   const isWeighed = unitOf(line.itemId) !== undefined;
+  const mayAdd = !stopOf(line.itemId);
   const controls = [
     control(text.substitute(), "substitute", text.substitute(), have < line.reserved, () => replace(line.itemId)),
     control("−", "unpick", isWeighed ? text.putBackAll() : text.putBackOne(), have > 0, () =>
       pickTotal(caller, order, line, isWeighed ? 0 : have - 1),
     ),
     isWeighed
-      ? control(text.weigh(), "weigh", text.weigh(), unitsInStore(line) > 0, () => weigh(caller, order, line, have))
-      : control("+", "pick-one", text.pickOne(), have < unitsInStore(line), () => pickTotal(caller, order, line, have + 1)),
+      ? control(text.weigh(), "weigh", text.weigh(), mayAdd && unitsInStore(line) > 0, () => weigh(caller, order, line, have))
+      : control("+", "pick-one", text.pickOne(), mayAdd && have < unitsInStore(line), () => pickTotal(caller, order, line, have + 1)),
   ];
   const progress = h(
     "b",
@@ -286,6 +294,8 @@ export const orderScreen = {
     const line = lines.find((other) => other.itemId === itemId);
     const before = line && entered(order, line);
     replace("");
+    const stopped = stopText(itemId);
+    if (stopped) return rejectScan(stopped);
     if (isKit(itemId)) return rejectScan(text.isKit({ name }));
     if (original)
       return copy.rows.has(itemId) ? substitute(caller, order, original, { itemId, qty }) : rejectScan(text.notCarried({ name }));
@@ -317,7 +327,8 @@ export const orderScreen = {
     if (!order) return [back, heading(text.order()), copy.lists.orders ? emptyState(text.nothingLeft(), text.orderIsGone()) : loading()];
     const lines = openLines(order, route.store);
     const have = lines.reduce((sum, line) => sum + picked(order, line), 0);
-    const isComplete = have === openUnits(lines);
+    const items = lines.map(({ itemId }) => itemId);
+    const isComplete = have === openUnits(lines) && !items.some(stopOf);
     const mayScan = mayPick(caller) && hasShopFloorFeatures();
     const short = button(text.shortPick(), () => shortPick(caller, order), {
       class: "s-secondary",
@@ -329,6 +340,7 @@ export const orderScreen = {
     return [
       back,
       heading(userText(orderName(order)), progressText(order, lines)),
+      ...orderWarnings(items),
       h(
         "div",
         { class: "s-progress", "data-key": "progress" },

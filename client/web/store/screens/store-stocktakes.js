@@ -30,7 +30,17 @@ import {
 import { address, navigate } from "../store-route.js";
 import { countersCard, ownStatus, reportStatus } from "../tasks/store-counters.js";
 import { cancelStocktake, postLateTallies, postStocktake, submitStocktake } from "../tasks/store-posting.js";
-import { difference, findStocktake, placeName, saveTally, startStocktake, stocktakeName, total } from "../tasks/store-stocktaking.js";
+import {
+  bySignificance,
+  difference,
+  findStocktake,
+  placeName,
+  saveTally,
+  scopeText,
+  startStocktake,
+  stocktakeName,
+  total,
+} from "../tasks/store-stocktaking.js";
 import { gapsButton } from "./store-gaps.js";
 
 /**
@@ -77,6 +87,12 @@ export function finishButton(stocktake) {
 }
 
 /** @param {Stocktake} stocktake */
+export function scopeNote(stocktake) {
+  const scope = scopeText(stocktake);
+  return scope !== null && h("p", { class: "s-hint", "data-key": "scope" }, userText(scope));
+}
+
+/** @param {Stocktake} stocktake */
 export const countedText = ({ stocktakeId, countedItems }) =>
   text.itemsCounted({
     count: Math.max(countedItems, [...stocktakeLines(stocktakeId).values()].filter(({ tallies }) => tallies.length > 0).length),
@@ -96,6 +112,7 @@ export const stocktakesScreen = {
         "li",
         { class: "s-card", "data-key": stocktakeId },
         h("div", { class: "s-card-top" }, h("h3", {}, userText(name)), statusBadge(stocktake)),
+        scopeNote(stocktake),
         h(
           "small",
           {},
@@ -228,11 +245,13 @@ export const reviewScreen = {
       return [back, heading(text.stocktake()), copy.lists.stocktakes ? emptyState(text.notFound(), text.notFoundHint()) : loading()];
     const mayChange = stocktake.status === "OPEN" && hasRole(caller, "floor");
     const [isSupervisor, { heldItems = 0 }] = [hasRole(caller, "stock"), stocktake];
-    const weight = (/** @type {StocktakeLine} */ line) =>
-      line.result === "FAILED" || line.held ? Number.MAX_SAFE_INTEGER : Math.abs(difference(line).change) + (line.moved ? 0.5 : 0);
+    const isUnbooked = (/** @type {StocktakeLine} */ line) => Number(line.result === "FAILED" || Boolean(line.held));
+    const hasMoved = (/** @type {StocktakeLine} */ line) => Number(Boolean(line.moved));
     const lines = [...stocktakeLines(stocktakeId).values()]
       .filter(({ tallies }) => tallies.length > 0)
-      .sort((a, b) => weight(b) - weight(a) || a.itemId.localeCompare(b.itemId));
+      .sort(
+        (a, b) => isUnbooked(b) - isUnbooked(a) || bySignificance(a, b) || hasMoved(b) - hasMoved(a) || a.itemId.localeCompare(b.itemId),
+      );
     const differing = lines.filter((line) => difference(line).change !== 0).length;
     const none =
       stocktake.countedItems > 0 && stocktake.status === "OPEN"
@@ -241,6 +260,7 @@ export const reviewScreen = {
     return [
       back,
       heading(userText(stocktakeName(stocktake)), statusBadge(stocktake)),
+      scopeNote(stocktake),
       h("p", { class: "s-hint", id: "store-totals" }, text.totals({ counted: countedText(stocktake), count: differing })),
       stocktake.status === "OPEN" && !isOnline() && notice(text.offline()),
       heldItems > 0 && notice(text.heldItems({ count: heldItems })),

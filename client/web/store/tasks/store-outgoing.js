@@ -1,29 +1,24 @@
 // @ts-check
-// The sheets for goods that leave without a sale: waste, and shipments to another store.
+// The sheets for goods that leave without a sale: waste, returns to a supplier, and shipments to another store.
 
 import { h } from "../../shared/elements.js";
-import { MAX_ID_BYTES } from "../../shared/ids.js";
 import { REASONS, reasonText, wasteReason } from "../../shared/store-reasons.js";
 import { amount } from "../data/store-amounts.js";
 import { hasOpenUnits } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
-import { isOnline, request } from "../data/store-connection.js";
-import { changed, copy } from "../data/store-copy.js";
-import { transfers } from "../data/store-records.js";
+import { copy } from "../data/store-copy.js";
+import { storeName } from "../data/store-directory.js";
 import { batch, dated, recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
-import { InvalidInput, quantityField, stockPreview, textField } from "./store-fields.js";
+import { destinationField } from "./store-destination.js";
+import { quantityField, stockPreview, textField } from "./store-fields.js";
 import { openSheet } from "./store-sheet.js";
-import { blockWithout, blockedUnitsField, onHandAfter } from "./store-tasks.js";
+import { blockWithout, blockedUnitsField, onHandAfter, supplierReturnFields } from "./store-tasks.js";
 
-/**
- * @typedef {import("../data/store-api.js").Row} Row
- * @typedef {import("../data/store-api.js").Caller} Caller
- */
+/** @typedef {import("../data/store-api.js").Row} Row */
 
 const MAX_WASTE_REASON_BYTES = 200;
-const MAX_DESTINATIONS = 6;
 const SHIPMENT_REFUSALS = {
   unknown_item: text.noSuchStore(),
   malformed: text.noSuchStore(),
@@ -66,81 +61,57 @@ export function recordWaste(row, scanned) {
   openSheet({ title: text.wasteTitle(), subject: nameOf(itemId), submit: text.saveWaste(), isDestructive: true, form });
 }
 
-/**
- * A store's key cannot read other stores, and a dated shipment creates a missing row, even in a misspelled store. So this asks to send
- * more than a row can hold, and returns the code of the refusal. It is "insufficient_stock" if the destination is right.
- * @type {(itemId: string, toStoreId: string) => Promise<string>}
- */
-function probeDestination(itemId, toStoreId) {
-  const everything = () => ({
-    op: "transfer",
-    transferId: recordId("T"),
-    itemId,
-    qty: Number.MAX_SAFE_INTEGER,
-    fromStoreId: copy.store,
-    toStoreId,
-  });
-  const { path, body } = batch(everything(), everything());
-  return request(path, { method: "POST", body }).catch((error) => error.problem?.failures?.[0].code ?? error.code);
-}
-
-/**
- * The field for the store that goods go to.
- * @param {Caller} caller
- * @param {string} itemId
- */
-function destinationField(caller, itemId) {
-  const senders = transfers().map(({ fromStoreId }) => fromStoreId);
-  const known = [...new Set([...copy.notes.destinations, ...(caller.stores ?? []), ...senders])].filter(
-    (store) => store && store !== copy.store,
-  );
-  const choices = known.slice(0, MAX_DESTINATIONS);
-  const field = textField({
-    name: "to",
-    label: text.destination(),
-    choices,
-    maxBytes: MAX_ID_BYTES,
-    ifEmpty: text.enterDestination(),
-    ifTooLong: text.noSuchStore(),
-  });
-  field.input.setAttribute("autocapitalize", "off");
-  let isChecked = false;
-  function read() {
-    const store = field.read().normalize("NFC");
-    if (store === copy.store) throw new InvalidInput(text.sameStore(), field.input);
-    return store;
+/** @type {(row: Row, scanned?: number) => void} */
+export function returnToSupplier(row, scanned) {
+  const { storeId, itemId } = row;
+  function form() {
+    const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
+    const details = supplierReturnFields();
+    const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
+    const write = () => ({
+      ...batch({ op: "adjust", storeId, itemId, delta: -qty.read(), ...details.read(), ...dated() }),
+      summary: text.returnedToSupplier({ goods: units(qty.read(), itemId) }),
+      items: [itemId],
+    });
+    return {
+      body: [
+        h("p", {}, text.supplierIntro()),
+        row.blocked > 0 && notice(text.useBlockReturn()),
+        qty.element,
+        ...details.elements,
+        preview.element,
+      ],
+      onInput: preview.update,
+      question: () => preview.question() ?? beyondAvailable(row, qty.read()),
+      write,
+      saved: onHandAfter,
+    };
   }
-  return {
-    element: field.element,
-    read,
-    /** @param {number} qty */
-    command: (qty) => ({ op: "transfer", transferId: recordId("T"), itemId, qty, fromStoreId: copy.store, toStoreId: read(), ...dated() }),
-    async question() {
-      const refusal = !known.includes(read()) && isOnline() ? await probeDestination(itemId, read()) : "";
-      if (["unknown_item", "malformed"].includes(refusal)) throw new Error(text.noSuchStore());
-      isChecked = known.includes(read()) || refusal === "insufficient_stock";
-      if (refusal === "item_retired") return text.retiredThere();
-      return isChecked ? null : text.storeUnchecked({ store: read() });
-    },
-    saved() {
-      if (isChecked) copy.notes.destinations = [...new Set([read(), ...copy.notes.destinations])];
-      changed("notes");
-      return "";
-    },
-  };
+  openSheet({ title: text.supplierTitle(), subject: nameOf(itemId), submit: text.saveSupplierReturn(), form });
 }
 
-/** @type {(caller: Caller, row: Row, scanned?: number) => void} */
-export function sendGoods(caller, row, scanned) {
+/** @type {(itemId: string, qty: number, toStoreId: string) => object} */
+const transferCommand = (itemId, qty, toStoreId) => ({
+  op: "transfer",
+  transferId: recordId("T"),
+  itemId,
+  qty,
+  fromStoreId: copy.store,
+  toStoreId,
+  ...dated(),
+});
+
+/** @type {(row: Row, scanned?: number) => void} */
+export function sendGoods(row, scanned) {
   const { itemId } = row;
   function form() {
-    const to = destinationField(caller, itemId);
+    const to = destinationField();
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
     const reference = textField({ name: "reference", label: text.parcel() });
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
     const write = () => ({
-      ...batch({ ...to.command(qty.read()), reference: reference.read() || undefined }),
-      summary: text.sent({ goods: units(qty.read(), itemId), store: to.read() }),
+      ...batch({ ...transferCommand(itemId, qty.read(), to.read()), reference: reference.read() || undefined }),
+      summary: text.sent({ goods: units(qty.read(), itemId), store: storeName(to.read()) }),
       items: [itemId],
       refusals: SHIPMENT_REFUSALS,
       hasOwnIds: true,
@@ -152,22 +123,22 @@ export function sendGoods(caller, row, scanned) {
       onInput: preview.update,
       question,
       write,
-      saved: to.saved,
+      done: to.done,
     };
   }
   openSheet({ title: text.sendTitle(), subject: nameOf(itemId), submit: text.send(), form });
 }
 
-/** @type {(caller: Caller, block: import("../data/store-api.js").Block, line: import("../data/store-api.js").Line) => void} */
-export function sendBlock(caller, block, line) {
+/** @type {(block: import("../data/store-api.js").Block, line: import("../data/store-api.js").Line) => void} */
+export function sendBlock(block, line) {
   const { itemId } = line;
   function form() {
-    const to = destinationField(caller, itemId);
+    const to = destinationField();
     const qty = blockedUnitsField(block, line);
     const write = () => ({
-      ...batch({ ...to.command(qty.read()), fromBlockId: block.holdId }),
+      ...batch({ ...transferCommand(itemId, qty.read(), to.read()), fromBlockId: block.holdId }),
       effects: { blocks: [blockWithout(block, line, qty.read())] },
-      summary: text.sent({ goods: units(qty.read(), itemId), store: to.read() }),
+      summary: text.sent({ goods: units(qty.read(), itemId), store: storeName(to.read()) }),
       items: [itemId],
       refusals: SHIPMENT_REFUSALS,
       hasOwnIds: true,
@@ -177,7 +148,7 @@ export function sendBlock(caller, block, line) {
       body: [intro, qty.element, to.element],
       question: to.question,
       write,
-      saved: to.saved,
+      done: to.done,
       isCurrent: () => hasOpenUnits(`/holds/${block.holdId}`, [line]),
     };
   }

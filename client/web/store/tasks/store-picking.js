@@ -13,11 +13,14 @@ import { now } from "../data/store-clock.js";
 import { changed, copy, hasShopFloorFeatures, isStreamed, pairsReports } from "../data/store-copy.js";
 import { basisOf } from "../data/store-decision.js";
 import { enqueue, waiting } from "../data/store-outbox.js";
-import { orders } from "../data/store-records.js";
+import { orders, requestedUnits } from "../data/store-records.js";
 import { addedBy, lineOf, othersOnly, withReport } from "../data/store-reports.js";
+import { stopOf } from "../data/store-stops.js";
+import { onHandWithUnsent } from "../data/store-unsent.js";
 import { batch, byStaff, conditions, dated, fact, randomId, takesBlockedUnits } from "../data/store-write.js";
 import { text } from "../messages/messages-orders.js";
 import { itemName, notice, userText } from "../store-dom.js";
+import { orderWarnings, stopText, stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview } from "./store-fields.js";
 import { sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
@@ -185,7 +188,8 @@ export async function markReady(order) {
 }
 
 /**
- * What a hand-over gives out: the picked units once picking has begun, and otherwise all that are in the store.
+ * What a hand-over gives out: the picked units once picking has begun, and otherwise all that are in the store. Stopped
+ * items stay, because the cluster would book their hand-over as a fact.
  * @param {Order} order
  */
 export function unitsToHandOver(order) {
@@ -193,7 +197,7 @@ export function unitsToHandOver(order) {
   const isPicked = own.some((line) => picked(order, line) > 0);
   const parts = own
     .map((line) => ({ line, qty: Math.min(unitsInStore(line), isPicked ? picked(order, line) : Infinity) }))
-    .filter(({ qty }) => qty > 0);
+    .filter(({ line, qty }) => qty > 0 && !stopOf(line.itemId));
   return { parts, isPicked, isPart: parts.reduce((sum, { qty }) => sum + qty, 0) < openUnits(own) };
 }
 
@@ -243,6 +247,8 @@ export function handOver(seen) {
     );
   }
   function write() {
+    const stopped = items.map(stopText).find(Boolean);
+    if (stopped) throw new InvalidInput(stopped);
     order = afterRerouting(seen);
     ({ parts, isPicked, isPart } = unitsToHandOver(order));
     parts = parts.map(({ line, qty }) => ({ line, qty: questions.get(line.itemId)?.read() ? 0 : qty }));
@@ -283,6 +289,7 @@ export function handOver(seen) {
   }
   const form = () => ({
     body: [
+      ...orderWarnings(openLines(order, copy.store).map(({ itemId }) => itemId)),
       unpaidNote(order),
       short.length > 0 && !isPicked && notice(...around((names) => text.storeIsShort({ names }), userText(short.map(nameOf).join(", ")))),
       h("p", {}, [!isPicked && text.nothingScanned(), text.confirmLeaving(), isPart && text.restStays()].filter(Boolean).join(" ")),
@@ -331,17 +338,21 @@ function unsentHandOvers(item) {
 export function emptyShelfFields({ itemId, reserved }, index, found) {
   const startedAt = now();
   const row = copy.rows.get(itemId) ?? { onHand: 0, committed: 0, blocked: 0 };
-  const gone = unsentHandOvers(itemId);
-  const [onHand, committed, blocked] = [row.onHand - gone, row.committed - gone, row.blocked];
+  const [onHand, committed, blocked] = [onHandWithUnsent(itemId), row.committed - unsentHandOvers(itemId), row.blocked];
   const isEmpty = checkboxField(`empty-${index}`, text.shelfIsEmpty({ qty: amount(onHand, itemId) }));
   // The picker may have some of these at hand, so no default is safe.
   const forOthers = committed - reserved;
-  const hint = forOthers > 0 ? `${text.othersHint()} ${text.otherOrders({ qty: amount(forOthers, itemId) })}` : text.othersHint();
+  const { requested } = requestedUnits(itemId);
+  const hints = [
+    text.othersHint(),
+    forOthers > 0 && text.otherOrders({ qty: amount(forOthers, itemId) }),
+    requested > 0 && text.requestedToo({ qty: amount(requested, itemId) }),
+  ];
   const others = quantityField(itemId, {
     name: `others-${index}`,
     label: text.others(),
-    hint,
-    value: forOthers > 0 ? undefined : blocked,
+    hint: hints.filter(Boolean).join(" "),
+    value: forOthers > 0 || requested > 0 ? undefined : blocked,
     min: 0,
   });
   const preview = stockPreview(itemId, onHand, () => (others.peek() === null ? null : (found() ?? 0) + others.read() - onHand));
@@ -377,7 +388,7 @@ const holdsRefund = ({ outcomes }) => outcomes.some(({ body }) => body.heldRefun
 
 /**
  * Records the units found as picked, and optionally counts the short items and cancels the missing units.
- * Cancelling needs the count, because the missing units would otherwise go back on sale.
+ * Cancelling needs the count, because the missing units would otherwise go back on sale. Those of a stopped item cannot.
  * @type {(caller: Caller, order: Order) => void}
  */
 export function shortPick(caller, order) {
@@ -388,14 +399,15 @@ export function shortPick(caller, order) {
   function form() {
     const entries = lines.map((line, index) => {
       const wanted = unitsInStore(line);
-      const value = hasBegun ? Math.min(wanted, picked(order, line)) : wanted;
+      const max = stopOf(line.itemId) ? 0 : wanted;
+      const value = hasBegun ? Math.min(max, picked(order, line)) : max;
       const found = quantityField(line.itemId, {
         name: `found-${index}`,
         label: nameOf(line.itemId),
         hint: text.found({ qty: amount(wanted, line.itemId) }),
         value,
         min: 0,
-        max: wanted,
+        max,
       });
       return { line, found, missing: () => wanted - (found.peek() ?? wanted), shelf: emptyShelfFields(line, index, found.peek) };
     });
@@ -406,10 +418,11 @@ export function shortPick(caller, order) {
       const short = entries.filter((entry) => entry.missing() > 0);
       const firstInput = entries[0].found.input;
       if (short.length === 0) throw new InvalidInput(text.lowerNumber(), firstInput);
-      const uncounted = short.find(({ shelf }) => !shelf.isOn());
+      const uncounted = short.find(({ line, shelf }) => !shelf.isOn() && !stopOf(line.itemId));
       if (cancel.input.checked && uncounted) throw new InvalidInput(text.correctStock(), uncounted.shelf.checkbox);
       const isNews = hasShopFloorFeatures() && entries.some(({ line, found }) => found.read() !== (line.picked ?? 0));
-      if (!isNews && !hasBegun && short.every(({ shelf }) => !shelf.isOn())) throw new InvalidInput(text.changesNothing(), firstInput);
+      if (!isNews && !hasBegun && !cancel.input.checked && short.every(({ shelf }) => !shelf.isOn()))
+        throw new InvalidInput(text.changesNothing(), firstInput);
       const missing = short.map((entry) => part(entry.line, entry.missing()));
       const ifOpenQty = openUnits(short.map(({ line }) => line));
       const cancellation = cancel.input.checked && {
@@ -448,17 +461,19 @@ export function shortPick(caller, order) {
     function keepsFromMoving() {
       if (cancel.input.checked) return text.cancelsReroutable();
       const isUncounted = entries.some(
-        ({ line, missing, shelf }) => missing() > 0 && !shelf.isOn() && !copy.rows.get(line.itemId)?.oversold,
+        ({ line, missing, shelf }) => missing() > 0 && !shelf.isOn() && !stopOf(line.itemId) && !copy.rows.get(line.itemId)?.oversold,
       );
       return mayCount && isUncounted && text.staysUncounted();
     }
 
     const intro = h("p", {}, isReroutable(order) ? text.rerouteIntro() : text.shortIntro());
     const warning = !mayCount && notice(text.cannotCount());
-    const groups = entries.map(({ found, shelf }) => h("div", { class: "s-group" }, found.element, shelf.element));
+    const groups = entries.map(({ line, found, shelf }) =>
+      h("div", { class: "s-group" }, stopWarning(line.itemId), found.element, shelf.element),
+    );
     return {
       body: [intro, warning, ...groups, mayCount && hasRole(caller, "sell") && cancel.element],
-      onInput: () => entries.forEach(({ shelf, missing }) => shelf.update(mayCount && missing() > 0)),
+      onInput: () => entries.forEach(({ line, shelf, missing }) => shelf.update(mayCount && missing() > 0 && !stopOf(line.itemId))),
       question: () =>
         [isReroutable(order) && keepsFromMoving(), ...entries.map(({ shelf }) => shelf.question())].filter(Boolean).join(" ") || null,
       write,

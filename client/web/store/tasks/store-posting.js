@@ -18,7 +18,7 @@ import { itemName, notice } from "../store-dom.js";
 import { statusReport, unfinishedNames } from "./store-counters.js";
 import { InvalidInput, changeText, checkboxField, textField } from "./store-fields.js";
 import { openSheet } from "./store-sheet.js";
-import { difference, stocktakeName, total } from "./store-stocktaking.js";
+import { bySignificance, difference, stocktakeName, total } from "./store-stocktaking.js";
 
 /**
  * @typedef {import("../data/store-api.js").Stocktake} Stocktake
@@ -34,8 +34,7 @@ const added = ({ variance }) => Math.max(0, variance ?? 0);
 /** @param {StocktakeLine} line */
 const removed = ({ variance }) => Math.max(0, -(variance ?? 0));
 /** @param {StocktakeLine[]} lines */
-const largeOf = (lines) =>
-  lines.filter((line) => difference(line).isLarge).sort((a, b) => Math.abs(difference(b).change) - Math.abs(difference(a).change));
+const largeOf = (lines) => lines.filter((line) => difference(line).isLarge).sort(bySignificance);
 
 /** @param {Stocktake} stocktake */
 function unfinishedText(stocktake) {
@@ -98,8 +97,8 @@ function describe(lines) {
  * @param {Stocktake} stocktake
  * @param {{ lines: StocktakeLine[], countedItems: number }} review
  */
-function zeroingField({ stocktakeId, prefix, scopeItems }, { lines, countedItems }) {
-  const { element, input } = checkboxField("zero", prefix || scopeItems ? text.zeroScope() : text.zeroStore());
+function zeroingField({ stocktakeId, prefix, category, scopeItems }, { lines, countedItems }) {
+  const { element, input } = checkboxField("zero", prefix || category || scopeItems ? text.zeroScope() : text.zeroStore());
   const typed = textField({ name: "emptied", label: text.typeCount() });
   typed.input.inputMode = "numeric";
   const [summary, guard] = [h("div", { class: "s-field", "aria-live": "polite" }), h("div", { class: "s-field" })];

@@ -9,12 +9,14 @@ import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { request } from "../data/store-connection.js";
 import { copy, hasShopFloorFeatures, isStreamed, pairsReports } from "../data/store-copy.js";
+import { storeName } from "../data/store-directory.js";
 import { waiting } from "../data/store-outbox.js";
 import { transfers } from "../data/store-records.js";
 import { allocate, othersOnly, withReport } from "../data/store-reports.js";
 import { batch, byStaff, conditions, dated, randomId, unchanged } from "../data/store-write.js";
 import { text } from "../messages/messages-receipts.js";
 import { button, itemName, notice } from "../store-dom.js";
+import { stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, isLarge, quantityField, stockPreview, textField } from "./store-fields.js";
 import { othersText, sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
@@ -27,7 +29,7 @@ import { newBlock } from "./store-tasks.js";
 const LARGE_DELIVERY = 100;
 
 /** @param {Transfer} transfer */
-export const sender = (transfer) => transfer.fromStoreId || transfer.supplier || text.aSupplier();
+export const sender = (transfer) => storeName(transfer.fromStoreId) || transfer.supplier || text.aSupplier();
 
 /** @param {Transfer} transfer A supplier may be named like a store. */
 export const senderId = ({ fromStoreId, supplier }) => (fromStoreId ? `store:${fromStoreId}` : `supplier:${supplier ?? ""}`);
@@ -192,6 +194,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
     const blocked = lines.filter(({ fromBlockId }) => fromBlockId).length;
     const blockedNote = blocked > 0 && notice(blocked === lines.length ? text.arriveBlocked() : text.someArriveBlocked());
     const body = [
+      stopWarning(itemId),
       blockedNote,
       same.element,
       qty.element,
@@ -246,6 +249,7 @@ export function endDelivery(reference, lines, ending) {
         around((sum) => (isReceived ? text.confirmArrived : text.confirmMissing)({ total: sum }), totalText),
       ),
       isReceived && lines.some(({ fromBlockId }) => fromBlockId) && notice(text.someArriveBlocked()),
+      ...[...new Set(lines.map(({ itemId }) => itemId))].map((item) => isReceived && stopWarning(item)),
       list,
       ...short.filter(othersOnly).map((line) => notice(othersText([line]))),
       short.length > 0 && rest.element,
@@ -295,6 +299,7 @@ export function receiveUnannounced(itemId, scanned, reference) {
     }
     return {
       body: [
+        stopWarning(itemId),
         announced.length > 0 && notice(text.isAnnounced({ qty: amount(unitsInTransit(announced), itemId) })),
         !row && notice(text.addsItem()),
         qty.element,

@@ -11,7 +11,7 @@ import { now } from "../data/store-clock.js";
 import { isOnline } from "../data/store-connection.js";
 import { copy } from "../data/store-copy.js";
 import { enqueue } from "../data/store-outbox.js";
-import { orders } from "../data/store-records.js";
+import { orders, requestedUnits } from "../data/store-records.js";
 import { blockedWithUnsent, onHandWithUnsent } from "../data/store-unsent.js";
 import { batch } from "../data/store-write.js";
 import { text } from "../messages/messages-shelves.js";
@@ -27,8 +27,8 @@ import { countCommand } from "./store-tasks.js";
  * @property {string} itemId
  * @property {string} at
  * @property {number} left On hand, and neither picked nor blocked. It is negative if more has left than the records had.
- * @property {number} setAside Picked for any order, or blocked.
- * @property {number} maybePicked The units of orders that a colleague may have picked without this device's knowledge.
+ * @property {number} setAside Picked for any order or request, or blocked.
+ * @property {number} maybePicked The units of orders and requests that a colleague may have picked without this device's knowledge.
  */
 
 /**
@@ -38,7 +38,9 @@ import { countCommand } from "./store-tasks.js";
 
 /** @type {(itemId: string) => Remainder} */
 export function remainderOf(itemId) {
-  let [setAside, maybePicked] = [blockedWithUnsent(itemId), 0];
+  const { requested, packed } = requestedUnits(itemId);
+  // Picks for a request stay on their phone until they are shipped. Once this one has begun, nobody else is picking them.
+  let [setAside, maybePicked] = [blockedWithUnsent(itemId) + packed, packed > 0 ? 0 : requested];
   for (const order of orders()) {
     const lines = openLines(order, copy.store);
     const line = lines.find((other) => other.itemId === itemId);

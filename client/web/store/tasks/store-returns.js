@@ -10,6 +10,7 @@ import { waiting } from "../data/store-outbox.js";
 import { batch, byStaff, fact, randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-orders.js";
 import { notice } from "../store-dom.js";
+import { stopWarning } from "../store-warnings.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
 import { damagedField, readDamage } from "./store-receipts.js";
 import { openSheet } from "./store-sheet.js";
@@ -48,7 +49,15 @@ export function takeBack(itemId, scanned) {
       (order && document.activeElement !== receipt.input ? order : receipt).input.value = code;
       return true;
     }
-    const body = [!row && notice(text.addsItem()), qty.element, order && order.element, damaged.element, receipt.element, preview.element];
+    const body = [
+      stopWarning(itemId),
+      !row && notice(text.addsItem()),
+      qty.element,
+      order && order.element,
+      damaged.element,
+      receipt.element,
+      preview.element,
+    ];
     return { body, onInput: preview.update, question: preview.question, onCode, write };
   }
   openSheet({ title: text.returnTitle(), subject: nameOf(itemId), submit: text.takeBack(), form });

@@ -5,10 +5,12 @@ import { h } from "../../shared/elements.js";
 import { MAX_ID_BYTES } from "../../shared/ids.js";
 import { dateTime } from "../../shared/locale.js";
 import { rejectScan } from "../../shared/store-toast.js";
+import { decimalsOf } from "../data/store-amounts.js";
 import { stocktakePath } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
-import { copy } from "../data/store-copy.js";
+import { copy, entryOf } from "../data/store-copy.js";
+import { nameKey } from "../data/store-directory.js";
 import { enqueue } from "../data/store-outbox.js";
 import { stocktakes } from "../data/store-records.js";
 import { recordId } from "../data/store-write.js";
@@ -31,7 +33,8 @@ export const findStocktake = (stocktakeId) => stocktakes().find((stocktake) => s
 export const placeName = (place) => PLACES[/** @type {keyof typeof PLACES} */ (place)] ?? place;
 
 /** @param {Stocktake} stocktake */
-export const stocktakeName = ({ reference, openedAt }) => reference || text.unnamed({ time: dateTime(openedAt) });
+export const stocktakeName = ({ reference, category, openedAt }) =>
+  reference || (category ? `${category}, ${dateTime(openedAt)}` : text.unnamed({ time: dateTime(openedAt) }));
 
 /** @param {StocktakeLine} line */
 export const total = (line) => line.tallies.reduce((sum, { qty }) => sum + qty, 0);
@@ -47,14 +50,46 @@ export function difference(line) {
   return { expected, change, isLarge: isLarge(expected, change, line.itemId) };
 }
 
+/**
+ * Orders lines by how much their difference matters: by value, which only a supervisor's key gets, and then in pieces or whole units.
+ * @type {(a: StocktakeLine, b: StocktakeLine) => number}
+ */
+export function bySignificance(a, b) {
+  const value = (/** @type {StocktakeLine} */ line) => (difference(line).change === 0 ? 0 : Math.abs(line.varianceValue?.amountMinor ?? 0));
+  const size = (/** @type {StocktakeLine} */ line) => Math.abs(difference(line).change) / 10 ** decimalsOf(line.itemId);
+  return value(b) - value(a) || size(b) - size(a);
+}
+
+/** @type {(item: string, category: string) => boolean} */
+export const isInCategory = (item, category) => nameKey(entryOf(item)?.category ?? "") === nameKey(category);
+
+/** @type {(stocktake: Stocktake) => string | null} */
+export function scopeText({ category, prefix }) {
+  if (category) return text.categoryScope({ category });
+  return prefix ? text.prefixScope({ prefix }) : null;
+}
+
+/** The categories of the store's own items, which the device also knows offline. Null if there are none. */
+function categoryField() {
+  const names = new Set([...copy.rows.keys()].flatMap((item) => entryOf(item)?.category ?? []));
+  const categories = [...new Map([...names].map((name) => [nameKey(name), name])).values()].sort((a, b) => a.localeCompare(b));
+  if (categories.length === 0) return null;
+  const options = categories.map((name) => h("option", { value: name }, name));
+  /** @type {HTMLSelectElement} */
+  const select = h("select", { id: "sheet-category", name: "category" }, h("option", { value: "" }, text.allCategories()), options);
+  return { element: h("div", { class: "s-field" }, h("label", { for: select.id }, text.categoryLabel()), select), select };
+}
+
 export function startStocktake() {
   function form() {
     const stocktakeId = recordId("ST");
     const name = textField({ name: "reference", label: text.nameLabel() });
     const prefix = textField({ name: "prefix", label: text.prefixLabel(), maxBytes: MAX_ID_BYTES });
     prefix.input.setAttribute("autocapitalize", "off");
+    const category = categoryField();
     function write() {
-      const labels = { stocktakeId, reference: name.read() || undefined, prefix: prefix.read().normalize("NFC") || undefined };
+      const scope = category?.select.value ? { category: category.select.value } : { prefix: prefix.read().normalize("NFC") || undefined };
+      const labels = { stocktakeId, reference: name.read() || undefined, ...scope };
       const stocktake = { ...labels, status: "OPEN", openedAt: now(), countedItems: 0, bookedItems: 0, failedItems: 0 };
       return {
         path: "/stocktakes",
@@ -66,7 +101,8 @@ export function startStocktake() {
     }
     const intro = h("p", {}, text.startHint());
     return {
-      body: [intro, name.element, prefix.element],
+      body: [intro, name.element, category && category.element, prefix.element],
+      onInput: () => (prefix.element.hidden = Boolean(category?.select.value)),
       write,
       done: () => navigate(address({ store: copy.store, tab: "count", stocktake: stocktakeId })),
     };

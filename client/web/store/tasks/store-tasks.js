@@ -1,15 +1,16 @@
 // @ts-check
-// The sheets that correct an item's stock: count, block, release and write off.
+// The sheets that correct an item's stock: count, block, release, write off and return blocked goods to their supplier.
 
 import { h } from "../../shared/elements.js";
 import { around } from "../../shared/locale.js";
 import { NOTHING } from "../../shared/quantity.js";
-import { REASONS, reasonText, storedReason } from "../../shared/store-reasons.js";
+import { REASONS, reasonText, storedReason, supplierReturnReason } from "../../shared/store-reasons.js";
 import { amount, unitsOf } from "../data/store-amounts.js";
 import { hasOpenUnits } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { copy } from "../data/store-copy.js";
+import { onHandWithUnsent, unsentRequestedUnits } from "../data/store-unsent.js";
 import { batch, conditions, dated, randomId, recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
@@ -23,9 +24,24 @@ import { openSheet } from "./store-sheet.js";
  * @typedef {import("../data/store-api.js").Line} Line
  */
 
+/** Leaves space for the words that mark the return. */
+const MAX_RETURN_REASON_BYTES = 200;
+
 /** @type {(value: string, ifEmpty: string) => ReturnType<typeof textField>} */
 export const reasonField = (value, ifEmpty) =>
   textField({ name: "reason", label: text.reason(), value, ifEmpty, ifTooLong: text.reasonTooLong() });
+
+/**
+ * The reason alone marks a return to the supplier, so it also holds when the write is sent as a store event.
+ * @param {string} [value]
+ */
+export function supplierReturnFields(value) {
+  const choices = [REASONS.DAMAGED, REASONS.OUT_OF_DATE].map(reasonText);
+  const reason = textField({ name: "reason", label: text.optionalReason(), value, choices, maxBytes: MAX_RETURN_REASON_BYTES });
+  const paper = textField({ name: "reference", label: text.returnNumber() });
+  const read = () => ({ reason: supplierReturnReason(reason.read()), reference: paper.read() || undefined });
+  return { elements: [reason.element, paper.element], read };
+}
 
 /** @type {(block: Block, line: Line) => ReturnType<typeof quantityField>} */
 export const blockedUnitsField = ({ reason }, { itemId, reserved }) =>
@@ -77,8 +93,10 @@ export const countCommand = (itemId, counted, occurredAt, reason) => ({
  * The scan that opened the item gives the unit, but is not counted: the count starts when the sheet opens.
  * @type {(row: Row, scanned?: number) => void}
  */
-export function countShelf({ itemId, onHand, reserved }, scanned = 1) {
+export function countShelf(row, scanned = 1) {
+  const { itemId } = row;
   function form() {
+    const [onHand, reserved] = [onHandWithUnsent(itemId), row.reserved - unsentRequestedUnits(itemId)];
     const startedAt = now();
     const counted = quantityField(itemId, {
       name: "counted",
@@ -138,15 +156,23 @@ export function blockGoods(row, scanned) {
 const ENDINGS = {
   release: { op: "releaseBlock", title: text.releaseTitle(), submit: text.release(), done: text.released, intro: text.releaseIntro() },
   "write-off": { op: "writeOff", title: text.writeOff(), submit: text.writeOff(), done: text.wroteOff, intro: text.writeOffIntro() },
+  supplier: {
+    op: "writeOff",
+    title: text.supplierTitle(),
+    submit: text.saveSupplierReturn(),
+    done: text.returnedToSupplier,
+    intro: text.supplierIntro(),
+  },
 };
 
 /** @type {(block: Block, line: Line, ending: keyof typeof ENDINGS) => void} */
 export function endBlock(block, line, ending) {
   const { storeId, itemId, reserved } = line;
   const { op, title, submit, done, intro } = ENDINGS[ending];
-  const isLoss = ending === "write-off";
+  const isLeaving = ending !== "release";
   function form() {
     const qty = blockedUnitsField(block, line);
+    const details = ending === "supplier" ? supplierReturnFields(reasonText(block.reason)) : null;
     const onHand = copy.rows.get(itemId)?.onHand ?? reserved;
     const preview = stockPreview(itemId, onHand, () => -(qty.peek() ?? 0));
     function write() {
@@ -156,7 +182,8 @@ export function endBlock(block, line, ending) {
           holdId: block.holdId,
           lines: [{ storeId, itemId, qty: qty.read() }],
           ...conditions({ ifOpenQty: reserved }),
-          ...(isLoss ? dated() : {}),
+          ...details?.read(),
+          ...(isLeaving ? dated() : {}),
         }),
         effects: { blocks: [blockWithout(block, line, qty.read())] },
         summary: done({ goods: units(qty.read(), itemId) }),
@@ -165,8 +192,14 @@ export function endBlock(block, line, ending) {
     }
     const isCurrent = () => hasOpenUnits(`/holds/${block.holdId}`, [line]);
     // The cluster does not check a dated write-off.
-    const question = () => (isLoss && qty.read() > onHand ? text.writeOffBelowZero() : null);
-    return { body: [h("p", {}, intro), qty.element, isLoss && preview.element], onInput: preview.update, question, write, isCurrent };
+    const question = () => (isLeaving && qty.read() > onHand ? text.writeOffBelowZero() : null);
+    return {
+      body: [h("p", {}, intro), qty.element, ...(details?.elements ?? []), isLeaving && preview.element],
+      onInput: preview.update,
+      question,
+      write,
+      isCurrent,
+    };
   }
-  openSheet({ title, subject: nameOf(itemId), submit, isDestructive: isLoss, form });
+  openSheet({ title, subject: nameOf(itemId), submit, isDestructive: ending === "write-off", form });
 }

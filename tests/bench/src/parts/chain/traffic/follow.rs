@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use holdfast_kit::devices::{FEED, PHONE_COPY, Request, STATUS};
+use holdfast_kit::devices::{DIRECTORY, FEED, PHONE_COPY, PHONE_REREADS, Request, STATUS};
 use serde::Deserialize;
 use tokio::time::{Instant, sleep};
 
@@ -60,6 +60,9 @@ impl Connection {
 
     /// Keeps a copy current, and records as `what` how long each connection takes to catch up.
     pub async fn follow_copy(&self, what: &'static str, copy: Request, token: &Token) {
+        if copy == PHONE_COPY {
+            self.world.count("phone's list of stores", self.caller.get(&self.url(DIRECTORY)).await);
+        }
         loop {
             let Err(cause) = self.read_copy(what, copy, token).await;
             self.reconnect(what, cause).await;
@@ -78,6 +81,9 @@ impl Connection {
             if let Some((since, _)) = behind.take_if(|_| progress.is_current()) {
                 self.world.count(what, Ok(()));
                 self.world.time(what, since);
+                for read in PHONE_REREADS.into_iter().filter(|_| copy == PHONE_COPY) {
+                    self.caller.get(&self.url(read)).await?;
+                }
             }
             token.send_replace(Some(progress.resume));
         }

@@ -20,14 +20,14 @@ pub(super) async fn start() -> Option<(Cluster, Http, Phone)> {
     Some((cluster, admin, phone))
 }
 
-pub(super) async fn go_offline(phone: &Phone) {
+pub async fn go_offline(phone: &Phone) {
     phone.link.cut(true);
     phone.browser.run("dispatchEvent(new Event('offline'));").await;
     phone.shows("#store-live", "Offline").await;
 }
 
 /// The causes of the dead letters, oldest first.
-pub(super) async fn causes(admin: &Http) -> Vec<String> {
+pub async fn causes(admin: &Http) -> Vec<String> {
     let page = admin.get("/dead-letters").await.expect(200).body;
     let cause = |letter: &Value| Some(letter["reason"].as_str()?.split_once(':')?.0.to_owned());
     page["deadLetters"].as_array().expect("letters").iter().filter_map(cause).collect()
@@ -53,7 +53,7 @@ async fn apply_with_key(admin: &Http, mut command: Value, key: &str) {
 }
 
 /// Queues one command as a task does.
-async fn enqueue(phone: &Phone, command: Value, effects: Value) {
+pub async fn enqueue(phone: &Phone, command: Value, effects: Value) {
     let script = format!(
         "Promise.all([import('/dashboard/store-outbox.js'), import('/dashboard/store-write.js')])
             .then(([{{enqueue}}, {{batch, dated}}]) => enqueue({{...batch({{...dated(), ...{command}}}), effects: {effects}, summary: 'a task'}}).stored)

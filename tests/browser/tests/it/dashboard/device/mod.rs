@@ -1,7 +1,7 @@
 //! The store view as an app on a phone: its copy, its outbox and its tabs.
 
 mod app;
-mod facts;
+pub mod facts;
 mod reporters;
 mod sync;
 mod tabs;

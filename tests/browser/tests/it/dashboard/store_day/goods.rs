@@ -132,7 +132,7 @@ pub async fn move_goods(day: &Day) {
 
     ann.scan(&ALSO_IN_YORK.case_code()).await;
     ann.act("transfer").await;
-    ann.enter("[name=to]", "York").await;
+    ann.tap("#sheet-stores [data-key=York]").await;
     day.inspect(ann, "send").await;
     ann.in_sync().await;
     day.moves(ALSO_IN_YORK, -CASE).await;

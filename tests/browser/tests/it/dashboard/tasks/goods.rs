@@ -58,7 +58,7 @@ async fn scans_and_numbers_add_up_alike_in_every_sheet() {
     apply(&admin, [json!({"op": "createSku", "storeId": "York", "itemId": COLA.id(), "available": 0})]).await;
     phone.act("transfer").await;
     phone.browser.press("3").await;
-    phone.enter("[name=to]", "York").await;
+    phone.tap("#sheet-stores [data-key=York]").await;
     phone.submit().await;
     phone.shows("dialog .said", "This removes 36 units").await;
     phone.save("Saved: sent 36 ×").await;

@@ -382,8 +382,9 @@ async fn blocked_units_are_not_fulfilled_and_are_sent_blocked() {
 
     page.click("[data-action=send]").await;
     page.fill("[name=qty]", "3").await;
+    page.shows("#sheet-stores", "S2").await;
     for (store, message) in
-        [("", "Enter the store"), ("s2", "No store with that id"), ("S1", "That is this store")]
+        [("", "Choose the store"), ("S9", "No store with that id"), ("S1", "That is this store")]
     {
         page.fill("[name=to]", store).await;
         page.submit().await;

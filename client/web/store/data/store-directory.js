@@ -1,0 +1,48 @@
+// @ts-check
+// The chain's stores and their states. The copy keeps them, so that staff can choose a destination without a connection.
+
+import { list, recover } from "./store-api.js";
+import { nodeTimeMs } from "./store-clock.js";
+import { changed, copy } from "./store-copy.js";
+
+/** @typedef {import("./store-api.js").StoreEntry} StoreEntry */
+
+/** Resolves to false if the node is of a release without the directory. */
+export async function readDirectory() {
+  const listing = await list("/store-directory", "stores", {}, Infinity).catch(recover([404], null));
+  if (!listing) return false;
+  copy.directory = { stores: listing.items, readAt: nodeTimeMs() };
+  changed("directory");
+  return true;
+}
+
+/** @param {string} id */
+export const findStore = (id) => copy.directory.stores?.find(({ storeId }) => storeId === id);
+
+/** @param {string} id */
+export const storeName = (id) => findStore(id)?.name || id;
+
+/**
+ * A text that is equal for names that differ only in case or accents.
+ * @param {string} name
+ */
+export const nameKey = (name) => name.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+
+/**
+ * The store with this id, or else the only one whose id or name differs from it just in case or accents.
+ * @type {(typed: string) => StoreEntry | undefined}
+ */
+export function storeCalled(typed) {
+  const key = nameKey(typed);
+  const similar = (copy.directory.stores ?? []).filter(({ storeId, name }) => [storeId, name].some((it) => it && nameKey(it) === key));
+  return findStore(typed) ?? (similar.length === 1 ? similar[0] : undefined);
+}
+
+/**
+ * A pause begins and ends at its stated times, also while the device is offline.
+ * @type {(store: Partial<StoreEntry>, nowMs?: number) => string}
+ */
+export function tradingStateOf({ tradingState = "OPEN", pausedFrom, pausedUntil }, nowMs = nodeTimeMs()) {
+  if (pausedUntil && Date.parse(pausedUntil) <= nowMs) return "OPEN";
+  return pausedFrom && Date.parse(pausedFrom) <= nowMs ? "PAUSED" : tradingState;
+}

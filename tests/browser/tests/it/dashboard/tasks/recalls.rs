@@ -1,0 +1,107 @@
+//! Tests a recall on a phone: the warnings, an order with the item, the return to its supplier, and the count of its category.
+
+use std::time::Duration;
+
+use holdfast_kit::{Cluster, Http};
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use crate::dashboard::store_phone::{Item, Phone, STORE, apply, order, stock};
+
+const COLA: Item = Item(0);
+const TEA: Item = Item(1);
+const OATS: Item = Item(2);
+const NOT_STOCKED: Item = Item(3);
+
+async fn put(admin: &Http, path: &str, body: Value) {
+    admin.send(Method::PUT, path, &[], Some(body)).await.expect(200);
+}
+
+async fn stock_catalog(admin: &Http) {
+    stock(admin, &[20, 20, 20]).await;
+    let entries = [(COLA, "Bebidas"), (TEA, "Infusiones"), (OATS, "Bebidas")].map(|(item, category)| {
+        let mut entry = item.catalog_entry();
+        entry["category"] = category.into();
+        entry["cost"] = json!({"amountMinor": 7391, "currency": "EUR"});
+        entry
+    });
+    let parts = [COLA, TEA].map(|item| json!({"itemId": item.id(), "qty": 1}));
+    let kit = json!({"op": "putCatalogItem", "itemId": "HAMPER", "name": "Canasta", "codes": [{"code": "HAMPER-CODE"}], "components": parts});
+    let old_row = json!({"op": "createSku", "storeId": STORE, "itemId": "OLD-COLA", "available": 0});
+    apply(admin, entries.into_iter().chain([kit, old_row, NOT_STOCKED.catalog_entry()])).await;
+    admin.post("/catalog/OLD-COLA/merge", json!({"into": COLA.id(), "balances": "ADD"})).await.expect(200);
+}
+
+#[tokio::test]
+async fn a_stopped_item_is_announced_offline_kept_from_its_order_and_returned_to_its_supplier() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
+    let admin = cluster.leader_http().await;
+    stock_catalog(&admin).await;
+    order(&admin, "WEB-1", &[(COLA, 2), (TEA, 1)]).await;
+    phone.prefer("es-AR").await;
+    phone.enrol_as(&admin, "phone", "floor").await;
+    put(&admin, &format!("/catalog/{}/stop-sale", COLA.id()), json!({"reason": "<b>Vidrio</b>"})).await;
+    put(&admin, &format!("/stores/{STORE}"), json!({"tradingState": "PAUSED"})).await;
+    phone.shows("[data-key=trading]", "en pausa").await;
+    phone.shows("#store-rows", "Venta detenida").await;
+    phone.audit("stopped-list").await;
+    phone.scan(&NOT_STOCKED.ean()).await;
+    phone.act("delivery").await;
+    phone.save("1 ×").await;
+    phone.has_stored("HAMPER-CODE").await;
+    phone.has_stored("PAUSED").await;
+
+    phone.link.cut(true);
+    phone.browser.reload().await;
+    phone.shows("[data-key=trading]", "en pausa").await;
+    phone.browser.run("dispatchEvent(new Event('offline'));").await;
+    phone.scan("HAMPER-CODE").await;
+    phone.shows(".s-stop", "No venda Canasta: contiene Coca-Cola").await;
+    for code in ["OLD-COLA".to_owned(), COLA.case_code()] {
+        phone.tab("stock").await;
+        phone.scan(&code).await;
+        phone.shows("#store-item + .s-stop", "<b>Vidrio</b>").await;
+    }
+    phone.audit("stopped-item").await;
+    phone.act("to-supplier").await;
+    phone.enter("[name=reference]", "RMA-7").await;
+    phone.audit("supplier-return").await;
+    phone.submit().await;
+    phone.shows("dialog .said", "12").await;
+    phone.save("al proveedor").await;
+
+    phone.scan("WEB-1").await;
+    phone.scan(&COLA.ean()).await;
+    phone.shows("#store-toast", "No venda Coca-Cola").await;
+    phone.audit("stopped-order").await;
+    phone.act("fulfil").await;
+    phone.save("WEB-1").await;
+
+    phone.tab("count").await;
+    phone.act("start").await;
+    phone.browser.run("document.querySelector('#sheet-category').value = 'Bebidas';").await;
+    phone.audit("category").await;
+    phone.save("Bebidas").await;
+    phone.shows("[data-key=scope]", "Solo la categoría Bebidas").await;
+    phone.scan(&TEA.ean()).await;
+    phone.shows("#store-toast", "solo abarca la categoría Bebidas").await;
+    phone.scan(&COLA.ean()).await;
+    phone.shows("#store-tally .s-stop", "Vidrio").await;
+    phone.shows("#store-uncounted", &OATS.name()).await;
+    phone.audit("category-count").await;
+
+    phone.link.cut(false);
+    phone.in_sync().await;
+    let shelves = [COLA.on_hand(&admin).await, TEA.on_hand(&admin).await, NOT_STOCKED.on_hand(&admin).await];
+    assert_eq!(shelves, [8, 19, 1]);
+    let returned = &admin.get(&format!("{}/movements", COLA.row())).await.body["movements"][0];
+    assert_eq!(json!([returned["reasonCode"], returned["reference"]]), json!(["SUPPLIER_RETURN", "RMA-7"]));
+    let stocktake = &admin.get("/stocktakes").await.body["stocktakes"][0];
+    assert_eq!(json!([stocktake["category"], stocktake["countedItems"]]), json!(["Bebidas", 1]));
+    assert!(!phone.stored_copy().await.contains("amountMinor"));
+
+    admin.send(Method::DELETE, &format!("/catalog/{}/stop-sale", COLA.id()), &[], None).await.expect(200);
+    phone.browser.until("the warning is gone", "!document.querySelector('.s-stop')").await;
+    cluster.audit().await;
+}
