@@ -28,6 +28,7 @@ static PANELS: &[Asset] = assets!("operator":
     "operator-lookup.js",
     "operator-movements.js",
     "operator-names.js",
+    "operator-off-sale.js",
     "operator-paging.js",
     "operator-records.js",
     "operator-report.js",

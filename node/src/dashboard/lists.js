@@ -4,6 +4,7 @@ import { requeueButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, short, span, tail } from "./dom.js";
 import { startAttention } from "./operator/operator-attention.js";
+import { startStoreStates } from "./operator/operator-off-sale.js";
 import { startReport } from "./operator/operator-report.js";
 import { startDevices } from "./operator/operator-devices.js";
 import { STORES_PATH, storeLink, withAllStores } from "./operator/operator-stores.js";
@@ -26,6 +27,7 @@ export function startLists() {
   const storesFailed = (error) => fill(byId("stores"), noStores(error));
   poll(STORES_PATH, 3000, (body) => withAllStores(body).then((all) => stores(byId("stores"), all), storesFailed), storesFailed, BEAR_MS);
   poll(`/dead-letters?limit=${LINES}&consistency=local`, 5000, ...into("letters", letters));
+  startStoreStates();
   startAttention();
   startReport();
   startDevices();

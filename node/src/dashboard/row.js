@@ -6,6 +6,7 @@ import { chart } from "./chart.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, span, tail } from "./dom.js";
 import { kind } from "./feed.js";
 import { quantityLabel } from "./operator/operator-movements.js";
+import { readOffSaleTags } from "./operator/operator-off-sale.js";
 import { moreRows } from "./operator/operator-paging.js";
 
 /** Between two looks at the row that is shown, in milliseconds. */
@@ -84,9 +85,9 @@ async function refresh(mine) {
 
 async function list(store, item) {
   const path = store ? `/inventory/${encodeURIComponent(store)}/items?limit=${ROWS}` : `/items/${encodeURIComponent(item)}?limit=${ROWS}`;
-  const page = await ask(path);
+  const [page, offSaleTags] = await Promise.all([ask(path), readOffSaleTags()]);
   if (page.rows.length === 0) return [note("Nothing found", store ? `Store ${store} has no rows.` : `No store has item ${item}.`)];
-  const line = (row) => h("tr", {}, h("td", {}, rowButton(row.storeId, row.itemId)), h("td", { class: "number" }, number(row.available)), h("td", { class: "number" }, number(row.reserved)));
+  const line = (row) => h("tr", {}, h("td", {}, rowButton(row.storeId, row.itemId), offSaleTags(row)), h("td", { class: "number" }, number(row.available)), h("td", { class: "number" }, number(row.reserved)));
   const lines = page.rows.map(line);
   const table = h("table", {}, h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "Row"), h("th", { scope: "col", class: "number" }, "Available"), h("th", { scope: "col", class: "number" }, "Reserved"))), h("tbody", {}, lines));
   return [h("div", { class: "scroll tall", tabindex: 0, role: "region", "aria-label": "Rows found" }, table), moreRows(path, page.next, (rows) => table.tBodies[0].append(...rows.map(line)))];
@@ -95,8 +96,8 @@ async function list(store, item) {
 async function one(store, item) {
   const path = rowPath(store, item);
   const query = new URLSearchParams({ storeId: store, itemId: item, limit: HOLDS });
-  const [row, past, holds] = await Promise.all([ask(path), ask(`${path}/movements?limit=${DRAWN}`).catch(parted), ask(`/holds?${query}`).catch(parted)]);
-  return [title(row), balances(row), ...drawn(past), ...reserved(holds), ...listed(past)];
+  const [row, past, holds, offSaleTags] = await Promise.all([ask(path), ask(`${path}/movements?limit=${DRAWN}`).catch(parted), ask(`/holds?${query}`).catch(parted), readOffSaleTags()]);
+  return [title(row, offSaleTags(row)), balances(row), ...drawn(past), ...reserved(holds), ...listed(past)];
 }
 
 /** A part that is refused is shown as that; without an answer there is nothing to show. */
@@ -105,9 +106,9 @@ function parted(error) {
   return error;
 }
 
-function title(row) {
+function title(row, offSaleTags) {
   const flag = (is, text, state) => (is ? h("span", { class: "tag", "data-state": state }, text) : null);
-  return h("div", { class: "found" }, h("b", {}, h("bdi", {}, row.storeId), " / ", h("bdi", {}, row.itemId)), flag(row.oversold, "oversold", "bad"), flag(row.retired, "retired", "warn"), flag(row.safetyStock > 0, `safety stock ${number(row.safetyStock)}`), flag(row.backorderLimit > 0, `backorder limit ${number(row.backorderLimit)}`), flag(row.lowStockAt !== undefined, `low at ${number(row.lowStockAt ?? 0)}`), adjustButton(row));
+  return h("div", { class: "found" }, h("b", {}, h("bdi", {}, row.storeId), " / ", h("bdi", {}, row.itemId)), offSaleTags, flag(row.oversold, "oversold", "bad"), flag(row.retired, "retired", "warn"), flag(row.safetyStock > 0, `safety stock ${number(row.safetyStock)}`), flag(row.backorderLimit > 0, `backorder limit ${number(row.backorderLimit)}`), flag(row.lowStockAt !== undefined, `low at ${number(row.lowStockAt ?? 0)}`), adjustButton(row));
 }
 
 function balances(row) {

@@ -5,9 +5,14 @@ import { number } from "../dom.js";
 
 /** @typedef {{ kind: string, reversedKind?: string, alreadyCounted?: boolean, reasonCode?: string, bookEntry?: boolean }} LedgerRecord */
 
+/** These say more than the kind of their movement. */
+const TELLING_CODES = ["SALE_STOPPED", "SALE_RESUMED", "STORE_OPENED", "STORE_PAUSED", "STORE_CLOSED", "SUPPLIER_RETURN"];
+
 /** @param {LedgerRecord} record */
 export function kindLabel({ kind, reversedKind, alreadyCounted, reasonCode, bookEntry }) {
   if (alreadyCounted) return "already counted";
+  if (reasonCode && TELLING_CODES.includes(reasonCode) && ["POLICY", "ADJUSTED", "WRITTEN_OFF"].includes(kind))
+    return reasonCode.toLowerCase().replace("_", " ");
   if (bookEntry) return "book entry";
   return (reversedKind ? `${reasonCode === "MATCHED" ? reasonCode : kind}: ${reversedKind}` : kind).toLowerCase().replaceAll("_", " ");
 }

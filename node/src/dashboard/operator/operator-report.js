@@ -1,17 +1,22 @@
 // @ts-check
 // The panel of promises kept and broken, count accuracy and losses, from `GET /report`.
 
+import { minorDigits } from "../../../../client/web/shared/currencies.js";
 import { Failed, ask } from "../api.js";
-import { byId, fill, h, note, number } from "../dom.js";
+import { byId, count, fill, h, note, number } from "../dom.js";
 import { dayChart } from "./operator-bars.js";
 import { PagedTable } from "./operator-table.js";
 
 /**
- * @typedef {Record<"kept" | "broken" | "moved" | "counts" | "exactCounts" | "lostUnits" | "foundUnits", number>} Figures
+ * @typedef {{ amountMinor: number, currency: string }} Money
+ * @typedef {{ qty: number, unit?: { name: string, decimals: number } }} UnitTotal
+ * @typedef {{ lostValue?: Money[], lostByUnit?: UnitTotal[] }} Losses
+ * @typedef {Record<"kept" | "broken" | "moved" | "counts" | "exactCounts", number> & Losses} Figures
  * @typedef {Figures & { storeId: string }} StoreFigures
- * @typedef {{ complete: boolean, unreadRecords: number, ledgerStartsAt?: string, timeZone?: string, total: Figures,
+ * @typedef {Losses & { complete: boolean, unreadRecords: number, ledgerStartsAt?: string, timeZone?: string, total: Figures,
  *   days: (Figures & { date: string })[],
- *   stores: StoreFigures[], losses: { reason: string, units: number }[] }} Report
+ *   stores: StoreFigures[], losses: (Losses & { reason: string })[], foundValue?: Money[], foundByUnit?: UnitTotal[],
+ *   itemsWithoutCost?: number }} Report
  */
 
 const PERIODS_DAYS = [7, 28, 91, 364];
@@ -31,18 +36,56 @@ const MEASURES = {
   Moved: ({ moved }) => moved,
   Counts: ({ counts }) => counts,
   "Exact counts, %": ({ counts, exactCounts }) => share(exactCounts, counts, 100),
-  "Units lost": ({ lostUnits }) => lostUnits,
-  "Units found": ({ foundUnits }) => foundUnits,
 };
+/** @type {Record<string, (losses: Losses) => string>} */
+const LOSSES = {
+  Lost: ({ lostByUnit }) => quantitiesText(lostByUnit),
+  "Lost at cost": ({ lostValue }) => moneyText(lostValue),
+};
+/** A chain has few currencies and units. More charts than this would bury the others. */
+const MAX_LOSS_CHARTS = 4;
 const CHARTS = {
   "Promises kept": { tone: "good" },
   "Broken per 1,000": { tone: "bad" },
   "Exact counts, %": { tone: "plain", top: 100 },
-  "Units lost": { tone: "warn" },
 };
 
 /** @param {number | null} value */
 const text = (value) => (value === null ? "–" : number(value));
+
+/** @type {(whole: number, decimals: number) => string} */
+const decimal = (whole, decimals) =>
+  (whole / 10 ** decimals).toLocaleString("en", { minimumFractionDigits: decimals, maximumFractionDigits: decimals }).replace("-", "−");
+
+/** @param {UnitTotal} total */
+const quantityText = ({ qty, unit }) => (unit ? `${decimal(qty, unit.decimals)} ${unit.name}` : count(qty, "piece", "pieces"));
+
+/** @param {UnitTotal[]} [totals] */
+const quantitiesText = (totals = []) => totals.map(quantityText).join(" + ") || "0";
+
+/** @param {Money[]} [amounts] */
+const moneyText = (amounts = []) =>
+  amounts.map(({ amountMinor, currency }) => `${decimal(amountMinor, minorDigits(currency))} ${currency}`).join(" + ") || "–";
+
+/**
+ * Each currency and each unit in which something was lost. Only figures of one of them can be compared.
+ * @type {(report: Losses) => { title: string, decimals: number, of: (losses: Losses) => number }[]}
+ */
+function lossSeries({ lostValue = [], lostByUnit = [] }) {
+  const keyOf = (/** @type {UnitTotal} */ { unit }) => `${unit?.name.toLowerCase()} ${unit?.decimals}`;
+  return [
+    ...lostValue.map(({ currency }) => ({
+      title: `Lost at cost, ${currency}`,
+      decimals: minorDigits(currency),
+      of: (/** @type {Losses} */ losses) => losses.lostValue?.find((it) => it.currency === currency)?.amountMinor ?? 0,
+    })),
+    ...lostByUnit.map((total) => ({
+      title: `Lost, ${total.unit?.name ?? "pieces"}`,
+      decimals: total.unit?.decimals ?? 0,
+      of: (/** @type {Losses} */ losses) => losses.lostByUnit?.find((it) => keyOf(it) === keyOf(total))?.qty ?? 0,
+    })),
+  ];
+}
 
 const period = h(
   "select",
@@ -60,6 +103,7 @@ const stores = new PagedTable("Stores, with the most broken promises first", [
     isNumber: true,
     cell: (/** @type {StoreFigures} */ figures) => text(of(figures)),
   })),
+  ...Object.entries(LOSSES).map(([title, cell]) => ({ title, isNumber: true, cell })),
 ]);
 /** Identifies the latest read. The response to an earlier one is dropped. */
 let turn = 0;
@@ -115,7 +159,13 @@ function draw(report) {
       report.stores.map(({ storeId }) => h("option", { value: storeId }, storeId)),
     );
   if (report.stores.length === 0) return fill(body, note("No promise, count or loss in this period", ""));
-  const totals = Object.entries(MEASURES).map(([title, of]) => h("div", {}, h("dt", {}, title), h("dd", {}, text(of(report.total)))));
+  const figures = [
+    ...Object.entries(MEASURES).map(([title, of]) => [title, text(of(report.total))]),
+    ...Object.entries(LOSSES).map(([title, of]) => [title, of(report)]),
+    ["Found", quantitiesText(report.foundByUnit)],
+    ["Found at cost", moneyText(report.foundValue)],
+  ];
+  const totals = figures.map(([title, value]) => h("div", {}, h("dt", {}, title), h("dd", {}, value)));
   const charts = Object.entries(CHARTS).map(([title, options]) =>
     dayChart(
       title,
@@ -123,16 +173,34 @@ function draw(report) {
       options,
     ),
   );
-  const losses = report.losses.map(({ reason, units }) =>
+  const series = lossSeries(report);
+  const lossCharts = series.slice(0, MAX_LOSS_CHARTS).map(({ title, decimals, of }) =>
+    dayChart(
+      title,
+      report.days.map((day) => ({ date: day.date, value: of(day) })),
+      { tone: "warn", format: (value) => decimal(value, decimals) },
+    ),
+  );
+  const losses = report.losses.map((loss) =>
     h(
       "li",
       {},
-      h("bdi", {}, reason),
-      h("progress", { value: units, max: report.total.lostUnits, "aria-hidden": "true" }),
-      h("b", {}, number(units)),
+      h("bdi", {}, loss.reason),
+      h("progress", { value: series[0]?.of(loss) ?? 0, max: series[0]?.of(report), "aria-hidden": "true" }),
+      h("b", {}, LOSSES.Lost(loss), loss.lostValue && ` · ${moneyText(loss.lostValue)}`),
     ),
   );
+  const uncosted = report.itemsWithoutCost
+    ? h("p", { class: "hint" }, `The value leaves out ${count(report.itemsWithoutCost, "lost item", "lost items")} without a cost.`)
+    : null;
   stores.show(report.stores.toSorted((a, b) => b.broken - a.broken));
-  const reasons = losses.length > 0 ? [h("h3", {}, "Units lost, by reason"), h("ul", { class: "losses" }, losses)] : null;
-  fill(body, h("dl", { class: "counters" }, totals), h("div", { class: "day-charts" }, charts), stores.element, reasons);
+  const reasons = losses.length > 0 ? [h("h3", {}, "Losses by reason"), h("ul", { class: "losses" }, losses)] : null;
+  fill(
+    body,
+    h("dl", { class: "counters" }, totals),
+    uncosted,
+    h("div", { class: "day-charts" }, charts, lossCharts),
+    stores.element,
+    reasons,
+  );
 }

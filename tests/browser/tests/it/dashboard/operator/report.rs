@@ -3,6 +3,7 @@
 use holdfast_browser_tests::axe_findings;
 use holdfast_kit::scenario::requests::create;
 use holdfast_kit::{Browser, Cluster};
+use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::lists::{activate, shows};
@@ -21,7 +22,7 @@ async fn the_report_charts_all_stores_or_one_and_shows_reasons_as_text() {
     http.post("/inventory/S1/items/A/adjust", json!({"delta": -2, "reason": "<b>dropped"})).await.expect(200);
     browser.open(&format!("http://{}/", cluster.nodes[0].http_address)).await;
     activate(&browser, "#report-show").await;
-    shows(&browser, "#report dl", "Exact counts, %\n50\nUnits lost\n5").await;
+    shows(&browser, "#report dl", "Exact counts, %\n50\nLost\n5 pieces").await;
     shows(&browser, "#report .losses", "<b>dropped").await;
     assert_eq!(
         browser.run("return document.querySelectorAll('#report [data-tone=warn] rect').length;").await,
@@ -30,5 +31,22 @@ async fn the_report_charts_all_stores_or_one_and_shows_reasons_as_text() {
     assert_eq!(axe_findings(&browser).await, Vec::<Value>::new());
 
     browser.run("const list = document.getElementById('report-store'); list.value = 'S2'; list.dispatchEvent(new Event('change'));").await;
-    shows(&browser, "#report dl", "Exact counts, %\n0\nUnits lost\n3").await;
+    shows(&browser, "#report dl", "Exact counts, %\n0\nLost\n3 pieces").await;
+
+    let cost = json!({"amountMinor": 1200, "currency": "EUR"});
+    let cheese = json!({"unit": {"name": "kg", "decimals": 3}, "cost": cost});
+    http.send(Method::PUT, "/catalog/CHEESE", &[], Some(cheese)).await.expect(200);
+    create(&http, "S2", "CHEESE", 4000).await;
+    let waste = json!({"delta": -1500, "reason": "mould"});
+    http.post("/inventory/S2/items/CHEESE/adjust", waste).await.expect(200);
+    activate(&browser, "#report-show").await;
+    shows(&browser, "#report dl", "Lost\n3 pieces + 1.500 kg\nLost at cost\n18.00 EUR").await;
+    shows(&browser, "#report", "leaves out 1 lost item without a cost").await;
+
+    http.send(Method::PUT, "/catalog/A/stop-sale", &[], Some(json!({"reason": "Recall"}))).await.expect(200);
+    http.send(Method::PUT, "/stores/S2", &[], Some(json!({"tradingState": "CLOSED"}))).await.expect(200);
+    browser.run("location.hash = 'store=S2&item=A';").await;
+    shows(&browser, "#row .found", "sale stopped").await;
+    shows(&browser, "#store-states", "store closed").await;
+    browser.screenshot("operator-off-sale").await;
 }
