@@ -26,6 +26,13 @@ pub enum PastSale {
     UnknownRow,
 }
 
+/// The first half of a merge in one store: the goods have left the old row.
+struct Departure {
+    movement: Movement,
+    /// Whether the merge has created the target's row.
+    is_rename: bool,
+}
+
 /// The statistics of a ledger from which plans are made.
 pub struct History {
     pub(crate) timeline: Timeline,
@@ -39,6 +46,7 @@ pub struct History {
     is_redating: bool,
     /// The sequence numbers of returns. The reversal of a receipt does not say whether it was one.
     returns: BTreeSet<u64>,
+    departure: Option<Box<Departure>>,
 }
 
 impl History {
@@ -56,6 +64,7 @@ impl History {
             rebooking: None,
             is_redating: false,
             returns: BTreeSet::new(),
+            departure: None,
         }
     }
 
@@ -73,9 +82,29 @@ impl History {
             safety_stock: row.safety_stock,
             minimum: row.safety_stock.saturating_sub(row.planned_buffer.unwrap_or(0)),
             ranking_buffer: row.ranking_buffer.unwrap_or(0),
+            above_level: row.low_stock_at.map_or(0, |level| u32::try_from(level + 1).unwrap_or(u32::MAX)),
             is_oversold: row.oversold,
+            is_requested: false,
         });
         self.stores.resize_with(self.table.stores.len(), StoreHistory::default);
+    }
+
+    /// Counts the units of a requested transfer as incoming at its destination. Call it after [`Self::set_row`].
+    pub fn add_request_to(&mut self, store: &str, item: &str, qty: u64) {
+        if let Some(stock) = self.stock_mut(store, item) {
+            stock.incoming += qty;
+        }
+    }
+
+    /// Notes that a requested transfer reserves units of a row. Call it after [`Self::set_row`].
+    pub fn add_request_from(&mut self, store: &str, item: &str) {
+        if let Some(stock) = self.stock_mut(store, item) {
+            stock.is_requested = true;
+        }
+    }
+
+    fn stock_mut(&mut self, store: &str, item: &str) -> Option<&mut Stock> {
+        self.table.get_mut(store, item)?.1.stock.as_mut()
     }
 
     /// Adds the next record of the ledger, or of one store's part of it.
@@ -167,6 +196,10 @@ impl History {
         if key.store() == self.stores.len() {
             self.stores.push(StoreHistory::default());
         }
+        let is_coded = |code: ReasonCode| movement.reason_code.as_deref() == Some(code.name());
+        if is_coded(ReasonCode::Merged) {
+            return self.follow_merge(movement, day.max(0.0));
+        }
         if movement.goods_moved() != 0 {
             row.trade.get_or_insert_default().changed_at = occurred;
         }
@@ -177,6 +210,14 @@ impl History {
         match kind {
             _ if day < 0.0 => {}
             "CREATED" => row.create(day),
+            "POLICY" if is_coded(ReasonCode::SaleStopped) => row.set_stopped(true, self.timeline),
+            "POLICY" if is_coded(ReasonCode::SaleResumed) => row.set_stopped(false, self.timeline),
+            "POLICY" if is_coded(ReasonCode::StoreOpened) => {
+                self.stores[key.store()].open(self.timeline.hour(day));
+            }
+            "POLICY" if is_coded(ReasonCode::StorePaused) || is_coded(ReasonCode::StoreClosed) => {
+                self.stores[key.store()].pause(self.timeline.hour(day));
+            }
             "SOLD" | "CONFIRMED" => {
                 let source = if kind == "SOLD" && !is_redating { Source::Till } else { Source::Order };
                 let sale = sale(source, -movement.goods_moved());
@@ -212,6 +253,35 @@ impl History {
         if is_rebooking || movement.withdraws_count() {
             (row.seen, row.added_unseen) = evidence;
         }
+    }
+
+    /// Moves a row's history along with its goods. In each store, a merge first adjusts the old row and then the target's.
+    fn follow_merge(&mut self, movement: &Movement, day: f64) {
+        // A trimmed ledger may begin with the second half of a merge.
+        let departure = self.departure.take().filter(|it| {
+            let first = &it.movement;
+            (&first.store_id, &first.at, &first.reason)
+                == (&movement.store_id, &movement.at, &movement.reason)
+        });
+        self.departure = match (movement.kind.as_str(), departure) {
+            ("ADJUSTED", None) => Some(Box::new(Departure { movement: movement.clone(), is_rename: false })),
+            ("ADJUSTED", Some(departure)) => {
+                let old = self.table.entry(&movement.store_id, &departure.movement.item_id).1.remove(day);
+                let (_, target) = self.table.entry(&movement.store_id, &movement.item_id);
+                if departure.is_rename {
+                    target.inherit(old);
+                } else {
+                    target.absorb(old, self.timeline);
+                }
+                target.follow_balance(movement, day, self.timeline);
+                None
+            }
+            ("CREATED", Some(mut departure)) => {
+                departure.is_rename = true;
+                Some(departure)
+            }
+            (_, departure) => departure,
+        };
     }
 
     /// Whether a movement is a return or reverses one.

@@ -1,4 +1,4 @@
-//! Suggests transfers and deliveries for the rows whose stock covers too few days of demand.
+//! Suggests transfers and deliveries for the rows whose stock covers too few days of demand, or has reached their reorder level.
 
 use std::collections::BTreeMap;
 
@@ -15,6 +15,8 @@ const DEAD_DAYS: f64 = 21.0;
 const MIN_ROWS_OF_CLOSURE: usize = 10;
 /// A rate is not exact enough to move another unit for less than this.
 const TOLERANCE_UNITS: f64 = 0.1;
+/// The cover of a row without demand is endless, which JSON has no number for.
+const MAX_DAYS_OF_COVER: f64 = 365.0;
 
 /// How many days of demand a row should have beyond its safety stock.
 #[derive(Debug, Clone, Copy)]
@@ -39,8 +41,10 @@ pub struct Suggestion<Id> {
     pub from_store_id: Option<Id>,
     /// The units that the row sells on a trading day with stock, net of returns.
     pub sold_per_day: f64,
-    /// The days for which its available and incoming units last.
+    /// The days for which its available and incoming units last, up to 365.
     pub days_of_cover: f64,
+    /// The row's reorder level, if that and not its sales decided what it needs.
+    pub low_stock_at: Option<u64>,
 }
 
 /// A row's need or surplus.
@@ -52,6 +56,7 @@ pub struct Position<Id> {
     pub item_id: Id,
     sold_per_day: f64,
     days_of_cover: f64,
+    low_stock_at: Option<u64>,
     need: u64,
     surplus: u64,
 }
@@ -60,12 +65,13 @@ impl Position<&str> {
     /// Copies the ids, so that the position outlives its history.
     #[must_use]
     pub fn into_owned(self) -> Position<String> {
-        let Self { store_id, item_id, sold_per_day, days_of_cover, need, surplus } = self;
+        let Self { store_id, item_id, sold_per_day, days_of_cover, low_stock_at, need, surplus } = self;
         Position {
             store_id: store_id.to_owned(),
             item_id: item_id.to_owned(),
             sold_per_day,
             days_of_cover,
+            low_stock_at,
             need,
             surplus,
         }
@@ -86,9 +92,13 @@ pub fn allocate<Id: AsRef<str> + Clone + Ord>(
             donors.entry(position.item_id).or_default().push((position.surplus, position.store_id));
         }
     }
-    short.sort_by(|one, other| one.days_of_cover.total_cmp(&other.days_of_cover));
+    // Among empty rows, one that sells comes before one that has only a reorder level.
+    short.sort_by(|one, other| {
+        let by_level = one.low_stock_at.is_some().cmp(&other.low_stock_at.is_some());
+        one.days_of_cover.total_cmp(&other.days_of_cover).then(by_level)
+    });
     let mut suggestions = Vec::new();
-    for Position { store_id, item_id, sold_per_day, days_of_cover, mut need, .. } in short {
+    for Position { store_id, item_id, sold_per_day, days_of_cover, low_stock_at, mut need, .. } in short {
         let [sold_per_day, days_of_cover] =
             [sold_per_day, days_of_cover].map(|value| (value * 100.0).round() / 100.0);
         while need > 0 {
@@ -109,6 +119,7 @@ pub fn allocate<Id: AsRef<str> + Clone + Ord>(
                 from_store_id,
                 sold_per_day,
                 days_of_cover,
+                low_stock_at,
             });
         }
     }
@@ -133,18 +144,20 @@ impl<'a> Planner<'a> {
         }
         let positions = self.estimates().map(move |estimate| {
             let is_dead = self.unsold_days(&estimate, selling_rows[estimate.key.store()]) >= DEAD_DAYS;
-            self.position(&estimate, if is_dead { 0.0 } else { estimate.demand_per_day }, cover)
+            self.position(&estimate, is_dead, cover)
         });
         positions.filter(|position| position.need > 0 || position.surplus > 0)
     }
 
-    /// The calendar days for which a row has been on offer since its last sale, without holidays.
+    /// The calendar days for which a row has been on offer since its last sale, or without any. Holidays do not count.
     fn unsold_days(&self, estimate: &Estimate<'_>, selling_rows: usize) -> f64 {
         let Estimate { key, row, stock, .. } = *estimate;
         // The units may all be reserved or blocked, or may have sold out before the ledger begins.
-        let was_on_offer = stock.available > 0 || (stock.on_hand <= 0 && row.had_stock);
-        let Some(last_sale) = row.last_sale().filter(|_| was_on_offer) else { return 0.0 };
-        let clock = &self.clocks[key.store()];
+        let was_on_offer = stock.available > 0 || stock.is_requested || (stock.on_hand <= 0 && row.had_stock);
+        if !was_on_offer {
+            return 0.0;
+        }
+        let (clock, last_sale) = (&self.clocks[key.store()], row.last_sale().unwrap_or(row.since));
         let days =
             row.stocked(clock, self.history.timeline.hours(last_sale, self.today)).days / clock.open_share;
         if selling_rows >= MIN_ROWS_OF_CLOSURE {
@@ -153,8 +166,10 @@ impl<'a> Planner<'a> {
         days + row.stocked_calendar_days(clock.closed_hours.clone())
     }
 
-    fn position(&self, estimate: &Estimate<'_>, sold_per_day: f64, cover: Cover) -> Position<&'a str> {
+    fn position(&self, estimate: &Estimate<'_>, is_dead: bool, cover: Cover) -> Position<&'a str> {
         let Estimate { key, row, stock, .. } = *estimate;
+        let (sold_per_day, above_level) =
+            if is_dead { (0.0, 0) } else { (estimate.demand_per_day, stock.above_level) };
         let per_calendar_day = sold_per_day * self.clocks[key.store()].open_share;
         // Walk-in customers still buy a planned buffer, and units that the records owe are no demand.
         let on_shelf = (stock.available - stock.on_hand.min(0) * i64::from(stock.is_oversold)) as f64;
@@ -163,23 +178,26 @@ impl<'a> Planner<'a> {
         let doubtful = if is_empty { estimate.doubtful_units() as f64 } else { 0.0 };
         let units = on_shelf - stock.minimum as f64 + stock.incoming as f64;
         let is_short = units < per_calendar_day * cover.minimum_days;
+        let for_sales = if is_short {
+            (per_calendar_day * cover.target_days - units - TOLERANCE_UNITS).ceil().max(1.0) as u64
+        } else {
+            0
+        };
+        let for_level = if above_level > 0 { (f64::from(above_level) - units) as u64 } else { 0 };
         // A row that is too new to have shown its demand gives nothing away.
         let can_give = self.today - row.since >= cover.minimum_days;
         let spare = on_shelf
             - doubtful
             - stock.safety_stock as f64
-            - SURPLUS_FACTOR * per_calendar_day * cover.target_days;
+            - (SURPLUS_FACTOR * per_calendar_day * cover.target_days).max(above_level.into());
         let (store_id, item_id) = self.history.table.ids(key);
         Position {
             store_id,
             item_id,
             sold_per_day,
-            days_of_cover: if units > 0.0 { units / per_calendar_day } else { 0.0 },
-            need: if is_short {
-                (per_calendar_day * cover.target_days - units - TOLERANCE_UNITS).ceil().max(1.0) as u64
-            } else {
-                0
-            },
+            days_of_cover: if units > 0.0 { (units / per_calendar_day).min(MAX_DAYS_OF_COVER) } else { 0.0 },
+            low_stock_at: (for_level > for_sales).then(|| u64::from(above_level - 1)),
+            need: for_sales.max(for_level),
             surplus: if can_give { (spare + TOLERANCE_UNITS) as u64 } else { 0 },
         }
     }

@@ -19,12 +19,17 @@ pub const STEADY_SALES: f64 = 10.0;
 pub struct Stock {
     pub on_hand: i64,
     pub available: i64,
+    /// The units in transit, and those that are requested from other stores.
     pub incoming: u64,
     pub safety_stock: u64,
     /// The safety stock that a person set.
     pub minimum: u64,
     pub ranking_buffer: u64,
+    /// The fewest units that are above the row's reorder level, or 0 if it has none.
+    pub above_level: u32,
     pub is_oversold: bool,
+    /// Whether a requested transfer reserves some of its units.
+    pub is_requested: bool,
 }
 
 /// What the count `seq` replaced, and its withdrawal restores.
@@ -68,6 +73,8 @@ pub struct RowHistory {
     created: f32,
     /// Whether the ledger has shown any units on hand.
     pub had_stock: bool,
+    /// Whether the item's sale is stopped, at the point that the ledger has been read to.
+    is_stopped: bool,
     /// The last evidence of goods on the shelf: a sale, a count or a refill.
     pub seen: f64,
     /// The units that have arrived since then on a shelf that had stock on record.
@@ -90,6 +97,46 @@ impl RowHistory {
             created: day as f32,
             ..Self::default()
         };
+    }
+
+    /// Hands over the history of a row that a merge removes on `day`. What stays behind has no weight in other rows' estimates.
+    pub fn remove(&mut self, day: f64) -> Self {
+        let mut stockouts = Box::<Stockouts>::default();
+        stockouts.begin(0, false);
+        std::mem::replace(self, Self { since: day, stockouts: Some(stockouts), ..Self::default() })
+    }
+
+    /// Continues the history of the row that a merge has renamed to this one.
+    pub fn inherit(&mut self, old: Self) {
+        *self = Self { stock: self.stock, ..old };
+    }
+
+    /// Adds the history of another row of the same goods. The shelf was empty only while both rows were.
+    pub fn absorb(&mut self, mut old: Self, timeline: Timeline) {
+        if self.checks.is_none() || old.counted() > self.counted() {
+            self.checks = old.checks.take();
+        }
+        if let Some(trade) = &old.trade {
+            self.trade.get_or_insert_default().absorb(trade);
+        }
+        let none = Stockouts::default();
+        let both =
+            [&*self, &old].map(|row| (row.stockouts.as_deref().unwrap_or(&none), timeline.hour(row.since)));
+        self.stockouts = Some(Box::new(Stockouts::of_both(both)));
+        (self.since, self.created) = (self.since.min(old.since), self.created.min(old.created));
+        self.is_created &= old.is_created;
+        self.had_stock |= old.had_stock;
+        self.seen = self.seen.max(old.seen);
+        self.added_unseen = self.added_unseen.saturating_add(old.added_unseen);
+    }
+
+    /// Notes the start or the end of a stop-sale. Like a stock-out, it hides the demand.
+    pub fn set_stopped(&mut self, is_stopped: bool, timeline: Timeline) {
+        if !is_stopped && !self.is_stopped {
+            // It began before the history.
+            self.stockouts.get_or_insert_default().begin(timeline.hour(self.since), false);
+        }
+        self.is_stopped = is_stopped;
     }
 
     pub fn created(&self) -> Option<f64> {
@@ -218,7 +265,7 @@ impl RowHistory {
     /// Notes the balance after a movement that took effect on `day`.
     pub fn follow_balance(&mut self, movement: &Movement, day: f64, timeline: Timeline) {
         self.had_stock |= movement.on_hand > movement.goods_moved().min(0);
-        if movement.on_hand <= 0 {
+        if movement.on_hand <= 0 || self.is_stopped {
             // A steady seller whose goods a count does not find has had none since it last sold.
             let was_phantom = movement.kind == "COUNTED"
                 && !movement.book_entry

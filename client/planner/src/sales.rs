@@ -70,6 +70,20 @@ struct Sums {
 }
 
 impl Sums {
+    fn absorb(&mut self, other: &Self) {
+        if self.span().is_none() {
+            (self.first, self.before_last, self.last) = (other.first, other.before_last, other.last);
+        } else if other.span().is_some() {
+            self.before_last = self.before_last.max(other.before_last).max(self.last.min(other.last));
+            (self.first, self.last) = (self.first.min(other.first), self.last.max(other.last));
+        }
+        self.sales.add(other.sales, 1.0);
+        self.demand += other.demand;
+        self.sizes.add(other.sizes);
+        self.outliers += other.outliers;
+        self.hours |= other.hours;
+    }
+
     fn span(&self) -> Option<(f64, f64)> {
         (self.sizes.sales > 0.0).then(|| (self.first.into(), self.last.into()))
     }
@@ -167,6 +181,14 @@ impl Trade {
         sums.sales.add(weight, sign);
         sums.demand += units * weight.usual;
         sums.sizes.add(Sizes { sales: sign, units, squares: sign * units * units });
+    }
+
+    /// Adds the sales of a row that was merged into this one.
+    pub fn absorb(&mut self, other: &Self) {
+        for (source, sums) in other.sources() {
+            self.sums_mut(source).absorb(sums);
+        }
+        self.changed_at = self.changed_at.max(other.changed_at);
     }
 
     /// A return lowers the demand, but not what the tills take before a pick.

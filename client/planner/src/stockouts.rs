@@ -55,6 +55,26 @@ impl Stockouts {
         self.current = None;
     }
 
+    /// The times for which neither of two rows had stock. Each comes with the hour in which its history begins, and had none before.
+    pub fn of_both(rows: [(&Self, Hour); 2]) -> Self {
+        let [one, other] = rows.map(|(row, since)| {
+            let before = Stockout { start: 0, end: since, had_leftovers: false };
+            Vec::from_iter([before].into_iter().chain(row.ended.iter().copied()).chain(row.current))
+        });
+        // Sales that are loaded later may still show that the store had the goods before either row was created.
+        let first = rows[0].1.min(rows[1].1);
+        let overlaps = one.iter().flat_map(|one| {
+            other.iter().map(|other| Stockout {
+                start: one.start.max(other.start).max(first),
+                end: one.end.min(other.end),
+                had_leftovers: one.had_leftovers || other.had_leftovers,
+            })
+        });
+        let mut ended = Vec::from_iter(overlaps.filter(|both| both.start < both.end));
+        let current = ended.pop_if(|last| last.end == Hour::MAX);
+        Self { ended: ended.into(), current }
+    }
+
     /// The number of `hours` without stock.
     pub fn hours_within(&self, hours: &Range<Hour>) -> usize {
         self.ended.iter().chain(&self.current).map(|out| out.within(hours).len()).sum()

@@ -97,6 +97,8 @@ pub struct StoreHistory {
     by_hour: Vec<HourlySales>,
     /// The till sales in each hour of the day, as far as their time is known.
     till_profile: [f64; 24],
+    /// When it was recorded as paused or closed. One that lasts ends at `Hour::MAX`.
+    pauses: Vec<Range<Hour>>,
 }
 
 impl StoreHistory {
@@ -112,6 +114,38 @@ impl StoreHistory {
         if is_at_till && sale.is_timed {
             self.till_profile[hour % 24] += sale.units.signum();
         }
+    }
+
+    /// Notes that the store is paused or closed from `hour` on, unless it is already.
+    pub fn pause(&mut self, hour: Hour) {
+        if self.pauses.last().is_none_or(|last| last.end != Hour::MAX) {
+            self.pauses.push(hour..Hour::MAX);
+        }
+    }
+
+    /// Ends the pause. If none is known, it began before the history.
+    pub fn open(&mut self, hour: Hour) {
+        match self.pauses.last_mut() {
+            Some(last) => last.end = last.end.min(hour),
+            None => self.pauses.push(0..hour),
+        }
+    }
+
+    /// Takes the pauses out of `open`, which begins with `hours`, and returns the start of one that lasts. The tills of a paused store may
+    /// go on selling, so only the whole days after a pause's last sale count.
+    fn close_pauses(&self, open: &mut Vec<bool>, hours: &Range<Hour>) -> Option<Hour> {
+        let has_sales = |hour: &Hour| self.by_hour.get(usize::from(*hour)).is_some_and(|it| it.all > 0.0);
+        for pause in &self.pauses {
+            let (first, end) = (pause.start.max(hours.start), pause.end.min(hours.end));
+            let first = (first..end).rfind(has_sales).map_or(first, |last| last + 1);
+            let (position, days) = (usize::from(first - hours.start), (first..end).len() / 24);
+            if days > 0 && pause.end == Hour::MAX {
+                open.truncate(position);
+                return Some(first);
+            }
+            open.iter_mut().skip(position).take(days * 24).for_each(|is_open| *is_open = false);
+        }
+        None
     }
 
     pub fn pick_window(&self, hours: f64) -> PickWindow {
@@ -154,7 +188,7 @@ pub struct TradingClock {
     till_sales: Vec<f32>,
     /// The weight of the last open hour. Evidence does not age while the store stays closed.
     pub weight: Decayed,
-    /// The hours since then.
+    /// The hours since then that no pause explains.
     pub closed_hours: Range<Hour>,
     /// The trading days of a usual week, over 7.
     pub open_share: f64,
@@ -170,7 +204,8 @@ impl TradingClock {
         for (hour, sales) in sales.iter().enumerate() {
             profile[hour % 24] += f64::from(sales.all.max(0.0));
         }
-        let (shares, open) = (shares(profile), open_hours(&sales, purchases));
+        let (shares, mut open) = (shares(profile), open_hours(&sales, purchases));
+        let end = store.close_pauses(&mut open, &hours).unwrap_or(hours.end);
         let (mut elapsed, mut till_sales) =
             (vec![Exposure::default(); open.len() + 1], vec![0.0; open.len()]);
         let mut weight = Decayed::weight(hours.start);
@@ -183,7 +218,7 @@ impl TradingClock {
             till_sales[hour] =
                 sales[hour].at_till.max(0.0) + hour.checked_sub(24).map_or(0.0, |before| till_sales[before]);
         }
-        let (closed_hours, open_share) = ((start + open.len()) as Hour..hours.end, open_share(&elapsed));
+        let (closed_hours, open_share) = ((start + open.len()) as Hour..end, open_share(&elapsed));
         Self { start, elapsed, till_sales, weight, closed_hours, open_share }
     }
 

@@ -33,9 +33,10 @@ pub enum PlanCommand {
     ///
     /// Example: holdfast plan counts --store S1 --rows 30
     Counts(CountsArgs),
-    /// Suggest transfers and deliveries for the rows with too few days of cover
+    /// Suggest transfers and deliveries for the rows with too few days of cover, or at their reorder level
     ///
-    /// It changes nothing. If the cluster has groups, transfers stay within them.
+    /// It changes nothing without --request-transfers. If the cluster has groups, transfers stay within them. Deliveries are totalled
+    /// by supplier. Closed stores and stopped items are left out.
     ///
     /// Example: holdfast plan replenishment --min-cover 3d --cover 7d --to order.csv
     Replenishment(ReplenishmentArgs),
@@ -133,6 +134,10 @@ pub struct ReplenishmentArgs {
     /// Suggest only deliveries from suppliers
     #[arg(long)]
     no_transfers: bool,
+    /// Request the suggested transfers, with one reference for each route. Their units stay on hand until staff ship them. Needs
+    /// model version 9
+    #[arg(long, conflicts_with = "no_transfers")]
+    request_transfers: bool,
     #[command(flatten)]
     input: Input,
     #[command(flatten)]
@@ -145,6 +150,7 @@ impl ReplenishmentArgs {
             min_cover: self.min_cover,
             cover: self.cover,
             no_transfers: self.no_transfers,
+            request_transfers: self.request_transfers,
             input: self.input.into_options(),
             listing: self.listing.into_options(),
         }

@@ -93,10 +93,10 @@ impl CountsOptions {
         }
         self.listing.print(
             out,
-            (COLUMNS, TITLES),
+            (COLUMNS, TITLES, &[]),
             (lines.sorted(), total),
             json!({"opened": opened, "stillOpen": still_open}),
-            reader.sales_report,
+            &reader,
         )?;
         if total == 0 {
             out.line("no row needs a count")?;

@@ -1,17 +1,20 @@
 //! Reads the rows and the recent ledger that every plan starts from.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::time::Duration;
 
 use holdfast_planner::History;
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::api::{ErrorCode, Row};
-use holdfast_sdk::model::{StoreId, UtcMillis, VERSION_9};
+use holdfast_sdk::api::{ErrorCode, OffSale, Row};
+use holdfast_sdk::model::{StoreId, TradingState, UtcMillis, VERSION_9};
 use holdfast_sdk::{Client, Error};
 
 use super::cohorts;
+use super::documents::Terms;
+use super::left_out::LeftOut;
 use super::listing::Listing;
 use super::past_sales::{SalesFile, SalesOptions, SalesReport};
+use super::requests;
 use crate::clock;
 use crate::cluster::ledger_scan::LedgerScan;
 use crate::cluster::{known_items, model_version};
@@ -45,20 +48,25 @@ pub struct Input {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
     Suggest,
-    /// One store's peers are also its only donors.
+    /// Requested transfers count, and the items' suppliers and costs are read.
+    SuggestDeliveries,
+    /// Like `SuggestDeliveries`. One store's peers are also its only donors.
     SuggestTransfers,
     /// A ledger that is trimmed too far to learn from is an error.
     ApplyBuffers,
-    /// The rows of untracked items are read too, because they may have buffers from an earlier plan.
+    /// The rows of untracked or stopped items and of closed stores are read too, because they may have buffers from an earlier plan.
     ClearBuffers,
 }
 
 /// Reads the history of one cohort of stores after another.
 pub struct Reader<'a> {
     input: &'a Input,
+    client: &'a Client,
     scan: LedgerScan<'a>,
     start: UtcMillis,
     has_found_start: bool,
+    /// Whether the plan is one of replenishment, and the cluster has requested transfers.
+    pub reads_requests: bool,
     /// The untracked items.
     unplanned: HashSet<String>,
     /// The cohorts still to read. `None` stands for all that the scan selects.
@@ -66,6 +74,12 @@ pub struct Reader<'a> {
     sales: Option<SalesFile>,
     /// The result of reading the file of sales, once its cohort is read.
     pub sales_report: Option<SalesReport>,
+    pub left_out: LeftOut,
+    pub paused_stores: BTreeSet<String>,
+    /// The items' suppliers and costs, for a plan of replenishment.
+    pub terms: Terms,
+    /// The ids of the requested transfers that the plan has counted.
+    pub counted_requests: HashSet<String>,
 }
 
 impl Input {
@@ -110,26 +124,46 @@ impl Input {
             ));
             start = oldest;
         }
-        let mut unplanned = HashSet::new();
+        let has_version_9 = model_version::is_reached(client, VERSION_9).await?;
+        let replenishes = matches!(purpose, Purpose::SuggestDeliveries | Purpose::SuggestTransfers);
+        let (mut left_out, mut paused_stores) = (LeftOut::default(), BTreeSet::new());
+        let off_sale =
+            if has_version_9 && purpose != Purpose::ClearBuffers { off_sale(client).await? } else { None };
+        if let Some(off_sale) = &off_sale {
+            left_out = LeftOut::new(off_sale, self);
+            let paused = off_sale.stores.iter().filter(|store| store.trading_state == TradingState::Paused);
+            paused_stores.extend(paused.map(|store| store.store_id.to_string()));
+        }
+        let (mut unplanned, mut terms) = (HashSet::new(), Terms::default());
         if purpose != Purpose::ClearBuffers {
             known_items::for_each(client, self.store.as_ref(), |entry| {
                 unplanned.extend((!entry.tracked).then(|| entry.item_id.to_string()));
+                if replenishes {
+                    terms.add(entry);
+                }
             })
             .await?;
         }
         // A file of sales is in memory as a whole, and its end is chosen once for all stores.
-        let is_divisible = reads_all_stores && (self.store.is_some() || sales.is_none());
-        let cohorts = if is_divisible { self.cohorts(client, out, purpose).await? } else { vec![None] };
+        let is_divisible = has_version_9 && reads_all_stores && (self.store.is_some() || sales.is_none());
+        let cohorts =
+            if is_divisible { self.cohorts(client, out, purpose, &left_out).await? } else { vec![None] };
         let cohorts = cohorts.into_iter();
         Ok(Reader {
             input: self,
+            client,
             scan,
             start,
             has_found_start: false,
+            reads_requests: off_sale.is_some() && replenishes,
             unplanned,
             cohorts,
             sales,
             sales_report: None,
+            left_out,
+            paused_stores,
+            terms,
+            counted_requests: HashSet::new(),
         })
     }
 
@@ -138,13 +172,12 @@ impl Input {
         client: &Client,
         out: &Output,
         purpose: Purpose,
+        left_out: &LeftOut,
     ) -> Result<Vec<Option<Vec<StoreId>>>, Error> {
-        if !model_version::is_reached(client, VERSION_9).await? {
-            return Ok(vec![None]);
-        }
-        let stores = Vec::from_iter(
+        let mut stores = Vec::from_iter(
             client.stocked_stores().await?.into_iter().map(|store| (store.store_id, store.rows)),
         );
+        stores.retain(|(store, rows)| *rows > 0 && !left_out.is_closed(store.as_str()));
         let mut peers = self.peers.unwrap_or(DEFAULT_PEERS);
         let cohorts = match &self.store {
             None => cohorts::divide(&stores, peers),
@@ -154,7 +187,7 @@ impl Input {
                 let mut mates = Vec::from_iter(own.flat_map(|group| &group.store_ids).cloned());
                 mates.sort();
                 mates.dedup();
-                mates.retain(|mate| mate != store);
+                mates.retain(|mate| mate != store && !left_out.is_closed(mate.as_str()));
                 if purpose == Purpose::SuggestTransfers {
                     peers = self.peers.unwrap_or(mates.len().clamp(DEFAULT_PEERS, MAX_DEFAULT_DONORS));
                     let donors = if groups.is_empty() { stores.len().saturating_sub(1) } else { mates.len() };
@@ -171,6 +204,14 @@ impl Input {
     }
 }
 
+/// Returns `None` for a node that predates store records, stop-sales and requested transfers.
+async fn off_sale(client: &Client) -> Result<Option<OffSale>, Error> {
+    match client.off_sale().await {
+        Err(error) if error.code() == Some(ErrorCode::UnknownRoute) => Ok(None),
+        off_sale => off_sale.map(Some),
+    }
+}
+
 impl Reader<'_> {
     /// Reads the next cohort, or returns `None` after the last.
     pub async fn next(&mut self, out: &Output) -> Result<Option<History>, Failure> {
@@ -179,10 +220,10 @@ impl Reader<'_> {
         if let Some(stores) = &cohort {
             for store in stores {
                 self.scan.select_store(store.clone());
-                has_rows |= self.add_selected(&mut history, out).await?;
+                has_rows |= self.add_selected(&mut history, Some(store), out).await?;
             }
         } else {
-            has_rows = self.add_selected(&mut history, out).await?;
+            has_rows = self.add_selected(&mut history, None, out).await?;
         }
         if let Some(store) = self.input.store.as_ref().filter(|_| !has_rows) {
             return Err(Failure::Check(format!("the store {store} has no rows")));
@@ -194,11 +235,21 @@ impl Reader<'_> {
         Ok(Some(history))
     }
 
-    /// Adds the rows and the records that the scan selects. Returns whether any row is one to plan.
-    async fn add_selected(&mut self, history: &mut History, out: &Output) -> Result<bool, Error> {
+    /// Adds the rows and the records that the scan selects, which are those of `store` if that is given. Returns whether any row is one to
+    /// plan.
+    async fn add_selected(
+        &mut self,
+        history: &mut History,
+        store: Option<&StoreId>,
+        out: &Output,
+    ) -> Result<bool, Error> {
+        // A request that is shipped before the rows are read then counts twice, which is better than not at all.
+        let requests =
+            if self.reads_requests { requests::list_open(self.client, store).await? } else { Vec::new() };
         let add = |has_rows: &mut bool, row: &Row| {
-            *has_rows |= self.input.selects(&row.store_id);
-            if !self.unplanned.contains(&row.item_id) {
+            let is_selected = self.input.selects(&row.store_id);
+            *has_rows |= is_selected;
+            if !self.unplanned.contains(&row.item_id) && self.left_out.admits(row, is_selected) {
                 history.set_row(row);
             }
             if let Some(sales) = &mut self.sales {
@@ -206,6 +257,16 @@ impl Reader<'_> {
             }
         };
         let has_rows = self.scan.rows(|| false, add).await?;
+        let is_read = |end: &str| store.is_none_or(|store| store.as_str() == end);
+        for request in requests {
+            if is_read(&request.to_store_id) {
+                history.add_request_to(&request.to_store_id, &request.item_id, request.qty);
+            }
+            if is_read(&request.from_store_id) {
+                history.add_request_from(&request.from_store_id, &request.item_id);
+            }
+            self.counted_requests.insert(request.transfer_id);
+        }
         if !std::mem::replace(&mut self.has_found_start, true) {
             self.scan.skip_to(self.start).await?;
         }

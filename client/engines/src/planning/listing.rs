@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::past_sales::SalesReport;
+use super::input::Reader;
 use crate::export::{self, Column};
 use crate::files::paths::check_outputs;
 use crate::output::Output;
@@ -41,24 +41,27 @@ impl Listing {
         read
     }
 
-    /// Prints the first of `total` lines, with a title for each of `columns`. With `-o json`, it prints `summary` with `sales` and the lines.
+    /// Prints the first of `total` lines, with `titles` for the first of `columns`, and `optional` ones for the next if they have values.
+    /// With `-o json`, it prints `summary` with what `reader` found and the lines.
     pub(super) fn print<T: Serialize>(
         &self,
         out: &Output,
-        (columns, titles): (&[Column], &[&str]),
+        (columns, titles, optional): (&[Column], &[&str], &[&str]),
         (lines, total): (impl Iterator<Item = Result<T, Failure>>, usize),
         mut summary: Value,
-        sales: Option<SalesReport>,
+        reader: &Reader<'_>,
     ) -> CliResult {
         let listed: Vec<Value> =
             lines.take(self.limit).map(|line| Ok(json!(line?))).collect::<Result<_, Failure>>()?;
         if out.is_json() {
-            if let Some(sales) = sales {
+            summary["leftOut"] = json!(reader.left_out);
+            if let Some(sales) = &reader.sales_report {
                 summary["sales"] = json!(sales);
             }
             (summary["unlistedLines"], summary["lines"]) = (json!(total - listed.len()), Value::from(listed));
             return out.json(&summary);
         }
+        reader.left_out.notes().for_each(|note| out.note(&note));
         let cell = |value: &Value| match value {
             Value::Null => String::new(),
             Value::String(text) => text.clone(),
@@ -66,7 +69,7 @@ impl Listing {
         };
         if !listed.is_empty() {
             let cells = listed.iter().map(|line| columns.iter().map(|(name, _)| cell(&line[name])).collect());
-            out.line(&sparse_table(titles, &[], cells.collect()).trim_fmt())?;
+            out.line(&sparse_table(titles, optional, cells.collect()).trim_fmt())?;
         }
         if total > listed.len() && self.limit > 0 {
             out.note(&format!(

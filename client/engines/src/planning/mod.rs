@@ -2,10 +2,13 @@
 
 mod cohorts;
 mod counts;
+mod documents;
 mod input;
+mod left_out;
 mod listing;
 mod past_sales;
 mod replenishment;
+mod requests;
 mod safety_stock;
 mod spool;
 

@@ -5,12 +5,16 @@ use std::time::Duration;
 
 use holdfast_planner::{Cover, Planner, Position, Suggestion, allocate};
 use holdfast_sdk::api::ErrorCode;
+use holdfast_sdk::model::VERSION_9;
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
+use super::documents::{Documents, SupplierTotals};
 use super::input::{DAY_SECONDS, Input, Purpose};
 use super::listing::Listing;
+use super::requests;
 use super::spool::Spool;
+use crate::cluster::model_version;
 use crate::export::Column;
 use crate::export::Kind::{Json, Number, Text};
 use crate::output::failure::{CliResult, Failure};
@@ -24,8 +28,14 @@ const COLUMNS: &[Column] = &[
     ("fromStoreId", Text),
     ("soldPerDay", Json),
     ("daysOfCover", Json),
+    ("lowStockAt", Number),
+    ("supplier", Text),
+    ("valueMinor", Number),
+    ("currency", Text),
+    ("reference", Text),
 ];
 const TITLES: &[&str] = &["store", "item", "qty", "transfer from", "sold a day", "days of cover"];
+const OPTIONAL_TITLES: &[&str] = &["reorder level", "supplier"];
 
 /// The targets of a plan of transfers and deliveries.
 #[derive(Debug)]
@@ -36,6 +46,8 @@ pub struct ReplenishmentOptions {
     pub cover: Duration,
     /// Suggest only deliveries from suppliers.
     pub no_transfers: bool,
+    /// Request the suggested transfers.
+    pub request_transfers: bool,
     /// The source data of the plan.
     pub input: Input,
     /// How to show and save the plan.
@@ -43,7 +55,7 @@ pub struct ReplenishmentOptions {
 }
 
 impl ReplenishmentOptions {
-    /// Prints the plan.
+    /// Prints the plan, and requests its transfers if `request_transfers` is set.
     #[inline(never)]
     pub fn run<'a>(self, client: &'a Client, out: &'a Output) -> Task<'a> {
         Box::pin(self.execute(client, out))
@@ -53,8 +65,11 @@ impl ReplenishmentOptions {
         if self.cover < self.min_cover {
             return Err(Failure::Usage("--cover must be at least --min-cover".to_owned()));
         }
-        let purpose = if self.no_transfers { Purpose::Suggest } else { Purpose::SuggestTransfers };
+        let purpose = if self.no_transfers { Purpose::SuggestDeliveries } else { Purpose::SuggestTransfers };
         let mut reader = self.input.open(client, out, &self.listing, purpose).await?;
+        if self.request_transfers && !reader.reads_requests {
+            return Err(Failure::Check(model_version::needed_by("--request-transfers", VERSION_9)));
+        }
         let [minimum_days, target_days] =
             [self.min_cover, self.cover].map(|time| time.as_secs_f64() / DAY_SECONDS as f64);
         let mut positions = Spool::new(|position: &Position<String>| position.item_id.clone());
@@ -68,13 +83,17 @@ impl ReplenishmentOptions {
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => Vec::new(),
             groups => groups?,
         };
-        let silent = BTreeSet::from_iter(
+        let mut silent = BTreeSet::from_iter(
             client.store_statuses(true).await?.iter().map(|store| store.store_id.to_string()),
         );
+        silent.retain(|store| !reader.left_out.is_closed(store));
         for store in &silent {
             out.note(&format!(
                 "warning: {store} is silent, so its figures are out of date and it gives nothing away"
             ));
+        }
+        for store in reader.paused_stores.iter().filter(|_| !self.no_transfers) {
+            out.note(&format!("{store} is paused, so it gives nothing away"));
         }
         let mut memberships = HashMap::<&str, Vec<usize>>::new();
         for (number, group) in groups.iter().enumerate() {
@@ -86,6 +105,7 @@ impl ReplenishmentOptions {
             let both = memberships.get(from).zip(memberships.get(to));
             !self.no_transfers
                 && !silent.contains(from)
+                && !reader.paused_stores.contains(from)
                 && (groups.is_empty()
                     || both.is_some_and(|(from, to)| from.iter().any(|group| to.contains(group))))
         };
@@ -93,6 +113,8 @@ impl ReplenishmentOptions {
         let mut lines =
             Spool::new(|line: &Suggestion<String>| (line.days_of_cover.to_bits(), line.store_id.clone()));
         let (mut transfers, mut deliveries) = (0, 0);
+        let documents = Documents::new(&reader.terms, clock::now());
+        let mut suppliers = SupplierTotals::default();
         let mut positions = positions.sorted().peekable();
         while let Some(first) = positions.next().transpose()? {
             let mut of_item = vec![first];
@@ -105,21 +127,37 @@ impl ReplenishmentOptions {
                 allocate(of_item, may_transfer).into_iter().filter(|line| self.input.selects(&line.store_id))
             {
                 *(if line.from_store_id.is_some() { &mut transfers } else { &mut deliveries }) += 1;
+                suppliers.add(&line, &reader.terms);
                 lines.push(line)?;
             }
         }
-        self.listing.save(COLUMNS, lines.sorted())?;
+        let describe = |line: Result<_, Failure>| line.map(|line| documents.line(line));
+        self.listing.save(COLUMNS, lines.sorted().map(describe))?;
+        let mut summary = json!({
+            "transfers": transfers, "deliveries": deliveries, "suppliers": suppliers.to_vec(),
+            "pausedStores": reader.paused_stores,
+        });
+        let mut requested = None;
+        if self.request_transfers {
+            let sent = requests::send(client, lines.sorted().map(describe), &reader.counted_requests).await?;
+            summary["requested"] = json!(sent);
+            requested = Some(sent);
+        }
         self.listing.print(
             out,
-            (COLUMNS, TITLES),
-            (lines.sorted(), transfers + deliveries),
-            json!({"transfers": transfers, "deliveries": deliveries}),
-            reader.sales_report,
+            (COLUMNS, TITLES, OPTIONAL_TITLES),
+            (lines.sorted().map(describe), transfers + deliveries),
+            summary,
+            &reader,
         )?;
+        if let Some(table) = suppliers.table() {
+            out.line(&format!("\n{}", table.trim_fmt()))?;
+        }
         out.line(&format!(
             "suggested: {} and {}",
             quantity(transfers, "transfer", "transfers"),
             quantity(deliveries, "delivery", "deliveries")
-        ))
+        ))?;
+        requested.map_or(Ok(()), |requested| requested.report(out))
     }
 }

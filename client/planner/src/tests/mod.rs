@@ -1,6 +1,7 @@
 //! The rules of the plans, on ledgers that the real state machine writes.
 
 mod counts;
+mod head_office;
 mod ledger;
 mod past_sales;
 mod replenishment;

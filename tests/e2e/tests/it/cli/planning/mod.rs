@@ -53,5 +53,9 @@ async fn the_commands_of_the_planning_guide_plan_and_export() {
     let (_cluster, dir, shown) = follow("planning.md").await;
     let file = |name| std::fs::read_to_string(dir.path().join(name)).unwrap();
     assert!(file("order.csv").contains("Leeds,milk,"), "{shown}");
-    assert_eq!(file("stock.csv"), "storeId,itemId,available,reserved,onHand\nLeeds,milk,14,0,14\n");
+    assert!(shown.contains("Leeds oats 6 ") && shown.contains("York>Leeds"), "{shown}");
+    assert_eq!(
+        file("stock.csv"),
+        "storeId,itemId,available,reserved,onHand\nLeeds,milk,14,0,14\nYork,oats,19,0,19\n"
+    );
 }

@@ -1,5 +1,6 @@
 //! The three plans, on two weeks of sales.
 
+use holdfast_kit::scenario::requests::put;
 use serde_json::{Value, json};
 
 use super::run_all;
@@ -128,6 +129,81 @@ async fn replenishment_takes_a_surplus_within_the_group_and_counts_incoming_unit
         .await
         .expect(201);
     assert_eq!(suggested().await, json!([]));
+}
+
+#[tokio::test]
+async fn an_accepted_plan_requests_one_document_for_each_route_and_is_not_suggested_again() {
+    let shell = trading().await;
+    let entry = json!({"supplier": "Dairy", "cost": {"amountMinor": 40, "currency": "GBP"}});
+    put(&shell.node(), "/catalog/FAST", entry).await.expect(200);
+    // History follows the new id.
+    run_all(&shell, &["sku retire S1/QUIET", "catalog merge FAST --into MILK", "sku create S1/NEW 0"]).await;
+    shell.json("sku policy S1/NEW --low-stock-at 5").await;
+    let plan = shell.json("plan replenishment --to plan.csv").await;
+    assert_eq!(
+        columns(&plan, ["itemId", "fromStoreId", "qty", "supplier", "valueMinor"]),
+        json!([
+            ["NEW", null, 6, null, null],
+            ["MILK", "S2", 50, null, 2000],
+            ["MILK", null, 70, "Dairy", 2800]
+        ])
+    );
+    let suppliers = json!([
+        {"supplier": "Dairy", "deliveries": 1, "value": [{"amountMinor": 2800, "currency": "GBP"}], "withoutCost": 0},
+        {"supplier": null, "deliveries": 1, "value": [], "withoutCost": 1},
+    ]);
+    assert_eq!(plan["suppliers"], suppliers);
+    let file = std::fs::read_to_string(shell.dir.path().join("plan.csv")).unwrap();
+    assert!(file.contains(",Dairy,2800,GBP,PLAN-") && file.contains(" Dairy>S1\n"), "{file}");
+
+    let requests = async || shell.node().get("/transfers?status=REQUESTED").await.body["transfers"].take();
+    assert_eq!(requests().await, json!([]));
+    let accept = "plan replenishment --request-transfers";
+    shell.shows(accept, 0, &["requested 1 transfer as PLAN-"]).await;
+    let request = requests().await[0].take();
+    assert!(request["qty"] == 50 && text_of(&request, "reference").ends_with(" S2>S1"), "{request}");
+    assert_eq!(totals(&shell.json("sku get S2/MILK").await, ["onHand", "available"]), [64, 14]);
+    for line in [accept, "plan replenishment --store S1"] {
+        assert_eq!(shell.json(line).await["transfers"], 0, "{line}");
+    }
+
+    // The rest of a short shipment is requested anew.
+    let ship = format!("/transfers/{}/ship", text_of(&request, "transferId"));
+    shell.node().post(&ship, json!({"qty": 5})).await.expect(200);
+    shell
+        .node()
+        .post("/inventory/S1/items/MILK/adjust", json!({"delta": -5, "reason": "spilt"}))
+        .await
+        .expect(200);
+    shell.json(accept).await;
+    assert_eq!(
+        Value::from_iter(requests().await.as_array().unwrap().iter().map(|it| it["qty"].clone())),
+        json!([45])
+    );
+}
+
+#[tokio::test]
+async fn plans_leave_out_closed_stores_and_stopped_items_and_take_nothing_from_a_paused_store() {
+    let shell = trading().await;
+    run_all(&shell, &["sku retire S1/QUIET", "plan safety-stock --apply"]).await;
+    let set = async |store: &str, state: &str| {
+        put(&shell.node(), &format!("/stores/{store}"), json!({"tradingState": state})).await.expect(200);
+    };
+    for (state, note) in [("PAUSED", "S2 is paused"), ("CLOSED", "left out 1 closed store: S2")] {
+        set("S2", state).await;
+        shell.shows("plan replenishment", 0, &[note, "0 transfers and 1 delivery"]).await;
+    }
+    put(&shell.node(), "/catalog/FAST/stop-sale", json!({"reason": "Recall"})).await.expect(200);
+    for plan in ["replenishment", "counts --dry-run", "safety-stock"] {
+        let whole = shell.json(&format!("plan {plan}")).await;
+        assert_eq!(whole["leftOut"], json!({"closedStores": ["S2"], "stoppedItems": ["FAST"]}), "{plan}");
+        assert!(!whole["lines"].to_string().contains("FAST"), "{whole}");
+    }
+    let closed = shell.json("plan counts --store S2").await;
+    assert_eq!([&closed["lines"], &closed["leftOut"]["closedStores"]], [&json!([]), &json!(["S2"])]);
+    assert!(safety_stock(&shell, "S1/FAST").await > 0);
+    shell.json("plan safety-stock --clear --apply").await;
+    assert_eq!(safety_stock(&shell, "S1/FAST").await, 0);
 }
 
 #[tokio::test]
