@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_sdk::api::StoreChange;
 use serde_json::json;
 
 use super::callers::event;
-use super::chain::{ITEMS, STORES, Store};
+use super::chain::{ITEMS, Item, NEW_ITEMS, STORES, Store, all_stores, id};
 use super::{DAY_MS, HOUR_MS, Load};
 
 const WEEKS: i64 = 4;
@@ -15,10 +16,15 @@ const WEEKS: i64 = 4;
 pub type Shelves = BTreeMap<u32, i64>;
 
 pub async fn open_stores(load: &Load) -> CliResult {
-    let mut commands = Vec::from_iter(ITEMS.iter().map(super::chain::Item::catalog_command));
+    let mut commands = Vec::from_iter(ITEMS.iter().chain(&NEW_ITEMS).map(Item::catalog_command));
     let mut groups = BTreeMap::<_, Vec<_>>::new();
-    for store in &STORES {
+    for store in all_stores() {
         groups.entry(store.group).or_default().push(store.id);
+        let mut record = StoreChange::new();
+        record.name = Some(Some(id(store.name)));
+        load.callers.admin().put_store(&id(store.id), &record).await?;
+    }
+    for store in &STORES {
         for item in &ITEMS {
             commands
                 .push(json!({"op": "createSku", "storeId": store.id, "itemId": item.id(), "available": 0}));
@@ -70,7 +76,7 @@ pub async fn trade_four_weeks(load: &Load, store: &Store) -> Result<Shelves, Fai
                 }
             }
             let at = start + random.i64(0..7) * DAY_MS + 20 * HOUR_MS;
-            if *shelf > 1 && !item.is_weighed && random.u8(..14) == 0 {
+            if *shelf > 1 && !item.is_weighed() && random.u8(..14) == 0 {
                 let reason = if item.number > 3000 { "Out of date" } else { "Damaged" };
                 checks.push(event(
                     "WASTE",
@@ -81,7 +87,7 @@ pub async fn trade_four_weeks(load: &Load, store: &Store) -> Result<Shelves, Fai
                 *shelf -= 1;
             }
             if (i64::from(item.number) + week) % WEEKS == 0 {
-                *shelf -= i64::from(*shelf > 1 && !item.is_weighed && random.u8(..5) == 0);
+                *shelf -= i64::from(*shelf > 1 && !item.is_weighed() && random.u8(..5) == 0);
                 let fields = json!({"itemId": item.id(), "counted": *shelf, "reason": "shelf count"});
                 checks.push(event("COUNT", &name("count"), start + 6 * DAY_MS + 21 * HOUR_MS, fields));
             }

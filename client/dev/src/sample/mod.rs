@@ -5,6 +5,7 @@
 
 mod callers;
 mod chain;
+mod head_office;
 mod history;
 mod today;
 pub mod trade;
@@ -18,7 +19,7 @@ use holdfast_engines::cluster::model_version;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_sdk::api::ErrorCode;
-use holdfast_sdk::model::VERSION_8;
+use holdfast_sdk::model::VERSION_9;
 use holdfast_sdk::{CatalogQuery, Client, MovementQuery};
 use serde::{Deserialize, Serialize};
 
@@ -83,8 +84,8 @@ pub async fn load(layout: &Layout, out: &Output) -> CliResult {
         }
         (_, Some(marker)) => (marker, true),
         (_, None) if !is_empty(callers.admin()).await? => return Err(refuse("has other data")),
-        (_, None) if !model_version::is_reached(callers.admin(), VERSION_8).await? => {
-            return Err(refuse("is below model version 8"));
+        (_, None) if !model_version::is_reached(callers.admin(), VERSION_9).await? => {
+            return Err(refuse("is below model version 9"));
         }
         (epoch, None) => (Marker { epoch, started_at_ms: clock::now().0, is_complete: false }, false),
     };
@@ -95,6 +96,7 @@ pub async fn load(layout: &Layout, out: &Output) -> CliResult {
     load.callers.create_keys().await?;
     history::open_stores(&load).await?;
     let shelves = try_join_all(STORES.iter().map(|store| history::trade_four_weeks(&load, store))).await?;
+    head_office::add(&load, &shelves).await?;
     today::add(&load, &shelves).await?;
     marker.is_complete = true;
     marker.save(layout)

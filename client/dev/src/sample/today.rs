@@ -5,15 +5,12 @@ use holdfast_sdk::api::{CounterReport, NewStocktake, NewTally};
 use serde_json::{Value, json};
 
 use super::callers::{event, time};
-use super::chain::{ITEMS, Item, SILENT_STORE, STORES, Store, TRADED_ITEMS, barcode, id};
+use super::chain::{
+    ALMAZARA, BATH, BRISTOL, ITEMS, Item, LEEDS, MADRID, MEADOW, RIDGEWAY, SILENT_STORE, STORES, Store,
+    TRADED_ITEMS, YORK, barcode, id,
+};
 use super::history::Shelves;
 use super::{DAY_MS, HOUR_MS, Load};
-
-const BATH: usize = 0;
-const BRISTOL: usize = 1;
-const LEEDS: usize = 2;
-const YORK: usize = 3;
-const MADRID: usize = 4;
 
 const CASSEROLE: &Item = &ITEMS[TRADED_ITEMS];
 const PAELLA_PAN: &Item = &ITEMS[TRADED_ITEMS + 1];
@@ -64,8 +61,9 @@ async fn add_orders(load: &Load, shelves: &[Shelves]) -> CliResult {
     }));
     for number in 4..24 {
         let store = number % (MADRID + 1);
-        let stocked =
-            ITEMS[..TRADED_ITEMS].iter().filter(|item| !item.is_weighed && shelves[store][&item.number] > 4);
+        let stocked = ITEMS[..TRADED_ITEMS]
+            .iter()
+            .filter(|item| !item.is_weighed() && shelves[store][&item.number] > 4);
         commands.extend(paid(
             number,
             store,
@@ -85,9 +83,9 @@ async fn add_orders(load: &Load, shelves: &[Shelves]) -> CliResult {
 
 async fn add_deliveries(load: &Load) -> CliResult {
     let deliveries = [
-        (LEEDS, "PO-2041", "Ridgeway Ceramics", 2, &[&ITEMS[0], &ITEMS[1], &ITEMS[4]][..]),
-        (BATH, "PO-2037", "Meadow Preserves", -3, &[&ITEMS[13], HONEY]),
-        (MADRID, "PO-2044", "Almazara del Valle", 4, &[OIL, &ITEMS[16]]),
+        (LEEDS, "PO-2041", RIDGEWAY.name, 2, &[&ITEMS[0], &ITEMS[1], &ITEMS[4]][..]),
+        (BATH, "PO-2037", MEADOW.name, -3, &[&ITEMS[13], HONEY]),
+        (MADRID, "PO-2044", ALMAZARA.name, 4, &[OIL, &ITEMS[16]]),
     ];
     let mut commands = Vec::new();
     for (store, reference, supplier, days, items) in deliveries {

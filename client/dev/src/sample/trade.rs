@@ -68,7 +68,7 @@ impl Trade {
             }
             sent?;
         }
-        if tick % TICKS_PER_ORDER == 1 && !item.is_weighed {
+        if tick % TICKS_PER_ORDER == 1 && !item.is_weighed() {
             self.order(store, item).await
         } else {
             self.sell(store, item).await

@@ -324,9 +324,34 @@ async fn the_sample_trades_until_down_and_its_link_signs_in_once() {
     assert_eq!(admin.get("/api/inventory").await.body, stores, "a second up adds nothing");
     assert_eq!(admin.get("/api/orders?reference=WEB-1001").await.body["orders"].as_array().unwrap().len(), 1);
     assert_eq!(admin.get("/api/orders?status=REFUND_HELD").await.body["orders"][0]["reference"], "WEB-1003");
+    assert_sample_shows_head_office_work(&admin).await;
     succeeds(&mut install.shell(&format!(". {} && holdfast audit", quoted_env(&install))));
     install.run("wipe");
     assert_eq!(install.files(), [""; 0]);
+}
+
+/// Checks the table of the sample in the getting-started guide.
+async fn assert_sample_shows_head_office_work(admin: &Http) {
+    let requests = ["TR-119", "TR-119", "TR-121", "TR-121"].map(|reference| json!({"reference": reference}));
+    let stores = json!([{"storeId": "Exeter", "tradingState": "CLOSED"}, {"storeId": "Valencia", "tradingState": "PAUSED"}]);
+    for (path, expected) in [
+        ("off-sale", json!({"itemIds": ["K-4001"], "stores": stores})),
+        ("catalog/K-4001/orders?stage=OPEN", json!({"orders": [{"qty": 1}, {"qty": 1}]})),
+        ("catalog/K-4001/orders?stage=SHIPPED", json!({"orders": [{"qty": 1}, {"qty": 1}, {"qty": 1}]})),
+        (
+            "stores/Exeter/open-orders",
+            json!({"orders": [{"reference": "WEB-1030", "reason": "NOT_REROUTABLE"}]}),
+        ),
+        ("transfers?status=REQUESTED", json!({"transfers": requests})),
+        ("transfers?reference=TR-120", json!({"transfers": [{"requestedQty": 6, "inTransit": 4}]})),
+        ("stocktakes?status=POSTED", json!({"stocktakes": [{"storeId": "Leeds", "category": "Deli"}]})),
+        ("inventory/Leeds/items/K-3010", json!({"counted": -300})),
+        ("inventory/Madrid/items/K-3011", json!({"onHand": 9250})),
+        ("inventory/York/items/K-4003", json!({"onHand": 1})),
+    ] {
+        let body = admin.get(&format!("/api/{path}")).await.expect(200).body;
+        holdfast_kit::scenario::requests::assert_fields(&body, expected);
+    }
 }
 
 fn quoted_env(install: &Install) -> String {
