@@ -6,6 +6,7 @@ mod disk;
 mod exports;
 mod folders;
 mod migration;
+mod off_sale;
 mod reconciliation;
 mod seeded_till;
 mod write_back;

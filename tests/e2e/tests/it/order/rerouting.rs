@@ -1,7 +1,7 @@
-//! The order service sources an order again when its row becomes oversold.
+//! The order service sources an order again when its row becomes oversold, or its store closes.
 
 use holdfast_kit::compat::metric;
-use holdfast_kit::scenario::requests::{create, line};
+use holdfast_kit::scenario::requests::{assert_fields, create, line, put};
 use holdfast_kit::{Cluster, Http, OrderService, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -82,4 +82,45 @@ async fn the_orders_of_a_relieved_row_cost_no_commands() {
     eventually("the oldest order has moved", oldest_moved).await;
     assert_eq!(stores(&node, &orders[39..]).await, ["S1", "S2"]);
     assert!(metric(&node, APPLIED).await - before < 10);
+}
+
+#[tokio::test]
+async fn a_closed_store_s_orders_move_oldest_first_and_the_rest_once_there_is_stock() {
+    let mut cluster = Cluster::start(1).await;
+    let (node, mut orders) = (cluster.leader_http().await, Vec::new());
+    put(&node, "/groups/G", json!({"storeIds": ["S1", "S2"]})).await.expect(200);
+    for (item, count) in [("A", 3), ("B", 1)] {
+        create(&node, "S1", item, count).await;
+        for _ in 0..count {
+            orders
+                .push(committed(&node, &json!({"groupId": "G", "itemId": item, "qty": 1}), Some("G")).await);
+        }
+        create(&node, "S2", item, 1).await;
+    }
+    create(&node, "S1", "C", 5).await;
+    put(&node, "/stores/S1", json!({"tradingState": "CLOSED"})).await.expect(200);
+    let service = OrderService::start(&cluster, &["--reroute-every-ms", "20"]).await;
+    let shop = service.http();
+    let has_moved = async |order: usize| (stores(&shop, &orders).await[order] == "S2").then_some(());
+    eventually("the order after the short ones has moved", || has_moved(3)).await;
+    assert_eq!(stores(&shop, &orders).await, ["S2", "S1", "S1", "S2"]);
+    node.post("/inventory/S2/items/A/receive", json!({"qty": 1})).await.expect(200);
+    eventually("the next order has moved", || has_moved(1)).await;
+    assert_eq!(metric(&shop, "holdfast_order_reroute_failures_total").await, 0);
+
+    let refused = shop.post("/orders", json!({"lines": [line("S1", "C", 1)]})).await;
+    assert_eq!(refused.expect_problem(409, "insufficient_stock").body["cause"], "STORE_CLOSED");
+    let entry = json!({"category": "Tea", "attributes": {"size": "M"}, "cost": {"amountMinor": 120, "currency": "EUR"}});
+    put(&node, "/catalog/C", entry).await.expect(200);
+    put(&node, "/catalog/C/stop-sale", json!({"reason": "recall"})).await.expect(200);
+    let read = shop.post("/availability", json!({"itemIds": ["C"], "storeIds": ["S1"]})).await.expect(200);
+    assert_fields(
+        &read.body["items"],
+        json!([{"saleStopped": true, "stores": [{"sellable": 0, "tradingState": "CLOSED"}]}]),
+    );
+    for path in ["/catalog/C", "/catalog?category=tea&attribute=size%3DM&stopped=true"] {
+        assert!(node.get(path).await.text.contains("amountMinor"));
+        let text = shop.get(path).await.expect(200).text;
+        assert!(text.contains("Tea") && !text.contains("cost") && !text.contains("version"), "{text}");
+    }
 }

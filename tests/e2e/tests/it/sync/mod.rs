@@ -5,6 +5,7 @@ pub mod barcodes;
 pub mod dead_letter_shares;
 pub mod events;
 pub mod failures;
+pub mod off_sale;
 pub mod promises;
 pub mod signals;
 pub mod sinks_scram;
