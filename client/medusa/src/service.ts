@@ -16,7 +16,7 @@ import { InventoryModuleService } from "@medusajs/inventory/dist/services";
 import { Client, HoldfastError, RefusedError } from "holdfast-sdk";
 import { currentAction } from "./action";
 import { CheckoutQueue } from "./checkout-queue";
-import { toMedusaError } from "./errors";
+import { stoppedFulfillment, toMedusaError } from "./errors";
 import { LiveQuantities, type QuantityField } from "./live-quantities";
 import { type HoldfastOptions, type Settings, resolveOptions } from "./options";
 import { OrderLocks } from "./order-locks";
@@ -24,6 +24,7 @@ import { checkDeletion, checkSkuChange } from "./stock/catalog";
 import { Claims, type Demand } from "./stock/claims";
 import { type Database, lockSkus, sql } from "./stock/database";
 import { type LevelWriteKind, LevelWrites, enqueueRollbacks, standingWrites } from "./stock/levels";
+import { stoppedSkus } from "./stock/off-sale";
 import { type NewEntry, enqueue, markPaired, originalOf } from "./stock/outbox";
 import { rowOf, wholeUnits } from "./stock/rows";
 import { type Run, runOf } from "./stock/run";
@@ -39,6 +40,15 @@ interface Selection {
   by: "id" | "line_item_id" | "location_id";
   ids: Ids;
   force?: boolean;
+}
+
+interface Adjustment {
+  inventoryItemId: string;
+  locationId: string;
+}
+
+interface AdjustMethod {
+  adjustInventory(data: unknown, locationId?: string, adjustment?: unknown, context?: Context): Promise<unknown>;
 }
 
 interface LevelCheck {
@@ -74,6 +84,7 @@ export class HoldfastInventoryService extends InventoryModuleService {
     this.logger = dependencies.logger;
     this.orderLocks = new OrderLocks(this.db);
     this.guardDeletions();
+    this.guardFulfillments();
 
     // Every result passes through `serialize`, whichever method or relation loaded it.
     const live = new LiveQuantities(this.db, this.client, this.settings.readTimeoutMs, this.logger);
@@ -290,6 +301,33 @@ export class HoldfastInventoryService extends InventoryModuleService {
           return remove(...args);
         });
       };
+    }
+  }
+
+  /** Medusa commits each item of a fulfillment on its own and cannot undo a part, so all are checked before the first. */
+  private guardFulfillments(): void {
+    const methods = this as unknown as AdjustMethod;
+    const adjust = methods.adjustInventory.bind(this);
+    methods.adjustInventory = async (data, locationId, adjustment, context) => {
+      if (runOf(context?.idempotencyKey).handsOver) {
+        await this.checkHandOver(data as Adjustment[]);
+      }
+      return adjust(data, locationId, adjustment, context);
+    };
+  }
+
+  private async checkHandOver(items: Adjustment[]): Promise<void> {
+    try {
+      const rows = [];
+      for (const { inventoryItemId, locationId } of items) {
+        rows.push(await rowOf(this.db, { inventory_item_id: inventoryItemId, location_id: locationId }));
+      }
+      const stopped = await stoppedSkus(this.client, rows, this.settings.readTimeoutMs);
+      if (stopped.length > 0) throw stoppedFulfillment(stopped);
+    } catch (error) {
+      if (!(error instanceof HoldfastError) || error instanceof RefusedError) throw toMedusaError(error);
+      // An outage must not halt the warehouse. If the item is stopped, Holdfast raises a notice when it gets the sale.
+      this.logger.warn(`Fulfilling without a check for stop-sales, because Holdfast cannot be read: ${error.message}`);
     }
   }
 

@@ -6,6 +6,7 @@ import { crashTests } from "./scenarios/crashes.mjs";
 import { faultTests } from "./scenarios/faults.mjs";
 import { installTests } from "./scenarios/install.mjs";
 import { lifecycle, specialOrders } from "./scenarios/lifecycle.mjs";
+import { offSaleTests } from "./scenarios/off-sale.mjs";
 import { rollbackTests } from "./scenarios/rollbacks.mjs";
 import { simultaneousTests } from "./scenarios/simultaneous.mjs";
 import { tradingTests } from "./scenarios/trading.mjs";
@@ -73,6 +74,7 @@ try {
   await faultTests(site, shop, sweeping);
   await tradingTests(site, shop, sweeping);
   await catalogTests(site, shop);
+  await offSaleTests(site, shop);
   await simultaneousTests(site, shop, sweeping);
   await crashTests(site, shop, sweeping);
   await installTests(site);

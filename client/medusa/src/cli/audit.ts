@@ -1,7 +1,7 @@
 // Compares Medusa with Holdfast, and looks for workflows that Medusa did not finish. It changes nothing.
 import type { Client } from "holdfast-sdk";
 import { type Database, sql } from "../stock/database";
-import { type RowId, readBalances, rowKey } from "../stock/rows";
+import { type Balance, type RowId, readBalances, rowKey } from "../stock/rows";
 import { openHolds, orphans } from "../stock/sweeper";
 import { claimsWithoutHolds, heldUnits, mismatchedReservations } from "./repair";
 
@@ -114,12 +114,21 @@ export async function shortRows(db: Database, client: Client): Promise<Finding[]
      where r.deleted_at is null and quantity > 0 and allow_backorder is not true and sku <> '' group by 1, 2 order by 1, 2`,
   );
   const balances = await readBalances(client, rows);
-  return rows.flatMap((row) => {
+  const findings: Finding[] = [];
+  for (const row of rows) {
     const balance = balances.get(rowKey(row));
-    if (!balance || balance.sellable >= 0 || balance.onHand >= row.qty) return [];
+    if (!balance || balance.onHand >= row.qty || (await sellableIfOnSale(client, row, balance)) >= 0) continue;
     const detail = `Medusa reserves ${row.qty}, with ${balance.onHand} on hand`;
-    return { kind: "oversold_row", id: `${row.store_id}/${row.sku}`, detail };
-  });
+    findings.push({ kind: "oversold_row", id: `${row.store_id}/${row.sku}`, detail });
+  }
+  return findings;
+}
+
+/** A row that is off sale shows 0 as sellable, which would hide a shortage. */
+async function sellableIfOnSale(client: Client, row: RowId, balance: Balance): Promise<number> {
+  if (!balance.saleStopped && !balance.tradingState) return balance.sellable;
+  const { available, safetyStock, backorderLimit } = await client.row(row.store_id, row.sku);
+  return available - safetyStock + backorderLimit;
 }
 
 async function auditLevels(db: Database, client: Client): Promise<Finding[]> {

@@ -4,6 +4,8 @@ export interface Step {
   command: BatchCommand;
   /** The commands that replace this one, by the code with which Holdfast refuses it. */
   fallbacks?: Record<string, BatchCommand[]>;
+  /** Queues the command for later, if Holdfast refuses it for lack of stock. */
+  postpone?: () => Promise<void>;
 }
 
 /** Applies the steps atomically. A refusal that has a fallback does not block the rest of the batch. */
@@ -14,8 +16,16 @@ export async function apply(client: Client, steps: Step[]): Promise<void> {
   } catch (error) {
     if (!(error instanceof BatchAbortedError)) throw error;
     const { index = -1, code = "" } = error.failures[0] ?? {};
-    const fallback = steps[index]?.fallbacks?.[code];
+    const step = steps[index];
+    if (step?.postpone && code === "insufficient_stock") {
+      await step.postpone();
+      return apply(client, steps.toSpliced(index, 1));
+    }
+    const fallback = step?.fallbacks?.[code];
     if (!fallback) throw error;
-    await apply(client, steps.toSpliced(index, 1, ...fallback.map((command) => ({ command }))));
+    const replacements = fallback.map((command) =>
+      command === step.command ? { ...step, fallbacks: {} } : { command },
+    );
+    await apply(client, steps.toSpliced(index, 1, ...replacements));
   }
 }

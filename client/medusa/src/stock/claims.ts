@@ -3,6 +3,7 @@
 import { type Client, newHoldId } from "holdfast-sdk";
 import type { Step } from "./batch";
 import { type Database, lockSkus, ownerOf, sql } from "./database";
+import { checkOnSale } from "./off-sale";
 import { type Entry, enqueue, markPaired, pending, send } from "./outbox";
 import { type LevelId, type RowId, ShopDataError, apiRow, rowKey, rowOf, wholeUnits } from "./rows";
 import type { Run } from "./run";
@@ -49,6 +50,7 @@ export class Claims {
       }
       return;
     }
+    await this.checkBackorders(shortfalls.filter((shortfall) => !promised.includes(shortfall)));
     const takes = [];
     for (const shortfall of shortfalls) takes.push(await this.take(shortfall, promised.includes(shortfall)));
     await send(
@@ -73,6 +75,7 @@ export class Claims {
   async holdForCheckout(demands: Demand[], ttlSeconds: number): Promise<void> {
     const lines = [];
     for (const demand of demands) lines.push({ ...demand, row: await rowOf(this.tx, demand) });
+    await this.checkBackorders(lines);
     const skus = lines.map(({ row }) => row.sku);
     // No other run touches these holds. Locking the SKUs would queue orders behind carts that are about to be refused.
     const earlierAttempt = await pending(this.tx, this.run.id, skus);
@@ -83,6 +86,12 @@ export class Claims {
       takes.push({ command: { ...take, ttlSeconds } });
     }
     await send(this.tx, this.client, earlierAttempt, takes);
+  }
+
+  /** A backorder is a forced hold, which Holdfast grants even in a store that is not open. */
+  private async checkBackorders(lines: { row: RowId; allow_backorder: boolean }[]): Promise<void> {
+    const rows = lines.filter(({ allow_backorder }) => allow_backorder).map(({ row }) => row);
+    await checkOnSale(this.client, rows);
   }
 
   /** An edit that takes no more of a row than it releases makes no new promise. */
@@ -98,7 +107,18 @@ export class Claims {
     if (!promised) return { command };
     // A retired row refuses even a forced hold. The batch is atomic, so nobody else can use the row meanwhile.
     const key = apiRow(row);
-    return { command, fallbacks: { item_retired: [{ op: "reactivate", ...key }, command, { op: "retire", ...key }] } };
+    return {
+      command,
+      fallbacks: { item_retired: [{ op: "reactivate", ...key }, command, { op: "retire", ...key }] },
+      postpone: () => this.postpone(command.holdId, id, row, qty),
+    };
+  }
+
+  /** A stop-sale refuses even a forced hold. Nobody else can reserve the units either, so each sweep tries again. */
+  private async postpone(holdId: string, reservationId: string, row: RowId, qty: number): Promise<void> {
+    await sql(this.tx, "delete from holdfast_claim where hold_id = ?", holdId);
+    const hold = { ...row, kind: "hold" as const, run: this.run.id, reservation_id: reservationId, qty };
+    await enqueue(this.tx, { ...hold, error: "it waits until the item's sale is resumed" }, 0);
   }
 
   /** Queues the release of what the reservations no longer need, and returns what they lack. */

@@ -20,6 +20,8 @@ export interface NewEntry extends RowId {
   after_seq?: number;
   /** Set until the run changes the matching reservation. If it never does, the entry stays for the audit. */
   awaits_reservation?: boolean;
+  /** Why Holdfast does not have the entry yet. */
+  error?: string;
 }
 
 export interface Entry extends NewEntry {

@@ -1,5 +1,5 @@
 // Maps Medusa's inventory items and stock locations to Holdfast's rows.
-import { BatchAbortedError, type BatchCommand, type Client } from "holdfast-sdk";
+import { BatchAbortedError, type BatchCommand, type Client, type TradingState } from "holdfast-sdk";
 import { type Database, sql } from "./database";
 
 /** The shop has data that Holdfast cannot represent. */
@@ -17,7 +17,11 @@ export interface LevelId {
 
 export interface Balance {
   onHand: number;
+  /** It is 0 while the item's sale is stopped or the store is not open. */
   sellable: number;
+  saleStopped: boolean;
+  /** Absent while the store is open. */
+  tradingState?: TradingState | null;
 }
 
 /** Holdfast's limit for one availability read. */
@@ -73,8 +77,10 @@ export async function readBalances(client: Client, rows: RowId[], timeoutMs?: nu
   while (skus.length > 0) {
     const itemIds = skus.splice(0, Math.max(1, Math.floor(MAX_PAIRS / storeIds.length)));
     const { items } = await client.availability({ itemIds, storeIds }, { timeoutMs });
-    for (const { itemId, stores } of items) {
-      for (const store of stores) balances.set(rowKey({ store_id: store.storeId, sku: itemId }), store);
+    for (const { itemId, stores, saleStopped = false } of items) {
+      for (const store of stores) {
+        balances.set(rowKey({ store_id: store.storeId, sku: itemId }), { ...store, saleStopped });
+      }
     }
   }
   return balances;

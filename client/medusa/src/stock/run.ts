@@ -16,6 +16,8 @@ export interface Run {
   adjustsLast: boolean;
   /** The units were promised before, so reserving them must not fail for lack of stock. */
   force: boolean;
+  /** Goods are about to leave for a buyer. */
+  handsOver: boolean;
   /** Added stock comes back from an order. */
   returns: boolean;
 }
@@ -36,6 +38,7 @@ export function runOf(idempotencyKey = ""): Run {
     compensating,
     adjustsLast: compensating && FULFILLMENTS.includes(workflow),
     force: compensating || FULFILLMENTS.includes(workflow),
+    handsOver: !compensating && workflow === "create-order-fulfillment",
     returns: RETURNS.includes(workflow),
   };
 }
