@@ -65,6 +65,7 @@ export function describe({ kind, qty, receiptKind, orderId, reversedKind, alread
   const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
   if (alreadyCounted) return { label: text.alreadyCounted(), factor };
   if (reasonCode === "MATCHED") return { label: reversedKind ? text.replaced() : text.redated(), factor };
+  if (reasonCode === "TRANSFER_REQUEST") return { label: kind === "RESERVED" ? text.setAside() : text.noLongerSetAside(), factor };
   if (reasonCode === "MERGED" && kind === "ADJUSTED") return { label: text.merged(), factor };
   // An import books a negative balance as a sale.
   if (runId && reversedKind === "SOLD") return { label: text.undone(), factor };

@@ -77,4 +77,10 @@ export const text = messages({
   storePaused: { en: "Store paused", es: "Tienda en pausa", pt: "Loja pausada" },
   storeClosed: { en: "Store closed", es: "Tienda cerrada", pt: "Loja fechada" },
   supplierReturn: { en: "Returned to the supplier", es: "Devuelto al proveedor", pt: "Devolvido ao fornecedor" },
+  setAside: {
+    en: "Set aside for a requested transfer",
+    es: "Apartado para una transferencia solicitada",
+    pt: "Separado para uma transferência solicitada",
+  },
+  noLongerSetAside: { en: "No longer set aside", es: "Ya no está apartado", pt: "Não está mais separado" },
 });
