@@ -13,6 +13,7 @@ export function kindLabel({ kind, reversedKind, alreadyCounted, reasonCode, book
   if (alreadyCounted) return "already counted";
   if (reasonCode && TELLING_CODES.includes(reasonCode) && ["POLICY", "ADJUSTED", "WRITTEN_OFF"].includes(kind))
     return reasonCode.toLowerCase().replace("_", " ");
+  if (reasonCode === "TRANSFER_REQUEST") return kind === "RESERVED" ? "transfer requested" : "request ended";
   if (bookEntry) return "book entry";
   return (reversedKind ? `${reasonCode === "MATCHED" ? reasonCode : kind}: ${reversedKind}` : kind).toLowerCase().replaceAll("_", " ");
 }

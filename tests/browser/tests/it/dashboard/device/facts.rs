@@ -103,7 +103,8 @@ async fn goods_move_although_their_delivery_or_block_has_ended_and_a_refusal_rea
     let block = admin.post("/blocks", json!({"reason": "recall", "lines": lines})).await.expect(201).body;
     let (delivery, block) = (&transfer["transferId"], &block["holdId"]);
     let cancel = json!({"op": "cancelTransfer", "transferId": delivery});
-    apply(&admin, [cancel, json!({"op": "releaseBlock", "holdId": block})]).await;
+    let york = json!({"op": "createSku", "storeId": "York", "itemId": COLA.id(), "available": 0});
+    apply(&admin, [cancel, json!({"op": "releaseBlock", "holdId": block}), york]).await;
 
     for command in [
         json!({"op": "receiveTransfer", "transferId": delivery, "qty": 7, "allowExcess": true, "ifOpenQty": 5}),
