@@ -16,6 +16,8 @@ use crate::command_line::Cli;
 const REPORT_LIMIT: &str = "--max-listed=1000";
 /// The same for the lines of a plan.
 const PLAN_LIMIT: &str = "--limit=2000";
+/// The page lists rejected lines itself, and no upload can have this name.
+const REJECTS: &str = "--reject-file=.rejects.csv";
 
 /// Reads the job from standard input. Returns its command and the viewer's staff name, or why it is invalid.
 pub fn read() -> Result<(Cli, Option<String>), String> {
@@ -30,8 +32,10 @@ pub fn read() -> Result<(Cli, Option<String>), String> {
 
 fn parse(request: &JobRequest) -> Result<Cli, String> {
     let (command, fields, positional): (&[&str], _, _) = match request {
-        JobRequest::Import(it) => {
-            (&["import", REPORT_LIMIT, "--reject-file=.rejects.csv"], json!(it), Some("file"))
+        JobRequest::Import(it) => (&["import", REPORT_LIMIT, REJECTS], json!(it), Some("file")),
+        JobRequest::StoreImport(it) => (&["store", "import", REPORT_LIMIT, REJECTS], json!(it), Some("file")),
+        JobRequest::TransferImport(it) => {
+            (&["transfer", "import", REPORT_LIMIT, REJECTS], json!(it), Some("file"))
         }
         JobRequest::Undo(it) => (&["undo", REPORT_LIMIT], json!(it), Some("run")),
         JobRequest::Settle(it) => (&["dead-letter", "settle"], json!(it), None),
@@ -84,6 +88,8 @@ mod tests {
         let root = Cli::command();
         for (path, query, writes) in [
             ("import", "file=-a.csv&column=item=SKU&column=store=&mode=set", true),
+            ("store import", "file=a.csv&time-zone=UTC&dry-run=true", false),
+            ("transfer import", "file=a.csv&as=requests&from=S1", true),
             ("undo", "run=RUN-01a20dc2-446b-724d-bce1-e99c8f060962&dry-run=true", false),
             ("dead-letter settle", "item=BAG&untrack=true", true),
             ("plan replenishment", "cover=9d", false),
@@ -91,10 +97,11 @@ mod tests {
             ("plan counts", "rows=5", false),
         ] {
             let command = path.split(' ').fold(&root, |parent, name| parent.find_subcommand(name).unwrap());
-            let request = request(command.get_name(), query).unwrap();
+            let kind = path.trim_start_matches("plan ").trim_start_matches("dead-letter ").replace(' ', "-");
+            let request = request(&kind, query).unwrap();
             parse(&request).unwrap();
             assert_eq!(request.writes(), writes, "{path}");
-            for (name, value) in json!(request)[command.get_name()].as_object().unwrap() {
+            for (name, value) in json!(request)[&kind].as_object().unwrap() {
                 let argument =
                     command.get_arguments().find(|it| it.get_long().unwrap_or(it.get_id().as_str()) == name);
                 assert_eq!(

@@ -15,6 +15,8 @@ impl JobRequest {
     pub fn from_query(kind: &str, pairs: &[(String, String)]) -> Result<Self, Problem> {
         let request = match kind {
             "import" => parse(pairs).map(Self::Import),
+            "store-import" => parse(pairs).map(Self::StoreImport),
+            "transfer-import" => parse(pairs).map(Self::TransferImport),
             "undo" => parse(pairs).map(Self::Undo),
             "settle" => parse(pairs).map(Self::Settle),
             "replenishment" => parse(pairs).map(Self::Replenishment),

@@ -38,6 +38,10 @@ pub struct Connection {
 pub enum JobRequest {
     /// `holdfast import`.
     Import(ImportRequest),
+    /// `holdfast store import`.
+    StoreImport(StoreImportRequest),
+    /// `holdfast transfer import`.
+    TransferImport(TransferImportRequest),
     /// `holdfast undo`.
     Undo(UndoRequest),
     /// `holdfast dead-letter settle`.
@@ -55,9 +59,25 @@ impl JobRequest {
     pub fn writes(&self) -> bool {
         match self {
             Self::Import(request) => !request.dry_run,
+            Self::StoreImport(request) => !request.dry_run,
+            Self::TransferImport(request) => !request.dry_run,
             Self::Undo(request) => !request.dry_run,
             Self::Settle(_) => true,
             Self::Replenishment(_) | Self::SafetyStock(_) | Self::Counts(_) => false,
+        }
+    }
+
+    /// The name of the upload, if the job reads one.
+    pub fn file_mut(&mut self) -> Option<&mut String> {
+        match self {
+            Self::Import(request) => Some(&mut request.file),
+            Self::StoreImport(request) => Some(&mut request.file),
+            Self::TransferImport(request) => Some(&mut request.file),
+            Self::Undo(_)
+            | Self::Settle(_)
+            | Self::Replenishment(_)
+            | Self::SafetyStock(_)
+            | Self::Counts(_) => None,
         }
     }
 }
@@ -88,6 +108,8 @@ pub struct ImportRequest {
     pub encoding: Option<String>,
     /// `point` or `comma`.
     pub decimal_mark: Option<String>,
+    /// The currency of the costs for which the file states none.
+    pub currency: Option<String>,
     /// Only report what would change.
     pub dry_run: bool,
     /// Accept a large change, and what `zero_absent` erases.
@@ -100,12 +122,63 @@ pub struct ImportRequest {
     pub sum_duplicates: bool,
     /// Import only stock.
     pub no_catalog: bool,
-    /// Import only names, barcodes and kits.
+    /// Import only the catalog.
     pub catalog_only: bool,
     /// Quantities are the API's whole numbers, such as grams.
     pub whole_numbers: bool,
     /// Read stock even from a file that looks like a sales log.
     pub as_stock: bool,
+}
+
+/// The options of [`JobRequest::StoreImport`].
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct StoreImportRequest {
+    /// The name of the upload, in the process's working directory.
+    pub file: String,
+    /// The columns of fields, each as `FIELD=HEADER`.
+    pub column: Vec<String>,
+    /// The time zone of the times that have no offset.
+    pub time_zone: Option<String>,
+    /// The sheet of a workbook.
+    pub sheet: Option<String>,
+    /// The encoding of a text file.
+    pub encoding: Option<String>,
+    /// Only report what would change.
+    pub dry_run: bool,
+}
+
+/// The options of [`JobRequest::TransferImport`].
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct TransferImportRequest {
+    /// The name of the upload, in the process's working directory.
+    pub file: String,
+    /// `requests`, `shipments`, `deliveries` or `supplier-returns`.
+    #[serde(rename = "as")]
+    pub kind: String,
+    /// The source store of the lines that name none.
+    pub from: Option<String>,
+    /// The destination store of the lines that name none.
+    pub to: Option<String>,
+    /// The supplier of the lines that name none.
+    pub supplier: Option<String>,
+    /// The reference of the lines that have none.
+    pub reference: Option<String>,
+    /// `point` or `comma`.
+    pub decimal_mark: Option<String>,
+    /// Quantities are the API's whole numbers, such as grams.
+    pub whole_numbers: bool,
+    /// The columns of fields, each as `FIELD=HEADER`.
+    pub column: Vec<String>,
+    /// The time zone of the times that have no offset.
+    pub time_zone: Option<String>,
+    /// The sheet of a workbook.
+    pub sheet: Option<String>,
+    /// The encoding of a text file.
+    pub encoding: Option<String>,
+    /// Only report what would change.
+    pub dry_run: bool,
 }
 
 /// The options of [`JobRequest::Undo`].

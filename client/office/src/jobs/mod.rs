@@ -95,8 +95,8 @@ pub async fn start(State(app): State<App>, Path(kind): Path<String>, request: Re
     let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri)
         .map_err(|error| malformed(format!("the query cannot be read: {error}")))?;
     let mut request = JobRequest::from_query(&kind, &pairs)?;
-    if let JobRequest::Import(import) = &mut request {
-        import.file = upload::safe_name(&import.file);
+    if let Some(file) = request.file_mut() {
+        *file = upload::safe_name(file);
     }
     let writes = request.writes();
     let jobs = &app.jobs;
@@ -105,8 +105,8 @@ pub async fn start(State(app): State<App>, Path(kind): Path<String>, request: Re
     let dir = upload::directory()?;
     let mut fingerprint =
         Sha256::new_with_prefix(serde_json::to_vec(&request).expect("a request has string keys"));
-    if let JobRequest::Import(import) = &request {
-        upload::save(body, &dir.path().join(&import.file), jobs.limits, &mut fingerprint).await?;
+    if let Some(file) = request.file_mut() {
+        upload::save(body, &dir.path().join(file), jobs.limits, &mut fingerprint).await?;
     }
     let claim = writes.then(|| jobs.claim(fingerprint.finalize().into())).transpose()?;
 

@@ -346,4 +346,15 @@ export const text = messages({
     es: "La vista previa no comprueba que las tiendas tengan los artículos ni el stock.",
     pt: "A prévia não verifica se as lojas têm os itens e o estoque.",
   },
+  stopsSales: {
+    en: { one: "This stops the sale of {count} item in every store.", other: "This stops the sale of {count} items in every store." },
+    es: {
+      one: "Esto detiene la venta de {count} artículo en todas las tiendas.",
+      other: "Esto detiene la venta de {count} artículos en todas las tiendas.",
+    },
+    pt: {
+      one: "Isto suspende a venda de {count} item em todas as lojas.",
+      other: "Isto suspende a venda de {count} itens em todas as lojas.",
+    },
+  },
 });

@@ -164,6 +164,7 @@ export const text = messages({
     es: "El historial anterior a {time} está archivado, así que faltan los pedidos entregados antes.",
     pt: "O histórico anterior a {time} foi arquivado, então faltam os pedidos entregues antes.",
   },
+  goBack: { en: "Go back", es: "Volver", pt: "Voltar" },
 });
 
 export const stayReasons = messages({

@@ -26,6 +26,7 @@ import { action } from "./layout.js";
  * @typedef {object} Form
  * @property {(Child | Child[])[]} content
  * @property {string} submit The label of the button.
+ * @property {string} [dismiss] The label of the button that closes a dialog, where "Close" could be misread.
  * @property {boolean} [isDangerous]
  * @property {(attempt: Attempt) => Promise<{ message: string, url?: string, keepsScreen?: boolean }>} act Afterwards the screen is read
  *   again, or
@@ -96,7 +97,7 @@ export function openDialog(title, form, { refreshes = true } = {}) {
   const heading = h("h2", { id: newId() }, title);
   const element = writeForm(
     form,
-    action("close", text.close(), () => element.hasAttribute("aria-busy") || dialog.close()),
+    action("close", form.dismiss ?? text.close(), () => element.hasAttribute("aria-busy") || dialog.close()),
   );
   const dialog = h("dialog", { class: "o-dialog", "aria-labelledby": heading.id }, heading, element);
   showModal(dialog, {

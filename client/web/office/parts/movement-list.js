@@ -6,6 +6,7 @@ import { h } from "../../shared/elements.js";
 import { dateTime } from "../../shared/locale.js";
 import { text as movementText } from "../../shared/messages/messages-movements.js";
 import { describe } from "../../shared/movement-labels.js";
+import { url } from "../../shared/navigation.js";
 import { reasonText } from "../../shared/store-reasons.js";
 import { amount } from "../data/catalog.js";
 import { at } from "../data/client.js";
@@ -83,6 +84,7 @@ function documentOf(record) {
   if (reference?.startsWith("ST-") && record.reasonCode === "STOCKTAKE") return link(at`/stocktakes/${reference}`, text.stocktake());
   const undone = /^undo of (RUN-.*)/.exec(reason ?? "")?.[1];
   if (runId) return link(at`/runs/${undone ?? runId}`, text.run());
+  if (record.reasonCode === "TRANSFER_REQUEST") return reference ? link(url("/transfers", { reference }), reference) : null;
   if (holdId) return link(at`/holds/${holdId}`, reference ?? text.hold());
   return reference ? userText(reference) : null;
 }

@@ -91,6 +91,7 @@ export function openPauseStore(status) {
       hint(text.timesIn({ zone: Intl.DateTimeFormat().resolvedOptions().timeZone })),
     ],
     submit: text.pause(),
+    dismiss: text.goBack(),
     act: changeState(status, change, text.pauseSaved()),
   });
 }
@@ -100,6 +101,7 @@ export const openCloseStore = (status) =>
   openDialog(text.closeStore({ store: storeName(status.storeId) }), {
     content: [h("p", {}, text.closeExplained()), banner("warn", text.closeWarning())],
     submit: text.closeAction(),
+    dismiss: text.goBack(),
     isDangerous: true,
     act: changeState(status, () => ({ tradingState: "CLOSED" }), text.closed()),
   });
@@ -109,5 +111,6 @@ export const openReopenStore = (status, label) =>
   openDialog(label, {
     content: [h("p", {}, text.reopenExplained({ store: storeName(status.storeId) }))],
     submit: label,
+    dismiss: text.goBack(),
     act: changeState(status, () => ({ tradingState: "OPEN" }), text.reopened()),
   });

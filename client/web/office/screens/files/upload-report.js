@@ -37,7 +37,7 @@ import { withFieldNames } from "./upload-options.js";
  * @property {string[]} newStores
  * @property {string[]} warnings
  * @property {{ total: number, withStock: number, rows: AbsentRow[] }} [absent]
- * @property {{ created: number, changed: number, changes: ListedEntry[], problems: Rejection[] }} [catalog]
+ * @property {{ created: number, changed: number, stopped?: number, changes: ListedEntry[], problems: Rejection[] }} [catalog]
  * @property {{ format: string, encoding: string | null, separator: string | null, sheet: string | null, ignoredColumns: string[],
  *   columns: { field: string, header: string, storeId: string | null }[] }} detected
  */
@@ -188,6 +188,7 @@ export async function importReport(report, mode) {
   ]);
   const notes = [
     newStores.length > 0 && h("p", {}, text.newStores({ count: newStores.length, stores: newStores.slice(0, 20).join(", ") })),
+    Boolean(catalog?.stopped) && h("p", {}, text.stopsSales({ count: catalog?.stopped ?? 0 })),
     ...skippedNotes(report.skippedByReason),
     ...warnings.map((warning) => h("p", {}, warning.includes("OLD was renamed to NEW") ? text.maybeRenamed() : english(warning))),
   ].filter((note) => note !== false);
