@@ -2396,6 +2396,8 @@ export interface components {
       rows: RowBody[];
       /** The ID of the store whose balances are being sent. */
       storeId: string;
+      /** `PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open. */
+      tradingState?: TradingState | null;
     };
     /** The `stock.reset` webhook message. */
     ResetMessage: {
@@ -3158,7 +3160,9 @@ export interface components {
       retired: boolean;
       /** Units kept back as a buffer, which holds may not reserve. */
       safetyStock: number;
-      /** Units that a new hold could reserve. Always 0 for a retired row. */
+      /** Whether the item's sale is stopped. Absent if not. */
+      saleStopped?: boolean;
+      /** Units that a new hold could reserve. Always 0 for a retired row, and while the item's sale is stopped. */
       sellable: number;
       /** `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise. */
       signalBasis?: string | null;
@@ -3346,7 +3350,9 @@ export interface components {
       retired: boolean;
       /** Units kept back as a buffer, which holds may not reserve. */
       safetyStock: number;
-      /** Units that a new hold could reserve. Always 0 for a retired row. */
+      /** Whether the item's sale is stopped. Absent if not. */
+      saleStopped?: boolean;
+      /** Units that a new hold could reserve. Always 0 for a retired row, and while the item's sale is stopped. */
       sellable: number;
       /** The sequence number of the last feed record applied to the view. */
       seq: number;
@@ -3354,6 +3360,8 @@ export interface components {
       signalBasis?: string | null;
       /** The ID of the store that holds this stock. */
       storeId: string;
+      /** `PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open. */
+      tradingState?: TradingState | null;
       /** The row's version number, which increases whenever the row changes. */
       version: number;
     };
@@ -3371,6 +3379,8 @@ export interface components {
       seq: number;
       /** The ID of the store whose rows are listed. */
       storeId: string;
+      /** `PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open. */
+      tradingState?: TradingState | null;
     };
     /** The status of a node and its cluster. */
     Status: {

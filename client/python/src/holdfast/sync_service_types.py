@@ -649,8 +649,10 @@ class RowBody(TypedDict):
     """Whether the row is retired and accepts no new holds."""
     safetyStock: int
     """Units kept back as a buffer, which holds may not reserve."""
+    saleStopped: NotRequired[bool]
+    """Whether the item's sale is stopped. Absent if not."""
     sellable: int
-    """Units that a new hold could reserve. Always 0 for a retired row."""
+    """Units that a new hold could reserve. Always 0 for a retired row, and while the item's sale is stopped."""
     signalBasis: NotRequired[str | None]
     """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
     storeId: str
@@ -724,72 +726,6 @@ class SinkList(TypedDict):
 
     sinks: list[SinkBody]
     """The sinks, in the order in which they are configured."""
-
-
-@final
-class StateBody(TypedDict):
-    """A row, with the position and lag of the view that it was read from."""
-
-    available: int
-    """Units on hand minus units reserved. May be negative."""
-    backorderLimit: int
-    """Units that may be sold beyond the stock on hand."""
-    blocked: int
-    """The part of `reserved` that is blocked."""
-    committed: int
-    """The part of `reserved` that paid orders have yet to fulfil."""
-    cursor: str
-    """The feed cursor for `seq`, which includes the epoch."""
-    incoming: int
-    """Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5."""
-    itemId: str
-    """The ID of the item whose stock this row tracks."""
-    lagMs: int
-    """How far the view is behind the cluster, in milliseconds."""
-    lastSeq: int
-    """The sequence number of the row's last movement. Of two copies of a row, the one with the higher number is newer."""
-    lowStockAt: NotRequired[int | None]
-    """The sellable quantity at or below which the row is low on stock. Absent if the row has no such level."""
-    onHand: int
-    """Units physically in the store, according to the recorded movements. Negative when goods are owed."""
-    oversold: bool
-    """Whether reservations and sales exceed the stock, the backorder limit and `preordered` together."""
-    preordered: NotRequired[int | None]
-    """The promised units that rest on dated deliveries. Absent if there are none."""
-    reserved: int
-    """Units reserved by holds."""
-    retired: bool
-    """Whether the row is retired and accepts no new holds."""
-    safetyStock: int
-    """Units kept back as a buffer, which holds may not reserve."""
-    sellable: int
-    """Units that a new hold could reserve. Always 0 for a retired row."""
-    seq: int
-    """The sequence number of the last feed record applied to the view."""
-    signalBasis: NotRequired[str | None]
-    """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
-    storeId: str
-    """The ID of the store that holds this stock."""
-    version: int
-    """The row's version number, which increases whenever the row changes."""
-
-
-@final
-class StatePage(TypedDict):
-    """A consistent page of one store's rows."""
-
-    cursor: str
-    """The feed cursor for `seq`, which includes the epoch."""
-    lagMs: int
-    """How far the view is behind the cluster, in milliseconds."""
-    next: str | None
-    """Pass this as `after` to get the next page. Null on the last page."""
-    rows: list[RowBody]
-    """The rows, ordered by item ID."""
-    seq: int
-    """The sequence number of the last feed record applied to the view."""
-    storeId: str
-    """The ID of the store whose rows are listed."""
 
 
 @final
@@ -1240,6 +1176,8 @@ class ResetBody(TypedDict):
     """The stock rows in this part, ordered by item ID."""
     storeId: str
     """The ID of the store whose balances are being sent."""
+    tradingState: NotRequired[TradingState | None]
+    """`PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open."""
 
 
 @final
@@ -1250,6 +1188,78 @@ class ResetMessage(TypedDict):
     timestamp: str
     """When the message was built, in RFC 3339."""
     type: Literal["stock.reset"]
+
+
+@final
+class StateBody(TypedDict):
+    """A row, with the position and lag of the view that it was read from."""
+
+    available: int
+    """Units on hand minus units reserved. May be negative."""
+    backorderLimit: int
+    """Units that may be sold beyond the stock on hand."""
+    blocked: int
+    """The part of `reserved` that is blocked."""
+    committed: int
+    """The part of `reserved` that paid orders have yet to fulfil."""
+    cursor: str
+    """The feed cursor for `seq`, which includes the epoch."""
+    incoming: int
+    """Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5."""
+    itemId: str
+    """The ID of the item whose stock this row tracks."""
+    lagMs: int
+    """How far the view is behind the cluster, in milliseconds."""
+    lastSeq: int
+    """The sequence number of the row's last movement. Of two copies of a row, the one with the higher number is newer."""
+    lowStockAt: NotRequired[int | None]
+    """The sellable quantity at or below which the row is low on stock. Absent if the row has no such level."""
+    onHand: int
+    """Units physically in the store, according to the recorded movements. Negative when goods are owed."""
+    oversold: bool
+    """Whether reservations and sales exceed the stock, the backorder limit and `preordered` together."""
+    preordered: NotRequired[int | None]
+    """The promised units that rest on dated deliveries. Absent if there are none."""
+    reserved: int
+    """Units reserved by holds."""
+    retired: bool
+    """Whether the row is retired and accepts no new holds."""
+    safetyStock: int
+    """Units kept back as a buffer, which holds may not reserve."""
+    saleStopped: NotRequired[bool]
+    """Whether the item's sale is stopped. Absent if not."""
+    sellable: int
+    """Units that a new hold could reserve. Always 0 for a retired row, and while the item's sale is stopped."""
+    seq: int
+    """The sequence number of the last feed record applied to the view."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
+    storeId: str
+    """The ID of the store that holds this stock."""
+    tradingState: NotRequired[TradingState | None]
+    """`PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open."""
+    version: int
+    """The row's version number, which increases whenever the row changes."""
+
+
+@final
+class StatePage(TypedDict):
+    """A consistent page of one store's rows."""
+
+    cursor: str
+    """The feed cursor for `seq`, which includes the epoch."""
+    lagMs: int
+    """How far the view is behind the cluster, in milliseconds."""
+    next: str | None
+    """Pass this as `after` to get the next page. Null on the last page."""
+    rows: list[RowBody]
+    """The rows, ordered by item ID."""
+    seq: int
+    """The sequence number of the last feed record applied to the view."""
+    storeId: str
+    """The ID of the store whose rows are listed."""
+    tradingState: NotRequired[TradingState | None]
+    """`PAUSED` or `CLOSED` if the store takes no new carts or orders. Absent if it is open."""
 
 
 @final

@@ -36,4 +36,7 @@ public final class ResetBody extends JsonModel {
 
   /** The ID of the store whose balances are being sent. */
   public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** <code>PAUSED</code> or <code>CLOSED</code> if the store takes no new carts or orders. Absent if it is open. May be null. */
+  public String tradingState() { return read("tradingState", JsonNode::asText); }
 }

@@ -56,7 +56,10 @@ public final class RowBody extends JsonModel {
   /** Units kept back as a buffer, which holds may not reserve. */
   public long safetyStock() { return at("safetyStock").asLong(); }
 
-  /** Units that a new hold could reserve. Always 0 for a retired row. */
+  /** Whether the item's sale is stopped. Absent if not. */
+  public boolean saleStopped() { return at("saleStopped").asBoolean(false); }
+
+  /** Units that a new hold could reserve. Always 0 for a retired row, and while the item's sale is stopped. */
   public long sellable() { return at("sellable").asLong(); }
 
   /** <code>SHELF</code> if signals and the low-stock list leave out the backorder limit. Absent otherwise. May be null. */
