@@ -136,7 +136,7 @@ fn incomplete_or_contradictory_arguments_are_refused() {
         ("transfer document ship TR-1 A=0", "transfer document ship TR-1 A"),
         ("transfer import a.csv --as supplier-returns", "transfer import a.csv"),
         ("stocktake open S1 --category Dairy", "stocktake open S1 --category Dairy --prefix A"),
-        ("report -o json items --store S1", "report --store S1 stock-value"),
+        ("report -o json items --store S1", "report items"),
         ("cluster config set requireKnownStores=true", "cluster config set requireKnownStores=2"),
         ("watch --signal low-stock,OUT_OF_STOCK", "watch --signal SOLD"),
     ] {

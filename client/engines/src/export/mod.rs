@@ -6,7 +6,7 @@ mod parquet_file;
 mod past_rows;
 pub mod stock_reports;
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::fs::File;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
@@ -16,8 +16,8 @@ use holdfast_files::cell_text::quote_padded;
 use holdfast_files::money;
 use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{CatalogItem, HoldLine, Row};
-use holdfast_sdk::model::{ItemId, StoreId, Unit, to_decimal};
-use holdfast_sdk::{CatalogQuery, Client, TransferQuery};
+use holdfast_sdk::model::{ItemId, StoreId, TransferId, Unit, to_decimal};
+use holdfast_sdk::{CatalogQuery, Client, Error, TransferQuery};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -159,6 +159,7 @@ const HOLD: &[Column] = &[
     ("kind", Text),
     ("reason", Text),
     ("writtenOff", Number),
+    ("transferId", Text),
 ];
 
 /// The columns of a catalog entry.
@@ -372,19 +373,41 @@ impl ExportOptions {
                 }
             }
             What::Holds => {
+                let requests = request_holds(client, store.clone()).await?;
                 let mut holds = client.open_holds(store.as_ref()).await?;
                 while let Some(hold) = holds.try_next().await? {
                     let (hold_id, owner) = (&hold.hold_id, &hold.owner);
                     let (order_id, expires_at) = (&hold.order_id, &hold.expires_at);
-                    let (kind, reason) = (&hold.kind, &hold.reason);
+                    let (kind, reason, transfer_id) = (&hold.kind, &hold.reason, requests.get(hold_id));
                     for line in hold.lines.iter().filter(|line| is_selected(&line.item_id)) {
-                        lines.put(&OpenLine { hold_id, line, owner, order_id, expires_at, kind, reason })?;
+                        lines.put(&OpenLine {
+                            hold_id,
+                            line,
+                            owner,
+                            order_id,
+                            expires_at,
+                            kind,
+                            reason,
+                            transfer_id,
+                        })?;
                     }
                 }
             }
         }
         lines.finish()
     }
+}
+
+/// Returns the ID of each open request from `store`, or from any, by the ID of the hold that reserves its units.
+async fn request_holds(client: &Client, store: Option<StoreId>) -> Result<HashMap<String, String>, Error> {
+    let mut query = TransferQuery::default();
+    query.from_store_id = store;
+    let with_hold = |id: String| Some((id.parse::<TransferId>().ok()?.request_hold().to_string(), id));
+    Ok(transfers::requests(client, query)
+        .await?
+        .into_iter()
+        .filter_map(|it| with_hold(it.transfer_id))
+        .collect())
 }
 
 /// Flattens the members of an entry that people edit in a spreadsheet.
@@ -486,4 +509,6 @@ struct OpenLine<'a> {
     kind: &'a Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    transfer_id: Option<&'a String>,
 }

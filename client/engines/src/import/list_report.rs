@@ -118,7 +118,7 @@ impl<'a> ListReport<'a> {
     }
 
     pub fn reject<T>(&mut self, line: &Line<T>, reason: &str) -> CliResult {
-        self.rejections.add(line.number, reason, &line.text)
+        self.rejections.add(line.number, &reason.replace("\n  ", "; "), &line.text)
     }
 
     pub fn record<T>(&mut self, line: &Line<T>, id: String, change: String) {

@@ -6,6 +6,7 @@
 mod absent;
 mod agreeing;
 mod as_of;
+mod booked_lines;
 mod catalog;
 mod commands;
 mod create_mode;

@@ -1,21 +1,19 @@
 //! `holdfast transfer import`: books a list of transfers, expected deliveries or returns to suppliers.
 //!
-//! A transfer's ID is a hash of its reference, its stores and its item, so importing a file again adds nothing twice. A return is an
-//! adjustment, and is recognised by its reference in the row's history.
+//! A transfer's ID is a hash of its reference, its stores and its item, so two imports of one file cannot both create it.
 
 use std::collections::{BTreeSet, HashMap};
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_files::columns::{KnownItems, TransferArgs, TransferKind, TransferLine, read_transfers};
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::api::{Adjustment, BatchCommand, ErrorCode, NewShipment, Problem, Record};
-use holdfast_sdk::model::{
-    Command, Reason, ReasonCode, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9,
-};
-use holdfast_sdk::{Client, Error, MovementQuery};
+use holdfast_sdk::api::{Adjustment, BatchCommand, NewShipment, Problem};
+use holdfast_sdk::model::{Command, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9};
+use holdfast_sdk::{Client, Error};
 use sha2::{Digest, Sha256};
 use uuid::Builder;
 
+use super::booked_lines::{self, Booking};
 use super::list_report::{Line, ListOptions, ListReport};
 use crate::Task;
 use crate::cluster::{known_items, known_stores, model_version};
@@ -51,18 +49,21 @@ impl TransferImport {
         let bar = out.progress(lines.len() as u64, "import");
         for lines in lines.chunks(BATCH) {
             let booked = stream::iter(lines)
-                .map(|(line, _)| booked_qty(client, &line.stated))
+                .map(|(line, _)| booked_lines::find(client, &line.stated, id_of(&line.stated)))
                 .buffered(CONCURRENT_READS);
-            let booked: Vec<Option<u64>> =
+            let booked: Vec<Booking> =
                 booked.try_collect().await.map_err(|error| report.interrupted(error))?;
             let mut new = Vec::new();
             for ((line, command), booked) in lines.iter().zip(booked) {
                 match booked {
-                    None => {
+                    Booking::None => {
                         new.push((line, BatchCommand { command: command.clone(), idempotency_key: None }));
                     }
-                    Some(qty) if qty == line.stated.qty.get() => report.record_unchanged(),
-                    Some(qty) => {
+                    Booking::Same => report.record_unchanged(),
+                    Booking::Cancelled => {
+                        report.reject(line, "this line of the document has been cancelled; to book it again, use another reference")?;
+                    }
+                    Booking::Other(qty) => {
                         let qty = amounts::in_unit(qty.cast_signed(), known.unit_of(&line.stated.item));
                         report.reject(line, &format!("this line of the document is already booked, with {qty}; correct that, or use another reference"))?;
                     }
@@ -182,47 +183,6 @@ fn command_of(kind: TransferKind, line: &TransferLine) -> Result<Command, String
     body.expected_at = line.expected_at.map(rfc3339);
     body.requested = kind == TransferKind::Requests;
     body.into_command()
-}
-
-/// Returns the quantity with which an earlier import has booked the line, if one has.
-async fn booked_qty(client: &Client, line: &TransferLine) -> Result<Option<u64>, Error> {
-    if line.to.is_none() {
-        return returned_qty(client, line).await;
-    }
-    match client.transfer_details(id_of(line)).await {
-        Err(error) if error.code() == Some(ErrorCode::UnknownTransfer) => Ok(None),
-        // The file may state what was requested or what was sent, and an export what is still in transit.
-        found => found.map(|it| {
-            let is_stated = it.requested_qty == Some(line.qty.get()) || line.id.is_some();
-            Some(if is_stated { line.qty.get() } else { it.qty })
-        }),
-    }
-}
-
-async fn returned_qty(client: &Client, line: &TransferLine) -> Result<Option<u64>, Error> {
-    let mut query = MovementQuery::default();
-    (query.store_id, query.item_id) = (line.from.clone(), Some(line.item.clone()));
-    query.reference.clone_from(&line.reference);
-    let mut returns = HashMap::new();
-    loop {
-        let page = match client.find_movements(&query).await {
-            Err(error) if error.code() == Some(ErrorCode::UnknownItem) => return Ok(None),
-            page => page?,
-        };
-        for record in page.movements {
-            let Record::Movement(movement) = record else { continue };
-            let code = movement.reason.as_deref().and_then(ReasonCode::of_reason);
-            if let Some(seq) = movement.reverses_seq {
-                returns.remove(&seq);
-            } else if code == Some(ReasonCode::SupplierReturn) {
-                returns.insert(movement.seq, movement.qty.unsigned_abs());
-            }
-        }
-        query.after = page.next;
-        if query.after.is_none() {
-            return Ok(returns.into_values().reduce(u64::saturating_add));
-        }
-    }
 }
 
 #[cfg(test)]

@@ -19,7 +19,6 @@ const MAX_LISTED_ITEMS: usize = 10;
 
 /// Arguments of `holdfast report`.
 #[derive(Debug, Args)]
-#[command(args_conflicts_with_subcommands = true)]
 pub struct ReportArgs {
     /// Report only on this store
     #[arg(long)]
@@ -61,12 +60,17 @@ type Figures<'a> = (&'a str, ReportFigures, &'a ValuedLosses);
 
 impl ReportArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let Period { from, to, time_zone } = &self.period;
+        let has_options = self.store.is_some() || [from, to, time_zone].iter().any(|option| option.is_some());
         match self.other {
+            // The parser's own rule for this would also refuse the global options.
+            Some(_) if has_options => {
+                return Err(Failure::Usage("put the options of a report after its name".to_owned()));
+            }
             Some(StockReport::StockValue(args)) => return args.run(client, out).await,
             Some(StockReport::Items(args)) => return args.run(client, out).await,
             None => {}
         }
-        let Period { from, to, time_zone } = &self.period;
         let read =
             || client.report_in(time_zone.as_deref(), self.store.as_ref(), from.as_deref(), to.as_deref());
         let mut report = read().await?;

@@ -1,0 +1,103 @@
+//! Finds what the cluster already has of a line of a transfer list, so that importing a file again adds nothing twice.
+
+use std::collections::BTreeMap;
+
+use holdfast_files::columns::TransferLine;
+use holdfast_sdk::api::{ErrorCode, Movement, Record, TransferDetails};
+use holdfast_sdk::model::{ReasonCode, TransferId};
+use holdfast_sdk::{Client, Error, MovementQuery, TransferQuery};
+
+use crate::cluster::transfers;
+
+/// What has become of a line.
+pub enum Booking {
+    None,
+    /// It is booked as the file states it.
+    Same,
+    /// It is booked with this other quantity.
+    Other(u64),
+    /// Its transfer has been cancelled, and the ID cannot be used again.
+    Cancelled,
+}
+
+/// Looks for `line`, which gets the ID `id` if it is a transfer.
+pub async fn find(client: &Client, line: &TransferLine, id: TransferId) -> Result<Booking, Error> {
+    let of_qty = |qty: u64| if qty == line.qty.get() { Booking::Same } else { Booking::Other(qty) };
+    if line.to.is_none() {
+        return Ok(returned_qty(client, line).await?.map_or(Booking::None, of_qty));
+    }
+    let transfer = match client.transfer_details(id).await {
+        Err(error) if error.code() == Some(ErrorCode::UnknownTransfer) => {
+            under_another_id(client, line).await?
+        }
+        found => Some(found?),
+    };
+    Ok(match transfer {
+        None => Booking::None,
+        Some(transfer) if transfer.status == "CANCELLED" => Booking::Cancelled,
+        // An export states what was still in transit, and a request may have been shipped in part.
+        Some(transfer) if line.id.is_some() || transfer.requested_qty == Some(line.qty.get()) => {
+            Booking::Same
+        }
+        Some(transfer) => of_qty(transfer.qty),
+    })
+}
+
+/// Finds the line in its document, which a plan or a person may have entered already.
+async fn under_another_id(client: &Client, line: &TransferLine) -> Result<Option<TransferDetails>, Error> {
+    if line.id.is_some() {
+        return Ok(None);
+    }
+    let mut query = TransferQuery::default();
+    (query.from_store_id, query.to_store_id) = (line.from.clone(), line.to.clone());
+    (query.item_id, query.reference) = (Some(line.item.clone()), line.reference.clone());
+    let found = [transfers::requests(client, query.clone()).await?, transfers::all(client, query).await?];
+    let is_line =
+        |it: &TransferDetails| it.status != "CANCELLED" && it.from_store_id.is_empty() == line.from.is_none();
+    Ok(found.into_iter().flatten().find(is_line))
+}
+
+/// Returns the units that went back to the supplier under the line's reference, unless all of that has been reversed.
+async fn returned_qty(client: &Client, line: &TransferLine) -> Result<Option<u64>, Error> {
+    let mut query = MovementQuery::default();
+    (query.store_id, query.item_id) = (line.from.clone(), Some(line.item.clone()));
+    query.reference.clone_from(&line.reference);
+    let mut returns: BTreeMap<u64, u64> = BTreeMap::new();
+    for_each(client, query.clone(), |movement| {
+        if movement.reason.as_deref().and_then(ReasonCode::of_reason) == Some(ReasonCode::SupplierReturn)
+            && movement.goods_moved() < 0
+        {
+            returns.insert(movement.seq, movement.goods_moved().unsigned_abs());
+        }
+    })
+    .await?;
+    if let Some(&first) = returns.keys().next() {
+        // A reversal has a reference of its own.
+        (query.reference, query.after) = (None, Some(first));
+        for_each(client, query, |movement| _ = movement.reverses_seq.and_then(|seq| returns.remove(&seq)))
+            .await?;
+    }
+    Ok(returns.into_values().reduce(u64::saturating_add))
+}
+
+async fn for_each(
+    client: &Client,
+    mut query: MovementQuery,
+    mut visit: impl FnMut(&Movement),
+) -> Result<(), Error> {
+    loop {
+        let page = match client.find_movements(&query).await {
+            Err(error) if error.code() == Some(ErrorCode::UnknownItem) => return Ok(()),
+            page => page?,
+        };
+        for record in &page.movements {
+            if let Record::Movement(movement) = record {
+                visit(movement);
+            }
+        }
+        query.after = page.next;
+        if query.after.is_none() {
+            return Ok(());
+        }
+    }
+}
