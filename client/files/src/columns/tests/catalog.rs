@@ -2,17 +2,20 @@
 
 use indicatif::ProgressBar;
 
-use super::{StockArgs, StockReader, check, check_refused};
+use super::{CatalogLine, StockArgs, StockReader, check, check_refused};
 
-/// Returns each catalog line as `ITEM|NAME|CODES|COMPONENTS`, followed by `!` and its faults if it has any.
-pub fn entries(text: &str, flags: &[&str]) -> Vec<String> {
+pub fn lines(text: &str, flags: &[&str]) -> Vec<CatalogLine> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), text).unwrap();
     let mut reader = StockReader::open(file.path(), &StockArgs::of(flags), &ProgressBar::hidden()).unwrap();
     *reader.known_items() = super::known_items();
+    std::iter::from_fn(|| reader.next().unwrap()).filter_map(|line| line.catalog).collect()
+}
+
+/// Returns each catalog line as `ITEM|NAME|CODES|COMPONENTS`, followed by `!` and its faults if it has any.
+pub fn entries(text: &str, flags: &[&str]) -> Vec<String> {
     let mut entries = Vec::new();
-    while let Some(line) = reader.next().unwrap() {
-        let Some(entry) = line.catalog else { continue };
+    for entry in lines(text, flags) {
         let codes = entry
             .codes
             .iter()

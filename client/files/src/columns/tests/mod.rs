@@ -3,6 +3,7 @@
 mod ambiguity;
 mod catalog;
 mod counts;
+mod details;
 mod languages;
 mod past_sales;
 mod sales_log;

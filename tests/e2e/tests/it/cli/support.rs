@@ -1,5 +1,7 @@
 //! A one-node cluster with authentication, and helpers with which the CLI tests run command lines against it.
 
+use std::path::Path;
+
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Sync, WAIT_LIMIT};
 use serde_json::Value;
@@ -58,6 +60,19 @@ impl Shell {
         }
         text
     }
+}
+
+/// Runs the `sh` blocks of a guide unchanged, in one shell. Returns their output like [`output`].
+pub async fn run_guide(shell: &Shell, name: &str) -> String {
+    let guide = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides").join(name);
+    let guide = std::fs::read_to_string(guide).unwrap();
+    let script: String =
+        guide.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0).collect();
+    let path = format!("{}:{}", current_bin().display(), std::env::var("PATH").unwrap());
+    let mut bash = Command::new("bash");
+    bash.args(["-euc", &script]).current_dir(shell.dir.path()).kill_on_drop(true);
+    bash.env_clear().env("PATH", path).env("HOLDFAST_API_KEY", ADMIN_KEY);
+    output(bash.env("HOLDFAST_ENDPOINTS", shell.cluster.endpoints().join(",")), 0).await
 }
 
 /// Runs a command and checks its exit code. Returns all its output, with runs of whitespace reduced to one space.

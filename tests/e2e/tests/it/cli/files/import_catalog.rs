@@ -155,5 +155,9 @@ async fn an_import_does_not_raise_the_model_version_for_the_catalog() {
     assert_eq!(report["created"], 1);
     assert!(report["catalog"]["notImported"].as_str().unwrap().contains("raise-model-version"), "{report}");
     shop.run("import stock.csv --catalog-only", 1).await;
+    shop.write("more.csv", "Store,SKU,Qty,Category\nU1,NEW,1,Dairy\n");
+    assert!(shop.run("import more.csv", 0).await.1.contains("costs were left out"));
+    shop.write("more.csv", "Store,SKU,Qty,Stop sale\nU1,RECALLED,1,yes\n");
+    assert!(shop.run("import more.csv", 1).await.1.contains("nothing was changed"));
     assert_eq!(version().await, before);
 }

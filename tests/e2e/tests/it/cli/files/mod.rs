@@ -3,6 +3,7 @@
 pub mod export_columns;
 pub mod import_absent;
 pub mod import_catalog;
+pub mod import_details;
 pub mod import_export;
 pub mod import_items;
 pub mod undo;

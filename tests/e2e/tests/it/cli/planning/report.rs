@@ -88,7 +88,10 @@ async fn late_reports_and_reversals_correct_the_counts_and_losses() {
     assert_eq!(totals(&report["total"], ["counts", "exactCounts", "lostUnits", "foundUnits"]), [2, 1, 3, 0]);
     assert_eq!(
         report["losses"],
-        json!([{"reason": "damaged", "units": 2}, {"reason": "missing at a count", "units": 1}])
+        json!([
+            {"reason": "damaged", "units": 2, "lostByUnit": [{"qty": 2}]},
+            {"reason": "missing at a count", "units": 1, "lostByUnit": [{"qty": 1}]},
+        ])
     );
     shell.json("sku create S2/A 50").await;
     for (line, minutes) in

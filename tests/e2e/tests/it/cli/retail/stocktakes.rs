@@ -1,16 +1,14 @@
 //! `holdfast stocktake`: tallies, count sheets, posting and cancelling.
 
-use std::path::Path;
 use std::process::Stdio;
 
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::{Cli, Cluster, WAIT_LIMIT};
 use serde_json::{Value, json};
-use tokio::process::Command;
 
 use crate::api::stocktakes::failover::kill_leader_while_posting;
 use crate::cli::files::import_export::{minutes_ago, totals};
-use crate::cli::support::{Shell, output, text_of};
+use crate::cli::support::{Shell, run_guide, text_of};
 
 const ID: &str = "ST-01981c50-0000-7000-8000-000000000001";
 
@@ -356,19 +354,11 @@ async fn post_waits_through_a_leader_failure() {
 
 #[tokio::test]
 async fn the_commands_of_the_guide_leave_the_documented_balances() {
-    let guide = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides/stocktakes.md");
-    let guide = std::fs::read_to_string(guide).unwrap();
-    let script: String =
-        guide.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0).collect();
-    let (mut cluster, dir) = (Cluster::start(1).await, tempfile::tempdir().unwrap());
-    let path = format!("{}:{}", current_bin().display(), std::env::var("PATH").unwrap());
-    let mut bash = Command::new("bash");
-    bash.args(["-euc", &script]).current_dir(dir.path()).kill_on_drop(true);
-    bash.env_clear().env("PATH", path).env("HOLDFAST_ENDPOINTS", cluster.endpoints().join(","));
-    let shown = output(&mut bash, 0).await;
+    let shell = Shell::start().await;
+    let shown = run_guide(&shell, "stocktakes.md").await;
     assert!(shown.contains("cola 55 60 -5 58"), "{shown}");
 
-    let rows = cluster.leader_http().await.get("/inventory/Leeds/items").await.expect(200).body;
+    let rows = shell.node().get("/inventory/Leeds/items").await.expect(200).body;
     let balances: Value =
         rows["rows"].as_array().unwrap().iter().map(|row| json!([row["itemId"], row["onHand"]])).collect();
     assert_eq!(balances, json!([["cola", 53], ["flour", 8], ["rice", 13], ["salt", 0]]));

@@ -1,0 +1,130 @@
+//! Files with costs and stop-sales, lists of stores and of transfers, and imports beside requests and unknown stores.
+
+use serde_json::json;
+
+use crate::cli::files::import_export::{Fixture, totals};
+
+#[tokio::test]
+async fn details_and_stores_survive_an_export_and_an_import_and_an_older_file_keeps_them() {
+    let (source, target) = tokio::join!(Fixture::start(), Fixture::start());
+    source.write(
+        "items.csv",
+        "Código;Nombre;Categoría;Proveedor;Atributos;Costo;Moneda;stopSale\n\
+         A;Taza;Hogar;=Acme;talla=M, color=rojo;1.234,50;EUR;\nB;Queso;Lácteos;;;1,250;KWD;Retirada 7\n",
+    );
+    source.write(
+        "stores.csv",
+        "Sucursal;Nombre;Estado;pausedFrom\nS1;Centro;abierta;2999-12-24\nS2;Norte;cerrada;\n",
+    );
+    assert_eq!(source.json("import items.csv --dry-run", 0).await["catalog"]["stopped"], 1);
+    source.run("import items.csv", 0).await;
+    source.run("store import stores.csv --time-zone Europe/Madrid", 0).await;
+    let mug = source.json("catalog get A", 0).await;
+    assert_eq!(mug["cost"], json!({"amountMinor": 123_450, "currency": "EUR"}));
+    assert_eq!(mug["attributes"], json!({"color": "rojo", "talla": "M"}));
+    let stores = source.json("store list", 0).await;
+    assert_eq!(
+        (&stores[0]["pausedFrom"], &stores[1]["tradingState"]),
+        (&json!("2999-12-23T23:00:00.000Z"), &json!("CLOSED"))
+    );
+
+    let exported = source.run("export catalog", 0).await.0;
+    assert!(
+        exported.contains(",Lácteos,,,1.250,KWD,Retirada 7\n") && exported.contains(",'=Acme,"),
+        "{exported}"
+    );
+    for form in ["csv", "jsonl", "parquet"] {
+        source.run(&format!("export catalog --to catalog.{form}"), 0).await;
+        source.run(&format!("export stores --to list.{form}"), 0).await;
+        let catalog = source.json(&format!("import catalog.{form}"), 0).await["catalog"].take();
+        assert_eq!(totals(&catalog, ["changed", "unchanged", "leftOut"]), [0, 2, 0], "{form}");
+        assert_eq!(
+            totals(&source.json(&format!("store import list.{form}"), 0).await, ["applied", "unchanged"]),
+            [0, 2]
+        );
+    }
+    target.write("catalog.csv", &exported);
+    target.write("list.csv", &source.read("list.csv"));
+    target.run("import catalog.csv", 0).await;
+    target.run("store import list.csv", 0).await;
+    assert_eq!(target.run("export catalog", 0).await.0, exported);
+    assert_eq!(target.json("store list", 0).await, stores);
+
+    source.write("old.csv", "itemId,name,codes,components\nA,Mug,[],[]\nB,Cheese,[],[]\n");
+    assert_eq!(source.json("import old.csv", 0).await["catalog"]["changed"], 2);
+    let renamed = exported.replace("Taza", "Mug").replace("Queso", "Cheese");
+    assert_eq!(source.run("export catalog", 0).await.0, renamed);
+
+    source.write("recall.csv", "SKU,Stop sale\nB,no\nTYPO,recall\n");
+    let (_, warnings) = source.run("import recall.csv", 1).await;
+    assert!(warnings.contains("stays stopped") && warnings.contains("no entry and no row"), "{warnings}");
+    assert_eq!(source.run("export catalog", 0).await.0, renamed);
+}
+
+#[tokio::test]
+async fn imports_and_undos_respect_unknown_stores_stop_sales_and_requests() {
+    let shop = Fixture::start().await;
+    for line in [
+        "store put West",
+        "cluster config set requireKnownStores=true",
+        "store put S1",
+        "catalog put CHEESE --unit kg --decimals 3",
+        "catalog put MUG --name Mug",
+        "catalog stop-sale MUG --reason recall",
+        "sku create S1/CHEESE 5000",
+    ] {
+        shop.run(line, 0).await;
+    }
+    shop.write("stock.csv", "Store,SKU,Qty\nWest,MUG,4\nWest,CHEESE,1\nwest,POT,1\n");
+    for flag in [" --dry-run", ""] {
+        let report = shop.json(&format!("import stock.csv{flag}"), 1).await;
+        assert_eq!((totals(&report, ["created", "rejected"]), &report["newStores"]), ([2, 1], &json!([])));
+        assert!(
+            report["rejections"][0]["reason"].as_str().unwrap().contains("did you mean \"West\"?"),
+            "{report}"
+        );
+    }
+    let run = shop.json("movements West/CHEESE", 0).await[0]["runId"].take();
+
+    shop.write(
+        "moves.csv",
+        "Origen;Destino;Código;Cantidad;Documento\nS1;West;CHEESE;1,5;TR-1\nS1;west;CHEESE;1;TR-1\n",
+    );
+    for flag in [" --dry-run", ""] {
+        let report = shop.json(&format!("transfer import moves.csv --as requests{flag}"), 1).await;
+        assert_eq!(totals(&report, ["applied", "rejected"]), [1, 1]);
+    }
+    shop.write("delivery.csv", "SKU,Qty,ETA\nMUG,24,2999-01-02\n");
+    let delivery = "transfer import delivery.csv --as deliveries --to S1 --supplier Acme --reference PO-1";
+    shop.run(delivery, 0).await;
+    assert_eq!(totals(&shop.json("sku get S1/MUG", 0).await, ["incoming", "sellable"]), [24, 0]);
+    shop.write("delivery.csv", "SKU,Qty\nMUG,30\n");
+    assert!(shop.run(delivery, 1).await.1.contains("already booked, with 24"));
+
+    shop.run("export transfers --to open.csv", 0).await;
+    let open = shop.read("open.csv");
+    assert!(
+        open.contains(",REQUESTED,TR-1,S1,West,CHEESE,1500,0,0,")
+            && open.contains(",SHIPPED,PO-1,,S1,MUG,24,"),
+        "{open}"
+    );
+    assert_eq!(
+        totals(&shop.json("transfer import open.csv --as requests", 0).await, ["unchanged", "skipped"]),
+        [1, 1]
+    );
+    let request = open.lines().nth(1).unwrap().split(',').next().unwrap();
+    assert!(shop.run("export holds", 0).await.0.ends_with(&format!(
+        ",{request}
+"
+    )));
+
+    // The stop-sale is no use of West's mugs, but the request needs its row of cheese.
+    let undo = format!("undo {}", run.as_str().unwrap());
+    let (preview, undone) = (shop.json(&format!("{undo} --dry-run"), 0).await, shop.json(&undo, 0).await);
+    assert_eq!([&preview["createdRemoved"], &undone["createdRemoved"]], [1, 1]);
+    let rows = shop.json("sku list --store West", 0).await;
+    assert_eq!(
+        (rows.as_array().unwrap().len(), &rows[0]["itemId"], &rows[0]["onHand"]),
+        (1, &json!("CHEESE"), &json!(0))
+    );
+}
