@@ -4,6 +4,7 @@ import { prefer } from "./support/language.js";
 
 prefer(["es"]);
 const { errorText } = await import("../shared/errors.js");
+const { text: movements } = await import("../shared/messages/messages-movements.js");
 const { describe } = await import("../shared/movement-labels.js");
 const { reasonText } = await import("../shared/store-reasons.js");
 
@@ -20,4 +21,9 @@ test("only goods that leave are labelled as returned to their supplier", () => {
 test("a refusal is worded by its cause, and by its code if the cause is not known", () => {
   assert.equal(errorText({ code: "stock_blocked", problem: { cause: "SALE_STOPPED" } }), "La venta de este artículo está detenida.");
   assert.equal(errorText({ code: "insufficient_stock", cause: "constructor" }), "El sistema no tiene suficientes unidades.");
+});
+
+test("a request's reservation is not labelled as a customer's", () => {
+  const labels = ["RESERVED", "RELEASED"].map((kind) => describe({ kind, qty: 6, reasonCode: "TRANSFER_REQUEST" }).label);
+  assert.deepEqual(labels, [movements.setAside(), movements.noLongerSetAside()]);
 });

@@ -78,7 +78,7 @@ async fn retry_a_transfer(desk: &Desk, admin: &Http) {
     double_click(desk).await;
     desk.sees("[role=alert]", "may have been saved").await;
     desk.save("A transfer of 1 line").await;
-    assert_fields(&row(admin, "S1", "MUG").await, json!({"onHand": 7}));
+    assert_fields(&row(admin, "S1", "MUG").await, json!({"onHand": 10, "reserved": 3}));
 
     desk.open("/transfers/new?item=MUG&to=S2").await;
     desk.choose("from", "S1").await;
@@ -92,7 +92,7 @@ async fn retry_a_transfer(desk: &Desk, admin: &Http) {
     desk.browser.reload().await;
     desk.sees(".o-banner", "Do not enter it again").await;
     assert_eq!(desk.count("tbody tr").await, 0);
-    assert_fields(&row(admin, "S1", "MUG").await, json!({"onHand": 5}));
+    assert_fields(&row(admin, "S1", "MUG").await, json!({"onHand": 10, "reserved": 5}));
 }
 
 async fn discard_a_transfer_in_flight(desk: &Desk, admin: &Http) {
@@ -116,7 +116,7 @@ async fn discard_a_transfer_in_flight(desk: &Desk, admin: &Http) {
     enter("2").await;
     desk.click(SUBMIT, "").await;
     desk.sees("[role=alert]", "Do not enter it again").await;
-    assert_fields(&row(admin, "S1", "MUG").await, json!({"onHand": 4}));
+    assert_fields(&row(admin, "S1", "MUG").await, json!({"onHand": 10, "reserved": 6}));
 }
 
 async fn refund_an_order(desk: &Desk, admin: &Http) {

@@ -2,6 +2,7 @@
 
 mod decisions;
 mod desk;
+mod goods;
 mod mistakes;
 mod sample;
 mod sign_in;

@@ -60,7 +60,7 @@ async fn find_an_item(desk: &Desk, chain: &Sample) {
     desk.search("casserole", CASSEROLE).await;
     let rows = chain.get("/items/K-2006").await;
     let expected = listed(&rows, "rows").iter().map(|row| json!([row["storeId"], row["onHand"].to_string()]));
-    let script = "return [...document.querySelectorAll('tbody tr')].map(({cells}) => [cells[0].innerText, cells[1].innerText]);";
+    let script = "return [...document.querySelectorAll('tbody tr')].map(({cells}) => [cells[0].querySelector('a').pathname.split('/')[2], cells[1].innerText]);";
     assert_eq!(desk.browser.run(script).await, Value::from_iter(expected));
     desk.inspect("item").await;
 }
@@ -152,6 +152,7 @@ async fn create_a_transfer_and_a_delivery(desk: &Desk, chain: &Sample) {
     desk.choose("from", "Leeds").await;
     desk.choose("to", "York").await;
     desk.fill("[name=reference]", "TR-200").await;
+    desk.click("[name=leaves][value=now]", "").await;
     desk.fill("[name=item]", &format!("9521234020066{ENTER}9521234020066{ENTER}K-2007{ENTER}")).await;
     let quantities =
         "[...document.querySelectorAll('[name=qty]')].map((it) => it.value).sort().join() === '1,2'";
@@ -271,7 +272,8 @@ async fn upload_and_undo(desk: &Desk, chain: &Sample) {
 
 async fn report_and_download(desk: &Desk, chain: &Sample) {
     desk.section("Reports").await;
-    desk.sees(".o-figures", &format!("Units lost{}", chain.get("/report").await["total"]["lostUnits"])).await;
+    let pieces = chain.get("/report").await["lostByUnit"][0]["qty"].take();
+    desk.sees(".o-figures", &format!("Lost{pieces} pieces")).await;
     desk.inspect("reports").await;
 
     put(&chain.api, "/catalog/007", json!({"name": "=1+1"})).await.expect(200);
@@ -308,17 +310,24 @@ async fn accept_first(desk: &Desk, plan: &str) -> (String, String) {
     desk.act("accept").await;
     desk.click(".o-form [type=submit]", "").await;
     desk.sees("tbody tr:first-child .tag", "Accepted").await;
-    let link = desk.browser.run(&format!("return {}.pathname;", visible("tbody a", ""))).await;
+    let link = desk.browser.run(&format!("return {}.pathname;", visible("tbody .o-item a", ""))).await;
     let parts = Vec::from_iter(link.as_str().unwrap().split('/'));
     (parts[2].to_owned(), parts[4].to_owned())
 }
 
+async fn open_transfers(chain: &Sample) -> Vec<Value> {
+    let pages =
+        [chain.get("/transfers?status=REQUESTED").await, chain.get("/transfers?status=SHIPPED").await];
+    pages.iter().flat_map(|page| listed(page, "transfers")).cloned().collect()
+}
+
 async fn accept_suggestions(desk: &Desk, chain: &Sample) {
-    let open = async || listed(&chain.get("/transfers?status=SHIPPED").await, "transfers").to_vec();
-    let before = open().await;
+    let before = open_transfers(chain).await;
     desk.section("Planning").await;
     let (store, item) = accept_first(desk, "Replenishment").await;
-    let added = Value::from_iter(open().await.into_iter().filter(|transfer| !before.contains(transfer)));
+    let added = Value::from_iter(
+        open_transfers(chain).await.into_iter().filter(|transfer| !before.contains(transfer)),
+    );
     assert_fields(&added, json!([{"toStoreId": store, "itemId": item}]));
 
     let (store, item) = accept_first(desk, "Safety stock").await;
@@ -334,9 +343,8 @@ async fn accept_suggestions(desk: &Desk, chain: &Sample) {
 
 async fn accept_a_cancelled_suggestion_again(desk: &Desk, chain: &Sample) {
     let planned = async || {
-        let open = chain.get("/transfers?status=SHIPPED").await;
-        let is_planned = |it: &&Value| it["reference"].as_str().is_some_and(|it| it.starts_with("PLAN-"));
-        Value::from_iter(listed(&open, "transfers").iter().filter(is_planned).cloned())
+        let is_planned = |it: &Value| it["reference"].as_str().is_some_and(|it| it.starts_with("PLAN-"));
+        Value::from_iter(open_transfers(chain).await.into_iter().filter(is_planned))
     };
     let first = planned().await[0].take();
     let cancel = format!("/transfers/{}/cancel", first["transferId"].as_str().unwrap());
