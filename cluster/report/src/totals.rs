@@ -149,7 +149,8 @@ impl<'a> ReportBuilder<'a> {
             loss.valued = totals.finish();
         }
         let (items, without_cost) = self.valuation.largest_losses();
-        (report.valued, report.found_value) = (total.finish(), self.valuation.found_value());
+        report.valued = total.finish();
+        (report.found_value, report.found_by_unit) = self.valuation.found();
         (report.lost_items, report.items_without_cost) =
             (items, Some(without_cost).filter(|&items| items > 0));
         report

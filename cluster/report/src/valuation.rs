@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
-use holdfast_api::{LostItem, Money, MoneyTotals, UnitTotals, ValuedLosses};
+use holdfast_api::{LostItem, Money, MoneyTotals, UnitTotal, UnitTotals, ValuedLosses};
 use holdfast_model::{CatalogItem, ItemId};
 
 /// The most items that a report lists.
@@ -52,12 +52,12 @@ pub struct Valuation<'a> {
     lookup: CatalogLookup<'a>,
     entries: HashMap<ItemId, CatalogItem>,
     by_item: BTreeMap<ItemId, (i64, MoneyTotals)>,
-    found: MoneyTotals,
+    found: LossTotals,
 }
 
 impl<'a> Valuation<'a> {
     pub fn new(lookup: CatalogLookup<'a>) -> Self {
-        Self { lookup, entries: HashMap::new(), by_item: BTreeMap::new(), found: MoneyTotals::default() }
+        Self { lookup, entries: HashMap::new(), by_item: BTreeMap::new(), found: LossTotals::default() }
     }
 
     fn value(&mut self, item: &ItemId, qty: i64) -> Option<Money> {
@@ -76,13 +76,13 @@ impl<'a> Valuation<'a> {
     }
 
     pub fn find(&mut self, item: &ItemId, qty: i64) {
-        if let Some(value) = self.value(item, qty) {
-            self.found.add(&value);
-        }
+        let value = self.value(item, qty);
+        self.found.add(&Loss { entry: &self.entries[item], qty, value });
     }
 
-    pub fn found_value(&self) -> Vec<Money> {
-        self.found.to_vec()
+    /// What counts have found, at cost and by unit.
+    pub fn found(&self) -> (Vec<Money>, Vec<UnitTotal>) {
+        (self.found.value.to_vec(), self.found.by_unit.to_vec())
     }
 
     /// The items with the largest losses by value, followed by those without a cost, and the number of all items without one.

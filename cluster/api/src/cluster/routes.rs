@@ -137,7 +137,10 @@ pub(crate) mod openapi {
             let (least, most) = setting.range();
             (setting.name().to_owned(), json!({"type": "integer", "minimum": least, "maximum": most}))
         };
-        let properties: Map<String, Value> = Setting::all().map(property).collect();
+        let mut properties: Map<String, Value> = Setting::all().map(property).collect();
+        let flag = json!({"type": "integer", "minimum": 0, "maximum": 1});
+        let flag = if is_whole { flag } else { json!({"anyOf": [flag, {"type": "boolean"}]}) };
+        properties.insert(crate::cluster::REQUIRE_KNOWN_STORES.to_owned(), flag);
         let required = if is_whole { Setting::ALL.map(Setting::name).to_vec() } else { Vec::new() };
         json!({"type": "object", "properties": properties, "required": required, "additionalProperties": false})
     }

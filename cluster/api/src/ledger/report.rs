@@ -85,6 +85,9 @@ open_responses! {
         /// What counts found beyond the records, at cost. Absent like `lostValue`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         found_value: Vec<Money>,
+        /// The same by unit, because `foundUnits` adds grams to pieces. Absent if nothing was found.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        found_by_unit: Vec<UnitTotal>,
         /// The lost items that have no cost, and so are missing from `lostValue`. Absent if there are none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         items_without_cost: Option<u64>,
@@ -210,6 +213,7 @@ impl Report {
                 .collect(),
             valued: ValuedLosses::default(),
             found_value: Vec::new(),
+            found_by_unit: Vec::new(),
             items_without_cost: None,
             lost_items: Vec::new(),
         }

@@ -97,7 +97,7 @@ pub(crate) mod openapi {
             match route {
                 StoreRecordRoute::Put => document
                     .operation(route, "putStore", "Create, name, pause, close or open a store")
-                    .takes::<StoreChange>()
+                    .may_take::<StoreChange>()
                     .changes()
                     .answers::<StoreStatus>(200, "The store's status.")
                     .refuses(&[Code::ModelVersion, Code::MonitoringFull]),

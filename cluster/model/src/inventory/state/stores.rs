@@ -41,7 +41,8 @@ impl Inventory {
             || self.monitors.get(store).is_some()
     }
 
-    /// The store that `command` would create, with the row that it names there.
+    /// The store that `command` would create, with the row that it names there. An event names none, so that its sender can tell an
+    /// unknown store from an unknown item in a binary reply.
     #[must_use]
     pub fn unknown_store_in<'a>(&self, command: &'a Command) -> Option<(&'a StoreId, Option<RowKey>)> {
         let (store, item) = match (command.plain(), command.properties().target) {
@@ -49,7 +50,7 @@ impl Inventory {
             (Command::Heartbeat(heartbeat), _) => (&heartbeat.store, None),
             (Command::Order { action: OrderAction::Return(request), .. }, _) => (request.to.as_ref()?, None),
             (_, Target::Row(store, item) | Target::NewTransfer { to: store, item, .. }) => {
-                (store, Some(item))
+                (store, Some(item).filter(|_| command.event().is_none()))
             }
             _ => return None,
         };

@@ -103,6 +103,8 @@ impl Request {
                     crate::codec::encode(report).len() + report.largest.len() * LINE_BYTES
                 });
             extra += options.tagged.closed_notices.len() * LINE_BYTES;
+            extra +=
+                options.tagged.item_details.as_ref().map_or(0, |details| crate::codec::encode(details).len());
         }
         self.command.for_each_id(|id| extra += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
         if let Command::Stocktake { action, .. } = self.command.plain() {

@@ -103,6 +103,8 @@ pub enum ReasonCode {
     StorePaused,
     /// The store has closed.
     StoreClosed,
+    /// The units are reserved for a requested transfer, or are no longer.
+    TransferRequest,
 }
 
 /// The reason of an adjustment, a write-off or waste whose units went back to their supplier. A colon and more text may follow.
@@ -169,6 +171,7 @@ impl ReasonCode {
             Self::StoreOpened => "STORE_OPENED",
             Self::StorePaused => "STORE_PAUSED",
             Self::StoreClosed => "STORE_CLOSED",
+            Self::TransferRequest => "TRANSFER_REQUEST",
         }
     }
 }

@@ -15,7 +15,8 @@ use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, MovementKind, Refusal, ShortLine, StoreId, TransferStatus,
+    Cause, ClusterTime, HoldId, HoldKind, MovementKind, ReasonCode, Refusal, ShortLine, StoreId,
+    TransferStatus,
 };
 
 impl Inventory {
@@ -41,7 +42,7 @@ impl Inventory {
         let to = to.unwrap_or_else(|| self.row_or_create(step, by, names[1]).slot());
         let (row, cause) =
             (self.kept_row(step, by, from), Cause::Hold { hold, expires_at: None, order: None });
-        self.book(step, by, row, (MovementKind::Reserved, signed(qty), cause));
+        self.book(step, of_request(by), row, (MovementKind::Reserved, signed(qty), cause));
         let (seq, content) = (self.clock.last_seq, self.content(&shipment));
         let line =
             HoldLine { row: from, requested: qty, granted: qty, reserved: qty, confirmed: 0, released: 0 };
@@ -126,7 +127,7 @@ impl Inventory {
 
     fn release_request(&mut self, step: &mut Step, by: Attribution<'_>, hold: HoldId) -> Result<(), Refusal> {
         let ix = self.holds.find(hold).expect("an open request has its hold");
-        self.release_parts(step, by, ix, None, EndedBy::Release).map(drop)
+        self.release_parts(step, of_request(by), ix, None, EndedBy::Release).map(drop)
     }
 
     /// A count may have found fewer units than the request reserves, and those beyond it must be free.
@@ -150,4 +151,9 @@ impl Inventory {
     pub(crate) fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
         if self.is_request_hold(hold) { Err(Refusal::UnknownHold { hold }) } else { Ok(()) }
     }
+}
+
+/// Tells readers of the ledger that a hold's movement is no customer's.
+const fn of_request(by: Attribution<'_>) -> Attribution<'_> {
+    Attribution { code: Some(ReasonCode::TransferRequest), ..by }
 }

@@ -75,6 +75,10 @@ pub enum Done {
     },
     /// A group whose strategy is not the default.
     RankedGroup(Strategy),
+    /// A change of a store's state that a movement has announced.
+    StoreAnnounced {
+        seq: Int,
+    },
 }
 
 /// A row's balances immediately after the command.
@@ -112,7 +116,8 @@ impl Done {
             Outcome::Group(group) => group.strategy.unless_default().map_or(Self::Group, Self::RankedGroup),
             Outcome::CatalogItem(_) => Self::CatalogItem,
             Outcome::CatalogItemDeleted(_) => Self::CatalogItemDeleted,
-            Outcome::Store(_) => Self::Store,
+            Outcome::Store(_) if seq.get() == 0 => Self::Store,
+            Outcome::Store(_) => Self::StoreAnnounced { seq },
             Outcome::Stocktake(stocktake) => Self::Stocktake { stocktake: Id::of(stocktake.id.uuid()) },
             Outcome::GroupDeleted(_) => Self::GroupDeleted,
             Outcome::Booked(Booked { first_seq, conflict }) => {
@@ -160,6 +165,7 @@ impl Done {
                 let Target::Store(store) = command.properties().target else { return None };
                 (Outcome::Store(Box::new(state.store(store))), Seq(0))
             }
+            Self::StoreAnnounced { seq } => (Self::Store.outcome(command, state)?.0, seq.seq()),
             Self::Stocktake { stocktake } => {
                 (Outcome::Stocktake(Box::new(state.stocktake(stocktake.stocktake())?)), Seq(0))
             }

@@ -30,6 +30,7 @@ impl Refused {
             Refusal::InsufficientStock { lines, .. } if state.rules().exact_stored_replies => {
                 let is_bound = |line: &ShortLine| {
                     command.cart().is_some()
+                        || (state.rules().all_refusals_stored && takes_lines_from_state(command))
                         || ![0, line.requested].contains(&requested(command.plain(), &line.row))
                 };
                 let first = lines.iter().take(KEPT_LINES).any(is_bound).then(|| FirstLine::of(lines, state));
@@ -214,4 +215,12 @@ impl Refused {
             | Refusal::BatchAborted => return None,
         })
     }
+}
+
+/// Whether `command` can lack stock although it states no lines.
+fn takes_lines_from_state(command: &Command) -> bool {
+    matches!(
+        command.plain(),
+        Command::Action(_) | Command::Order { action: crate::OrderAction::Reroute { .. }, .. }
+    )
 }
