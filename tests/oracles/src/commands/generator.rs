@@ -51,7 +51,7 @@ impl Generator {
                 let percent = match family {
                     Family::Corrections => 60,
                     Family::Rows | Family::Holds | Family::Transfers | Family::Orders => 30,
-                    Family::Catalog | Family::Stocktakes | Family::Cluster => 15,
+                    Family::Catalog | Family::Trading | Family::Stocktakes | Family::Cluster => 15,
                     Family::Registry => 10,
                 };
                 if *families.entry(family).or_insert_with(|| self.rng.u8(..100) < percent) {

@@ -14,6 +14,7 @@ pub(super) enum Family {
     Orders,
     Corrections,
     Catalog,
+    Trading,
     Stocktakes,
     Registry,
     Cluster,
@@ -80,6 +81,7 @@ kinds! {
     C::CancelTransfer { .. } => (CancelTransfer, Transfers, 3),
     C::Reschedule { .. } => (Reschedule, Transfers, 1),
     C::Action(action) if matches!(**action, A::AmendDelivery { .. }) => (AmendDelivery, Transfers, 1),
+    C::Action(action) if matches!(**action, A::ShipRequest { .. }) => (ShipRequest, Transfers, 3),
     C::StoreEvent(event) if matches!(event.kind, E::Receipt { .. }) => (ReceiptEvent, Transfers, 1),
 
     C::Order { action: O::Place { .. }, .. } => (Place, Orders, 1),
@@ -123,6 +125,10 @@ kinds! {
     C::Heartbeat(_) => (Heartbeat, Catalog, 2),
     C::Action(action) if matches!(**action, A::PauseWriteBack { .. }) => (PauseWriteBack, Catalog, 1),
     C::StopMonitoring { .. } => (StopMonitoring, Catalog, 1),
+
+    C::Action(action) if matches!(**action, A::PutStore { .. }) => (PutStore, Trading, 3),
+    C::Action(action) if matches!(**action, A::DeleteStore { .. }) => (DeleteStore, Trading, 1),
+    C::Action(action) if matches!(**action, A::SetStopSale { .. }) => (SetStopSale, Trading, 3),
 
     C::Stocktake { action: S::Open { .. }, .. } => (OpenStocktake, Stocktakes, 1),
     C::Stocktake { action: S::Tally(_), .. } => (Tally, Stocktakes, 4),

@@ -177,6 +177,25 @@ pub const REPORTERS: Required = &[
     ),
 ];
 
+pub const HEAD_OFFICE: Required = &[
+    (&["requested shipment", "supplier return"], &["twice", "after a later count"]),
+    (
+        &[""],
+        &[
+            "stopped goods on a shelf",
+            "stopped handover refused",
+            "checkout off sale refused",
+            "order leaves a closed store",
+            "order stays in a closed store",
+            "unknown store refused",
+            "request shipped short",
+            "request cancelled",
+            "cancelled request shipped",
+            "cancellation of a request overtakes its shipment",
+        ],
+    ),
+];
+
 pub const MONEY: Required = &[
     (
         &[

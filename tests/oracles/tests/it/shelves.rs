@@ -81,6 +81,11 @@ fn an_ordinary_day_raises_no_notice() {
 }
 
 #[test]
+fn closed_stores_and_stopped_items_sell_nothing_and_requested_goods_leave_once() {
+    check(Day::HEAD_OFFICE, share(10));
+}
+
+#[test]
 fn buyers_get_what_they_are_owed_after_any_operation_in_any_order_state() {
     check(Day::MONEY, share(20).max(LEAST_ORDERS));
 }

@@ -7,12 +7,13 @@ mod orders;
 mod rows;
 mod stocktakes;
 mod stories;
+mod trading;
 mod transfers;
 mod values;
 
 use fastrand::Rng;
 use holdfast_model::{
-    ApiKeyAction, Command, History, Inventory, LetterAction, Record, RowKey, SHOP_FLOOR_VERSION, Seq,
+    Action, ApiKeyAction, Command, History, Inventory, LetterAction, Record, RowKey, SHOP_FLOOR_VERSION, Seq,
     SubscriptionAction, UtcMillis,
 };
 pub use values::{ITEMS, parsed};
@@ -109,6 +110,7 @@ impl Draw<'_> {
             Kind::CancelTransfer => self.cancel_transfer()?,
             Kind::Reschedule => self.reschedule()?,
             Kind::AmendDelivery => self.amend_delivery()?,
+            Kind::ShipRequest => self.ship_request(),
             Kind::ReceiptEvent => self.receipt_event()?,
             Kind::Place => self.place(),
             Kind::Checkout => self.checkout(),
@@ -145,6 +147,9 @@ impl Draw<'_> {
             Kind::Heartbeat => self.heartbeat(),
             Kind::PauseWriteBack => self.pause_write_back(),
             Kind::StopMonitoring => Command::StopMonitoring { store: self.store() },
+            Kind::PutStore => self.put_store(),
+            Kind::DeleteStore => Action::DeleteStore { store: self.store() }.into(),
+            Kind::SetStopSale => self.set_stop_sale(),
             Kind::OpenStocktake => self.open_stocktake(),
             Kind::Tally => self.tally()?,
             Kind::PostStocktake => self.post_stocktake()?,

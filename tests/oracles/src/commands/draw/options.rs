@@ -28,6 +28,7 @@ const MOVING: &[K] = &[
     K::Ship,
     K::ReceiveTransfer,
     K::CancelTransfer,
+    K::ShipRequest,
     K::Fulfil,
     K::Return,
 ];
@@ -78,6 +79,7 @@ impl Draw<'_> {
         let mut rng = self.rng.fork();
         let mut on = |kinds: &[K]| (is_careless || kinds.contains(&kind)) && rng.u8(..100) < percent;
         let target = command.properties().target;
+        let is_request = command.options().tagged.requested;
         let order = if let Target::Order(order) = target { self.state.order(order) } else { None };
 
         let mut options = CommandOptions::default();
@@ -148,6 +150,11 @@ impl Draw<'_> {
             tagged.agent_report =
                 (on(&[K::Heartbeat]) || on(&[K::Heartbeat])).then(|| Box::new(self.agent_report()));
             tagged.closed_notices.extend(on(&[K::Heartbeat]).then(|| self.letter_id()));
+            tagged.item_details =
+                (on(&[K::PutCatalogItem]) || on(&[K::PutCatalogItem])).then(|| Box::new(self.item_details()));
+            tagged.requested = is_request || (on(&[K::Transfer, K::Ship]) && self.rng.bool());
+            tagged.require_known_stores =
+                (on(&[K::Configure]) || on(&[K::Configure])).then(|| !self.chance(3));
         }
         command.with_options(options)
     }
@@ -219,7 +226,7 @@ impl Draw<'_> {
         rows
     }
 
-    fn metadata(&mut self) -> Metadata {
+    pub fn metadata(&mut self) -> Metadata {
         let entries = if self.is_extreme() { MAX_METADATA_ENTRIES } else { 1 };
         let labels: BTreeMap<String, String> =
             (0..entries).map(|key| (format!("label{key}"), self.text())).collect();

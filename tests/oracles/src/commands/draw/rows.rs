@@ -2,8 +2,8 @@
 
 use holdfast_model::{
     Action, CatalogItem, Command, Fact, FactKind, ItemId, MAX_TOTAL, Merge, MergeBalances, MovementKind,
-    Occurred, OrderEventKind, ReceiptKind, Record, Reverse, RowKey, RowView, ScaleLabel, StoreEventKind,
-    Strategy, Unit, VERSION_8,
+    Occurred, OrderEventKind, ReceiptKind, Record, Reverse, RowKey, RowView, SUPPLIER_RETURN, ScaleLabel,
+    StoreEventKind, Strategy, Unit, VERSION_8,
 };
 
 use super::{Draw, Drawn, ITEMS, Kind, parsed, read};
@@ -70,8 +70,9 @@ impl Draw<'_> {
         } else {
             -self.qty_of(&row).get().cast_signed()
         };
+        let reason = if self.chance(6) { parsed(SUPPLIER_RETURN) } else { self.text() };
         let (expected_version, RowKey { store, item }) = (self.expected_version(&row), row);
-        Command::Adjust { store, item, delta, reason: self.text(), reference: self.note(), expected_version }
+        Command::Adjust { store, item, delta, reason, reference: self.note(), expected_version }
     }
 
     pub fn count(&mut self, _: &RowKey) -> FactKind {

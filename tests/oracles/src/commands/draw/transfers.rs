@@ -1,7 +1,7 @@
 //! Commands on transfers and expected deliveries.
 
 use holdfast_model::{
-    Action, Cause, Command, Line, Origin, StoreEventKind, StoreId, TransferId, TransferView,
+    Action, Cause, Command, Line, Origin, StoreEventKind, StoreId, TransferId, TransferStatus, TransferView,
 };
 
 use super::values::quantity;
@@ -9,12 +9,15 @@ use super::{Draw, Drawn, Kind};
 
 impl Draw<'_> {
     fn open_transfer(&mut self) -> Drawn<TransferView> {
-        let ids = self.recent(|it| {
-            if let Cause::Transfer { transfer } = it.movement()?.cause { Some(transfer) } else { None }
+        let ids = self.recent(|it| match it.movement()?.cause {
+            Cause::Transfer { transfer } => Some(transfer),
+            Cause::Hold { hold, .. } => Some(hold.as_request()),
+            _ => None,
         });
         let state = self.state;
-        let known =
-            self.prefer(ids.into_iter().filter_map(|id| state.transfer(id)), |it| it.in_transit() > 0);
+        let known = self.prefer(ids.into_iter().filter_map(|id| state.transfer(id)), |it| {
+            it.status == TransferStatus::Shipped
+        });
         let mut view = known.ok_or_else(|| self.one_of(&[Kind::Transfer, Kind::Ship, Kind::Reverse]))?;
         if self.is_careless() && self.chance(3) {
             view.transfer = TransferId::from_uuid(self.uuid());
@@ -47,6 +50,23 @@ impl Draw<'_> {
         let (expected_at, reason, reference) =
             ((!self.chance(4)).then(|| self.future()), self.note(), self.note());
         Command::Ship { transfer, item, from, to, qty, expected_at, reason, reference }
+    }
+
+    /// Ships a request, or first makes one.
+    pub fn ship_request(&mut self) -> Command {
+        let ids = self.recent(|it| {
+            if let Cause::Hold { hold, .. } = it.movement()?.cause { Some(hold.as_request()) } else { None }
+        });
+        let (state, takes_cancelled) = (self.state, self.chance(4));
+        let is_waiting =
+            |it: &TransferView| it.is_request() && (takes_cancelled || it.status == TransferStatus::Shipped);
+        match self.prefer(ids.into_iter().filter_map(|id| state.transfer(id)), is_waiting) {
+            Some(it) => {
+                Action::ShipRequest { transfer: it.transfer, qty: self.maybe(2, |draw| draw.number(3)) }
+                    .into()
+            }
+            None => self.transfer().with_tagged(|tagged| tagged.requested = true),
+        }
     }
 
     pub fn receive_transfer(&mut self) -> Drawn {

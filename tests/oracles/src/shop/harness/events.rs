@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Command, Event, Fact, FactKind, ItemRef, Occurred, ReceiptKind, Reporter, Request, Reverse, RowKey,
-    RunId, Seq, StoreEvent, StoreEventKind, UtcMillis, VERSION_9,
+    RunId, SUPPLIER_RETURN, Seq, StoreEvent, StoreEventKind, UtcMillis, VERSION_9,
 };
 
 use super::names::{self, numbered, quantity};
@@ -54,7 +54,10 @@ fn event(report: &Report) -> Event {
 }
 
 fn store_event(report: &Report, kind: StoreEventKind) -> StoreEvent {
-    StoreEvent::new(names::store(report.shelf / ITEMS), event(report), kind)
+    let mut event = StoreEvent::new(names::store(report.shelf / ITEMS), event(report), kind);
+    event.reason =
+        matches!(report.act, Act::Move { flow: Flow::SupplierReturn, .. }).then(|| parsed(SUPPLIER_RETURN));
+    event
 }
 
 fn scans(report: &Report, units: u64) -> u64 {
@@ -131,7 +134,7 @@ fn event_kind(report: &Report) -> StoreEventKind {
     let item = goods(report, report.shelf);
     let scanned = |units| quantity(scans(report, units));
     match report.act {
-        Act::Move { flow: Flow::Waste, qty, .. } => {
+        Act::Move { flow: Flow::Waste | Flow::SupplierReturn, qty, .. } => {
             StoreEventKind::Waste { block: None, item, qty: scanned(qty) }
         }
         Act::Unblock { block, qty, .. } => {

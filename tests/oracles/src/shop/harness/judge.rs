@@ -180,7 +180,10 @@ impl Judge {
                 Ok(_) => applied(Units::NONE),
             };
             self.touched.insert(match operation.act {
-                Act::OnOrder(id, _) | Act::OnDelivery(id, _) | Act::Unblock { block: id, .. } => id,
+                Act::OnOrder(id, _)
+                | Act::OnDelivery(id, _)
+                | Act::Unblock { block: id, .. }
+                | Act::ShipRequest { request: id, .. } => id,
                 _ => operation.id,
             });
             shop.settle(operation, verdict).map_err(|why| format!("{why}: {operation:?}, {reply:?}"))?;
@@ -248,8 +251,10 @@ impl Judge {
             shop.check_row(shelf, shown)?;
             let pair = availability(None)?;
             let incoming = pair.incoming.iter().map(|(_, qty)| qty).sum();
+            let offer =
+                ShownRow { sellable: if shop.is_on_sale(shelf) { shown.sellable } else { 0 }, ..shown };
             ensure(
-                shown == ShownRow { on_hand: pair.on_hand, sellable: pair.sellable, incoming, ..shown },
+                offer == ShownRow { on_hand: pair.on_hand, sellable: pair.sellable, incoming, ..shown },
                 "availability differs from its row",
             )?;
             let any_time = UtcMillis(shop.now_ms)..=UtcMillis(i64::MAX);

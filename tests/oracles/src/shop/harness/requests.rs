@@ -5,8 +5,8 @@ use std::sync::Arc;
 use holdfast_model::{
     Action, CatalogItem, Checkout, Command, CommandOptions, EditRequest, Event, Fact, FactKind,
     FulfillmentMode, Goods, Key, Line, Merge, MergeBalances, Occurred, OrderAction, Origin, Owed,
-    PaymentOutcome, ReceiptKind, Request, Rerouting, ReturnRequest, RowKey, Source, SourcedLine, StoreEvent,
-    StoreEventKind, UtcMillis, fingerprint,
+    PaymentOutcome, ReceiptKind, Request, Rerouting, ReturnRequest, RowKey, SUPPLIER_RETURN, Source,
+    SourcedLine, StoreChange, StoreEvent, StoreEventKind, TradingState, UtcMillis, fingerprint,
 };
 
 use super::names::{self, euros, hold, line, lines, numbered, quantity, row};
@@ -14,7 +14,7 @@ use crate::commands::{keyless, parsed};
 use crate::shop::traffic::{StockTopic, Traffic};
 use crate::shop::world::act::{
     Act, Cancellation, DeliveryAct, Flow, OrderAct, Purchase, PurchaseKind, RefundTerms, Shipment, Supply,
-    Tender, Wanted,
+    Tender, Trading, Wanted,
 };
 use crate::shop::world::units::{CASE, ITEMS, KIT, Product, STORES};
 use crate::shop::world::{ALL_STORES, Shop};
@@ -80,7 +80,13 @@ pub const fn has_own_id(act: &Act) -> bool {
         ),
         _ => matches!(
             act,
-            Act::Place(_) | Act::Block { .. } | Act::Ship(_) | Act::Undo { .. } | Act::Count { .. }
+            Act::Place(_)
+                | Act::Block { .. }
+                | Act::Ship(_)
+                | Act::Request(_)
+                | Act::ShipRequest { .. }
+                | Act::Undo { .. }
+                | Act::Count { .. }
         ),
     }
 }
@@ -141,6 +147,38 @@ pub fn command(shop: &Shop, id: u64, act: &Act, occurred_at: Option<UtcMillis>) 
             options.from_block = shipment.block.map(hold);
             ship(id, shipment)
         }
+        Act::SetTrading { store, state: None } => Action::DeleteStore { store: names::store(store) }.into(),
+        Act::SetTrading { store, state: Some(state) } => {
+            let mut change = StoreChange::default();
+            change.state = Some(match state {
+                Trading::Open => TradingState::Open,
+                Trading::Paused => TradingState::Paused,
+                Trading::Closed => TradingState::Closed,
+            });
+            Action::PutStore { store: names::store(store), change }.into()
+        }
+        Act::StopSale { item, is_stopped } => Action::SetStopSale {
+            item: names::item(item, false),
+            reason: is_stopped.then(|| parsed("recall")),
+        }
+        .into(),
+        Act::RequireKnownStores => {
+            options.tagged.require_known_stores = Some(true);
+            Command::Configure { changes: Vec::new() }
+        }
+        Act::ShipAstray { shelf } => {
+            options.occurred_at = Some(UtcMillis(shop.now_ms));
+            let Line { store: from, item, qty } = line(shelf, 1);
+            let (transfer, to) = (names::transfer(id), parsed("nowhere"));
+            Command::Transfer { transfer, item, from, to, qty, at_once: false, reason: None, reference: None }
+        }
+        Act::Request(shipment) => {
+            options.tagged.requested = true;
+            ship(id, shipment)
+        }
+        Act::ShipRequest { request, qty } => {
+            Action::ShipRequest { transfer: names::transfer(request), qty: Some(qty) }.into()
+        }
         Act::OnDelivery(delivery, act) => on_delivery(delivery, act, &mut options),
         Act::Place(ref purchase) => place(id, purchase, &mut options),
         Act::OnOrder(order, ref act) => on_order(id, order, act, &mut options),
@@ -156,13 +194,13 @@ pub fn command(shop: &Shop, id: u64, act: &Act, occurred_at: Option<UtcMillis>) 
 fn movement(id: u64, flow: Flow, shelf: usize, qty: u64, now_ms: i64) -> Command {
     let RowKey { store, item } = row(shelf);
     let (code, scans) = match flow {
-        Flow::Found | Flow::Lost => {
+        Flow::Found | Flow::Lost | Flow::SupplierReturn => {
             let delta = if flow == Flow::Found { qty.cast_signed() } else { -qty.cast_signed() };
             return Command::Adjust {
                 store,
                 item,
                 delta,
-                reason: parsed("recount"),
+                reason: parsed(if flow == Flow::SupplierReturn { SUPPLIER_RETURN } else { "recount" }),
                 reference: None,
                 expected_version: None,
             };

@@ -27,6 +27,13 @@ pub enum StockTopic {
     Transfer,
     Arrive,
     ChangeDelivery,
+    /// A store is paused, closed or opened.
+    Trading,
+    Recall,
+    MistypeStore,
+    Request,
+    SettleRequest,
+    SupplierReturn,
     NoticeMistake,
     /// One store delivers some of its reports.
     Deliver,
@@ -235,6 +242,24 @@ required: situations::TILLS,
         strays: 0,
         required: situations::ORDINARY,
         ..Self::REPORTERS
+    };
+
+    /// Head office pauses and closes stores, recalls items and requests transfers, while the stores report late.
+    pub const HEAD_OFFICE: Self = Self {
+        acts: 200,
+        opening: (4, 30),
+        stock: &[
+            (S::Trading, 6), (S::Recall, 5), (S::MistypeStore, 1), (S::Request, 7), (S::SettleRequest, 9), (S::SupplierReturn, 3),
+            (S::Till, 5), (S::Shrink, 1), (S::Count, 7), (S::Level, 1), (S::Expect, 2), (S::Transfer, 1), (S::Arrive, 7), (S::Merge, 1),
+            (S::NoticeMistake, 3), (S::Deliver, 12), (S::CatchUp, 5),
+        ],
+        orders: &[
+            (O::Cart, 3), (O::ChangeCart, 4), (O::Place, 3), (O::PlaceAndPay, 8), (O::Pay, 2), (O::ReplaceLines, 2), (O::Reroute, 7),
+            (O::Cancel, 1), (O::Pick, 1), (O::HandOver, 6), (O::Return, 2),
+        ],
+        mistakes: 12,
+        required: situations::HEAD_OFFICE,
+        ..Self::MISTAKES
     };
 
     /// A single order, on which every request is tried in every state.

@@ -7,6 +7,7 @@ mod orders;
 mod payments;
 mod reporters;
 mod stock;
+mod trading;
 
 pub use self::day::{Day, Discipline, OrderTopic, StockTopic};
 use self::dice::Dice;

@@ -52,12 +52,12 @@ impl Traffic {
                 self.request_all(vec![Act::PutSpare { takes_used_code: self.dice.one_in(2) }], false)
             }
             StockTopic::Merge if self.dice.one_in(4) && !self.shop.is_renamed[shelf % ITEMS] => {
-                self.request(Act::Rename { item: shelf % ITEMS })
+                self.request_all(vec![Act::Rename { item: shelf % ITEMS }], false)
             }
             StockTopic::Merge => {
                 let duplicate = self.next_id();
-                self.request(Act::Duplicate { shelf, qty });
-                self.request(Act::Merge { duplicate, shelf, qty })
+                self.request_all(vec![Act::Duplicate { shelf, qty }], false);
+                self.request_all(vec![Act::Merge { duplicate, shelf, qty }], false)
             }
             StockTopic::Damage => self.request(Act::Block { shelf, qty }),
             StockTopic::DamagedDelivery => {
@@ -88,6 +88,12 @@ impl Traffic {
                     *self.dice.choose(&[DeliveryAct::Close, DeliveryAct::Cancel, redate, redate, redate])?,
                 ))
             }
+            StockTopic::Trading => self.change_store(shelf / ITEMS),
+            StockTopic::Recall => self.recall(shelf),
+            StockTopic::MistypeStore => self.mistype_store(shelf),
+            StockTopic::Request => self.request_transfer(shelf, qty + 2),
+            StockTopic::SettleRequest => self.settle_request(),
+            StockTopic::SupplierReturn => self.report_move(Flow::SupplierReturn, shelf, qty),
             StockTopic::NoticeMistake => self.notice_mistake(),
             // The last store is offline until all catch up.
             StockTopic::Deliver => self.deliver(self.dice.below(STORES - 1), false),
@@ -102,7 +108,9 @@ impl Traffic {
     fn movement(&self, flow: Flow, shelf: usize, qty: u64) -> Option<Act> {
         let needed = match flow {
             Flow::KitSale => Product::Kit.units(shelf / ITEMS, qty),
-            Flow::Sale | Flow::Replacement { .. } | Flow::Waste | Flow::Lost => Units::on(shelf, qty),
+            Flow::Sale | Flow::Replacement { .. } | Flow::Waste | Flow::SupplierReturn | Flow::Lost => {
+                Units::on(shelf, qty)
+            }
             Flow::Delivery | Flow::CountedDelivery | Flow::WalkInReturn | Flow::Found => Units::NONE,
         };
         self.shop.has_goods(needed).then_some(Act::Move { flow, shelf, qty })
@@ -168,7 +176,7 @@ impl Traffic {
         Some(())
     }
 
-    fn shipment(&self, from: Option<usize>, to: usize, qty: u64) -> Shipment {
+    pub(super) fn shipment(&self, from: Option<usize>, to: usize, qty: u64) -> Shipment {
         Shipment {
             from,
             block: None,

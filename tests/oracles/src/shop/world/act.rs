@@ -51,6 +51,26 @@ pub enum Act {
         qty: u64,
         write_off: bool,
     },
+    /// Without a `state`, the store's record is deleted.
+    SetTrading {
+        store: usize,
+        state: Option<Trading>,
+    },
+    StopSale {
+        item: usize,
+        is_stopped: bool,
+    },
+    RequireKnownStores,
+    /// A unit is sent to a store that does not exist.
+    ShipAstray {
+        shelf: usize,
+    },
+    Request(Shipment),
+    /// A `qty` of 0 cancels the request.
+    ShipRequest {
+        request: u64,
+        qty: u64,
+    },
     Ship(Shipment),
     OnDelivery(u64, DeliveryAct),
     Place(Purchase),
@@ -59,6 +79,14 @@ pub enum Act {
     Undo {
         report: u64,
     },
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Trading {
+    #[default]
+    Open,
+    Paused,
+    Closed,
 }
 
 /// A movement of goods that changes no document.
@@ -76,6 +104,7 @@ pub enum Flow {
     CountedDelivery,
     WalkInReturn,
     Waste,
+    SupplierReturn,
     Found,
     Lost,
 }
@@ -301,11 +330,13 @@ impl Act {
                 Flow::Delivery | Flow::CountedDelivery => "delivery",
                 Flow::WalkInReturn => "walk-in return",
                 Flow::Waste => "waste",
+                Flow::SupplierReturn => "supplier return",
                 Flow::Found | Flow::Lost => "adjustment",
             },
             Self::Count { .. } => "count",
             Self::Unblock { .. } => "write-off",
             Self::Ship(_) => "shipment",
+            Self::ShipRequest { .. } => "requested shipment",
             Self::OnDelivery(..) => "arrival",
             Self::OnOrder(_, OrderAct::Pickup(_)) => "pickup",
             Self::OnOrder(_, OrderAct::HandOver { .. }) => "handover",

@@ -71,7 +71,7 @@ impl Shop {
         let committed = self.orders.values().filter(|it| !matches!(it.stage, Stage::Cart | Stage::Placed));
         let real = ShownRow {
             on_hand: shelf.units - unreported,
-            sellable: self.unpromised(index) - unreported,
+            sellable: if self.is_stopped[index % ITEMS] { 0 } else { self.unpromised(index) - unreported },
             committed: committed.map(|it| it.claim(index)).sum(),
             blocked: shelf.quarantined,
             incoming: self.incoming(index, &|_| true).cast_unsigned(),
@@ -108,13 +108,15 @@ impl Shop {
     pub(in crate::shop) fn check_outlook(&mut self, index: usize, promisable: i64, short_by: u64) -> Checked {
         let shelf = &self.shelves[index];
         let free = self.unpromised(index);
+        let is_stopped = self.is_stopped[index % ITEMS];
         let alerts = Alerts {
-            is_out: free <= 0,
-            is_low: shelf.level.is_some_and(|level| free <= level.cast_signed()),
+            is_out: is_stopped || free <= 0,
+            is_low: !is_stopped && shelf.level.is_some_and(|level| free <= level.cast_signed()),
         };
+        let offer = if self.is_on_sale(index) { free + self.due_in_time(index, Some(i64::MAX)) } else { 0 };
         let uncovered = -(free + self.incoming(index, &|due| due.is_some()));
         let may_be_short = shelf.has_setback || shelf.has_mixed_queue;
-        if promisable != free + self.due_in_time(index, Some(i64::MAX))
+        if promisable != offer
             || (alerts != shelf.alerts && !self.is_renamed[index % ITEMS])
             || short_by.cast_signed() < uncovered
             || (short_by > 0 && !may_be_short)
@@ -124,6 +126,7 @@ impl Shop {
             ));
         }
         let is_late = free < 0 && self.incoming(index, &|due| due.is_some_and(|due| due < self.now_ms)) > 0;
+        self.situations.note("stopped goods on a shelf", is_stopped && free > 0);
         self.situations.note("pre-orders at risk", uncovered > 0);
         self.situations.note("pre-order on a late delivery", is_late);
         Ok(())

@@ -44,9 +44,12 @@ impl Shop {
             }
             Act::DeleteSpare => Expectation::only_if(self.has_spare_entry, "a missing entry was deleted"),
             Act::Move { flow: Flow::Lost, shelf, qty }
-            | Act::Ship(Shipment { from: Some(shelf), qty, .. }) => {
-                Expectation::surely_if(self.can_promise(Units::on(shelf, qty), None, Units::NONE))
+            | Act::Ship(Shipment { from: Some(shelf), qty, .. })
+            | Act::Request(Shipment { from: Some(shelf), qty, .. }) => {
+                Expectation::surely_if(self.free(shelf, None, Units::NONE) >= qty)
             }
+            Act::ShipRequest { request, qty } => self.expect_of_request(request, qty),
+            Act::ShipAstray { .. } => Refuse("goods were sent to an unknown store"),
             Act::Unblock { block, shelf, qty, write_off } => {
                 Expectation::only_if(self.bins[&block].qty >= qty, "more left the bin than was in it")
                     .and(Expectation::surely_if(!write_off || self.is_known(shelf)))
@@ -84,6 +87,9 @@ impl Shop {
         match *act {
             OrderAct::EditCart(ref lines) => in_stage(&[Stage::Cart]).and(supplies(lines)),
             OrderAct::DropCart if order.has_ended() => Either,
+            OrderAct::CheckOut if self.has_off_sale(order.open) => {
+                Refuse("goods were ordered that are not on sale")
+            }
             OrderAct::DropCart | OrderAct::CheckOut | OrderAct::Pickup(_) => in_stage(&[Stage::Cart]),
             _ if order.is_cart => Refuse("a cart was taken for an order"),
             // The money has moved, whatever has become of the order.
@@ -136,6 +142,9 @@ impl Shop {
             OrderAct::HandOver { scope: Some(store), .. } if order.open.in_store(store) != order.open => {
                 Refuse("a store fulfilled an order from another store's shelf")
             }
+            OrderAct::HandOver { units, .. } if self.has_stopped(units.unwrap_or(order.open)) => {
+                Refuse("stopped goods were handed over")
+            }
             OrderAct::HandOver { units, scope } => {
                 let is_certain = scope.is_none() && !self.may_seem_blocked(units.unwrap_or(order.open));
                 has_open(units).and(Expectation::surely_if(is_certain))
@@ -160,6 +169,7 @@ impl Shop {
             Act::SetGroup { group, ref stores } => self.groups[group] == *stores,
             Act::PutSpare { takes_used_code } => self.has_spare_entry && !takes_used_code,
             Act::SetLevel { shelf, level } => self.shelves[shelf].level == level,
+            Act::ShipRequest { request, qty } => qty == 0 && !self.requests[&request].is_open,
             Act::OnDelivery(id, DeliveryAct::Redate(due_ms)) => {
                 self.deliveries[&id].shipment.due_ms == due_ms
             }
@@ -184,7 +194,7 @@ impl Shop {
                 OrderAct::Extend { .. } => order.stage == Stage::Placed,
                 OrderAct::Pick(None) => order.picked == order.open || order.has_reports,
                 OrderAct::Pick(Some((shelf, qty))) => order.picked[shelf] == qty || order.has_reports,
-                OrderAct::Reroute => true,
+                OrderAct::Reroute => order.stage == Stage::Placed || !self.has_closed(order.shown.open),
                 _ => false,
             }),
             _ => false,
@@ -200,12 +210,18 @@ impl Shop {
             let due = self.due_in_time(shelf_of(store, item), purchase.accept_until_ms);
             self.situations.note("pre-sold delivery refused", is_refused && due >= line.qty.cast_signed());
         }
+        self.situations.note("unknown store refused", matches!(act, Act::ShipAstray { .. }));
         let Act::OnOrder(id, act) = act else { return };
         let Some(order) = self.orders.get(id) else { return };
         let [tried, applied] = act.names();
         self.situations.note_of(order.state(), tried, true);
         self.situations.note_of(order.state(), applied, matches!(verdict, Verdict::Applied { .. }));
         let (case, has_occurred) = match *act {
+            OrderAct::Reroute => ("order stays in a closed store", self.has_closed(order.shown.open)),
+            OrderAct::CheckOut => ("checkout off sale refused", self.has_off_sale(order.open)),
+            OrderAct::HandOver { scope: None, .. } => {
+                ("stopped handover refused", self.has_stopped(order.open))
+            }
             OrderAct::Return { origin, qty, .. } => ("over-return refused", qty <= order.collected[origin]),
             OrderAct::HandOver { scope: Some(store), .. } => {
                 ("fulfillment overtaken by a move", order.open.in_store(store).is_empty())

@@ -9,16 +9,18 @@ pub mod orders;
 mod promises;
 pub mod provider;
 pub mod reports;
+mod trading;
 pub mod units;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use self::act::{Act, Flow, Operation, Verdict};
+use self::act::{Act, Flow, Operation, Trading, Verdict};
 use self::books::Alerts;
 use self::deliveries::Delivery;
 use self::expectation::Expectation;
 use self::orders::Order;
 use self::reports::Report;
+use self::trading::TransferRequest;
 use self::units::{ITEMS, Product, SHELVES, STORES, Units};
 use super::situations::Situations;
 
@@ -93,6 +95,10 @@ pub struct Shop {
     pub(super) bins: BTreeMap<u64, Bin>,
     pub(super) groups: [Vec<usize>; ALL_STORES + 1],
     pub(super) is_renamed: [bool; ITEMS],
+    pub(super) trading: [Trading; STORES],
+    pub(super) is_stopped: [bool; ITEMS],
+    pub(super) requires_known_stores: bool,
+    pub(super) requests: BTreeMap<u64, TransferRequest>,
     has_spare_entry: bool,
     pub(super) reports: BTreeMap<u64, Report>,
     /// The reports that Holdfast has yet to accept, and the mistakes that it has yet to undo.
@@ -187,14 +193,19 @@ impl Shop {
             }
             Act::Ship(shipment) => {
                 if let (Some(from), Some(_)) = (shipment.from, granted) {
-                    self.check_promise(Units::on(from, shipment.qty), None)?;
+                    self.check_free(Units::on(from, shipment.qty), None)?;
                 }
                 self.ship(id, shipment);
             }
+            Act::SetTrading { store, state } => self.trading[store] = state.unwrap_or_default(),
+            Act::StopSale { item, is_stopped } => self.is_stopped[item] = is_stopped,
+            Act::RequireKnownStores => self.requires_known_stores = true,
+            Act::Request(shipment) => self.request_transfer(id, shipment)?,
+            Act::ShipRequest { request, qty } => self.ship_request(request, qty)?,
             Act::OnDelivery(delivery, act) => self.act_on_delivery(delivery, act),
             Act::Place(ref purchase) => self.place(id, purchase, granted.unwrap_or_default())?,
             Act::OnOrder(order, ref act) => self.act_on_order(id, order, act, granted)?,
-            Act::Duplicate { .. } | Act::Undo { .. } => {}
+            Act::Duplicate { .. } | Act::ShipAstray { .. } | Act::Undo { .. } => {}
         }
         for shelf in 0..SHELVES {
             if self.shelves[shelf].has_setback && self.unpromised(shelf) >= 0 {
@@ -217,7 +228,7 @@ impl Shop {
             Flow::Sale | Flow::Replacement { .. } => shelf.sell(qty),
             Flow::Delivery | Flow::WalkInReturn => shelf.receive(qty),
             Flow::CountedDelivery => shelf.totals.received += qty,
-            Flow::Waste | Flow::Lost => shelf.units -= qty.cast_signed(),
+            Flow::Waste | Flow::SupplierReturn | Flow::Lost => shelf.units -= qty.cast_signed(),
             Flow::Found => shelf.units += qty.cast_signed(),
         }
         shelf.has_setback |= shelf.units < before;

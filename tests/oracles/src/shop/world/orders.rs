@@ -206,7 +206,9 @@ impl Shop {
                     "a reroute changed the goods",
                 )?;
                 ensure(reserved.covers(order.shown.picked), "picked units were rerouted")?;
+                let left = order.shown.open - reserved;
                 self.situations.note("rerouted", true);
+                self.situations.note("order leaves a closed store", self.has_closed(left));
                 self.replace_lines(id, reserved)?;
             }
             OrderAct::DropCart if order.has_ended() => {}

@@ -6,9 +6,10 @@ use super::units::{Product, Units};
 use super::{Checked, Shop, ensure};
 
 impl Shop {
-    /// The intact units on a shelf less those that customers have been promised. It is negative while orders wait.
+    /// The intact units on a shelf less those that customers and other stores have been promised. It is negative while orders wait.
     pub(in crate::shop) fn unpromised(&self, shelf: usize) -> i64 {
         self.shelves[shelf].intact()
+            - self.requested(shelf).cast_signed()
             - self.orders.values().map(|it| it.claim(shelf)).sum::<u64>().cast_signed()
     }
 
@@ -19,6 +20,11 @@ impl Shop {
 
     /// What Holdfast must know that it can promise to a customer who has the units `own` already.
     fn promisable(&self, shelf: usize, until_ms: Option<i64>, own: Units) -> u64 {
+        if self.is_on_sale(shelf) { self.free(shelf, until_ms, own) } else { 0 }
+    }
+
+    /// Likewise, whether or not the goods are on sale.
+    pub(super) fn free(&self, shelf: usize, until_ms: Option<i64>, own: Units) -> u64 {
         if !self.is_known(shelf) {
             return 0;
         }
@@ -67,12 +73,18 @@ impl Shop {
         Ok(())
     }
 
-    /// Checks that further units can be promised.
+    /// Checks that further units can be promised to a customer.
     pub(super) fn check_promise(&mut self, more: Units, until_ms: Option<i64>) -> Checked {
+        ensure(!self.has_off_sale(more), "goods were promised that are not on sale")?;
+        self.check_free(more, until_ms)
+    }
+
+    /// Checks that nobody else has been promised these units.
+    pub(super) fn check_free(&mut self, more: Units, until_ms: Option<i64>) -> Checked {
         for (shelf, qty) in more.lines() {
             if self.is_known(shelf) {
                 self.situations.note("promise checked against the shelf", true);
-                ensure(qty <= self.promisable(shelf, until_ms, Units::NONE), "a unit is promised twice")?;
+                ensure(qty <= self.free(shelf, until_ms, Units::NONE), "a unit is promised twice")?;
             }
         }
         Ok(())

@@ -75,6 +75,7 @@ impl Shop {
         match self.original(report).act {
             Act::OnOrder(id, _)
             | Act::Unblock { block: id, .. }
+            | Act::ShipRequest { request: id, .. }
             | Act::Move { flow: Flow::Replacement { order: id }, .. } => vec![id],
             Act::OnDelivery(id, _) => vec![self.deliveries[&id].shipment.reference],
             Act::Ship(Shipment { reference, block: Some(block), .. }) => vec![reference, block],
@@ -89,6 +90,7 @@ impl Shop {
             Act::OnOrder(_, OrderAct::HandOver { units: Some(units), .. } | OrderAct::Pickup(units)) => units,
             Act::OnOrder(_, OrderAct::Substitute { ordered: (shelf, _), .. })
             | Act::Ship(Shipment { to: shelf, .. }) => Units::on(shelf, 1),
+            Act::ShipRequest { request, .. } => Units::on(self.requests[&request].shipment.to, 1),
             _ => Units::NONE,
         };
         others + Units::on(report.shelf, 1)
@@ -106,7 +108,9 @@ impl Shop {
             let mut is_contested = report.is_mistake
                 || matches!(
                     report.act,
-                    Act::Ship(_) | Act::OnOrder(_, OrderAct::Return { .. } | OrderAct::Substitute { .. })
+                    Act::Ship(_)
+                        | Act::ShipRequest { .. }
+                        | Act::OnOrder(_, OrderAct::Return { .. } | OrderAct::Substitute { .. })
                 );
             if let Some(order) = self.orders.get_mut(&id) {
                 order.has_reports = true;
