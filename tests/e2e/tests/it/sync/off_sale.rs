@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 async fn availability(http: &Http) -> Value {
     let query = json!({"itemIds": ["A", "OLD", "KIT", "B", "GIFT"], "storeIds": ["S1", "S2"]});
-    http.post("/availability", query).await.body["items"].take()
+    http.post("/availability", query).await.body["items"].clone()
 }
 
 /// Waits until the service's availability is that of the node, and returns it.
