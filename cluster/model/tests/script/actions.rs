@@ -72,7 +72,7 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
                 Some(at) => Some(Some(UtcMillis(at.parse()?))),
             },
         },
-        _ => return Ok(None),
+        _ => return super::trading::command(name, args),
     };
     Ok(Some(action.into()))
 }
@@ -98,6 +98,9 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.unit = args.take("unit").map(|name| Unit::new(name, decimals).ok());
     options.keep_quantities = args.flag("keep_quantities");
     options.refunded = args.amount_of("refunded")?;
+    options.requested = args.flag("requested");
+    options.require_known_stores = args.parse("known_stores")?;
+    options.item_details = super::trading::item_details(args)?.map(Box::new);
     Ok(options)
 }
 

@@ -12,6 +12,7 @@ mod requests;
 mod shop_floor;
 mod show;
 mod stocktakes;
+mod trading;
 mod versions;
 
 use std::error::Error;

@@ -40,6 +40,8 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
         "search" => {
             let mut filter = CatalogFilter::default();
             filter.only_kits = args.flag("kits");
+            filter.only_stopped = args.flag("stopped");
+            (filter.category, filter.supplier) = (args.take("category"), args.take("supplied_by"));
             filter.words = args.more().unwrap_or_default();
             let page = inventory.freeze_catalog().find(
                 &filter,
@@ -66,7 +68,7 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
         }
         "refund_keys" => refund_keys(&inventory.order(args.order()?).ok_or("no such order")?),
         "find_rows" | "find_holds" | "find_orders" | "find_transfers" => find(inventory, name, args)?,
-        _ => return Err(format!("no such command: {name}").into()),
+        _ => super::trading::query(inventory, name, args)?,
     };
     Ok(if lines.is_empty() { nothing() } else { lines.join("\n") })
 }
@@ -163,6 +165,7 @@ fn find(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<String
             let mut filter = TransferFilter::default();
             filter.status =
                 variant(args, [TransferStatus::Shipped, TransferStatus::Received, TransferStatus::Cancelled]);
+            filter.requested = args.flag("requested");
             (filter.stores, filter.item, filter.from, filter.to) = (stores, item, from.as_ref(), to.as_ref());
             page(inventory.scan_transfers(&filter, args.parse("after")?, limit))
         }

@@ -29,6 +29,7 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             let (stocktake, store) = (id(args)?, args.word("a store")?.parse()?);
             let (prefix, items) = (args.take("prefix"), args.rest()?);
             let listed = if items.is_empty() { StocktakeScope::Store } else { StocktakeScope::Items(items) };
+            let listed = args.parse("category")?.map_or(listed, StocktakeScope::Category);
             let scope = Box::new(prefix.map_or(listed, StocktakeScope::Prefix));
             (stocktake, StocktakeAction::Open { store, scope, reference: None })
         }

@@ -1,3 +1,4 @@
+mod item_flow;
 mod losses;
 mod promises;
 mod shop;

@@ -41,6 +41,7 @@ impl Show for RowDetail {
             unless_zero("ranking", self.ranking_buffer),
             low,
             basis,
+            if_some("sale", self.sale_stopped.then_some("stopped")),
         ];
         joined(parts, ", ")
     }

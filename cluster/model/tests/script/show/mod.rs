@@ -51,6 +51,11 @@ impl Show for Seq {
 
 impl Show for HoldId {
     fn show(&self) -> String {
+        // A script's ids are small numbers.
+        let request = self.as_request();
+        if u64::try_from(request.uuid().as_u128()).is_ok_and(|number| number < 1000) {
+            return format!("hold of {}", request.show());
+        }
         format!("hold {}", self.uuid().as_u128())
     }
 }
@@ -295,8 +300,10 @@ impl Show for HoldLineView {
 
 impl Show for TransferView {
     fn show(&self) -> String {
-        let status = show_status(self.status);
+        let is_waiting = self.is_request() && self.status == TransferStatus::Shipped;
+        let status = if is_waiting { "REQUESTED" } else { show_status(self.status) };
         let parts = [
+            if_some("requested", self.detail.tagged.requested),
             unless_zero("under way", self.in_transit()),
             unless_zero("received", self.received),
             unless_zero("excess", self.detail.excess),

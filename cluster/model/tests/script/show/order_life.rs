@@ -16,7 +16,16 @@ impl Show for CatalogItem {
                 .chain(
                     self.tagged.unit.iter().map(|unit| format!("unit {}/{}", unit.name(), unit.decimals())),
                 )
-                .chain(self.tagged.untracked.then(|| "untracked".to_owned())),
+                .chain(self.tagged.untracked.then(|| "untracked".to_owned()))
+                .chain([
+                    if_some("category", self.tagged.category.as_ref()),
+                    if_some("from", self.tagged.supplier.as_ref()),
+                    if_some("cost", self.tagged.cost.map(|cost| cost.show())),
+                    if_some(
+                        "stopped for",
+                        self.tagged.stop_sale.as_ref().and_then(|stop| stop.reason.as_ref()),
+                    ),
+                ]),
             ", ",
         )
     }

@@ -60,5 +60,11 @@ impl Show for TaggedMovement {
 pub fn links(movement: &Movement) -> String {
     let Movement { seq, kind, store, item, qty, .. } = movement;
     let head = format!("{} {} {store}/{item} {qty}", seq.show(), show_kind(*kind));
-    joined([head, movement.tagged().map(Show::show).unwrap_or_default()], ": ")
+    let tagged = movement.tagged();
+    let later_code = movement.reason_code().filter(|_| tagged.is_some_and(|it| it.reason_code.is_none()));
+    let fields = [
+        tagged.map(Show::show).unwrap_or_default(),
+        if_some("code", later_code.map(|code| format!("{code:?}"))),
+    ];
+    joined([head, joined(fields, ", ")], ": ")
 }

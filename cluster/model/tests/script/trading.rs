@@ -1,0 +1,67 @@
+//! The script commands for stores' records, stop-sales, transfer requests and the details of catalog entries.
+
+use std::error::Error;
+use std::str::FromStr;
+
+use holdfast_model::{Action, Command, Inventory, ItemDetails, RerouteSearches, StoreChange, UtcMillis};
+
+use super::args::{Args, Failure, number};
+
+/// The command that `name` stands for, or `None` if it is not a command of the model.
+pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> {
+    let action = match name {
+        "put_store" => {
+            let (store, mut change) = (args.word("a store")?.parse()?, StoreChange::default());
+            change.state = args.more().map(|state| serde_json::from_value(state.into())).transpose()?;
+            change.name = changed(args, "name")?;
+            change.paused_from = changed(args, "pause_from")?.map(|at| at.map(UtcMillis));
+            change.paused_until = changed(args, "pause_until")?.map(|at| at.map(UtcMillis));
+            Action::PutStore { store, change }
+        }
+        "delete_store" => Action::DeleteStore { store: args.word("a store")?.parse()? },
+        "stop_sale" | "resume_sale" => Action::SetStopSale {
+            item: args.word("an item")?.parse()?,
+            reason: (name == "stop_sale").then(|| "recall".parse()).transpose()?,
+        },
+        "ship_request" => Action::ShipRequest {
+            transfer: args.transfer()?,
+            qty: args.more().map(|qty| number(&qty)).transpose()?,
+        },
+        _ => return Ok(None),
+    };
+    Ok(Some(action.into()))
+}
+
+pub fn item_details(args: &mut Args) -> Result<Option<ItemDetails>, Failure> {
+    let mut details = ItemDetails::default();
+    (details.category, details.supplier) = (changed(args, "category")?, changed(args, "supplied_by")?);
+    details.cost = args.amount_of("cost")?.map(Some);
+    Ok((details != ItemDetails::default()).then_some(details))
+}
+
+/// The value `none` removes a field.
+#[expect(clippy::option_option, reason = "it is the form of the model's changes")]
+fn changed<T: FromStr<Err: Error + 'static>>(
+    args: &mut Args,
+    key: &str,
+) -> Result<Option<Option<T>>, Failure> {
+    Ok(args.take(key).map(|text| (text != "none").then(|| text.parse()).transpose()).transpose()?)
+}
+
+pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<String>, Failure> {
+    Ok(match name {
+        "store_records" => Vec::from_iter(inventory.store_records().map(|(store, it)| {
+            let [from, until] = [it.paused_from, it.paused_until]
+                .map(|at| at.map_or_else(String::new, |at| at.0.to_string()));
+            let name = it.name.as_ref().map_or("without a name", |name| name.as_str());
+            format!("{store} {name}: {}, pause {from}..{until}", it.state.name())
+        })),
+        "stopped_items" => inventory.stopped_items().iter().map(ToString::to_string).collect(),
+        "stays" => {
+            let (order, store) = (args.order()?, args.word("a store")?.parse()?);
+            let reason = inventory.stay_reason(order, &store, &mut RerouteSearches::default());
+            Vec::from_iter(reason.map(|reason| reason.name().to_owned()))
+        }
+        _ => return Err(format!("no such command: {name}").into()),
+    })
+}

@@ -1,0 +1,60 @@
+//! Stop-sales, and the orders that a recall has to reach.
+
+use holdfast_kit::Cluster;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use super::{Chain, column, text};
+
+#[tokio::test]
+async fn a_stop_sale_holds_for_goods_that_arrive_later_and_lists_the_orders() {
+    let mut chain = Chain::start().await;
+    let (shipped, _) = chain.paid_order(3).await;
+    chain.post(&format!("{shipped}/fulfillments"), json!({"fulfillmentId": "f"})).await;
+    let (open, _) = chain.paid_order(2).await;
+    let transfer = json!({"itemId": "mug", "fromStoreId": "East", "toStoreId": "West", "qty": 4});
+    let transfer = text(&chain.post("/transfers", transfer).await["transferId"]);
+
+    let entry = chain.put("/catalog/mug/stop-sale", json!({"reason": "lead in the glaze"})).await;
+    assert_eq!(entry["stopSale"]["reason"], "lead in the glaze");
+    chain.post(&format!("/transfers/{transfer}/receive"), json!({})).await;
+    chain.post("/inventory/West/items/mug/receive", json!({"qty": 1, "kind": "RETURN"})).await;
+    chain.assert_has("/inventory/West/items/mug", json!({"onHand": 15, "sellable": 0})).await;
+    let fulfil = json!({"fulfillmentId": "f", "force": true});
+    let refused =
+        chain.node.post(&format!("{open}/fulfillments"), fulfil).await.expect_problem(409, "stock_blocked");
+    assert_eq!(refused.body["cause"], "SALE_STOPPED");
+
+    for (stage, order, qty) in [("OPEN", &open, 2), ("SHIPPED", &shipped, 3)] {
+        let listed = chain.get(&format!("/catalog/mug/orders?stage={stage}")).await;
+        assert_eq!(column(&listed["orders"], "orderId"), json!([order.trim_start_matches("/orders/")]));
+        assert_eq!(column(&listed["orders"], "qty"), json!([qty]));
+    }
+    chain.assert_has("/off-sale", json!({"itemIds": ["mug"]})).await;
+    chain.post("/inventory/West/items/mug/sale", json!({"qty": 1})).await;
+    let notices = chain.get("/dead-letters").await.to_string();
+    assert!(notices.contains("stopped_item_sold"), "{notices}");
+
+    chain.write(Method::DELETE, "/catalog/mug/stop-sale", None).await;
+    chain.assert_has("/inventory/West/items/mug", json!({"sellable": 14})).await;
+    chain.cluster.audit().await;
+}
+
+#[tokio::test]
+async fn a_stop_sale_in_a_thousand_stores_causes_no_election() {
+    let mut cluster = Cluster::start(3).await;
+    let node = cluster.leader_http().await;
+    let create =
+        |store| json!({"op": "createSku", "storeId": format!("S{store}"), "itemId": "mug", "available": 5});
+    node.post("/batch", json!({"commands": (0..1000).map(create).collect::<Value>()})).await.expect(200);
+    let term = node.get("/cluster").await.body["term"].take();
+
+    node.send(Method::PUT, "/catalog/mug/stop-sale", &[], Some(json!({"reason": "recall"})))
+        .await
+        .expect(200);
+
+    let movements = node.get("/movements?after=1000&limit=1000").await.expect(200).body;
+    assert_eq!(column(&movements["movements"], "reasonCode"), json!(vec!["SALE_STOPPED"; 1000]));
+    assert_eq!(node.get("/cluster").await.body["term"], term);
+    cluster.audit().await;
+}
