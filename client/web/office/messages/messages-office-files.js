@@ -357,4 +357,9 @@ export const text = messages({
       other: "Isto suspende a venda de {count} itens em todas as lojas.",
     },
   },
+  noColumnHint: {
+    en: "Enter a column's heading, or “-” to read that field from no column.",
+    es: "Ingrese el encabezado de una columna, o “-” para no leer ese dato de ninguna.",
+    pt: "Digite o título de uma coluna, ou “-” para não ler esse dado de nenhuma.",
+  },
 });

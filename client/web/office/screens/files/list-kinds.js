@@ -6,7 +6,7 @@ import { chainStores } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-files.js";
 import { checkbox, choice, field, input, optional, select, storeInput } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
-import { decimalMarkInput } from "./upload-options.js";
+import { columnChoices, decimalMarkInput } from "./upload-options.js";
 
 /**
  * @typedef {object} ListKind
@@ -32,13 +32,14 @@ function readingOptions(names, more = []) {
     "details",
     {},
     h("summary", {}, text.readDifferently()),
+    hint(text.noColumnHint()),
     h("div", { class: "o-pair" }, fields, field(text.encoding(), encoding), field(text.sheet(), sheet)),
     more,
   );
   const read = () => ({
     sheet: optional(sheet),
     encoding: optional(encoding),
-    column: columns.flatMap((control, at) => (optional(control) ? [`${names[at]}=${optional(control)}`] : [])),
+    column: columnChoices(names, columns),
     // The job would otherwise read a time in the server's zone.
     "time-zone": Intl.DateTimeFormat().resolvedOptions().timeZone,
   });

@@ -5,6 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { hasVersion8, hasVersion9, may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { InputError, checkbox, choice, field, input, localTime, optional, radio, select } from "../../parts/fields.js";
+import { hint } from "../../parts/layout.js";
 
 /** The columns that somebody may have to point out. */
 export const NAMED_COLUMNS = /** @type {const} */ (["store", "item", "quantity", "name", "barcode", "category", "supplier", "cost"]);
@@ -32,9 +33,13 @@ const FIELD_OF_FLAG = {
 
 /** @param {string} message */
 export const withFieldNames = (message) =>
-  message.replace(/--([a-z-]+)(?: [A-Z]{4,}(?:=[A-Z]+)?)?/g, (flag, name) =>
+  message.replace(/--([a-z-]+)(?: [A-Z]{4,}(?:=[A-Z]+)?| \w+=(?!\S))?/g, (flag, name) =>
     Object.hasOwn(FIELD_OF_FLAG, name) ? `“${FIELD_OF_FLAG[name]()}”` : flag,
   );
+
+/** @type {(names: readonly string[], controls: HTMLInputElement[]) => string[]} The values of `--column`. A dash stands for no column. */
+export const columnChoices = (names, controls) =>
+  controls.flatMap((control, at) => (optional(control) ? [`${names[at]}=${control.value.trim().replace(/^-$/, "")}`] : []));
 
 export const decimalMarkInput = () =>
   select("decimal-mark", [
@@ -84,6 +89,7 @@ export function uploadOptions() {
     "details",
     {},
     h("summary", {}, text.readDifferently()),
+    hint(text.noColumnHint()),
     h(
       "div",
       { class: "o-pair" },
@@ -117,7 +123,7 @@ export function uploadOptions() {
       ...Object.fromEntries([store, sheet, encoding, location, currency].map((control) => [control.name, optional(control)])),
       ...Object.fromEntries([separator, decimalMark].map((control) => [control.name, control.value])),
       ...Object.fromEntries(Object.keys(switches).map((name) => [name, isOn(name)])),
-      column: columns.flatMap((control, at) => (optional(control) ? [`${NAMED_COLUMNS[at]}=${optional(control)}`] : [])),
+      column: columnChoices(NAMED_COLUMNS, columns),
     };
   }
   return {
