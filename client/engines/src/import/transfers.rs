@@ -8,7 +8,9 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_files::columns::{KnownItems, TransferArgs, TransferKind, TransferLine, read_transfers};
 use holdfast_sdk::api::time::rfc3339;
 use holdfast_sdk::api::{Adjustment, BatchCommand, NewShipment, Problem};
-use holdfast_sdk::model::{Command, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9};
+use holdfast_sdk::model::{
+    Command, ItemId, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9,
+};
 use holdfast_sdk::{Client, Error};
 use sha2::{Digest, Sha256};
 use uuid::Builder;
@@ -47,9 +49,16 @@ impl TransferImport {
         let (mut report, lines) = ListReport::start(&self.list, out, list, self.reading.list.raw)?;
         let lines = check(client, kind, lines, &mut report).await?;
         let bar = out.progress(lines.len() as u64, "import");
+        let aliases = known.aliases();
         for lines in lines.chunks(BATCH) {
             let booked = stream::iter(lines)
-                .map(|(line, _)| booked_lines::find(client, &line.stated, id_of(&line.stated)))
+                .map(|(line, _)| {
+                    find_booking(
+                        client,
+                        &line.stated,
+                        aliases.get(&line.stated.item).map_or(&[], Vec::as_slice),
+                    )
+                })
                 .buffered(CONCURRENT_READS);
             let booked: Vec<Booking> =
                 booked.try_collect().await.map_err(|error| report.interrupted(error))?;
@@ -117,6 +126,18 @@ impl TransferImport {
         }
         Ok(())
     }
+}
+
+/// A line may have been booked before its item was renamed, under one of its `aliases`.
+async fn find_booking(client: &Client, line: &TransferLine, aliases: &[&ItemId]) -> Result<Booking, Error> {
+    for item in std::iter::once(&line.item).chain(aliases.iter().copied()) {
+        let line = TransferLine { item: item.clone(), ..line.clone() };
+        match booked_lines::find(client, &line, id_of(&line)).await? {
+            Booking::None => {}
+            found => return Ok(found),
+        }
+    }
+    Ok(Booking::None)
 }
 
 /// Rejects the lines that repeat another, name an unknown store or make no valid command. Returns the others with their commands.

@@ -60,6 +60,15 @@ impl KnownItems {
         merges.take(self.items.len() + 1).last().unwrap_or(item)
     }
 
+    /// Returns the aliases of each item that has any.
+    pub fn aliases(&self) -> HashMap<&ItemId, Vec<&ItemId>> {
+        let mut aliases: HashMap<_, Vec<_>> = HashMap::new();
+        for (alias, _) in self.items.iter().filter(|(_, known)| known.merged_into.is_some()) {
+            aliases.entry(self.target(alias)).or_default().push(alias);
+        }
+        aliases
+    }
+
     /// Returns whether the catalog says that an item has no stock.
     pub fn is_untracked(&self, item: &ItemId) -> bool {
         self.items.get(self.target(item)).is_some_and(|known| known.is_untracked)

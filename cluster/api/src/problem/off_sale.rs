@@ -3,9 +3,7 @@
 //! These get the codes that released clients already handle, such as `insufficient_stock`. The refusal's encoding cannot say more, so
 //! the cause is read from the state.
 
-use holdfast_model::{
-    Inventory, ItemId, Refusal, Source, StoreId, TradingState, TransferStatus, TransferView,
-};
+use holdfast_model::{Inventory, ItemId, Refusal, Source, StoreId, TradingState, TransferStatus};
 
 use super::Problem;
 use crate::wire::time::rfc3339;
@@ -15,14 +13,13 @@ impl Problem {
     #[must_use]
     pub fn explained(self, refusal: &Refusal, inventory: &Inventory) -> Self {
         match refusal {
-            Refusal::InsufficientStock { lines, .. } | Refusal::StockBlocked { lines, .. } => {
-                let is_reservation = matches!(refusal, Refusal::InsufficientStock { .. });
-                let stores = lines
-                    .iter()
-                    .filter(|line| is_reservation && line.available == 0)
-                    .map(|line| &line.row.store);
+            Refusal::InsufficientStock { lines, .. } => {
+                let stores = lines.iter().filter(|line| line.available == 0).map(|line| &line.row.store);
                 self.with_stop_sale(inventory, lines.iter().map(|line| &line.row.item))
                     .with_store_state(inventory, stores)
+            }
+            Refusal::StockBlocked { lines, .. } => {
+                self.with_stop_sale(inventory, lines.iter().map(|line| &line.row.item))
             }
             Refusal::Unsourced { lines, .. } => {
                 let stores = lines.iter().filter_map(|line| match &line.source {
@@ -40,13 +37,24 @@ impl Problem {
                     None => self,
                 }
             }
-            Refusal::TransferConflict { transfer, state: TransferStatus::Shipped, .. }
-                if inventory.transfer(*transfer).as_ref().is_some_and(TransferView::is_request) =>
-            {
-                let detail = format!(
-                    "transfer {transfer} is only requested; its source store must ship it first, or cancel it"
-                );
-                Self { detail, ..self }.with("cause", "NOT_SHIPPED").with("state", "REQUESTED")
+            Refusal::TransferConflict { transfer, state: TransferStatus::Shipped, .. } => {
+                match inventory.transfer(*transfer) {
+                    Some(known) if known.is_request() => {
+                        let detail = format!(
+                            "transfer {transfer} is only requested; its source store must ship it first, or cancel it"
+                        );
+                        Self { detail, ..self }.with("cause", "NOT_SHIPPED").with("state", "REQUESTED")
+                    }
+                    Some(known) if known.detail.tagged.requested.is_some() => {
+                        let detail = format!(
+                            "transfer {transfer} has been shipped with {} units, of which {} have arrived; receive or close the rest, \
+                         and create another transfer for further goods",
+                            known.qty, known.received
+                        );
+                        Self { detail, ..self }
+                    }
+                    _ => self,
+                }
             }
             _ => self,
         }
@@ -63,8 +71,15 @@ impl Problem {
             return self;
         };
         let reason = stop.reason.as_ref().map_or("", |reason| reason.as_str());
-        self.caused_by("SALE_STOPPED", &format!("the sale of {item} is stopped: {reason}"))
-            .with_first("itemId", item.as_str())
+        let text = format!("the sale of {item} is stopped: {reason}");
+        // The advice for blocked units does not apply.
+        let explained = if self.code == super::ErrorCode::StockBlocked && !self.more.contains_key("cause") {
+            Self { detail: format!("{text}; it cannot be handed over, even with force"), ..self }
+                .with("cause", "SALE_STOPPED")
+        } else {
+            self.caused_by("SALE_STOPPED", &text)
+        };
+        explained.with_first("itemId", item.as_str())
     }
 
     fn with_store_state<'a>(

@@ -6,7 +6,8 @@ use holdfast_model::MODEL_VERSION;
 use super::*;
 
 fn flow(shop: &Shop, first: i64, last: i64) -> ItemFigures {
-    let mut flow = ItemFlow::new(&Zone::UTC, Day::of(utc(24 * first))..=Day::of(utc(24 * last)));
+    let zone = Zone::UTC;
+    let mut flow = ItemFlow::new(&zone, Day::of(utc(24 * first))..=Day::of(utc(24 * last)));
     let movements =
         shop.ledger.iter().rev().filter_map(Record::movement).filter(|it| it.store.as_str() == "S1");
     flow.add_row(shop.row().on_hand, movements.cloned(), shop);

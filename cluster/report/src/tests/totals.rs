@@ -6,6 +6,10 @@ use holdfast_model::UtcMillis;
 use super::*;
 use crate::store_day::{Figure, StoreDay};
 
+fn mug() -> holdfast_model::ItemId {
+    "mug".parse().unwrap()
+}
+
 fn store(id: &str) -> StoreId {
     id.parse().unwrap()
 }
@@ -34,7 +38,7 @@ fn a_day_runs_from_one_local_midnight_to_the_next() {
         for (at, reason, units) in
             [(start - 1, "before", 1), (start, "in", 2), (end - 1, "in", 4), (end, "after", 8)]
         {
-            totals.lose(&store("S1"), UtcMillis(at), reason, units);
+            totals.lose(&store("S1"), &mug(), UtcMillis(at), reason, units);
         }
         let (zone, day) = (zone.parse().unwrap(), Day::parse(date).unwrap());
         let days = totals.report(&zone, Day(day.0 - 1)..=Day(day.0 + 1), None).days;
@@ -74,8 +78,8 @@ fn only_iana_names_and_their_aliases_are_time_zones() {
 #[test]
 fn a_report_has_only_the_wanted_stores_and_each_once() {
     let mut totals = Totals::default();
-    totals.lose(&store("S1"), utc(1), "theft", 1);
-    totals.lose(&store("S2"), utc(1), "waste", 2);
+    totals.lose(&store("S1"), &mug(), utc(1), "theft", 1);
+    totals.lose(&store("S2"), &mug(), utc(1), "waste", 2);
     let report = first_day(&totals, Some(&["S2", "S2", "S3"].map(store)));
     assert_eq!((report.stores.len(), reasons(&report)), (1, vec![("waste", 2)]));
 }
@@ -84,9 +88,9 @@ fn a_report_has_only_the_wanted_stores_and_each_once() {
 fn reasons_beyond_thirty_are_summed_as_other() {
     let mut totals = Totals::default();
     for number in 0..300 {
-        totals.lose(&store("S1"), utc(1), &number.to_string(), 1);
+        totals.lose(&store("S1"), &mug(), utc(1), &number.to_string(), 1);
     }
-    totals.lose(&store("S2"), utc(1), "theft", 5);
+    totals.lose(&store("S2"), &mug(), utc(1), "theft", 5);
     let report = first_day(&totals, None);
     assert_eq!([reasons(&report)[0], reasons(&report)[30]], [("theft", 5), ("other", 271)]);
 }
@@ -95,7 +99,7 @@ fn reasons_beyond_thirty_are_summed_as_other() {
 fn large_amounts_add_up_exactly() {
     let (mut totals, mut sum) = (Totals::default(), 0);
     for grams in [30_000, 30_000, 1 << 50, -30_000, -30_000, 7, -(1 << 50)] {
-        totals.lose(&store("S1"), utc(1), "waste", grams);
+        totals.lose(&store("S1"), &mug(), utc(1), "waste", grams);
         sum += grams;
         assert_eq!(first_day(&totals, None).total.lost_units, sum);
     }

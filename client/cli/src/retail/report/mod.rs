@@ -3,7 +3,6 @@
 mod stock;
 
 use clap::{Args, Subcommand};
-use holdfast_engines::cluster::known_items;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::progress::Progress;
 use holdfast_engines::output::tables::{numbers, or_blank, sparse_table};
@@ -89,20 +88,16 @@ impl ReportArgs {
         if let Some(start) = &report.ledger_starts_at {
             out.note(&format!("warning: the ledger is trimmed, so figures before {start} are missing"));
         }
-        if out.is_json() {
-            return out.json(&report);
-        }
-        // The report has only one sum of what counts found, which means nothing if it adds grams to pieces.
-        let shows_found = report.total.found_units == 0
-            || !known_items::fetch(client, self.store.as_ref()).await?.has_units();
-        out.line(&text(&report, shows_found))
+        if out.is_json() { out.json(&report) } else { out.line(&text(&report)) }
     }
 }
 
-fn text(report: &Report, shows_found: bool) -> String {
+fn text(report: &Report) -> String {
     if report.stores.is_empty() {
         return format!("no promise, count or loss from {} to {}", report.from, report.to);
     }
+    // A store and a day have only one sum of what counts found, which means nothing if it adds grams to pieces.
+    let shows_found = report.found_by_unit.iter().all(|total| total.unit.is_none());
     let stores = report.stores.iter().map(|store| (store.store_id.as_str(), store.figures, &store.valued));
     let days = report.days.iter().map(|day| (day.date.as_str(), day.figures, &day.valued));
     let mut parts = vec![
@@ -143,11 +138,11 @@ fn text(report: &Report, shows_found: bool) -> String {
             numbers(sparse_table(&["largest losses", "lost", "at cost"], &["name"], lines), 1).trim_fmt(),
         );
     }
-    if !report.found_value.is_empty() {
-        parts.push(format!(
-            "Counts found {} at cost beyond the records.",
-            amounts::values(&report.found_value)
-        ));
+    if !report.found_by_unit.is_empty() {
+        let at_cost = (!report.found_value.is_empty())
+            .then(|| format!(", at a cost of {}", amounts::values(&report.found_value)));
+        let found = amounts::by_unit(&report.found_by_unit);
+        parts.push(format!("Counts found {found} beyond the records{}.", or_blank(at_cost)));
     }
     if let Some(items) = report.items_without_cost {
         parts.push(format!(

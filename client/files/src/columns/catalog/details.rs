@@ -110,7 +110,9 @@ fn listed_pairs(text: &str) -> Option<BTreeMap<String, String>> {
 }
 
 fn read_stop_sale(source: &Source, column: usize, is_exact: bool) -> Result<Option<Reason>, String> {
-    if source.flag(column) == Ok(false) {
+    let says_none =
+        ["none", "ninguno", "ninguna", "nenhum"].contains(&source.text(column).to_lowercase().as_str());
+    if says_none || source.flag(column) == Ok(false) {
         return Ok(None);
     }
     let in_json = serde_json::from_str::<Value>(source.text(column)).ok();
@@ -177,7 +179,7 @@ fn currency(
 ) -> Result<Option<Currency>, String> {
     let code = plan.catalog.currency.map(|column| source.text(column)).filter(|code| !code.is_empty());
     let parse = |code: &str| {
-        let symbol = || split_currency(code).1.filter(|_| !code.contains(char::is_alphanumeric));
+        let symbol = || Some(split_currency(code)).filter(|(rest, _)| rest.is_empty())?.1;
         code.parse().ok().or_else(symbol).ok_or_else(|| {
             left_out(source, column, format!("its currency {} is not a code such as EUR", quoted(code)))
         })
@@ -192,7 +194,9 @@ fn currency(
 
 /// Splits a cell such as `€9,50` or `9.50 USD` into its number and its currency. Several currencies share `$` and `¥`.
 pub fn split_currency(cell: &str) -> (&str, Option<Currency>) {
-    for (symbol, code) in [("€", "EUR"), ("£", "GBP"), ("R$", "BRL"), ("$", ""), ("¥", "")] {
+    for (symbol, code) in
+        [("€", "EUR"), ("£", "GBP"), ("R$", "BRL"), ("S/.", "PEN"), ("S/", "PEN"), ("$", ""), ("¥", "")]
+    {
         if let Some(number) = cell.strip_prefix(symbol).or_else(|| cell.strip_suffix(symbol)) {
             let (number, named) = split_code(number.trim());
             return (number, named.or(code.parse().ok()));

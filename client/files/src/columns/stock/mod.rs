@@ -339,9 +339,20 @@ impl StockReader {
         if *target == line.item {
             return Some(line);
         }
-        // The name and the codes of an alias are outdated, but a recall may well name it.
-        let details = StatedDetails { stop_sale: Some(line.details?.stop_sale?), ..StatedDetails::default() };
-        Some(CatalogLine { details: Some(Box::new(details)), ..CatalogLine::new(target.clone()) })
+        // An alias may have been a duplicate with details of its own, so only a recall applies to its target.
+        let stated = line.details?;
+        let details = StatedDetails { stop_sale: stated.stop_sale.clone(), ..StatedDetails::default() };
+        let fault = format!(
+            "the details of {} were left out, because it has been merged; state them for {target}",
+            line.item
+        );
+        let faults = Vec::from_iter((*stated != details).then_some(fault));
+        let details = details.stop_sale.is_some().then(|| Box::new(details));
+        (details.is_some() || !faults.is_empty()).then(|| CatalogLine {
+            details,
+            faults,
+            ..CatalogLine::new(target.clone())
+        })
     }
 
     fn warn_of_new_counts(&mut self) {

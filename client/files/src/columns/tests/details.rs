@@ -19,6 +19,10 @@ fn a_cost_is_read_with_its_currency_and_rounded_to_the_minor_unit() {
         costs(file, &["--currency", "MXN"]),
         ["12.50 MXN", "1200.00 MXN", "3.50 EUR", "2.00 USD", "0.13 MXN"]
     );
+    assert_eq!(
+        costs("SKU;Costo;Moneda\nA;S/ 1.299,90;\nB;S/. 59,90;\nC;4,50;S/\n", &[]),
+        ["1299.90 PEN", "59.90 PEN", "4.50 PEN"]
+    );
     assert_eq!(costs("SKU,Cost,Currency\nA,1200,jpy\nB,0,EUR\n", &[]), ["1200 JPY", "0.00 EUR"]);
     assert_eq!(
         costs("{\"sku\":\"A\",\"cost\":12.990000000000002,\"currency\":\"EUR\"}\n", &[]),

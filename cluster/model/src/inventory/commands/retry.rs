@@ -203,7 +203,9 @@ impl Inventory {
                 let known = self.transfers.get(ix);
                 let (shipped, is_open) =
                     (known.qty - known.excess(), known.is_request() && known.ended_at.is_none());
+                // Goods that leave again after a reversal must not be taken for the first shipment.
                 let is_reached = !is_open
+                    && (shipped == 0 || known.status != TransferStatus::Cancelled)
                     && qty.or(known.tagged.requested) == Some(shipped)
                     && known.tagged.requested.is_some();
                 (by_state(is_reached, known.made_seq), OutcomeRef::Transfer(ix))

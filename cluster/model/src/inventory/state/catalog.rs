@@ -311,6 +311,12 @@ impl Inventory {
         past.map(|(_, parts)| parts).or_else(|| self.catalog.components(item))
     }
 
+    /// The components that a kit has had before, as far as they are still remembered.
+    #[must_use]
+    pub fn earlier_components(&self, kit: &ItemId) -> Vec<ItemId> {
+        self.past_kits(kit).iter().flat_map(|(_, parts)| parts.iter()).map(|(part, _)| part.clone()).collect()
+    }
+
     /// The components of which a kit takes stock. If none is tracked, those are all of them, because a hold needs a line.
     pub(crate) fn stocked_components(&self, kit: &ItemId) -> Option<Components> {
         let parts = self.catalog.components(kit)?;

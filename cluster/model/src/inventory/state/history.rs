@@ -95,6 +95,20 @@ impl History<'_> {
         })
     }
 
+    /// The components that `kit` had when an order was placed, if the order was for that kit.
+    #[must_use]
+    pub fn ordered_kit(&self, order: OrderId, kit: &crate::ItemId) -> Option<Vec<crate::ItemId>> {
+        let parts_in = |order: &Order| {
+            let (_, parts) = order.tagged.kits.iter().find(|(ordered, _)| ordered == kit)?;
+            Some(parts.iter().map(|(part, _)| part.clone()).collect())
+        };
+        if let Some(ix) = self.orders.find(order) {
+            return parts_in(self.orders.get(ix));
+        }
+        let Body::Order(order, _) = self.archived(ArchiveId::Order(order))? else { return None };
+        parts_in(&order)
+    }
+
     fn order_if(&self, order: OrderId, matches: impl Fn(&Order, &Hold) -> bool) -> Option<OrderView> {
         if let Some(ix) = self.orders.find(order) {
             let order = self.orders.get(ix);

@@ -10,8 +10,8 @@ use holdfast_api::{ItemOrder, ItemOrderPage, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_model::{
-    CatalogRefusal, Cause, History, Inventory, ItemId, Movement, MovementKind, OrderQuery, OrderSelection,
-    OrderView, Refusal, RowKey, Seq, StoreId, UtcMillis,
+    CatalogRefusal, Cause, History, HoldLineView, Inventory, ItemId, Movement, MovementKind, OrderQuery,
+    OrderSelection, OrderView, Refusal, RowKey, Seq, StoreId, UtcMillis,
 };
 use holdfast_replica::Replica;
 use holdfast_report::Lookup;
@@ -24,9 +24,15 @@ use crate::http::App;
 use crate::http::paging::{page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 
-/// The stocked goods that an item stands for: for each component of a kit, or for the item itself, all of its ids.
+/// The stocked goods that an item stands for.
 #[derive(Clone)]
-struct Goods(Vec<Vec<ItemId>>);
+struct Goods {
+    kit: Option<ItemId>,
+    /// For each component of a kit, or for the item itself, all of its ids.
+    parts: Vec<Vec<ItemId>>,
+    /// The items whose rows can have shipped it. They include a kit's earlier components.
+    sources: Vec<ItemId>,
+}
 
 impl Goods {
     fn of(inventory: &Inventory, item: &ItemId) -> Result<Self, Problem> {
@@ -34,21 +40,35 @@ impl Goods {
         if entry.is_none() && inventory.item_heads(item).is_empty() {
             return Err(Problem::from(&Refusal::from(CatalogRefusal::UnknownItem(item.clone()))));
         }
-        let parts = entry.iter().flat_map(|entry| &entry.components).map(|(part, _)| part);
+        let parts = entry.iter().flat_map(|entry| &entry.components).map(|(part, _)| part.clone());
         let parts = Vec::from_iter(parts.filter(|part| !inventory.item_tags(part).untracked));
-        let parts = if parts.is_empty() { vec![item] } else { parts };
-        Ok(Self(parts.into_iter().map(|part| inventory.ids_of(part)).collect()))
+        let earlier = inventory.earlier_components(item);
+        let kit = (!parts.is_empty() || !earlier.is_empty()).then(|| item.clone());
+        let parts = if parts.is_empty() { vec![item.clone()] } else { parts };
+        let sources =
+            BTreeSet::from_iter(parts.iter().chain(&earlier).map(|part| inventory.final_id(part).clone()));
+        Ok(Self {
+            kit,
+            parts: parts.iter().map(|part| inventory.ids_of(part)).collect(),
+            sources: sources.into_iter().collect(),
+        })
     }
 
-    /// The ids of the part by which orders are found.
-    fn first(&self) -> &[ItemId] {
-        &self.0[0]
-    }
-
-    /// Whether an order has every part in `store`.
-    fn are_in(&self, order: &OrderView, store: &StoreId) -> bool {
-        let lines = || order.hold.lines.iter().filter(|line| line.row.store == *store);
-        self.0.iter().all(|ids| lines().any(|line| ids.contains(&line.row.item)))
+    /// The lines of `order` that have these goods: those of the kit as it was ordered, or else of a store that has every part.
+    fn lines_of<'a>(&self, history: &History<'_>, order: &'a OrderView) -> Vec<&'a HoldLineView> {
+        let lines = || order.hold.lines.iter();
+        if let Some(parts) = self.kit.as_ref().and_then(|kit| history.ordered_kit(order.order, kit)) {
+            let ids = Vec::from_iter(parts.iter().flat_map(|part| history.ids_of(part)));
+            return lines().filter(|line| ids.contains(&line.row.item)).collect();
+        }
+        let has_part = |store: &StoreId, ids: &[ItemId]| {
+            lines().any(|line| line.row.store == *store && ids.contains(&line.row.item))
+        };
+        let is_wanted = |line: &&HoldLineView| {
+            self.parts.iter().any(|ids| ids.contains(&line.row.item))
+                && self.parts.iter().all(|ids| has_part(&line.row.store, ids))
+        };
+        lines().filter(is_wanted).collect()
     }
 }
 
@@ -66,27 +86,33 @@ pub async fn list(State(app): State<App>, Path(item): Path<String>, uri: Uri) ->
     let page = if is_shipped {
         shipped_orders(&app, goods, since, after, limit).await?
     } else {
-        open_orders(&app, &goods, after, limit).await
+        open_orders(&app, &goods, after, limit).await?
     };
     page_response(&app, page.orders.len(), || page).await
 }
 
-async fn open_orders(app: &App, goods: &Goods, after: Option<u64>, limit: usize) -> ItemOrderPage {
+/// A kit's orders are looked for among all open ones, because its components may have changed.
+async fn open_orders(
+    app: &App,
+    goods: &Goods,
+    after: Option<u64>,
+    limit: usize,
+) -> Result<ItemOrderPage, Problem> {
     let mut query = OrderQuery::default();
-    (query.selection, query.item) = (OrderSelection::Open, goods.first().first());
+    (query.selection, query.item) =
+        (OrderSelection::Open, goods.sources.first().filter(|_| goods.kit.is_none()));
     let page =
         read_page(app, after, limit, |inventory, after, limit| inventory.scan_orders(&query, after, limit))
             .await;
-    let entries = page.items.iter().flat_map(|order| {
-        let open = order
-            .hold
-            .lines
-            .iter()
-            .filter(|line| line.reserved > 0 && goods.first().contains(&line.row.item));
-        open.filter(|line| goods.are_in(order, &line.row.store))
-            .map(|line| ItemOrder::of(order, &line.row, line.reserved))
-    });
-    ItemOrderPage::new(entries.collect(), page.next)
+    let entries = |history: &History<'_>| {
+        let of_order = |order| {
+            let (mut stores, mut lines) = (BTreeSet::new(), goods.lines_of(history, order));
+            lines.retain(|line| line.reserved > 0 && stores.insert(line.row.store.clone()));
+            lines.into_iter().map(move |line| ItemOrder::of(order, &line.row, line.reserved))
+        };
+        page.items.iter().flat_map(of_order).collect()
+    };
+    Ok(ItemOrderPage::new(read_history(app, entries).await?, page.next))
 }
 
 async fn shipped_orders(
@@ -97,10 +123,10 @@ async fn shipped_orders(
     limit: usize,
 ) -> Result<ItemOrderPage, Problem> {
     let turn = SCAN_TURNS.acquire().await;
-    let (replica, timeout, item) = (app.replica().clone(), app.request_timeout(), goods.first()[0].clone());
+    let (replica, timeout, items) = (app.replica().clone(), app.request_timeout(), goods.sources.clone());
     let read = blocking(move || {
         let _turn = turn;
-        read_sales(&replica, timeout, &item, since, after, limit)
+        read_sales(&replica, timeout, &items, since, after, limit)
     });
     let (sales, mut page) = read.await??;
     let entries = |history: &History<'_>| {
@@ -118,7 +144,7 @@ async fn shipped_orders(
 fn read_sales(
     replica: &Replica,
     timeout: Duration,
-    item: &ItemId,
+    items: &[ItemId],
     since: Option<UtcMillis>,
     after: Option<u64>,
     limit: usize,
@@ -127,7 +153,8 @@ fn read_sales(
     let chains = RowChains::new(replica, began + timeout);
     let mut page = ItemOrderPage::new(Vec::new(), None);
     page.ledger_starts_at = chains.trimmed_until().filter(|&at| since < Some(at)).map(rfc3339);
-    let mut heads = replica.read(|inventory| inventory.item_heads(item));
+    let mut heads =
+        replica.read(|inventory| Vec::from_iter(items.iter().flat_map(|item| inventory.item_heads(item))));
     if let Some(seq) = after.map(Seq) {
         let resumed = chains.movement(seq).map(|it| RowKey { store: it.store, item: it.item });
         chains.check()?;
@@ -159,14 +186,11 @@ fn entry_of(history: &History<'_>, goods: &Goods, sale: &Movement) -> Option<Ite
     let row = RowKey { store: sale.store.clone(), item: sale.item.clone() };
     let mut entry = match order.and_then(|order| history.order(order)) {
         Some(order) => {
-            let lines = order
-                .hold
-                .lines
-                .iter()
-                .filter(|line| line.row.store == row.store && goods.first().contains(&line.row.item));
-            let qty = Some(lines.map(|line| line.confirmed).sum())
-                .filter(|&qty| qty > 0 && goods.are_in(&order, &row.store))?;
-            ItemOrder::of(&order, &row, qty)
+            let is_same = |line: &&HoldLineView| {
+                line.row.store == row.store && history.final_id(&line.row.item) == history.final_id(&row.item)
+            };
+            let lines = goods.lines_of(history, &order).into_iter().filter(is_same);
+            ItemOrder::of(&order, &row, Some(lines.map(|line| line.confirmed).sum()).filter(|&qty| qty > 0)?)
         }
         None => {
             let mut entry = ItemOrder::new(hold, order, &row, sale.qty.unsigned_abs());

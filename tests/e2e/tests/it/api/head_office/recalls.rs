@@ -41,6 +41,34 @@ async fn a_stop_sale_holds_for_goods_that_arrive_later_and_lists_the_orders() {
 }
 
 #[tokio::test]
+async fn the_orders_of_a_kit_are_found_after_a_partial_handover_and_a_change_of_its_components() {
+    let chain = Chain::start().await;
+    for item in ["lid", "spoon", "cup"] {
+        chain.post("/admin/newSKU", json!({"storeId": "East", "itemId": item, "available": 10})).await;
+    }
+    let kit = |parts: [&str; 2]| json!({"components": parts.map(|item| json!({"itemId": item, "qty": 1}))});
+    let lines = |item| json!([{"storeId": "East", "itemId": item, "qty": 1}]);
+    chain.put("/catalog/set", kit(["lid", "spoon"])).await;
+    let mut orders = Vec::new();
+    for (item, handed_over) in [("set", "lid"), ("spoon", "spoon")] {
+        let order =
+            chain.post("/orders", json!({"lines": lines(item), "fulfillment": "DEFERRED"})).await["orderId"]
+                .take();
+        let path = format!("/orders/{}", text(&order));
+        chain.post(&format!("{path}/commit"), json!({})).await;
+        chain
+            .post(&format!("{path}/fulfillments"), json!({"fulfillmentId": "f", "lines": lines(handed_over)}))
+            .await;
+        orders.push(order);
+    }
+    chain.put("/catalog/set", kit(["cup", "mug"])).await;
+    for stage in ["OPEN", "SHIPPED"] {
+        let listed = chain.get(&format!("/catalog/set/orders?stage={stage}")).await;
+        assert_eq!(column(&listed["orders"], "orderId"), json!([orders[0]]), "{stage}");
+    }
+}
+
+#[tokio::test]
 async fn a_stop_sale_in_a_thousand_stores_causes_no_election() {
     let mut cluster = Cluster::start(3).await;
     let node = cluster.leader_http().await;

@@ -92,6 +92,18 @@ async fn the_guide_to_transfers_works_and_a_document_is_booked_whole_or_not_at_a
         .shows(&format!("{import} --dry-run"), 1, &["line 3: this line of the document has been cancelled"])
         .await;
     assert_eq!(balances(&shell, "Depot").await, json!([["bowl", 4, 4], ["plate", 22, 22]]));
+
+    shell.json("catalog merge plate --into dish").await;
+    for line in [
+        "ely.csv --as requests --from Depot --to Ely --reference TR-7",
+        "returns.csv --as supplier-returns --reference RMA-13",
+    ] {
+        assert_eq!(
+            shell.json(&format!("transfer import {line}")).await["applied"],
+            0,
+            "after a rename: {line}"
+        );
+    }
 }
 
 #[tokio::test]
