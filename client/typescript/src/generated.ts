@@ -1299,7 +1299,7 @@ export interface components {
       qty: number;
       /** A free-text reason. */
       reason?: string | null;
-      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its whole store. Otherwise the code of one of the store view's reasons, such as `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes. */
+      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer. Otherwise the code of one of the store view's reasons, such as `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes. */
       reasonCode?: string | null;
       /** For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3. */
       receiptKind?: string | null;
@@ -2238,6 +2238,8 @@ export interface components {
       complete: boolean;
       /** Every day of the range. */
       days: ReportDay[];
+      /** The same by unit, because `foundUnits` adds grams to pieces. Absent if nothing was found. */
+      foundByUnit?: UnitTotal[];
       /** What counts found beyond the records, at cost. Absent like `lostValue`. */
       foundValue?: Money[];
       /** The first day, such as `2026-11-24`. */
@@ -2532,12 +2534,12 @@ export interface components {
       "POST /cluster/snapshot": { response: SnapshotTaken; };
       "GET /config": {
         query?: { consistency?: Consistency; };
-        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; };
+        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; requireKnownStores?: number; };
       };
       "PUT /config": {
         query?: { acceptDataLoss?: boolean; };
-        body?: { deadLetterCapBytes?: number; defaultOrderTtlMs?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; recentHistoryBytes?: number; };
-        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; };
+        body?: { deadLetterCapBytes?: number; defaultOrderTtlMs?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; recentHistoryBytes?: number; requireKnownStores?: number | boolean; };
+        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; requireKnownStores?: number; };
       };
       "GET /dead-letter-groups": {
         query?: { storeId?: StoreId; cause?: string; itemId?: ItemId; code?: Code; letters?: number; limit?: number; consistency?: Consistency; };
@@ -2930,7 +2932,7 @@ export interface components {
       };
       "PUT /stores/{storeId}": {
         path: { storeId: StoreId; };
-        body: StoreChange;
+        body?: StoreChange;
         response: StoreStatus;
       };
       "DELETE /stores/{storeId}/heartbeat": {

@@ -494,7 +494,7 @@ class Movement(TypedDict):
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
     `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
     of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
-    whole store. Otherwise the code of one of the store view's reasons, such as
+    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer. Otherwise the code of one of the store view's reasons, such as
     `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]

@@ -850,6 +850,11 @@ public abstract class BlockingMethods {
   }
 
   /** Create, name, pause, close or open a store: <code>PUT /stores/{storeId}</code>. */
+  public StoreStatus putStore(String storeId) {
+    return putStore(storeId, null);
+  }
+
+  /** Create, name, pause, close or open a store: <code>PUT /stores/{storeId}</code>. */
   public StoreStatus putStore(String storeId, StoreChange body) {
     return putStore(storeId, body, null);
   }

@@ -21,6 +21,9 @@ public final class Report extends JsonModel {
   /** Every day of the range. */
   public List<ReportDay> days() { return readList("days", ReportDay::new); }
 
+  /** The same by unit, because <code>foundUnits</code> adds grams to pieces. Absent if nothing was found. */
+  public List<UnitTotal> foundByUnit() { return readList("foundByUnit", UnitTotal::new); }
+
   /** What counts found beyond the records, at cost. Absent like <code>lostValue</code>. */
   public List<Money> foundValue() { return readList("foundValue", Money::new); }
 
