@@ -336,9 +336,9 @@ export const remedies = messages({
     pt: "Durante a disputa, unidades foram canceladas sem reembolso. Reembolse-as se o valor for devido ao cliente.",
   },
   reported_twice: {
-    en: "They were booked once. If they were different goods, have the items counted.",
-    es: "Se registró una sola vez. Si era mercadería distinta, pida un conteo de los artículos.",
-    pt: "Foi registrada só uma vez. Se eram mercadorias diferentes, peça uma contagem dos itens.",
+    en: "They were booked once. Have the items counted if they were different goods, or were counted between the two entries: the balance is wrong then.",
+    es: "Se registró una sola vez. Pida un conteo de los artículos si era mercadería distinta, o si se contaron entre los dos registros: en ese caso el saldo está mal.",
+    pt: "Foi registrada só uma vez. Peça uma contagem dos itens se eram mercadorias diferentes, ou se foram contados entre os dois lançamentos: nesse caso o saldo está errado.",
   },
   late_tally: {
     en: "Open the stocktake, and review its late counts.",

@@ -102,8 +102,8 @@ export const text = messages({
   shipped: { en: "shipped {goods} ({name})", es: "envío de {goods} ({name})", pt: "envio de {goods} ({name})" },
   shippedNone: { en: "shipped nothing ({name})", es: "solicitud sin envío ({name})", pt: "solicitação sem envio ({name})" },
   shippedTwice: {
-    en: "A colleague had already shipped this request, and their units were not booked again. If yours are a second parcel, enter what is missing with Send away.",
-    es: "Un colega ya había enviado esta solicitud, y sus unidades no se registraron otra vez. Si lo suyo es un segundo bulto, registre lo que falta con Transferir.",
-    pt: "Um colega já tinha enviado esta solicitação, e as unidades dele não foram lançadas de novo. Se o seu é um segundo volume, registre o que falta com Transferir.",
+    en: "A colleague had already shipped this request, and their units were not booked again. If yours are a second parcel, enter what is missing with Send away. If the shelf was counted after the goods left, count it again.",
+    es: "Un colega ya había enviado esta solicitud, y sus unidades no se registraron otra vez. Si lo suyo es un segundo bulto, registre lo que falta con Transferir. Si se contó el estante después de que salió la mercadería, cuéntelo de nuevo.",
+    pt: "Um colega já tinha enviado esta solicitação, e as unidades dele não foram lançadas de novo. Se o seu é um segundo volume, registre o que falta com Transferir. Se a prateleira foi contada depois que a mercadoria saiu, conte-a de novo.",
   },
 });

@@ -155,7 +155,13 @@ fn read_cost(
     let (decimals, scale) = (money::decimals(currency), 10_u64.pow(EXTRA_COST_DECIMALS.into()));
     // Holdfast writes a thousandth of a dinar as 0.001, which in another file could be a grouped number.
     let has_point = plan.layout == Layout::HoldfastCatalog && decimals == 3 && number.contains('.');
-    let exact = source.amount(column, number, decimals + EXTRA_COST_DECIMALS, has_point)?;
+    let ungrouped = without_groups(number).filter(|_| decimals == 0);
+    let exact = source.amount(
+        column,
+        ungrouped.as_deref().unwrap_or(number),
+        decimals + EXTRA_COST_DECIMALS,
+        has_point,
+    )?;
     let exact = source.not_negative(column, exact)?;
     if exact % scale != 0 {
         source.warnings.once("rounded cost", || {
@@ -168,6 +174,14 @@ fn read_cost(
     let is_unknown =
         exact == 0 && !matches!(plan.layout, Layout::Plain | Layout::Holdfast | Layout::HoldfastCatalog);
     Ok(Amount::new((exact + scale / 2) / scale, currency).ok().filter(|_| !is_unknown))
+}
+
+/// The digits of a number such as `4.990` or `4,990`. In a currency without decimals, its mark can only group thousands.
+fn without_groups(number: &str) -> Option<String> {
+    let (first, last) = number.split_once(['.', ','])?;
+    let digits = [first, last].concat();
+    let is_grouped = (1..=3).contains(&first.len()) && last.len() == 3 && !first.starts_with('0');
+    (is_grouped && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(digits)
 }
 
 /// The currency of the cost in `column`: that of its own cell or of the currency's column, or else `--currency`.
