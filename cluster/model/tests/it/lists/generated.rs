@@ -7,7 +7,7 @@ use fastrand::Rng;
 use holdfast_model::{
     Cause, Fetched, HoldFilter, HoldId, HoldKind, HoldStatus, HoldView, Inventory, ItemId, MODEL_VERSION,
     OrderEventKind, OrderId, OrderQuery, Record, RowFilter, RowView, SHOP_FLOOR_VERSION, StoreId,
-    TransferFilter, TransferId, TransferView, UtcMillis,
+    TransferFilter, TransferId, TransferStatus, TransferView, UtcMillis,
 };
 use holdfast_oracles::commands::{ITEMS, Rules, Run, parsed};
 use holdfast_oracles::mixed::copy;
@@ -38,7 +38,10 @@ impl Ids {
             }
             Record::Movement(movement) => {
                 match movement.cause {
-                    Cause::Hold { hold, .. } => _ = self.holds.insert(hold),
+                    Cause::Hold { hold, .. } => {
+                        self.holds.insert(hold);
+                        self.transfers.insert(hold.as_request());
+                    }
                     Cause::Transfer { transfer } => _ = self.transfers.insert(transfer),
                     _ => {}
                 }
@@ -77,7 +80,11 @@ impl Check<'_> {
                 let mut lines =
                     hold.lines.iter().filter(|line| status != HoldStatus::Held || line.reserved > 0);
                 let is_written_off = (status, hold.detail.kind) == (HoldStatus::Confirmed, HoldKind::Block);
+                let request = self.state.transfer(hold.hold.as_request());
+                let is_of_request =
+                    hold.status == HoldStatus::Held && request.is_some_and(|it| it.is_request());
                 hold.status == status
+                    && !is_of_request
                     && kind.map_or(!is_written_off, |kind| kind == hold.detail.kind)
                     && (filter.owner.is_none() || filter.owner == hold.owner.as_ref())
                     && ((self.stores, self.item) == (None, None)
@@ -124,10 +131,15 @@ impl Check<'_> {
         filter.expected_before = maybe(rng, all.iter().filter_map(|transfer| transfer.detail.expected_at));
         filter.possible_reference =
             maybe(rng, all.iter().filter_map(|it| it.detail.tagged.reference.as_ref()));
-        for status in TRANSFER_STATUSES {
-            filter.status = status;
+        for (status, requested) in TRANSFER_STATUSES
+            .map(|status| (status, false))
+            .into_iter()
+            .chain([(Some(TransferStatus::Shipped), true)])
+        {
+            (filter.status, filter.requested) = (status, requested);
             let matches = |it: &&TransferView| {
                 status.is_none_or(|status| status == it.status)
+                    && it.is_request() == requested
                     && (self.wants(&it.from, &it.item) || self.wants(&it.to, &it.item))
                     && filter.from.is_none_or(|from| *from == it.from && !it.detail.is_delivery)
                     && filter
