@@ -126,11 +126,21 @@ fn sales_during_a_pause_count_as_usual() {
 
 #[test]
 fn a_stop_sale_hides_demand_like_a_stock_out() {
-    let mut shop = Shop::stocked(9, "tea", 999);
-    shop.create("S1", "milk", 999);
-    shop.sell("tea", open_hours(0..14));
-    shop.apply(Action::SetStopSale { item: "tea".parse().unwrap(), reason: "Recall".parse().ok() }.into());
-    shop.sell("milk", open_hours(0..42));
-    shop.apply(Action::SetStopSale { item: "tea".parse().unwrap(), reason: None }.into());
-    assert_eq!(shop.history().reorder_rate("tea", 1008), Some(100));
+    let rate = |set_off_sale: fn(&mut Shop, bool)| {
+        let mut shop = Shop::stocked(9, "tea", 999);
+        shop.create("S1", "milk", 999);
+        shop.sell("tea", open_hours(0..14));
+        set_off_sale(&mut shop, true);
+        shop.sell("milk", open_hours(0..42));
+        set_off_sale(&mut shop, false);
+        shop.history().reorder_rate("tea", 1008)
+    };
+    let stopped = rate(|shop, is_off| {
+        let reason = is_off.then(|| "Recall".parse().unwrap());
+        shop.apply(Action::SetStopSale { item: "tea".parse().unwrap(), reason }.into());
+    });
+    let emptied =
+        rate(|shop, is_off| _ = shop.book(if is_off { "WASTE" } else { "RECEIPT" }, "tea", shop.hour, 859));
+    assert_eq!(stopped, emptied);
+    assert!(stopped > rate(|_, _| {}).map(|unhidden| 2 * unhidden), "{stopped:?}");
 }

@@ -12,7 +12,10 @@ fn loyverse_stock_goes_to_the_store_in_brackets() {
         Available for sale [Quay],Price [Quay],In stock [Quay],Low stock [Quay]\n\
         cap,101,Cap,N,Size,S,4.00,Y,Y,9.00,12.000,3.000\ncap,102,,,,M,4.00,,Y,9.00,-2.000,\n\
         tea,103,Tea,N,,,1.00,N,Y,2.00,0.000,\nnut,104,Nuts,Y,,,1.00,Y,Y,2.00,1.250,\n";
-    assert_eq!(check(file, &[], &["Quay|101|12", "Quay|102|-2", UNTRACKED, "!fraction"]), "");
+    assert_eq!(
+        check(file, &["--currency", "USD"], &["Quay|101|12", "Quay|102|-2", UNTRACKED, "!fraction"]),
+        ""
+    );
     let with_commas = file.replace(',', ";").replace('.', ",");
     check(&with_commas, &[], &["Quay|101|12", "Quay|102|-2", UNTRACKED, "!fraction"]);
     check(file, &["--store", "X"], &["X|101|12", "X|102|-2", UNTRACKED, "!fraction"]);

@@ -384,7 +384,9 @@ async fn an_export_carries_low_stock_levels_and_its_import_warns_of_blocked_and_
     source.json("transfer expect A S1 4 --supplier Acme").await;
     let order = id(&source.json("order place S1/A=1 --deferred").await, "orderId");
     source.json(&format!("order pay {order} p1")).await;
-    source.shows("export holds", 0, &[",expiresAt,kind,reason,writtenOff ", ",BLOCK,recalled,0"]).await;
+    source
+        .shows("export holds", 0, &[",expiresAt,kind,reason,writtenOff,transferId ", ",BLOCK,recalled,0,"])
+        .await;
     assert!(source.json("export movements --to ledger.parquet").await["exported"].as_u64() > Some(5));
 
     for name in ["rows.csv", "rows.jsonl", "rows.parquet"] {
