@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_files::columns::TransferLine;
+use holdfast_files::columns::{TransferKind, TransferLine};
+use holdfast_sdk::api::time;
 use holdfast_sdk::api::{ErrorCode, Movement, Record, TransferDetails};
-use holdfast_sdk::model::{ReasonCode, TransferId};
+use holdfast_sdk::model::{ReasonCode, TransferId, is_same_name};
 use holdfast_sdk::{Client, Error, MovementQuery, TransferQuery};
 
 use crate::cluster::transfers;
@@ -16,12 +17,17 @@ pub enum Booking {
     Same,
     /// It is booked with this other quantity.
     Other(u64),
-    /// Its transfer has been cancelled, and the ID cannot be used again.
-    Cancelled,
+    /// Its transfer is not what the line states. The text says why, and what to do.
+    Conflict(&'static str),
 }
 
 /// Looks for `line`, which gets the ID `id` if it is a transfer.
-pub async fn find(client: &Client, line: &TransferLine, id: TransferId) -> Result<Booking, Error> {
+pub async fn find(
+    client: &Client,
+    kind: TransferKind,
+    line: &TransferLine,
+    id: TransferId,
+) -> Result<Booking, Error> {
     let of_qty = |qty: u64| if qty == line.qty.get() { Booking::Same } else { Booking::Other(qty) };
     if line.to.is_none() {
         return Ok(returned_qty(client, line).await?.map_or(Booking::None, of_qty));
@@ -32,14 +38,36 @@ pub async fn find(client: &Client, line: &TransferLine, id: TransferId) -> Resul
         }
         found => Some(found?),
     };
-    Ok(match transfer {
-        None => Booking::None,
-        Some(transfer) if transfer.status == "CANCELLED" => Booking::Cancelled,
-        // An export states what was still in transit, and a request may have been shipped in part.
-        Some(transfer) if line.id.is_some() || transfer.requested_qty == Some(line.qty.get()) => {
-            Booking::Same
+    let Some(transfer) = transfer else { return Ok(Booking::None) };
+    Ok(match conflict(kind, line, &transfer) {
+        Some(reason) => Booking::Conflict(reason),
+        // An export states what was still in transit.
+        None if line.id.is_some() => Booking::Same,
+        // A request may have been shipped in part.
+        None => {
+            of_qty(transfer.requested_qty.filter(|_| kind == TransferKind::Requests).unwrap_or(transfer.qty))
         }
-        Some(transfer) => of_qty(transfer.qty),
+    })
+}
+
+fn conflict(kind: TransferKind, line: &TransferLine, booked: &TransferDetails) -> Option<&'static str> {
+    let suppliers = line.supplier.as_ref().zip(booked.supplier.as_ref());
+    let is_redated =
+        || line.expected_at.is_some_and(|at| booked.expected_at.as_deref().and_then(time::parse) != Some(at));
+    Some(match booked.status.as_str() {
+        "CANCELLED" => {
+            "this line of the document has been cancelled; to book it again, use another reference"
+        }
+        "REQUESTED" if kind == TransferKind::Shipments => {
+            "this line of the document is requested and has not left; ship it with holdfast transfer document ship"
+        }
+        _ if suppliers.is_some_and(|(stated, known)| !is_same_name(stated.as_str(), known)) => {
+            "another supplier's document has this reference and item; use another reference"
+        }
+        "SHIPPED" if is_redated() => {
+            "this line of the document is already booked, for another date; correct that with holdfast transfer change"
+        }
+        _ => return None,
     })
 }
 

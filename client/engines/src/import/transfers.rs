@@ -55,6 +55,7 @@ impl TransferImport {
                 .map(|(line, _)| {
                     find_booking(
                         client,
+                        kind,
                         &line.stated,
                         aliases.get(&line.stated.item).map_or(&[], Vec::as_slice),
                     )
@@ -69,9 +70,7 @@ impl TransferImport {
                         new.push((line, BatchCommand { command: command.clone(), idempotency_key: None }));
                     }
                     Booking::Same => report.record_unchanged(),
-                    Booking::Cancelled => {
-                        report.reject(line, "this line of the document has been cancelled; to book it again, use another reference")?;
-                    }
+                    Booking::Conflict(reason) => report.reject(line, reason)?,
                     Booking::Other(qty) => {
                         let qty = amounts::in_unit(qty.cast_signed(), known.unit_of(&line.stated.item));
                         report.reject(line, &format!("this line of the document is already booked, with {qty}; correct that, or use another reference"))?;
@@ -129,10 +128,15 @@ impl TransferImport {
 }
 
 /// A line may have been booked before its item was renamed, under one of its `aliases`.
-async fn find_booking(client: &Client, line: &TransferLine, aliases: &[&ItemId]) -> Result<Booking, Error> {
+async fn find_booking(
+    client: &Client,
+    kind: TransferKind,
+    line: &TransferLine,
+    aliases: &[&ItemId],
+) -> Result<Booking, Error> {
     for item in std::iter::once(&line.item).chain(aliases.iter().copied()) {
         let line = TransferLine { item: item.clone(), ..line.clone() };
-        match booked_lines::find(client, &line, id_of(&line)).await? {
+        match booked_lines::find(client, kind, &line, id_of(&line)).await? {
             Booking::None => {}
             found => return Ok(found),
         }

@@ -109,6 +109,7 @@ impl StockReader {
         let (mut found, mut has_fraction) = (HashMap::new(), false);
         let in_header = self.plan.slots.first().and_then(|slot| units::stated(&self.source, slot.quantity));
         if (self.plan.unit.is_none() && in_header.is_none())
+            || self.plan.slots.is_empty()
             || self.args.import.no_catalog
             || self.source.has_whole_numbers
             || !self.source.can_reread()

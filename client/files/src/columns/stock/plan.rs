@@ -190,7 +190,12 @@ impl Plan {
             item,
             item_fallback: item_fallback(header, layout, item),
             slots: Vec::new(),
-            unit: None,
+            // A cost per gram must not become that of a kilogram.
+            unit: if catalog.cost.is_some() && catalog.unit.is_none() {
+                units::column(header, None)?
+            } else {
+                None
+            },
             safety_stock: None,
             planned: None,
             backorder_limit: None,

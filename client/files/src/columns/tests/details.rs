@@ -48,6 +48,7 @@ fn a_doubtful_cost_is_left_out_and_keeps_its_stock() {
     ] {
         assert!(costs(&file(cells), &[])[0].contains(fault), "{cells}: {:?}", costs(&file(cells), &[]));
     }
+    assert!(costs("SKU,Costo,Unidad\nCHEESE,0.18,g\n", &["--currency", "MXN"])[0].contains("is per kg"));
     assert!(costs(&file("kg;2;"), &[]).is_empty());
     assert!(super::check(&file("kg;2;"), &[], &["S1|CHEESE|2000"]).contains("pass --currency"));
 }

@@ -10,8 +10,8 @@ use holdfast_api::{ItemOrder, ItemOrderPage, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_model::{
-    CatalogRefusal, Cause, History, HoldLineView, Inventory, ItemId, Movement, MovementKind, OrderQuery,
-    OrderSelection, OrderView, Refusal, RowKey, Seq, StoreId, UtcMillis,
+    CatalogRefusal, Cause, History, HoldLineView, HoldView, Inventory, ItemId, Movement, MovementKind,
+    OrderQuery, OrderSelection, OrderView, Refusal, RowKey, Seq, UtcMillis,
 };
 use holdfast_replica::Replica;
 use holdfast_report::Lookup;
@@ -54,21 +54,23 @@ impl Goods {
         })
     }
 
-    /// The lines of `order` that have these goods: those of the kit as it was ordered, or else of a store that has every part.
+    /// The lines of `order` that have these goods. For a kit they are those of its components as it was ordered.
     fn lines_of<'a>(&self, history: &History<'_>, order: &'a OrderView) -> Vec<&'a HoldLineView> {
-        let lines = || order.hold.lines.iter();
-        if let Some(parts) = self.kit.as_ref().and_then(|kit| history.ordered_kit(order.order, kit)) {
-            let ids = Vec::from_iter(parts.iter().flat_map(|part| history.ids_of(part)));
-            return lines().filter(|line| ids.contains(&line.row.item)).collect();
-        }
-        let has_part = |store: &StoreId, ids: &[ItemId]| {
-            lines().any(|line| line.row.store == *store && ids.contains(&line.row.item))
+        let ids = match &self.kit {
+            None => self.parts.concat(),
+            Some(kit) => history
+                .ordered_kit(order.order, kit)
+                .iter()
+                .flatten()
+                .flat_map(|part| history.ids_of(part))
+                .collect(),
         };
-        let is_wanted = |line: &&HoldLineView| {
-            self.parts.iter().any(|ids| ids.contains(&line.row.item))
-                && self.parts.iter().all(|ids| has_part(&line.row.store, ids))
-        };
-        lines().filter(is_wanted).collect()
+        order.hold.lines.iter().filter(|line| ids.contains(&line.row.item)).collect()
+    }
+
+    /// Whether a cart has every part. It does not record its kits once it has ended.
+    fn are_in(&self, hold: &HoldView) -> bool {
+        self.parts.iter().all(|ids| hold.lines.iter().any(|line| ids.contains(&line.row.item)))
     }
 }
 
@@ -193,8 +195,12 @@ fn entry_of(history: &History<'_>, goods: &Goods, sale: &Movement) -> Option<Ite
             ItemOrder::of(&order, &row, Some(lines.map(|line| line.confirmed).sum()).filter(|&qty| qty > 0)?)
         }
         None => {
+            let known = history.hold(hold);
+            if goods.kit.is_some() && known.as_ref().is_some_and(|known| !goods.are_in(known)) {
+                return None;
+            }
             let mut entry = ItemOrder::new(hold, order, &row, sale.qty.unsigned_abs());
-            entry.owner = history.hold(hold).and_then(|hold| hold.owner).map(|owner| owner.to_string());
+            entry.owner = known.and_then(|hold| hold.owner).map(|owner| owner.to_string());
             entry
         }
     };

@@ -94,8 +94,17 @@ pub fn path_of(access: &Access, store_index: usize) -> String {
         .replace("{letterId}", "D-01981c50-0000-7000-8000-000000000001");
     // Without a `storeId` parameter, these lists are filtered to the caller's stores instead of returning 403.
     let is_list = access.method == "GET"
-        && ["/holds", "/orders", "/transfers", "/stocktakes", "/report", "/agreements"]
-            .contains(&access.path);
+        && [
+            "/holds",
+            "/orders",
+            "/transfers",
+            "/stocktakes",
+            "/report",
+            "/report/stock-value",
+            "/report/items",
+            "/agreements",
+        ]
+        .contains(&access.path);
     let names_store = is_list || access.scope == Scope::Parameter;
     let of_store = if names_store { format!("storeId={store}") } else { String::new() };
     // An authorized feed request would stream forever, so it gets an invalid cursor, which is refused only after authorization.
@@ -130,6 +139,7 @@ pub fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/stores/{storeId}/heartbeat" if method == "POST" => {
             json!({"completeThrough": "2099-01-05T08:00:00Z"})
         }
+        "/catalog/{itemId}/stop-sale" if method == "PUT" => json!({"reason": "recall"}),
         "/stores/{storeId}/write-back" => json!({"paused": false}),
         "/stocktakes" => json!({"storeId": store}),
         "/stocktakes/{stocktakeId}/tallies" => json!([{"tallyId": "t1", "itemId": "A", "qty": 100}]),

@@ -15,8 +15,15 @@ use super::authorization::{body_of, key, path_of, routes_of_order, seed_records,
 
 const ROW: &str = "/inventory/S1/items/A";
 
-const BROWSE: &[&str] =
-    &["GET /whoami", "POST /availability", "GET /catalog", "GET /catalog/{itemId}", "GET /scale-labels"];
+const BROWSE: &[&str] = &[
+    "GET /whoami",
+    "POST /availability",
+    "GET /catalog",
+    "GET /catalog/{itemId}",
+    "GET /scale-labels",
+    "GET /categories",
+    "GET /off-sale",
+];
 
 const TILL: &[&str] = &[
     "GET /inventory/{storeId}/items",
@@ -31,7 +38,7 @@ const TILL: &[&str] = &[
     "POST /calls",
 ];
 
-/// Besides the routes of `read`.
+/// Besides the routes of `read`, except the report that shows only costs.
 const FLOOR: &[&str] = &[
     "POST /inventory/{storeId}/items/{itemId}/count",
     "POST /inventory/{storeId}/items/{itemId}/receive",
@@ -40,6 +47,7 @@ const FLOOR: &[&str] = &[
     "POST /blocks/{holdId}/release",
     "POST /blocks/{holdId}/write-off",
     "POST /transfers",
+    "POST /transfers/{transferId}/ship",
     "POST /transfers/{transferId}/receive",
     "POST /transfers/{transferId}/close",
     "POST /orders/{orderId}/picks",
@@ -90,7 +98,9 @@ async fn each_limited_role_reaches_only_its_routes_on_every_service() {
             for access in routes.iter().filter(|access| access.need != Need::Nothing) {
                 let route = format!("{} {}", access.method, access.path);
                 let is_allowed = BROWSE.iter().chain(listed).any(|it| *it == route)
-                    || (role == "floor" && access.need == Need::Role(Role::Read));
+                    || (role == "floor"
+                        && access.need == Need::Role(Role::Read)
+                        && access.path != "/report/stock-value");
                 let body = (access.method != "GET").then(|| body_of(access.method, access.path, 0));
                 let response =
                     http.send(access.method.parse().unwrap(), &path_of(access, 0), &[], body).await;

@@ -47,10 +47,12 @@ async fn the_orders_of_a_kit_are_found_after_a_partial_handover_and_a_change_of_
         chain.post("/admin/newSKU", json!({"storeId": "East", "itemId": item, "available": 10})).await;
     }
     let kit = |parts: [&str; 2]| json!({"components": parts.map(|item| json!({"itemId": item, "qty": 1}))});
-    let lines = |item| json!([{"storeId": "East", "itemId": item, "qty": 1}]);
+    let lines = |items: &[&str]| {
+        Value::from_iter(items.iter().map(|item| json!({"storeId": "East", "itemId": item, "qty": 1})))
+    };
     chain.put("/catalog/set", kit(["lid", "spoon"])).await;
     let mut orders = Vec::new();
-    for (item, handed_over) in [("set", "lid"), ("spoon", "spoon")] {
+    for (item, handed_over) in [(&["set"][..], &["lid"]), (&["cup", "mug"], &["cup"])] {
         let order =
             chain.post("/orders", json!({"lines": lines(item), "fulfillment": "DEFERRED"})).await["orderId"]
                 .take();

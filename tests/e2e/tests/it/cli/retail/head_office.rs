@@ -82,6 +82,8 @@ async fn the_guide_to_transfers_works_and_a_document_is_booked_whole_or_not_at_a
     shell.json("transfer request Depot/bowl Ely 2 --reference TR-8").await;
     let import = "transfer import ely.csv --as requests --from Depot --to Ely --reference TR-8";
     assert_eq!(shell.json(import).await["applied"], 1, "the bowls are already requested");
+    let as_shipped = format!("{} --dry-run", import.replace("requests", "shipments"));
+    shell.shows(&as_shipped, 1, &["is requested and has not left"]).await;
     shell.shows("transfer document ship TR-8 plate=30", 1, &["batch_aborted", "insufficient_stock"]).await;
     shell.shows("transfer document ship TR-8 cup=1", 2, &["cup has no open line"]).await;
     assert_eq!(shell.listed("transfer document show TR-8", "status").await, ["REQUESTED"; 2]);
