@@ -195,7 +195,10 @@ impl Shop {
         let reserved = granted.unwrap_or_default();
         match *act {
             OrderAct::EditCart(ref lines) | OrderAct::ReplaceLines(ref lines) => {
-                order.hold = if order.is_cart { id } else { number };
+                // Restating the same lines only ends an order's rerouting, so a buyer has seen nothing else.
+                if !order.is_cart && !(order.may_reroute && reserved == order.open) {
+                    order.hold = number;
+                }
                 self.check_sourcing(lines, reserved)?;
                 self.replace_lines(id, reserved)?;
             }
