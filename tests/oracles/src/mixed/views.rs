@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use holdfast_model::{
     HoldFilter, HoldKind, HoldStatus, HoldView, Incoming, Inventory, MAX_TOTAL, MovementKind, OrderQuery,
     OrderSelection, OrderView, PairAvailability, Record, RowFilter, RowKey, RowView, Scan, Signal,
-    SignalBasis, TransferFilter, TransferId, TransferView,
+    SignalBasis, TradingState, TransferFilter, TransferId, TransferView,
 };
 
 use crate::commands::{ITEMS, parsed};
@@ -18,6 +18,7 @@ pub struct Views {
     pub holds: Vec<HoldView>,
     pub orders: Vec<OrderView>,
     pub transfers: Vec<TransferView>,
+    requests: Vec<TransferView>,
     availability: Vec<Option<PairAvailability>>,
 }
 
@@ -50,8 +51,11 @@ impl Views {
             (filter.status, filter.kind) = (Some(status), kind);
             all(|after, limit| inventory.scan_holds(&filter, after, limit))
         });
+        let mut requested = TransferFilter::default();
+        requested.requested = true;
         Self {
             rows: rows.collect(),
+            requests: all(|after, limit| inventory.scan_transfers(&requested, after, limit)),
             holds: holds.collect(),
             orders: all(|after, limit| inventory.scan_orders(&OrderQuery::default(), after, limit)),
             transfers: all(|after, limit| inventory.scan_transfers(&TransferFilter::default(), after, limit)),
@@ -68,8 +72,9 @@ impl Views {
     /// Checks that the lists are complete, and that each index selects what a filter over the whole list selects.
     pub fn check_indexes(&self, inventory: &Inventory) {
         let stats = inventory.stats();
+        // An open request is listed in place of its hold.
         assert_eq!(
-            (self.rows.len() as u64, self.holds.len() as u64),
+            (self.rows.len() as u64, (self.holds.len() + self.requests.len()) as u64),
             (stats.rows, stats.holds_open + stats.holds_ended)
         );
         let reference = parsed("ref0");
@@ -124,10 +129,12 @@ impl Consumer {
 
     pub fn check(&self, views: &Views, inventory: &Inventory) {
         for row in &views.rows {
-            let is_on_shelf = row.detail.signal_basis == SignalBasis::Shelf && !row.retired;
+            let is_on_shelf =
+                row.detail.signal_basis == SignalBasis::Shelf && !row.retired && !row.detail.sale_stopped;
             let signalled =
                 row.sellable() - if is_on_shelf { row.policy.backorder_limit.cast_signed() } else { 0 };
-            let is_low = row.detail.low_stock_at.is_some_and(|level| signalled <= level.cast_signed());
+            let is_low = !row.detail.sale_stopped
+                && row.detail.low_stock_at.is_some_and(|level| signalled <= level.cast_signed());
             assert_eq!(self.levels[&row.row], [signalled <= 0, is_low], "the signals of {row:?}");
             let incoming =
                 || self.incoming.iter().filter(|((to, _), _)| *to == row.row).map(|(_, incoming)| incoming);
@@ -139,7 +146,11 @@ impl Consumer {
             let dated = incoming().map(|incoming| (incoming.expected_at, incoming.qty));
             let read = inventory
                 .availability(std::slice::from_ref(&row.row.item), std::slice::from_ref(&row.row.store));
-            assert_eq!(read, [Some(PairAvailability::new(row.sellable(), row.on_hand(), dated))]);
+            let is_open = inventory.trading_state(&row.row.store) == TradingState::Open;
+            assert_eq!(
+                read,
+                [Some(PairAvailability::new(if is_open { row.sellable() } else { 0 }, row.on_hand(), dated))]
+            );
         }
     }
 }
