@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use holdfast_model::{MovementKind, OrderEventKind, Signal};
 use holdfast_oracles::mixed::play;
 
-const SEEDS: u64 = 80;
+const SEEDS: u64 = 140;
 
 /// The errors added in model versions 5 and 7 that the random sequences must trigger. `fulfillment_limits` and the golden scripts cover
 /// the others.
