@@ -196,7 +196,8 @@ impl Shop {
         match *act {
             OrderAct::EditCart(ref lines) | OrderAct::ReplaceLines(ref lines) => {
                 // Restating the same lines only ends an order's rerouting, so a buyer has seen nothing else.
-                if !order.is_cart && !(order.may_reroute && reserved == order.open) {
+                let keeps_hold = order.is_cart || (order.may_reroute && reserved == order.open);
+                if !keeps_hold {
                     order.hold = number;
                 }
                 self.check_sourcing(lines, reserved)?;
