@@ -10,7 +10,7 @@ use holdfast_sdk::{Client, Error, MovementQuery, TransferQuery};
 
 use crate::cluster::transfers;
 
-/// What has become of a line.
+/// The booking status of a line.
 pub enum Booking {
     None,
     /// It is booked as the file states it.

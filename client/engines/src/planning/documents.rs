@@ -13,7 +13,7 @@ use sha2::{Digest, Sha256};
 use crate::output::amounts;
 use crate::output::tables::sparse_table;
 
-/// Who supplies the items, and at what cost.
+/// The suppliers and costs of the items.
 #[derive(Default)]
 pub struct Terms {
     items: HashMap<String, ItemTerms>,

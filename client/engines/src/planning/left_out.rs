@@ -12,7 +12,7 @@ use crate::output::quantity;
 /// A note names this many ids, and `-o json` has all.
 const MAX_NAMED: usize = 10;
 
-/// What a plan ignores. It serializes as the part that concerns the planned stores, in the shape of `-o json`.
+/// The exclusions of a plan. It serializes as the part that concerns the planned stores, in the shape of `-o json`.
 #[derive(Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LeftOut {

@@ -1,4 +1,4 @@
-//! What is off sale whatever its stock: stopped items, from the local catalog, and everything while the store is not open.
+//! The stop-sales of the local catalog and the trading state of the store, which take goods off sale whatever their stock.
 
 use holdfast_api::{CatalogItem, StopSale, StoreStatus, time};
 use holdfast_sdk::model::{ItemId, TradingState, UtcMillis};
