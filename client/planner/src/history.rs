@@ -210,6 +210,9 @@ impl History {
         match kind {
             _ if day < 0.0 => {}
             "CREATED" => row.create(day),
+            // Below model version 9, an import books a negative balance as a sale, which only its undo reverses.
+            "SOLD" if movement.run_id.is_some() => {}
+            _ if movement.is_of_negative_balance() => {}
             "POLICY" if is_coded(ReasonCode::SaleStopped) => row.set_stopped(true, self.timeline),
             "POLICY" if is_coded(ReasonCode::SaleResumed) => row.set_stopped(false, self.timeline),
             "POLICY" if is_coded(ReasonCode::StoreOpened) => {

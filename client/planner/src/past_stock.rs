@@ -108,7 +108,7 @@ impl PastStock {
             return;
         }
         let is_late = movement.superseded && movement.occurred_at.is_some() && occurred <= self.at;
-        if let Some(counted) = movement.counted.filter(|_| is_late) {
+        if let Some(counted) = movement.stated_on_hand().filter(|_| is_late) {
             self.late_counts.insert(movement.seq, counted);
         }
         let earlier_name = name_in(&mut self.earlier_names, &movement.store_id, &movement.item_id);

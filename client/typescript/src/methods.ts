@@ -546,6 +546,11 @@ export class Methods extends BaseClient {
     return this.list("GET /runs/{runId}/agreements", { path: { runId }, query }, (page) => page.rows, options);
   }
 
+  /** Iterates over what a run has changed besides stock: the settings of rows, and catalog entries. */
+  runChanges(runId: string, query: ListQuery<"GET /runs/{runId}/changes"> = {}, options?: ReadOptions): Paginated<api.RunChange, api.RunChangePage> {
+    return this.list("GET /runs/{runId}/changes", { path: { runId }, query }, (page) => page.changes, options);
+  }
+
   /** Returns the first and the last `seq` of an import or a posted stocktake. */
   getRun(runId: string, options?: ReadOptions): Promise<api.Run> {
     return this.read("GET /runs/{runId}", { path: { runId } }, options);

@@ -44,6 +44,7 @@ pub fn node() -> Document {
     describe_ledger(&mut document);
     ledger::routes::openapi::describe_stock_reports(&mut document);
     ledger::agreement::describe_agreements(&mut document);
+    ledger::run_change::describe_run_changes(&mut document);
     describe_settings(&mut document);
     describe_cluster(&mut document);
     cluster::routes::openapi::describe_archive(&mut document);

@@ -17,6 +17,7 @@ pub use crate::ledger::agreement::AgreementRoute;
 pub use crate::ledger::routes::{
     FeedRoute, MovementRoute, ReportRoute, ReversalRoute, StockReportRoute, TicketCheckRoute, TicketRoute,
 };
+pub use crate::ledger::run_change::RunChangeRoute;
 pub use crate::orders::routes::{OrderRoute, RefundRoute};
 pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
@@ -57,6 +58,7 @@ pub const NODE: &[Access] = routes_of![
     BatchRoute,
     MovementRoute,
     AgreementRoute,
+    RunChangeRoute,
     ReversalRoute,
     ReportRoute,
     StockReportRoute,

@@ -39,10 +39,11 @@ pub use types::encoding::reply::{
     encode_version_7_replies, encode_version_8_replies,
 };
 pub use types::ledger::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
-pub use types::ledger::links::{ReasonCode, SUPPLIER_RETURN, StatedCount, TaggedMovement};
+pub use types::ledger::links::{NEGATIVE_BALANCE, ReasonCode, SUPPLIER_RETURN, StatedCount, TaggedMovement};
 pub use types::ledger::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
 pub use types::ledger::record::{OrderEvent, OrderEventKind, Record};
 pub use types::ledger::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
+pub use types::ledger::run_change::{MAX_RUN_CHANGES, Recorded, RowSettings, RunChange, RunChangeView};
 pub use types::orders::fulfillment::{
     ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
     OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest, TaggedOrder,

@@ -113,6 +113,7 @@ fn column_of(movement: &Movement) -> (Column, i64) {
     };
     // This is the reversal itself if its original has been trimmed.
     match movement.reversal().map_or(movement.kind, |reversal| reversal.kind) {
+        _ if movement.is_of_negative_balance() => (|it| &mut it.corrected, 1),
         MovementKind::Sold | MovementKind::Confirmed => (|it| &mut it.sold, -1),
         MovementKind::Received if is_return() => (|it| &mut it.returned, 1),
         MovementKind::Received => (|it| &mut it.received, 1),

@@ -87,7 +87,7 @@ impl Leader {
         at: UtcMillis,
         now_ms: i64,
     ) -> bool {
-        let query = self.inventory.agreement_query(run, store, at, [(item, counted)].into_iter());
+        let query = self.inventory.agreement_query(run, store, at, [(item, counted.into())].into_iter());
         let found = query.run(|seq| self.ledger.get(seq.0 as usize - 1).cloned().ok_or(seq));
         let found = found.expect("only committed records are read");
         if self.inventory.items_of(&found).is_empty() {

@@ -175,6 +175,11 @@ class BatchCommandCount(TypedDict):
     """Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf."""
     counted: ReadOnly[int]
     """The quantity that was counted."""
+    deficit: ReadOnly[NotRequired[int]]
+    """
+    How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
+    and model version 9.
+    """
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
@@ -705,6 +710,8 @@ class BookEntry(TypedDict):
 
     counted: ReadOnly[int]
     """The units on hand."""
+    deficit: ReadOnly[NotRequired[int]]
+    """How far the books are below 0. `counted` must then be 0."""
     itemId: ReadOnly[ItemId | UUID]
     """The item."""
 
@@ -774,6 +781,11 @@ class Count(TypedDict):
     """Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf."""
     counted: ReadOnly[int]
     """The quantity that was counted."""
+    deficit: ReadOnly[NotRequired[int]]
+    """
+    How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
+    and model version 9.
+    """
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     lastSeenSeq: ReadOnly[NotRequired[int | None]]
@@ -1013,6 +1025,15 @@ class NewStocktake(TypedDict):
     """The stocktake's id, which makes retries idempotent. Without it, the cluster generates one."""
     storeId: ReadOnly[StoreId | UUID]
     """The store that is counted."""
+
+
+class NewStopSale(TypedDict):
+    """Stops the sale of an item and its kits in every store. Needs model version 9."""
+
+    reason: ReadOnly[Reason]
+    """What staff are told, such as the number of a recall."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. Its undo resumes the sale."""
 
 
 class NewSubscription(TypedDict):

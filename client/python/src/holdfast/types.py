@@ -805,7 +805,7 @@ class Movement(TypedDict):
     `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
     of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
     whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer. Otherwise the code of one of the store view's reasons, such as
-    `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
+    `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
@@ -1272,6 +1272,22 @@ class RowRef(TypedDict):
     """The row's item."""
     storeId: str
     """The row's store."""
+
+
+@final
+class RowSettings(TypedDict):
+    """The parts of a row that a person sets."""
+
+    backorderLimit: int
+    """The backorder limit."""
+    lowStockAt: NotRequired[int | None]
+    """The low-stock level."""
+    plannedBuffer: int
+    """What planning has added to it."""
+    retired: bool
+    """Whether the row is retired."""
+    safetyStock: int
+    """The safety stock that was set directly."""
 
 
 RunId: TypeAlias = str
@@ -2082,6 +2098,11 @@ class BatchCommandCount(TypedDict):
     """Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf."""
     counted: int
     """The quantity that was counted."""
+    deficit: NotRequired[int]
+    """
+    How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
+    and model version 9.
+    """
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
@@ -2656,6 +2677,8 @@ class BookEntry(TypedDict):
 
     counted: int
     """The units on hand."""
+    deficit: NotRequired[int]
+    """How far the books are below 0. `counted` must then be 0."""
     itemId: ItemId
     """The item."""
 
@@ -2871,6 +2894,11 @@ class Count(TypedDict):
     """Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf."""
     counted: int
     """The quantity that was counted."""
+    deficit: NotRequired[int]
+    """
+    How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
+    and model version 9.
+    """
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     lastSeenSeq: NotRequired[int | None]
@@ -3487,6 +3515,8 @@ class NewStopSale(TypedDict):
 
     reason: Reason
     """What staff are told, such as the number of a recall."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. Its undo resumes the sale."""
 
 
 @final
@@ -3917,6 +3947,16 @@ Record: TypeAlias = Movement | OrderEvent
 
 
 @final
+class RecordedValues(TypedDict):
+    """The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry."""
+
+    entry: NotRequired[CatalogItem | None]
+    """The catalog entry."""
+    row: NotRequired[RowSettings | None]
+    """The row's settings."""
+
+
+@final
 class RefundDismissal(TypedDict):
     """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
 
@@ -4056,6 +4096,36 @@ class Run(TypedDict):
     """The sequence number of its latest movement."""
     runId: RunId
     """The run."""
+
+
+@final
+class RunChange(TypedDict):
+    """One command's change of a row's settings or of a catalog entry."""
+
+    after: RecordedValues
+    """The values after it."""
+    before: RecordedValues
+    """The values before the command."""
+    current: RecordedValues
+    """The values now."""
+    itemId: ItemId
+    """The item."""
+    storeId: NotRequired[StoreId | None]
+    """The row's store. Absent for a catalog entry."""
+
+
+@final
+class RunChangePage(TypedDict):
+    """One page of a run's changes, oldest first. It can be short or empty and still have a `next`."""
+
+    changes: list[RunChange]
+    """The changes that the caller may see."""
+    forgotten: int
+    """The number of this page's changes that the cluster no longer keeps."""
+    next: int | None
+    """The `after` of the next page, or null on the last."""
+    total: int
+    """The number of the run's changes in all pages and stores."""
 
 
 @final

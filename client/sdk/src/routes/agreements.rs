@@ -1,8 +1,9 @@
-//! The book entries of a run that agree with the records. They need model version 9.
+//! The parts of a run that have no movement: the book entries that agree with the records, and its changes of settings and of the
+//! catalog. They need model version 9.
 
-use holdfast_api::routes::AgreementRoute;
+use holdfast_api::routes::{AgreementRoute, RunChangeRoute};
 use holdfast_api::{
-    AgreedRowPage, Agreement, AgreementList, AgreementResult, AgreementWithdrawal, BookEntries,
+    AgreedRowPage, Agreement, AgreementList, AgreementResult, AgreementWithdrawal, BookEntries, RunChangePage,
 };
 use holdfast_model::{ItemId, RunId, StoreId};
 
@@ -51,6 +52,12 @@ impl Client {
 
     async fn agreements(&self, url: Url) -> Result<Vec<Agreement>, Error> {
         Ok(self.get::<AgreementList>(&url.0).await?.agreements)
+    }
+
+    /// Returns a page of what a run has changed besides stock.
+    pub async fn run_changes(&self, run: RunId, after: Option<u64>) -> Result<RunChangePage, Error> {
+        let url = Url(path(RunChangeRoute::List, &[&run]));
+        self.get(&url.with("after", after).with("limit", Some(PAGE_SIZE)).0).await
     }
 
     /// Returns a page of a store's rows that have agreed with a run.

@@ -1,6 +1,6 @@
 //! Bodies for stop-sales, and for the orders that a recall has to reach.
 
-use holdfast_model::{self as model, Action, Actor, Command, Inventory, ItemId, Reason, StoreId};
+use holdfast_model::{self as model, Action, Actor, Command, Inventory, ItemId, Reason, RunId, StoreId};
 
 use crate::stores::StoreEntry;
 use crate::wire::macros::{open_requests, open_responses};
@@ -12,6 +12,9 @@ open_requests! {
         /// What staff are told, such as the number of a recall.
         reason: Reason,
         ;
+        /// The import that this request belongs to. Its undo resumes the sale.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        run_id: Option<RunId>,
     }
 }
 
@@ -80,7 +83,8 @@ impl NewStopSale {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, item: ItemId) -> Command {
-        Action::SetStopSale { item, reason: Some(self.reason) }.into()
+        Command::from(Action::SetStopSale { item, reason: Some(self.reason) })
+            .with_tagged(|tagged| (tagged.run, tagged.undoable) = (self.run_id, self.run_id.is_some()))
     }
 }
 

@@ -36,6 +36,9 @@ open_requests! {
         /// The units on hand.
         counted: u64,
         ;
+        /// How far the books are below 0. `counted` must then be 0.
+        #[serde(default, skip_serializing_if = "crate::wire::is_zero")]
+        deficit: u64,
     }
 
     /// The rows whose agreeing book entries are withdrawn.

@@ -110,7 +110,7 @@ bodies! {
         /// `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
         /// of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
         /// whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer. Otherwise the code of one of the store view's reasons, such as
-        /// `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
+        /// `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason_code: Option<String>,
         /// The import or the stocktake that booked the movement.
@@ -180,6 +180,7 @@ impl From<&model::Movement> for Movement {
             first_seq: tagged.first_seq.map(|seq| seq.0),
             corrects: tagged.corrects.map(|seq| seq.0),
             reason_code: (movement.is_supplier_return().then_some(model::ReasonCode::SupplierReturn))
+                .or_else(|| movement.is_of_negative_balance().then_some(model::ReasonCode::NegativeBalance))
                 .or_else(|| movement.reason_code())
                 .or_else(|| model::ReasonCode::of_reason(movement.reason.as_ref()?.as_str()))
                 .map(|code| code.name().to_owned()),
@@ -231,6 +232,19 @@ impl Movement {
     #[must_use]
     pub fn has_agreed(&self) -> bool {
         self.kind == "COUNTED" && self.book_entry && self.run_id.is_some() && self.counted.is_none()
+    }
+
+    /// The units on hand that a count has stated. They are unknown for a negative book entry, and before model version 8.
+    #[must_use]
+    pub fn stated_on_hand(&self) -> Option<u64> {
+        self.counted.filter(|_| !self.is_of_negative_balance())
+    }
+
+    /// Whether the movement restates a negative balance, and so is no sale even if it has that kind.
+    #[must_use]
+    pub fn is_of_negative_balance(&self) -> bool {
+        self.reason_code.as_deref() == Some(model::ReasonCode::NegativeBalance.name())
+            || self.reason.as_deref() == Some(model::NEGATIVE_BALANCE)
     }
 
     /// Whether this is the reversal of a count.

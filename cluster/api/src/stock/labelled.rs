@@ -58,6 +58,11 @@ open_requests! {
         /// and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         last_seen_seq: Option<u64>,
+        /// How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
+        /// and model version 9.
+        #[serde(default, skip_serializing_if = "crate::wire::is_zero")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        deficit: u64,
     }
 
     /// Records a sale that has already happened.
@@ -139,10 +144,13 @@ impl NewCount {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// As [`Count::into_command`], or if it has both `asOfSeq` and `lastSeenSeq`.
+    /// As [`Count::into_command`], or if it has fields that exclude each other.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
         if self.as_of_seq.is_some() && self.last_seen_seq.is_some() {
             return Err("a count takes either asOfSeq or lastSeenSeq, not both".to_owned());
+        }
+        if self.deficit > 0 && (!self.book_entry || self.counted > 0 || self.event_id.is_some()) {
+            return Err("a deficit needs bookEntry, a counted of 0 and no eventId".to_owned());
         }
         let Self { counted, reason, reference, event_id, occurred_at, .. } = self;
         let as_of_seq = self.as_of_seq.or(self.last_seen_seq);
@@ -150,6 +158,7 @@ impl NewCount {
         Ok(count.into_command(store, item)?.with_tagged(|tagged| {
             (tagged.run, tagged.book_entry) = (self.run_id, self.book_entry);
             tagged.seq_is_last_seen = self.last_seen_seq.is_some();
+            tagged.deficit = self.deficit;
         }))
     }
 }

@@ -82,6 +82,8 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.if_version = args.parse("if_version")?;
     options.run = args.parse("run")?.map(run);
     options.book_entry = args.flag("book_entry");
+    options.deficit = args.parse("deficit")?.unwrap_or(0);
+    options.undoable = args.flag("undoable");
     options.seq_is_last_seen = args.flag("last_seen");
     options.staff = args.parse("staff")?;
     options.own_only = args.flag("own_only");

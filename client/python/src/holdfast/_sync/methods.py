@@ -222,7 +222,7 @@ class Methods(Base):
         return self._send(types.CategoryList, call)
 
     def stop_sale(
-        self, item_id: Id, body: types.NewStopSale, *, idempotency_key: Id | None = None
+        self, item_id: Id, body: inputs.NewStopSale, *, idempotency_key: Id | None = None
     ) -> types.CatalogItem:
         """Stops the sale of an item and its kits in every store, including units that arrive later."""
         call = write("PUT", route("/catalog/{}/stop-sale", item_id), body, idempotency_key)
@@ -914,6 +914,14 @@ class Methods(Base):
             {"storeId": store_id},
             page_size,
             cursor,
+        )
+
+    def run_changes(
+        self, run_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> Pages[types.RunChange]:
+        """Iterates over what a run has changed besides stock: the settings of rows, and catalog entries."""
+        return self._pages(
+            types.RunChange, route("/runs/{}/changes", run_id), "changes", {}, page_size, cursor
         )
 
     def get_run(self, run_id: Id) -> types.Run:

@@ -10,7 +10,7 @@ use super::rows::stock::out_of_range;
 use super::transfers::transit::conflict;
 use crate::inventory::state::Inventory;
 
-use crate::{Action, Refusal, Request, StocktakeAction, Target};
+use crate::{Action, Command, Refusal, Request, RunId, StocktakeAction, Target};
 
 impl Inventory {
     /// Applies a request whose idempotency key and event id are new.
@@ -58,7 +58,11 @@ impl Inventory {
         self.check_document_version(&operation, subject)?;
         self.check_store_is_known(&current.command)?;
         let first = step.records.len();
-        let mut success = self.run(step, &operation, subject)?;
+        let undoable_run = operation.tagged.run.filter(|_| operation.tagged.undoable);
+        let mut success = match undoable_run {
+            Some(run) => self.run_undoably(step, (run, &current.command), &operation, subject),
+            None => self.run(step, &operation, subject),
+        }?;
         // A reversal takes the time of its original, and a filed report dates its own movements.
         if let Timing::Fact { occurred_at } = operation.timing
             && !matches!(operation.op, Op::Reverse(_))
@@ -84,6 +88,22 @@ impl Inventory {
         if step.records.len() > first {
             success.last.get_or_insert(self.clock.last_seq);
             self.settle_after(step, first, &operation.op, subject);
+        }
+        Ok(success)
+    }
+
+    #[cold]
+    fn run_undoably(
+        &mut self,
+        step: &mut Step,
+        (run, command): (RunId, &Command),
+        operation: &Operation<'_>,
+        subject: Subject,
+    ) -> Decision {
+        let change = self.begin_change(command);
+        let success = self.run(step, operation, subject)?;
+        if let Some(change) = change {
+            self.finish_change(run, change);
         }
         Ok(success)
     }

@@ -17,6 +17,7 @@ pub(super) mod orders;
 mod prefetch;
 mod read;
 mod renaming;
+mod run_changes;
 mod scope;
 mod stocktakes;
 mod store_copy;

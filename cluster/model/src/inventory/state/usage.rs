@@ -83,8 +83,9 @@ impl Inventory {
     /// oldest record in milliseconds. New records displace the oldest of their kind.
     #[must_use]
     pub fn shortened_windows(&self) -> Vec<(&'static str, u64)> {
-        let full =
-            Class::ALL.into_iter().filter(|&class| self.recent.weight(class) >= class.limit() / 100 * 99);
+        // One large import fills the class of changes, and no late report depends on it.
+        let classes = Class::ALL.into_iter().filter(|class| !matches!(class, Class::RunChanges));
+        let full = classes.filter(|&class| self.recent.weight(class) >= class.limit() / 100 * 99);
         let ages =
             full.filter_map(|class| Some((class.name(), self.clock.now.since(self.recent.oldest(class)?.0))));
         ages.filter(|&(_, age_ms)| age_ms < self.config.event_window_ms).collect()
@@ -109,6 +110,7 @@ impl Inventory {
                 | Class::Deliveries
                 | Class::Reviews
                 | Class::References => (170, 50),
+                Class::RunChanges => (170, 180),
             };
             self.recent.count(class) * record + self.recent.weight(class) * line
         };

@@ -18,8 +18,8 @@ use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::followed::{Followed, Happening, MAX_VOID_CHAIN, Report};
 use crate::inventory::tables::reports::Review;
 use crate::{
-    ArchiveId, ClusterTime, CountTime, DeadLetterId, HoldId, ItemId, MergeBalances, OrderId, Original,
-    Quantity, Reference, RunId, Seq, StoreId, TransferId, UtcMillis, codec,
+    ArchiveId, ClusterTime, CountTime, DeadLetterId, HoldId, ItemId, LetterBody, MergeBalances, OrderId,
+    Original, Quantity, Reference, RunId, Seq, StoreId, TransferId, UtcMillis, codec,
 };
 
 /// The most orders with one reference that a till's sale considers, in memory and in the archive. It bounds the work of the sale.
@@ -27,6 +27,9 @@ pub const MAX_ORDERS_PER_REFERENCE: usize = 8;
 
 /// How long paired totals may differ before a person is told.
 pub const REVIEW_DELAY_MS: u64 = 24 * 60 * 60_000;
+
+/// The bytes of a run's change that count as one against its class's limit. A new entry with a name and a barcode takes half.
+pub const RUN_CHANGE_BYTES: usize = 256;
 
 /// The classes of records. Each has its own limit, so that a flood of one cannot displace another.
 #[derive(Clone, Copy)]
@@ -57,10 +60,12 @@ pub enum Class {
     Deliveries,
     /// The notices that wait for reports to agree.
     Reviews,
+    /// The settings and catalog entries that runs have replaced.
+    RunChanges,
 }
 
 impl Class {
-    pub const ALL: [Self; 14] = [
+    pub const ALL: [Self; 15] = [
         Self::Pending,
         Self::Unannounced,
         Self::Followed,
@@ -75,6 +80,7 @@ impl Class {
         Self::Redated,
         Self::Deliveries,
         Self::Reviews,
+        Self::RunChanges,
     ];
 
     /// The records' name for an operator.
@@ -93,6 +99,7 @@ impl Class {
             Self::Returns => "returns of orders",
             Self::Deliveries => "references of archived deliveries",
             Self::Reviews => "reports that differ",
+            Self::RunChanges => "settings and catalog entries that an undo can restore",
             Self::Redated => "counts that a clock correction has moved",
         }
     }
@@ -103,6 +110,7 @@ impl Class {
             Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid | Self::Returns => 50_000,
             Self::Catalog | Self::Carts | Self::References | Self::Deliveries => 500_000,
             Self::Marks | Self::Documents | Self::Runs | Self::Redated | Self::Reviews => 100_000,
+            Self::RunChanges => crate::MAX_RUN_CHANGES,
         }
     }
 }
@@ -144,6 +152,10 @@ pub enum Memo {
     Review(Box<Review>),
     /// See [`Topic::SharedReference`].
     Reference(RowSlot, Reference),
+    /// An encoded [`crate::RunChange`], which takes a fifth of the memory of a decoded one.
+    RunChange(LetterBody),
+    /// See [`Topic::RunChanges`].
+    RunChanges(u64),
 }
 
 tagged! {
@@ -210,6 +222,10 @@ pub enum Topic<'a> {
     Unnamed(u64),
     /// The destination and the reference of an archived transfer that shares both with others.
     SharedReference(TransferId),
+    /// A run's change with this number, from 1.
+    RunChange(RunId, u64),
+    /// The number of a run's changes. It outlasts them, so that an undo can say what it has missed.
+    RunChanges(RunId),
 }
 
 impl Topic<'_> {
@@ -245,7 +261,8 @@ impl Recent {
             Memo::Cart(kits) => (Class::Carts, kits.iter().map(|(_, parts)| parts.len()).sum()),
             Memo::Orders(orders) => (Class::References, orders.len()),
             Memo::Redated(_) => (Class::Redated, 1),
-            Memo::Run(..) => (Class::Runs, 1),
+            Memo::Run(..) | Memo::RunChanges(_) => (Class::Runs, 1),
+            Memo::RunChange(encoded) => (Class::RunChanges, 1 + encoded.as_bytes().len() / RUN_CHANGE_BYTES),
         };
         (
             class as usize,

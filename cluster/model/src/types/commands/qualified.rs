@@ -118,6 +118,10 @@ tagged! {
         23 => pub requested: bool,
         /// If set, the setting [`crate::Retention::require_known_stores`] from now on.
         24 => pub require_known_stores: Option<bool>,
+        /// How far the books are below 0, in a book entry that counts 0.
+        25 => pub deficit: u64,
+        /// Whether the `run` keeps the settings or the catalog entry that the command replaces, so that an undo can restore them.
+        26 => pub undoable: bool,
     }
 }
 
@@ -133,6 +137,8 @@ impl TaggedOptions {
             || self.item_details.is_some()
             || self.requested
             || self.require_known_stores.is_some()
+            || self.deficit > 0
+            || self.undoable
         {
             9
         } else {
@@ -245,6 +251,7 @@ impl Command {
         options.tagged = TaggedOptions {
             run: None,
             book_entry: false,
+            undoable: false,
             seq_is_last_seen: false,
             reporter: None,
             qty_counts: None,
@@ -306,19 +313,20 @@ impl Command {
         if let Self::Qualified(qualified) = self { Some(qualified) } else { None }
     }
 
-    /// A node of model version 8 cannot decode a dead letter or a change of settings with options, so each has them only together
-    /// with the one of version 9 that concerns it.
+    /// A node of model version 8 cannot decode these commands with options, so each has them only together with the one of version 9
+    /// that concerns it.
     const fn is_qualified_by(&self, tagged: &TaggedOptions) -> bool {
         match self {
             Self::DeadLetter { .. } => self.takes_tagged_options() && tagged.letter_cause.is_some(),
             Self::Configure { .. } => tagged.require_known_stores.is_some(),
+            Self::RetireSku { .. } | Self::ReactivateSku { .. } => tagged.undoable,
             _ => self.takes_tagged_options(),
         }
     }
 
     const fn takes_tagged_options(&self) -> bool {
         if let Self::Action(action) = self {
-            return matches!(**action, Action::Merge(_));
+            return matches!(**action, Action::Merge(_) | Action::SetStopSale { .. });
         }
         matches!(
             self,
@@ -334,6 +342,8 @@ impl Command {
                 | Self::PutCatalogItem(_)
                 | Self::DeleteCatalogItem { .. }
                 | Self::Configure { .. }
+                | Self::RetireSku { .. }
+                | Self::ReactivateSku { .. }
         )
     }
 

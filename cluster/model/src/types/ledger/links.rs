@@ -38,6 +38,8 @@ tagged! {
         14 => pub sale_stopped: bool,
         /// Takes the place of `reason_code` for a code that release 0.4 cannot decode.
         15 => pub(crate) later_reason_code: Option<ReasonCode>,
+        /// How far a book entry was below 0. Its `count` then has 0.
+        16 => pub deficit: u64,
         /// The name that the person at the actor's device gave.
         20 => pub staff: Option<Description>,
     }
@@ -105,7 +107,12 @@ pub enum ReasonCode {
     StoreClosed,
     /// The units are reserved for a requested transfer, or are no longer.
     TransferRequest,
+    /// Another system's books were below 0. No goods moved.
+    NegativeBalance,
 }
+
+/// The reason of the sale with which an import books a negative balance below model version 9. Readers find such sales by it.
+pub const NEGATIVE_BALANCE: &str = "import: negative balance";
 
 /// The reason of an adjustment, a write-off or waste whose units went back to their supplier. A colon and more text may follow.
 pub const SUPPLIER_RETURN: &str = "supplier return";
@@ -127,6 +134,7 @@ impl ReasonCode {
             "Store use" => Self::StoreUse,
             "did not arrive" => Self::DidNotArrive,
             "entered by mistake" => Self::Mistake,
+            NEGATIVE_BALANCE => Self::NegativeBalance,
             _ if starts_with("waste: ") => Self::Waste,
             _ if starts_with(SUPPLIER_RETURN)
                 && matches!(reason.as_bytes().get(SUPPLIER_RETURN.len()), None | Some(b':')) =>
@@ -172,6 +180,7 @@ impl ReasonCode {
             Self::StorePaused => "STORE_PAUSED",
             Self::StoreClosed => "STORE_CLOSED",
             Self::TransferRequest => "TRANSFER_REQUEST",
+            Self::NegativeBalance => "NEGATIVE_BALANCE",
         }
     }
 }
@@ -224,6 +233,18 @@ impl Movement {
         matches!(self.kind, MovementKind::Adjusted | MovementKind::WrittenOff)
             && self.goods_moved() < 0
             && stated() == Some(ReasonCode::SupplierReturn)
+    }
+
+    /// How far a book entry was below 0.
+    #[must_use]
+    pub fn deficit(&self) -> u64 {
+        self.tagged().map_or(0, |tagged| tagged.deficit)
+    }
+
+    /// Whether the movement restates a negative balance: as a book entry, or as a sale or a return of an earlier import.
+    #[must_use]
+    pub fn is_of_negative_balance(&self) -> bool {
+        self.deficit() > 0 || self.reason.as_ref().is_some_and(|reason| reason.as_str() == NEGATIVE_BALANCE)
     }
 
     /// Whether the row's item is under a stop-sale after the movement.

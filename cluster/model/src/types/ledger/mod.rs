@@ -5,3 +5,4 @@ pub mod links;
 pub mod movement;
 pub mod record;
 pub mod reversal;
+pub mod run_change;

@@ -260,6 +260,14 @@ impl Command {
         Some(FactRef { store, item, kind, occurred_at, event, reason, reference, lookup: None })
     }
 
+    /// How far a book entry is below 0. A count with an event id has no deficit, because voids book it again without its options.
+    pub(crate) fn deficit(&self) -> u64 {
+        let is_empty = |fact: FactRef<'_>| {
+            matches!(fact.kind, FactKind::Count { counted: 0, .. }) && fact.event.is_none()
+        };
+        if self.fact().is_some_and(is_empty) { self.options().tagged.deficit } else { 0 }
+    }
+
     /// The time at which the command's goods moved or were counted, if it states one.
     #[must_use]
     pub fn occurred_at(&self) -> Option<UtcMillis> {

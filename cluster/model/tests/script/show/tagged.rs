@@ -48,6 +48,7 @@ impl Show for TaggedMovement {
             if_some("run", self.run.map(|run| run.uuid().as_u128())),
             flag("book entry", self.book_entry),
             if_some("counted", self.count.map(|count| count.counted)),
+            if_some("deficit", Some(self.deficit).filter(|deficit| *deficit > 0)),
             flag("superseded", self.count.is_some_and(|count| count.is_superseded)),
             flag("ends kit", self.ends_kit),
             if_some("staff", self.staff.as_ref()),

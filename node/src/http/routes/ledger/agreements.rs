@@ -64,9 +64,13 @@ async fn record(State(app): State<App>, Path(run): Path<String>, request: Reques
     let (store, occurred_at) = (&body.store_id, body.occurred_at.get());
     let items = Vec::from_iter(body.entries.iter().map(|entry| &entry.item_id));
     check_items(&items)?;
+    if body.entries.iter().any(|entry| entry.counted > 0 && entry.deficit > 0) {
+        return Err(malformed("an entry with a deficit needs a counted of 0").into());
+    }
     // A follower forwards the request, so only the leader looks the entries up.
     let entries = if app.replica().leads() { &body.entries[..] } else { &[] };
-    let entries = entries.iter().map(|entry| (&entry.item_id, entry.counted));
+    let entries =
+        entries.iter().map(|entry| (&entry.item_id, i128::from(entry.counted) - i128::from(entry.deficit)));
     let query = app.replica().read(|inventory| inventory.agreement_query(run, store, occurred_at, entries));
     let found = look_up(&app, &buffered, query).await?;
     // An earlier request of the run may have agreed with another quantity.

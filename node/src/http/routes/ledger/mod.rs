@@ -5,6 +5,7 @@ mod item_orders;
 mod movements;
 mod report;
 mod row_chain;
+mod run_changes;
 mod stock_reports;
 
 use holdfast_http::Routes;
@@ -14,5 +15,9 @@ pub use self::movements::row_at;
 use crate::http::App;
 
 pub fn routes() -> Routes<App> {
-    movements::routes().merge(agreements::routes()).merge(report::routes()).merge(stock_reports::routes())
+    movements::routes()
+        .merge(agreements::routes())
+        .merge(run_changes::routes())
+        .merge(report::routes())
+        .merge(stock_reports::routes())
 }

@@ -71,6 +71,15 @@ const PAYING: &[K] = &[K::Pay, K::PayForHold];
 const CANCELLING: &[K] = &[K::Cancel, K::CancelLines];
 const COUNTING: &[K] = &[K::Count, K::Fact, K::Scan];
 const IMPORTING: &[K] = &[K::CreateSku, K::Count, K::Receive, K::Fact, K::Adjust];
+const UNDOABLE: &[K] = &[
+    K::SetPolicy,
+    K::SetLowStock,
+    K::RetireSku,
+    K::ReactivateSku,
+    K::PutCatalogItem,
+    K::DeleteCatalogItem,
+    K::SetStopSale,
+];
 const POLICIES: &[K] = &[K::SetPolicy, K::SetLowStock];
 
 impl Draw<'_> {
@@ -152,6 +161,13 @@ impl Draw<'_> {
             tagged.closed_notices.extend(on(&[K::Heartbeat]).then(|| self.letter_id()));
             tagged.item_details =
                 (on(&[K::PutCatalogItem]) || on(&[K::PutCatalogItem])).then(|| Box::new(self.item_details()));
+            if tagged.book_entry && on(COUNTING) {
+                tagged.deficit = self.number(4);
+            }
+            tagged.undoable = on(UNDOABLE);
+            if tagged.undoable {
+                tagged.run = Some(self.run());
+            }
             tagged.requested = is_request || (on(&[K::Transfer, K::Ship]) && self.rng.bool());
             tagged.require_known_stores =
                 (on(&[K::Configure]) || on(&[K::Configure])).then(|| !self.chance(3));

@@ -117,8 +117,12 @@ impl Draw<'_> {
             let on_hand = self.state.row(&store, &item).map_or(0, |row| row.on_hand().unsigned_abs());
             (item, if self.chance(5) { self.number(12) } else { on_hand })
         });
-        let query =
-            self.state.agreement_query(run, &store, at, entries.iter().map(|(item, qty)| (item, *qty)));
+        let query = self.state.agreement_query(
+            run,
+            &store,
+            at,
+            entries.iter().map(|(item, qty)| (item, (*qty).into())),
+        );
         Action::Agree(query.run(|seq| read(self.ledger, seq)).unwrap_or_else(|_| query.without_rows())).into()
     }
 

@@ -7,5 +7,6 @@ mod list_upkeep;
 pub mod live_row;
 pub mod memos;
 pub mod notices;
+mod run_changes;
 pub mod step;
 pub mod success;

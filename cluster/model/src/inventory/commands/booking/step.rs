@@ -168,6 +168,8 @@ pub struct Attribution<'a> {
     pub order_reference: Option<&'a Reference>,
     /// What the sender says that the quantities beside its codes count.
     pub qty_counts: Option<QtyCounts>,
+    /// How far a book entry is below 0.
+    pub deficit: u64,
     /// Whether the caller is restricted to [`Step::scope_of`].
     pub is_scoped: bool,
 }

@@ -22,6 +22,7 @@ impl<'a> Operation<'a> {
         let by = Attribution {
             actor: request.actor.as_ref(),
             qty_counts: options.tagged.qty_counts,
+            deficit: if options.tagged.book_entry { request.command.deficit() } else { 0 },
             is_scoped: matches!(&request.command, Command::Qualified(it) if it.scope.is_some()),
             reporter: options.tagged.reporter,
             order_reference: options.tagged.order_reference.as_ref(),

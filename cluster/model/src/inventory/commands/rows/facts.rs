@@ -140,7 +140,7 @@ impl Inventory {
         let (ix, lookup) = match self.known_row(name) {
             Ok(ix) => (ix, fact.lookup.copied()),
             Err(unknown) if !self.fact_creates_row(store, item) => return Err(unknown),
-            Err(_) if counted > MAX_TOTAL => return Err(out_of_range(name.key())),
+            Err(_) if counted.max(by.deficit) > MAX_TOTAL => return Err(out_of_range(name.key())),
             Err(_) => {
                 let past = self.past_count(fact, as_of_seq)?;
                 let ix = self.create_row(step, by, name, 0);
@@ -254,13 +254,13 @@ impl Inventory {
             }
         };
         let row = self.rows.get(ix.slot());
-        let difference = i128::from(counted) - i128::from(row.on_hand());
+        let difference = i128::from(counted) - i128::from(by.deficit) - i128::from(row.on_hand());
         let correction = match placement {
             Placement::Now => difference,
             Placement::Latest { changed_after, .. } => difference + changed_after,
             Placement::Superseded => 0,
         };
-        let correction = i64::try_from(correction).ok().filter(|_| counted <= MAX_TOTAL);
+        let correction = i64::try_from(correction).ok().filter(|_| counted.max(by.deficit) <= MAX_TOTAL);
         let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix.slot())))?;
         self.check_overflow(ix.slot(), correction, row.counted.saturating_add(correction).unsigned_abs())?;
         let clock = self.clock.utc();
@@ -279,6 +279,7 @@ impl Inventory {
         let is_superseded = time.is_none();
         self.tag_last(step, |tagged| {
             tagged.count = time.or(stated_time).map(|time| StatedCount { counted, time, is_superseded });
+            tagged.deficit = by.deficit;
         });
         self.set_latest_count(ix.slot(), time.or(self.timeline.of_row(ix.slot()).latest_count));
         Ok(())

@@ -31,11 +31,11 @@ impl Inventory {
         run: RunId,
         store: &StoreId,
         occurred_at: UtcMillis,
-        entries: impl Iterator<Item = (&'a ItemId, u64)>,
+        entries: impl Iterator<Item = (&'a ItemId, i128)>,
     ) -> AgreementQuery {
-        let candidate = |(item, counted): (&ItemId, u64)| {
+        let candidate = |(item, stated): (&ItemId, i128)| {
             let slot = self.find_row(store, item).filter(|&slot| self.can_agree(slot, item))?;
-            let expected_change = i128::from(self.rows.get(slot).on_hand()) - i128::from(counted);
+            let expected_change = i128::from(self.rows.get(slot).on_hand()) - stated;
             Some(Candidate {
                 slot,
                 expected_change,

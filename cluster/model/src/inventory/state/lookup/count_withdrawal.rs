@@ -64,7 +64,7 @@ pub(in crate::inventory::state) fn look_up<E>(
         if stated.counted == 0 && is_superseded_tally(base) {
             changed.max(0)
         } else {
-            i128::from(stated.counted) + changed
+            i128::from(stated.counted) - i128::from(base.deficit()) + changed
         }
     } else {
         let mut on_hand =

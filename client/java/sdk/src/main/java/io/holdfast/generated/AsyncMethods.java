@@ -1044,6 +1044,16 @@ public abstract class AsyncMethods {
     return new AsyncPages<>(caller, caller.consistent(Call.read(Call.path("/runs/{runId}/agreements", runId)).with(query)), "rows", "after", 1000, AgreedRow::new);
   }
 
+  /** List what a run has changed besides stock: <code>GET /runs/{runId}/changes</code>. */
+  public AsyncPages<RunChange> runChanges(String runId) {
+    return runChanges(runId, null);
+  }
+
+  /** List what a run has changed besides stock: <code>GET /runs/{runId}/changes</code>. */
+  public AsyncPages<RunChange> runChanges(String runId, RunChangesQuery query) {
+    return new AsyncPages<>(caller, caller.consistent(Call.read(Call.path("/runs/{runId}/changes", runId)).with(query)), "changes", "after", 1000, RunChange::new);
+  }
+
   /** Find the movements of an import or a posted stocktake: <code>GET /runs/{runId}</code>. */
   public CompletableFuture<Run> getRun(String runId) {
     return caller.send(() -> caller.consistent(Call.read(Call.path("/runs/{runId}", runId))), Run::new);

@@ -18,6 +18,9 @@ public final class BookEntry extends JsonModel {
   /** The units on hand. */
   public long counted() { return at("counted").asLong(); }
 
+  /** How far the books are below 0. <code>counted</code> must then be 0. May be null. */
+  public Long deficit() { return read("deficit", JsonNode::asLong); }
+
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
@@ -28,6 +31,9 @@ public final class BookEntry extends JsonModel {
 
     /** The units on hand. */
     public Builder counted(long value) { set("counted", value, false); return this; }
+
+    /** How far the books are below 0. <code>counted</code> must then be 0. */
+    public Builder deficit(long value) { set("deficit", value, false); return this; }
 
     /** The item. */
     public Builder itemId(String value) { set("itemId", value, false); return this; }

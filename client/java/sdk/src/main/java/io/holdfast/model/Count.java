@@ -26,6 +26,10 @@ public final class Count extends JsonModel {
   /** The quantity that was counted. */
   public long counted() { return at("counted").asLong(); }
 
+  /** How far the books are below 0, so that 40 states an on hand of -40. It needs <code>bookEntry</code>, a
+   * <code>counted</code> of 0, no <code>eventId</code> and model version 9. May be null. */
+  public Long deficit() { return read("deficit", JsonNode::asLong); }
+
   /** The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires
    * <code>occurredAt</code>. May be null. */
   public String eventId() { return read("eventId", JsonNode::asText); }
@@ -65,6 +69,10 @@ public final class Count extends JsonModel {
 
     /** The quantity that was counted. */
     public Builder counted(long value) { set("counted", value, false); return this; }
+
+    /** How far the books are below 0, so that 40 states an on hand of -40. It needs <code>bookEntry</code>, a
+     * <code>counted</code> of 0, no <code>eventId</code> and model version 9. */
+    public Builder deficit(long value) { set("deficit", value, false); return this; }
 
     /** The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires
      * <code>occurredAt</code>. */

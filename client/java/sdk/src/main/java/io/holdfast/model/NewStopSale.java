@@ -18,6 +18,9 @@ public final class NewStopSale extends JsonModel {
   /** What staff are told, such as the number of a recall. */
   public String reason() { return read("reason", JsonNode::asText); }
 
+  /** The import that this request belongs to. Its undo resumes the sale. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -25,6 +28,9 @@ public final class NewStopSale extends JsonModel {
 
     /** What staff are told, such as the number of a recall. */
     public Builder reason(String value) { set("reason", value, false); return this; }
+
+    /** The import that this request belongs to. Its undo resumes the sale. */
+    public Builder runId(String value) { set("runId", value, true); return this; }
 
     public NewStopSale build() { return new NewStopSale(finish("NewStopSale", "reason")); }
   }

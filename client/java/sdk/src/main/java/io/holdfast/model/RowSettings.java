@@ -1,0 +1,31 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** The parts of a row that a person sets. */
+public final class RowSettings extends JsonModel {
+  public RowSettings(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static RowSettings fromPlain(Map<String, Object> fields) { return new RowSettings(Json.tree(fields)); }
+
+  /** The backorder limit. */
+  public long backorderLimit() { return at("backorderLimit").asLong(); }
+
+  /** The low-stock level. May be null. */
+  public Long lowStockAt() { return read("lowStockAt", JsonNode::asLong); }
+
+  /** What planning has added to it. */
+  public long plannedBuffer() { return at("plannedBuffer").asLong(); }
+
+  /** Whether the row is retired. */
+  public boolean retired() { return at("retired").asBoolean(false); }
+
+  /** The safety stock that was set directly. */
+  public long safetyStock() { return at("safetyStock").asLong(); }
+}
