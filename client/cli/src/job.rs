@@ -37,6 +37,7 @@ fn parse(request: &JobRequest) -> Result<Cli, String> {
         JobRequest::TransferImport(it) => {
             (&["transfer", "import", REPORT_LIMIT, REJECTS], json!(it), Some("file"))
         }
+        JobRequest::StoreRows(it) => (&["export", "rows"], json!(it), None),
         JobRequest::Undo(it) => (&["undo", REPORT_LIMIT], json!(it), Some("run")),
         JobRequest::Settle(it) => (&["dead-letter", "settle"], json!(it), None),
         JobRequest::Replenishment(it) => (&["plan", "replenishment", PLAN_LIMIT], json!(it), None),

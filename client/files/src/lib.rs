@@ -9,6 +9,7 @@ mod error;
 #[cfg(test)]
 mod fuzz;
 mod input;
+pub mod message;
 pub mod money;
 mod times;
 

@@ -51,6 +51,9 @@ pub struct CommandError {
     pub exit_code: u8,
     /// The cluster's error response, if there was one.
     pub problem: Option<Problem>,
+    /// Why a file was refused: each cause with its `code`, its `params` and its `message`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<serde_json::Value>,
 }
 
 /// Why a command or a job failed.

@@ -10,7 +10,7 @@ mod request;
 pub use self::event::{CommandError, ErrorKind, JobEvent, Progress};
 pub use self::request::{
     Connection, CountsRequest, ImportRequest, Job, JobRequest, ReplenishmentRequest, SafetyStockRequest,
-    SettleRequest, StoreImportRequest, TransferImportRequest, UndoRequest,
+    Selection, SettleRequest, StoreImportRequest, StoreRowsRequest, TransferImportRequest, UndoRequest,
 };
 
 /// The only argument of a job's process.

@@ -17,6 +17,7 @@ impl JobRequest {
             "import" => parse(pairs).map(Self::Import),
             "store-import" => parse(pairs).map(Self::StoreImport),
             "transfer-import" => parse(pairs).map(Self::TransferImport),
+            "store-rows" => parse(pairs).map(Self::StoreRows),
             "undo" => parse(pairs).map(Self::Undo),
             "settle" => parse(pairs).map(Self::Settle),
             "replenishment" => parse(pairs).map(Self::Replenishment),

@@ -42,6 +42,8 @@ pub enum JobRequest {
     StoreImport(StoreImportRequest),
     /// `holdfast transfer import`.
     TransferImport(TransferImportRequest),
+    /// `holdfast export rows`, whose lines are the job's report.
+    StoreRows(StoreRowsRequest),
     /// `holdfast undo`.
     Undo(UndoRequest),
     /// `holdfast dead-letter settle`.
@@ -63,7 +65,7 @@ impl JobRequest {
             Self::TransferImport(request) => !request.dry_run,
             Self::Undo(request) => !request.dry_run,
             Self::Settle(_) => true,
-            Self::Replenishment(_) | Self::SafetyStock(_) | Self::Counts(_) => false,
+            Self::Replenishment(_) | Self::SafetyStock(_) | Self::Counts(_) | Self::StoreRows(_) => false,
         }
     }
 
@@ -77,7 +79,8 @@ impl JobRequest {
             | Self::Settle(_)
             | Self::Replenishment(_)
             | Self::SafetyStock(_)
-            | Self::Counts(_) => None,
+            | Self::Counts(_)
+            | Self::StoreRows(_) => None,
         }
     }
 }
@@ -92,6 +95,8 @@ pub struct ImportRequest {
     pub mode: Option<String>,
     /// When the quantities were true.
     pub as_of: Option<String>,
+    /// The file's modification time on the viewer's machine.
+    pub saved_at: Option<String>,
     /// The largest change to accept, in units or as a percentage.
     pub max_change: Option<String>,
     /// The store of every row.
@@ -128,6 +133,11 @@ pub struct ImportRequest {
     pub whole_numbers: bool,
     /// Read stock even from a file that looks like a sales log.
     pub as_stock: bool,
+    /// Give weighed items the unit of their lines.
+    pub adopt_units: bool,
+    /// Which lines and columns count.
+    #[serde(flatten)]
+    pub selection: Selection,
 }
 
 /// The options of [`JobRequest::StoreImport`].
@@ -136,6 +146,9 @@ pub struct ImportRequest {
 pub struct StoreImportRequest {
     /// The name of the upload, in the process's working directory.
     pub file: String,
+    /// Which lines and columns count.
+    #[serde(flatten)]
+    pub selection: Selection,
     /// The columns of fields, each as `FIELD=HEADER`.
     pub column: Vec<String>,
     /// The time zone of the times that have no offset.
@@ -165,6 +178,9 @@ pub struct TransferImportRequest {
     pub supplier: Option<String>,
     /// The reference of the lines that have none.
     pub reference: Option<String>,
+    /// Which lines and columns count.
+    #[serde(flatten)]
+    pub selection: Selection,
     /// `point` or `comma`.
     pub decimal_mark: Option<String>,
     /// Quantities are the API's whole numbers, such as grams.
@@ -179,6 +195,25 @@ pub struct TransferImportRequest {
     pub encoding: Option<String>,
     /// Only report what would change.
     pub dry_run: bool,
+}
+
+/// The options that select the lines of an upload, and that use or dismiss its columns.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Selection {
+    /// The lines to read, each as `HEADER=VALUE`.
+    pub only: Vec<String>,
+    /// The columns to leave unread.
+    pub ignore_column: Vec<String>,
+    /// Make an item of each size and colour.
+    pub split_variants: bool,
+}
+
+/// The options of [`JobRequest::StoreRows`].
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct StoreRowsRequest {
+    /// The store.
+    pub store: String,
 }
 
 /// The options of [`JobRequest::Undo`].

@@ -3,8 +3,10 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use holdfast_engines::clock;
 use holdfast_engines::import::{self, AsOf, ImportOptions, MaxChange};
 use holdfast_files::columns::{ImportArgs, StockArgs};
+use holdfast_sdk::api::time::Timestamp;
 
 /// The import mode, which decides whether existing rows are updated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -27,7 +29,7 @@ impl From<Mode> for import::Mode {
 /// Arguments of `holdfast import`.
 #[derive(Debug, Args)]
 pub struct Import {
-    /// File with a store, an item and a quantity per row, with the catalog's columns, or with both: CSV, JSON Lines, a JSON array,
+    /// File with a store, an item and a quantity or settings per row, with the catalog's columns, or with both: CSV, JSON Lines, a JSON array,
     /// xlsx or Parquet. Text may be gzipped
     file: PathBuf,
     /// CSV file for rejected lines, with line numbers and reasons [default: beside the file, ending in .rejects.csv]
@@ -37,9 +39,13 @@ pub struct Import {
     #[arg(long, value_enum, default_value = "create")]
     mode: Mode,
     /// With --mode set, when the quantities were true: an RFC 3339 time such as 2026-11-24T02:00:00+01:00, or now. Later sales
-    /// and receipts still count [default: the file's modification time]
+    /// and receipts still count [default: the file's modification time; of an export of this cluster, only the edited cells
+    /// apply, as of the export]
     #[arg(long, value_name = "TIME")]
     as_of: Option<AsOf>,
+    /// With --mode set, take this RFC 3339 time for the file's modification time, which a copy or a pipe has lost
+    #[arg(long, value_name = "TIME", value_parser = clock::past_time, conflicts_with = "as_of")]
+    saved_at: Option<Timestamp>,
     /// With --mode set, also count as 0 the rows that the file lacks, in the stores that it names. Says first what this erases, and
     /// needs --yes unless it runs at a terminal
     #[arg(long)]
@@ -58,7 +64,7 @@ pub struct Import {
     /// The file's barcodes and kits correct mistakes, so they also apply to events that occurred earlier and arrive late
     #[arg(long, conflicts_with = "no_catalog")]
     correction: bool,
-    /// Add up lines with the same store and item, such as lots or bins, instead of rejecting all but the first
+    /// Add up lines with the same store and item, instead of rejecting that item. Lines of different lots or bins are always added up
     #[arg(long)]
     sum_duplicates: bool,
     /// Print what would change, without changing the cluster or writing the reject file
@@ -80,6 +86,7 @@ impl Import {
             reject_file: self.reject_file,
             mode: self.mode.into(),
             as_of: self.as_of,
+            saved_at: self.saved_at.map(Timestamp::get),
             zero_absent: self.zero_absent,
             yes: self.yes,
             max_change: self.max_change,

@@ -4,7 +4,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use futures_util::StreamExt;
 use futures_util::future::join_all;
+use futures_util::stream::FuturesUnordered;
 use holdfast_sdk::api::{Nodes, Status};
 use holdfast_sdk::{Client, Error, Relay};
 
@@ -151,4 +153,19 @@ pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
     let statuses = nodes.into_iter().filter_map(|(_, status)| status.map_err(|error| last = error).ok());
     let newest = statuses.filter(|it| it.leader.is_some()).max_by_key(|it| (it.term, it.applied_index));
     newest.ok_or_else(|| last.into())
+}
+
+/// The epoch of the cluster, from the first node that responds and has not been replaced.
+pub(crate) async fn epoch(client: &Client) -> Result<String, Error> {
+    let replaced = client.replaced_epochs().await;
+    let mut probes = FuturesUnordered::from_iter(client.endpoints().iter().map(|it| client.status_of(it)));
+    let mut failure = Error::Unavailable { detail: "no node stated its epoch".to_owned(), problem: None };
+    while let Some(response) = probes.next().await {
+        match response {
+            Ok(status) if status.epoch.is_empty() || replaced.contains(&status.epoch) => {}
+            Ok(status) => return Ok(status.epoch),
+            Err(error) => failure = error,
+        }
+    }
+    Err(failure)
 }

@@ -2,6 +2,7 @@
 //! This module defines the columns.
 
 mod lines;
+mod page_rows;
 mod parquet_file;
 mod past_rows;
 pub mod stock_reports;
@@ -13,6 +14,7 @@ use std::path::{Path, PathBuf};
 
 use futures_util::TryStreamExt;
 use holdfast_files::cell_text::quote_padded;
+use holdfast_files::columns::{BASELINE, entry_baseline, row_baseline, store_baseline};
 use holdfast_files::money;
 use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{CatalogItem, HoldLine, Row};
@@ -26,7 +28,7 @@ pub use self::lines::Form;
 use self::lines::{ExportWriter, Target};
 use crate::Task;
 use crate::cluster::snapshot_retry::{self, MAX_RESTARTS};
-use crate::cluster::{known_items, transfers};
+use crate::cluster::{known_items, members, transfers};
 use crate::files::atomic_file::AtomicFile;
 use crate::output::Output;
 use crate::output::closed_pipe::{PipeMonitor, while_stdout_is_read};
@@ -83,6 +85,7 @@ const ROW: &[Column] = &[
     ("plannedSafetyStock", Number),
     ("onHandInUnit", Text),
     ("rankingBuffer", Number),
+    (BASELINE, Text),
 ];
 
 /// The columns of a row at a past time.
@@ -178,11 +181,18 @@ const CATALOG: &[Column] = &[
     ("cost", Decimal),
     ("currency", Text),
     ("stopSale", Text),
+    (BASELINE, Text),
 ];
 
 /// The columns of a store.
-const STORE: &[Column] =
-    &[("storeId", Text), ("name", Text), ("tradingState", Text), ("pausedFrom", Time), ("pausedUntil", Time)];
+const STORE: &[Column] = &[
+    ("storeId", Text),
+    ("name", Text),
+    ("tradingState", Text),
+    ("pausedFrom", Time),
+    ("pausedUntil", Time),
+    (BASELINE, Text),
+];
 
 /// The columns of a transfer, a request or an expected delivery.
 const TRANSFER: &[Column] = &[
@@ -265,6 +275,9 @@ impl ExportOptions {
                 "an export of stores has no items; select a store with --store".to_owned(),
             ));
         }
+        if let Some(store) = self.store.as_ref().filter(|_| out.is_job()) {
+            return page_rows::print(client, out, store).await;
+        }
         let pipe = PipeMonitor::default();
         let done = match &self.to {
             None => {
@@ -322,7 +335,9 @@ impl ExportOptions {
         match self.what {
             What::Rows => {
                 let known = known_items::fetch(client, store.as_ref()).await?;
-                let mut rows = snapshot_retry::open(client, store.as_ref()).await?.into_rows();
+                let snapshot = snapshot_retry::open(client, store.as_ref()).await?;
+                let (epoch, point) = page_rows::point_of(&snapshot.head)?;
+                let mut rows = snapshot.into_rows();
                 while let Some(row) = rows.try_next().await? {
                     if is_selected(&row.item_id) {
                         let unit = ItemId::new(&row.item_id).ok().and_then(|item| known.unit_of(&item));
@@ -331,6 +346,7 @@ impl ExportOptions {
                         };
                         lines.put(&ExportedRow {
                             on_hand_in_unit: unit.map(in_unit),
+                            baseline: row_baseline(&epoch, point, &row, None).to_string(),
                             planned_safety_stock: row.planned_buffer.map(|_| row.safety_stock),
                             row,
                         })?;
@@ -344,17 +360,23 @@ impl ExportOptions {
                 }
             }
             What::Catalog => {
+                let epoch = members::epoch(client).await?;
                 let mut entries = client.catalog_items(&CatalogQuery::default());
                 while let Some(entry) = entries.try_next().await? {
                     if is_selected(entry.item_id.as_str()) {
-                        lines.put(&with_padding(catalog_line(&entry), quotes_padding))?;
+                        let mut line = catalog_line(&entry);
+                        line[BASELINE] = json!(entry_baseline(&epoch, &entry).to_string());
+                        lines.put(&with_padding(line, quotes_padding))?;
                     }
                 }
             }
             What::Stores => {
+                let epoch = members::epoch(client).await?;
                 for entry in client.store_directory().await? {
                     if store.as_ref().is_none_or(|store| *store == entry.store_id) {
-                        lines.put(&with_padding(json!(entry), quotes_padding))?;
+                        let mut line = json!(entry);
+                        line[BASELINE] = json!(store_baseline(&epoch, &entry).to_string());
+                        lines.put(&with_padding(line, quotes_padding))?;
                     }
                 }
             }
@@ -490,6 +512,7 @@ struct ExportedRow {
     planned_safety_stock: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     on_hand_in_unit: Option<String>,
+    baseline: String,
 }
 
 /// One line of an open hold, together with the hold's own fields.

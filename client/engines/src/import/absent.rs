@@ -1,6 +1,7 @@
 //! The rows that the file of `import --mode set` lacks, in the stores that it names. They are reported, and `--zero-absent` counts
 //! them as 0.
 
+use holdfast_files::columns::{HELD_BACK, KnownItems};
 use holdfast_sdk::api::Problem;
 use holdfast_sdk::model::{ItemId, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error};
@@ -8,8 +9,9 @@ use serde::Serialize;
 
 use super::current::{CurrentRow, CurrentRows};
 use super::report::Tally;
+use super::row::FileRow;
 use super::run::RunLabel;
-use super::table::{FileRow, StockTable};
+use super::table::StockTable;
 use super::unlisted::Unlisted;
 use super::{history, set_mode};
 use crate::output::Output;
@@ -83,7 +85,9 @@ impl AbsentRows {
         // A line whose cells have shifted names a row that does not exist, and may have been meant for any other.
         let doubtful = table.rejected.iter().find(|(_, named)| {
             named.as_ref().is_none_or(|row| {
-                !unlisted.contains_key(row) && table.position(row.0.as_str(), row.1.as_str()).is_none()
+                !unlisted.contains_key(row)
+                    && !table.held_back.contains(&row.1)
+                    && table.position(row.0.as_str(), row.1.as_str()).is_none()
             })
         });
         let doubtful_line = doubtful.map(|(line, _)| *line);
@@ -95,7 +99,8 @@ impl AbsentRows {
             kept: table
                 .continuation_cells
                 .contains(item_id.as_str())
-                .then_some("named inside a quoted cell that spans lines"),
+                .then_some("named inside a quoted cell that spans lines")
+                .or_else(|| table.incomplete.contains(&item_id).then_some(HELD_BACK)),
             store_id,
             item_id,
             on_hand: current.state.on_hand,
@@ -113,7 +118,12 @@ impl AbsentRows {
     }
 
     /// Decides which rows a count of 0 at `as_of` would change, and returns what would be lost.
-    pub async fn plan_zeroing(&mut self, client: &Client, as_of: UtcMillis) -> Result<Loss, Error> {
+    pub async fn plan_zeroing(
+        &mut self,
+        client: &Client,
+        as_of: UtcMillis,
+        known: &KnownItems,
+    ) -> Result<Loss, Error> {
         if self.doubtful_line.is_some() {
             return Ok(Loss::default());
         }
@@ -133,7 +143,8 @@ impl AbsentRows {
             } else {
                 let correction = since.on_hand_after_count(0).saturating_sub(row.on_hand);
                 (row.correction, row.is_counted) = ((correction != 0).then_some(correction), true);
-                zeroing.add(row_name(row.store_id.as_str(), row.item_id.as_str()), correction);
+                let name = row_name(row.store_id.as_str(), row.item_id.as_str());
+                zeroing.add_in_unit(name, correction, known.unit_of(&row.item_id), None);
             }
         }
         Ok(zeroing.loss("that the file lacks"))

@@ -7,7 +7,7 @@ use holdfast_sdk::api::{BookEntries, BookEntry, ErrorCode};
 use holdfast_sdk::model::{RunId, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error};
 
-use super::table::FileRow;
+use super::row::FileRow;
 
 /// The rows of one request. A checkout then waits under a millisecond for the node's lock.
 const REQUEST_ROWS: usize = 2000;
@@ -31,7 +31,11 @@ pub async fn record(
         by_store.iter().flat_map(|(&store, all)| all.chunks(REQUEST_ROWS).map(move |part| (store, part)));
     let mut responses = stream::iter(requests)
         .map(|(store, part)| async move {
-            let entry = |row: &FileRow| BookEntry::new(row.item.clone(), row.on_hand.unsigned_abs());
+            let entry = |row: &FileRow| {
+                let mut entry = BookEntry::new(row.item.clone(), row.on_hand.max(0).unsigned_abs());
+                entry.deficit = row.on_hand.min(0).unsigned_abs();
+                entry
+            };
             let entries = part.iter().map(|&position| entry(&rows[position as usize])).collect();
             match client.record_agreement(run, &BookEntries::new(store.clone(), as_of.into(), entries)).await
             {

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::str::FromStr;
 use std::time::{Duration, SystemTime};
 
-use holdfast_sdk::api::time::{parse, rfc3339};
+use holdfast_sdk::api::time::parse;
 use holdfast_sdk::model::UtcMillis;
 
 use crate::clock::{check_past, utc};
@@ -42,27 +42,19 @@ impl FromStr for AsOf {
 pub async fn resolve(
     stated: Option<AsOf>,
     file: &Path,
-    warnings: &mut Vec<String>,
+    saved_at: Option<UtcMillis>,
 ) -> Result<UtcMillis, Failure> {
     let now = utc(SystemTime::now());
     let (time, source) = match stated {
         Some(AsOf::Now) => (now, "--as-of"),
         Some(AsOf::At(time)) => (time, "--as-of"),
-        None => {
-            let time = modified(file)?;
-            warnings.push(format!(
-                "no --as-of was given, so the counts occurred at the file's modification time, {}; if it was exported \
-                 earlier, pass that time to keep the sales in between",
-                rfc3339(time)
-            ));
-            (time, "the file's modification time")
-        }
+        None => (saved_at.map_or_else(|| modified(file), Ok)?, "the file's modification time"),
     };
     check_past(source, time).map_err(|error| {
         Failure::Usage(format!("{error}; pass the time of the export as --as-of, with its real offset"))
     })?;
     if let Ok(wait_ms) = u64::try_from(time.0 - now.0) {
-        // A negative balance is booked one millisecond after the count, and that time must have passed too.
+        // Below model version 9, a negative balance is booked a millisecond after the count, which must have passed too.
         tokio::time::sleep(Duration::from_millis(wait_ms + 1)).await;
     }
     Ok(time)

@@ -2,19 +2,17 @@
 
 use std::collections::HashSet;
 
+use holdfast_files::message::codes;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{Occurred, Refusal};
 
 use super::commands;
 use super::current::CurrentRows;
 use super::report::Tally;
+use super::row::{FileRow, RowState};
 use super::run::RunLabel;
-use super::table::{FileRow, RowState};
 use crate::output::failure::CliResult;
 use crate::runs::BATCH;
-
-const CREATED_CONCURRENTLY: &str = "another client created the row during the import, and this line's policy, retired \
-                                    flag or negative balance was applied to it; check the row";
 
 /// Creates the missing rows. A row's policy, negative balance and retired flag are in the same log entry as its creation, so an
 /// interrupted import leaves no row half done, and a rerun may skip every row that exists.
@@ -32,7 +30,11 @@ pub async fn apply(
             let first = batch.len();
             match current.get(position) {
                 Some(existing) if vacant.contains(&position) => {
-                    batch.extend(commands::reopen(row).chain(commands::settings(row, existing.state)));
+                    batch.extend(commands::reopen(row, label).chain(commands::settings(
+                        row,
+                        existing.state,
+                        label,
+                    )));
                 }
                 Some(existing) => {
                     tally.record(row, Some(existing.state), existing.state);
@@ -40,8 +42,8 @@ pub async fn apply(
                 }
                 None => {
                     batch.push(commands::create(&row.store, &row.item, row.on_hand.max(0).unsigned_abs()));
-                    batch.extend(commands::negative_opening(row));
-                    batch.extend(commands::settings(row, RowState::default()));
+                    batch.extend(commands::negative_opening(row, label));
+                    batch.extend(commands::settings(row, RowState::default(), label));
                 }
             }
             sent.push((position, first..batch.len()));
@@ -69,7 +71,7 @@ pub async fn apply(
                     if replies.len() == 1 || state == row.over(state) {
                         tally.record(row, Some(state), state);
                     } else {
-                        tally.reject(position, CREATED_CONCURRENTLY);
+                        tally.reject(position, codes::created_concurrently());
                     }
                 }
                 Err(refusal) => tally.refuse(position, refusal),

@@ -7,7 +7,8 @@ use holdfast_sdk::api::{ErrorCode, Row};
 use holdfast_sdk::model::{ItemId, StoreId, VERSION_8};
 use holdfast_sdk::{Client, Error};
 
-use super::table::{RowState, StockTable};
+use super::row::RowState;
+use super::table::StockTable;
 use super::unlisted::Unlisted;
 use crate::cluster::members::fetch_statuses;
 use crate::cluster::snapshot_retry;
@@ -31,6 +32,18 @@ pub struct CurrentRow {
     pub has_moved: bool,
     /// Whether counts have taken back exactly its opening stock, as an undo does.
     pub may_be_vacant: bool,
+}
+
+impl From<&Row> for CurrentRow {
+    fn from(row: &Row) -> Self {
+        Self {
+            state: RowState::from(row),
+            counted: row.counted,
+            last_seq: row.last_seq,
+            has_moved: row.version > 1,
+            may_be_vacant: row.counted.checked_add_unsigned(row.opening) == Some(0),
+        }
+    }
 }
 
 /// The cluster's current state of a file's rows and stores.
@@ -100,6 +113,13 @@ impl CurrentRows {
         self.rows.get(position).copied().flatten()
     }
 
+    /// Predicts a change of the row at `position` that precedes the import.
+    pub fn anticipate(&mut self, position: usize, change: impl FnOnce(RowState) -> RowState) {
+        if let Some(Some(row)) = self.rows.get_mut(position) {
+            row.state = change(row.state);
+        }
+    }
+
     /// Returns the stores that the import creates, ordered by ID.
     pub fn new_stores(&self) -> Vec<StoreId> {
         self.new_stores.values().cloned().collect()
@@ -115,13 +135,7 @@ impl CurrentRows {
         // A restarted snapshot overwrites the rows of the interrupted one.
         let add = |(): &mut (), row: Row| {
             self.new_stores.remove(row.store_id.as_str());
-            let current = CurrentRow {
-                state: RowState::from(&row),
-                counted: row.counted,
-                last_seq: row.last_seq,
-                has_moved: row.version > 1,
-                may_be_vacant: row.counted.checked_add_unsigned(row.opening) == Some(0),
-            };
+            let current = CurrentRow::from(&row);
             if let Some(position) = table.position(&row.store_id, &row.item_id) {
                 self.rows.resize(table.rows.len(), None);
                 self.rows[position] = Some(current);

@@ -2,18 +2,18 @@
 //! it to book each negative balance only once.
 
 use std::cmp::Reverse;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_sdk::api::{ErrorCode, Movement, Record, time};
-use holdfast_sdk::model::{MAX_LOOKUP_MOVEMENTS, Refusal, Seq, UtcMillis};
+use holdfast_sdk::model::{MAX_LOOKUP_MOVEMENTS, NEGATIVE_BALANCE, Refusal, Seq, UtcMillis};
 use holdfast_sdk::{Client, Error};
 use serde_json::Value;
 
 use super::agreeing;
 use super::current::CurrentRows;
-use super::table::FileRow;
-use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE, NEGATIVE_BALANCE};
+use super::row::FileRow;
+use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE};
 
 /// How far a commit time can be behind the time at which its movement occurred: twice the error of the cluster's clock.
 const CLOCK_SLACK_MS: i64 = 2000;
@@ -52,17 +52,22 @@ pub async fn read(
     client: &Client,
     rows: &[FileRow],
     current: &CurrentRows,
-    mut positions: Vec<usize>,
+    positions: Vec<usize>,
     as_of: UtcMillis,
 ) -> Result<HashMap<usize, Since>, Error> {
-    positions.retain(|&position| current.get(position).is_some());
-    if positions.is_empty() {
-        return Ok(HashMap::new());
+    let mut by_time = BTreeMap::<UtcMillis, Vec<usize>>::new();
+    for position in positions.into_iter().filter(|&it| rows[it].has_quantity && current.get(it).is_some()) {
+        by_time.entry(rows[position].time(as_of)).or_default().push(position);
     }
-    let ledger_start = ledger_start_after(client, as_of).await?;
-    let may_have_moved =
-        |position| ledger_start.is_some() || current.get(position).is_some_and(|row| row.has_moved);
-    read_rows(client, rows, current, (positions, may_have_moved), as_of, ledger_start).await
+    let mut found = HashMap::new();
+    for (time, positions) in by_time {
+        let ledger_start = ledger_start_after(client, time).await?;
+        let may_have_moved =
+            |position| ledger_start.is_some() || current.get(position).is_some_and(|row| row.has_moved);
+        found
+            .extend(read_rows(client, rows, current, (positions, may_have_moved), time, ledger_start).await?);
+    }
+    Ok(found)
 }
 
 /// Like [`read`] for all of `rows`, which exist. It also reads those whose only movement is their creation.
@@ -150,7 +155,11 @@ async fn read_row(
             return Ok(Since { out_of_reach: Some(movement.seq + 1), ..since });
         }
         reads += 1;
-        if parse_time(movement.occurred_at.as_ref().unwrap_or(&movement.at))? <= as_of {
+        let is_included = match (&movement.occurred_at, row.export_point()) {
+            (None, Some(point)) => movement.seq <= point.seq.0,
+            (stated, _) => parse_time(stated.as_ref().unwrap_or(&movement.at))? <= as_of,
+        };
+        if is_included {
             continue;
         }
         since.net_change = since.net_change.saturating_add(movement.goods_moved());

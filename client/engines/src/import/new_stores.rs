@@ -5,6 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use futures_util::{StreamExt, TryStreamExt};
 use holdfast_files::columns::similarity_key;
+use holdfast_files::message::{Message, codes, listed, quoted};
 use holdfast_sdk::api::ErrorCode;
 use holdfast_sdk::model::StoreId;
 use holdfast_sdk::{Client, Error};
@@ -40,20 +41,14 @@ impl NewStores {
     }
 
     /// Refuses to create a store from a column that may not be a location.
-    pub fn check_doubtful(&self, doubtful: &[StoreId]) -> Result<(), String> {
-        let new = doubtful.iter().filter(|store| self.stores.contains(store));
-        let names: Vec<String> = new.map(|store| format!("{:?}", store.as_str())).collect();
-        if names.is_empty() {
-            return Ok(());
-        }
-        Err(format!(
-            "columns were added to this export, so these may not be locations, and no store has their names: {}. Name each location to import with --location NAME",
-            names.join(", ")
-        ))
+    pub fn check_doubtful(&self, doubtful: &[StoreId]) -> Result<(), Message> {
+        let new =
+            Vec::from_iter(doubtful.iter().filter(|store| self.stores.contains(store)).map(StoreId::as_str));
+        if new.is_empty() { Ok(()) } else { Err(codes::doubtful_locations(listed(new))) }
     }
 
     /// Returns a warning for each new store whose ID differs from an existing one only in case or punctuation.
-    pub async fn similar_names(&self, client: &Client, max_listed: usize) -> Result<Vec<String>, Error> {
+    pub async fn similar_names(&self, client: &Client, max_listed: usize) -> Result<Vec<Message>, Error> {
         if self.stores.is_empty() {
             return Ok(Vec::new());
         }
@@ -67,9 +62,7 @@ impl NewStores {
         let by_key: HashMap<String, &String> = existing.iter().map(|id| (similarity_key(id), id)).collect();
         let warnings = self.stores.iter().map(StoreId::as_str).filter_map(|new| {
             let old = by_key.get(&similarity_key(new))?;
-            Some(format!(
-                "the new store {new:?} and the existing store {old:?} differ only in case or punctuation"
-            ))
+            Some(codes::similar_new_store(quoted(new), quoted(old)))
         });
         Ok(warnings.take(max_listed.max(1)).collect())
     }

@@ -2,11 +2,12 @@
 
 use std::path::Path;
 
-use holdfast_files::columns::{KnownItems, StockArgs, StockLine, StockOutcome, StockReader};
+use holdfast_files::columns::{KnownItems, StockArgs, StockReader};
+use holdfast_files::message::{Cause, Message};
 use indicatif::ProgressBar;
 
 use super::report::{Refused, Rejection};
-use super::table::FileRow;
+use super::row::FileRow;
 use crate::files::rejects::Rejects;
 use crate::output::failure::CliResult;
 
@@ -24,12 +25,12 @@ impl Rejections {
     }
 
     /// Records a rejected line.
-    pub fn add(&mut self, line: u64, reason: &str, record: &str) -> CliResult {
+    pub fn add(&mut self, line: u64, reason: &Message, record: &str) -> CliResult {
         self.count += 1;
         if self.listed.len() < self.max_listed {
-            self.listed.push(Rejection { line, reason: reason.to_owned() });
+            self.listed.push(Rejection { line, cause: Cause(reason.clone()) });
         }
-        self.file.as_mut().map_or(Ok(()), |file| file.add(line, reason, record))
+        self.file.as_mut().map_or(Ok(()), |file| file.add(line, &reason.text, record))
     }
 
     /// Records the rows that the cluster refused. Keeping the text of every record would take as much memory as the file, so the
@@ -40,20 +41,23 @@ impl Rejections {
         mut refused: Vec<Refused>,
         input: &Path,
         args: &StockArgs,
-        known: KnownItems,
+        known: &mut KnownItems,
     ) -> CliResult {
         refused.sort_by_key(|one| one.position);
         let rereads = !refused.is_empty() && self.file.is_some() && input.is_file();
         let mut reader =
             if rereads { StockReader::open(input, args, &ProgressBar::hidden()).ok() } else { None };
         if let Some(reader) = &mut reader {
-            *reader.known_items() = known;
+            std::mem::swap(reader.known_items(), known);
         }
         for Refused { position, reason } in refused {
             let row = &rows[position];
             let record = reader.as_mut().and_then(|reader| find_record(reader, row));
             let record = record.unwrap_or_else(|| format!("{},{},{}", row.store, row.item, row.on_hand));
             self.add(row.line, &reason, &record)?;
+        }
+        if let Some(reader) = &mut reader {
+            std::mem::swap(reader.known_items(), known);
         }
         self.flush()
     }
@@ -77,9 +81,7 @@ impl Rejections {
 /// Advances `reader` to the first record that names `row`, and returns its text.
 fn find_record(reader: &mut StockReader, row: &FileRow) -> Option<String> {
     loop {
-        let StockLine { outcome, .. } = reader.next().ok()??;
-        if matches!(&outcome, StockOutcome::Row(found) if found.store == row.store && found.item == row.item)
-        {
+        if reader.next().ok()??.line == row.line && reader.named_item().as_ref() == Some(&row.item) {
             return Some(reader.record_text());
         }
     }

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use holdfast_files::columns::KnownItems;
+use holdfast_files::message::{Message, codes};
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{ItemId, StoreId};
 
@@ -14,7 +15,7 @@ use crate::output::{Output, tables};
 
 /// A suspected rename.
 pub struct Rename {
-    pub warning: String,
+    pub warning: Message,
     /// The old ID and the new one, if the file shows which they are.
     pub items: Option<(ItemId, ItemId)>,
 }
@@ -25,8 +26,7 @@ pub fn by_barcode<'a>(entries: &'a CatalogTable, known: &'a KnownItems) -> impl 
         let new = &entry.item;
         let (old, _) =
             entry.codes.iter().filter_map(|(code, _)| known.owner(code)).find(|(old, _)| old != new)?;
-        let warning =
-            format!("line {line}: {new} has the barcode of {old}; {}", advice(old.as_str(), new.as_str()));
+        let warning = codes::renamed_by_barcode(line, new, old, advice(old.as_str(), new.as_str()));
         Some(Rename { warning, items: Some((old.clone(), new.clone())) })
     })
 }
@@ -34,15 +34,17 @@ pub fn by_barcode<'a>(entries: &'a CatalogTable, known: &'a KnownItems) -> impl 
 /// Returns a warning if a store gains an item while one with stock is absent. It names them only if there is one of each.
 pub fn by_absence(table: &StockTable, current: &CurrentRows, absent: &AbsentRows) -> Option<Rename> {
     let lost: HashMap<&StoreId, &ItemId> = absent.with_stock().collect();
-    let created = table.rows.iter().enumerate().filter(|(position, _)| current.get(*position).is_none());
+    let created = table
+        .rows
+        .iter()
+        .enumerate()
+        .filter(|(position, row)| row.has_quantity && current.get(*position).is_none());
     let mut pairs = created.filter_map(|(_, row)| Some((*lost.get(&row.store)?, &row.item)));
     let (old, new) = pairs.next()?;
     let is_only_pair =
         pairs.all(|(_, other)| other == new) && absent.with_stock().all(|(_, other)| other == old);
     let advice = if is_only_pair { advice(old.as_str(), new.as_str()) } else { advice("OLD", "NEW") };
-    let warning = format!(
-        "the file has new items, such as {new}, and lacks some that have stock, such as {old}; {advice}"
-    );
+    let warning = codes::renamed_by_absence(new, old, advice);
     Some(Rename { warning, items: is_only_pair.then(|| (old.clone(), new.clone())) })
 }
 

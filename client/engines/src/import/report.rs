@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use holdfast_files::cell_text::printable;
+use holdfast_files::message::{Cause, Message, WarningList};
 use holdfast_sdk::api::Problem;
 use holdfast_sdk::model::{ItemId, Refusal, RunId, StoreId};
 use indicatif::ProgressBar;
@@ -13,24 +14,25 @@ use serde_json::Value;
 use super::absent::AbsentReport;
 use super::catalog::CatalogReport;
 use super::new_stores::NewStores;
-use super::table::{FileRow, RowState};
-use crate::output::Output;
-use crate::output::failure::CliResult;
+use super::row::{FileRow, RowState};
+use crate::output::failure::{CliResult, refusal_message};
 use crate::output::tables::{numbers, one_row, table};
+use crate::output::{Output, quantity};
 use crate::runs::stock_change::StockChange;
 
 /// A row of the file that the cluster refused.
 pub struct Refused {
     /// The row's position in the file's table.
     pub position: usize,
-    pub reason: Rc<str>,
+    pub reason: Rc<Message>,
 }
 
 /// A rejected line, as the report lists it.
 #[derive(Serialize)]
 pub struct Rejection {
     pub line: u64,
-    pub reason: String,
+    #[serde(flatten)]
+    pub cause: Cause,
 }
 
 /// A row that changed or that differs from the file, as the report lists it.
@@ -55,6 +57,8 @@ pub struct Tally {
     existed: u64,
     /// The number of existing rows that the import changed.
     changed: u64,
+    /// The number of rows, new or not, whose settings the import changed.
+    pub settings_changed: u64,
     /// The number of rows that differ from the file after the import.
     differ: u64,
     /// The first changed rows. A dry run lists new rows too.
@@ -78,6 +82,7 @@ impl Tally {
             created: 0,
             existed: 0,
             changed: 0,
+            settings_changed: 0,
             differ: 0,
             changes: Vec::new(),
             differences: Vec::new(),
@@ -95,6 +100,7 @@ impl Tally {
         self.created += u64::from(before.is_none());
         self.existed += u64::from(before.is_some());
         self.changed += u64::from(is_changed);
+        self.settings_changed += u64::from(before.unwrap_or_default().settings != after.settings);
         self.differ += u64::from(file != after);
         self.stock_change.add_in_unit(before.map_or(0, |before| before.on_hand), after.on_hand, row.decimals);
         let listed = || ListedRow {
@@ -116,15 +122,14 @@ impl Tally {
 
     /// Records that the cluster refused the row at `position`.
     pub fn refuse(&mut self, position: usize, refusal: &Refusal) {
-        let problem = Problem::from(refusal);
-        self.reject(position, &format!("{}: {}", problem.code.as_str(), problem.detail));
+        self.reject(position, refusal_message(&Problem::from(refusal)));
     }
 
     /// Records that the row at `position` was not imported as stated.
-    pub fn reject(&mut self, position: usize, reason: &str) {
+    pub fn reject(&mut self, position: usize, reason: Message) {
         // A whole file is often refused for one reason, which is then stored once.
         let reason = match self.refused.last() {
-            Some(last) if *last.reason == *reason => Rc::clone(&last.reason),
+            Some(last) if *last.reason == reason => Rc::clone(&last.reason),
             _ => Rc::from(reason),
         };
         self.refused.push(Refused { position, reason });
@@ -166,7 +171,10 @@ pub struct Report<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub catalog: Option<CatalogReport>,
     pub detected: Value,
-    pub warnings: Vec<String>,
+    /// Whether the file is an export of this cluster, of which only the edited cells apply.
+    pub edits_only: bool,
+    #[serde(flatten)]
+    pub warnings: WarningList,
 }
 
 impl Report<'_> {
@@ -202,10 +210,20 @@ impl Report<'_> {
             absent.print(out, tally.dry_run)?;
         }
         if tally.dry_run {
-            for Rejection { line, reason } in self.rejections {
-                out.line(&format!("line {line} would be rejected: {}", printable(reason)))?;
+            for Rejection { line, cause: Cause(reason) } in self.rejections {
+                out.line(&format!("line {line} would be rejected: {}", printable(&reason.text)))?;
             }
-            out.line(&format!("the import would change {}", self.stock_change))?;
+            let mut parts = Vec::new();
+            if tally.settings_changed > 0 {
+                parts.push(format!("the settings of {}", quantity(tally.settings_changed, "row", "rows")));
+            }
+            if let Some(count @ 1..) = self.catalog.as_ref().map(CatalogReport::written) {
+                parts.push(quantity(count, "catalog entry", "catalog entries"));
+            }
+            if parts.is_empty() || self.stock_change.rows > 0 {
+                parts.insert(0, self.stock_change.to_string());
+            }
+            out.line(&format!("the import would change {}", parts.join(", and ")))?;
             out.line("dry run: nothing was changed")?;
         }
         if let Some(run) = self.run_id {
@@ -242,8 +260,8 @@ fn print_rows(out: &Output, count: u64, what: &str, rows: &[ListedRow]) -> CliRe
 }
 
 /// Formats the quantity on hand, followed by every setting that is not the default.
-fn describe(state: RowState) -> String {
-    let mut parts = vec![state.on_hand.to_string()];
+fn describe(RowState { on_hand, settings: state }: RowState) -> String {
+    let mut parts = vec![on_hand.to_string()];
     if state.safety_stock > 0 {
         parts.push(format!("safety stock {}", state.safety_stock));
     }

@@ -4,13 +4,15 @@
 //! import continues the latest generation if it only repeats or completes it, and otherwise starts the next.
 
 use futures_util::TryStreamExt;
+use holdfast_files::columns::StatedSettings;
 use holdfast_sdk::api::{BatchCommand, ErrorCode, Record, time};
 use holdfast_sdk::model::{RunId, UtcMillis};
 use holdfast_sdk::{Client, Error};
 use sha2::{Digest, Sha256};
 
-use super::table::FileRow;
-use crate::runs::agreements;
+use super::catalog::CatalogTable;
+use super::row::FileRow;
+use crate::runs::{agreements, changes};
 use crate::{clock, runs};
 
 /// How long after its start an unfinished run is continued under another `--as-of`. The next night's import is a run of its own, even
@@ -22,14 +24,20 @@ const RESUME_WINDOW_MS: i64 = 12 * 3600 * 1000;
 pub struct RunLabel {
     pub id: Option<RunId>,
     pub book_entry: bool,
-    /// Whether a row that agrees with the records needs no movement.
-    pub may_agree: bool,
+    /// Whether a book entry may be negative or agree without a movement, and whether the cluster records changes of settings.
+    pub has_version_9: bool,
 }
 
 impl RunLabel {
+    /// The run, if the cluster can keep the settings and the catalog entries that it replaces.
+    pub fn undoable(self) -> Option<RunId> {
+        self.id.filter(|_| self.has_version_9)
+    }
+
     pub fn on(self, batch: impl IntoIterator<Item = BatchCommand>) -> Vec<BatchCommand> {
         let label = |BatchCommand { command, idempotency_key }| BatchCommand {
-            command: command.with_tagged(|it| (it.run, it.book_entry) = (self.id, self.book_entry)),
+            command: command
+                .with_tagged(|it| (it.run, it.book_entry) = (self.id, it.book_entry || self.book_entry)),
             idempotency_key,
         };
         batch.into_iter().map(label).collect()
@@ -43,13 +51,15 @@ pub struct Counts<'a> {
     pub last_row: &'a FileRow,
 }
 
-/// Returns the run of an import of `rows`, and whether it has movements already.
+/// Returns the run of an import of `rows`, and whether it has movements already. `entries` is set if an undo covers them and the
+/// rows' settings.
 pub async fn choose(
     client: &Client,
     rows: &[FileRow],
+    entries: Option<&CatalogTable>,
     counts: Option<Counts<'_>>,
 ) -> Result<(RunId, bool), Error> {
-    if rows.is_empty() {
+    if !rows.iter().any(|row| row.has_quantity) {
         return Ok((RunId::from_uuid(uuid::Uuid::now_v7()), false));
     }
     let mut content = Sha256::new_with_prefix(if counts.is_some() { "set\n" } else { "create\n" });
@@ -58,14 +68,28 @@ pub async fn choose(
             content.update(part);
         }
         content.update(row.on_hand.to_le_bytes());
+        if !row.has_quantity || (entries.is_some() && row.settings() != StatedSettings::default()) {
+            let StatedSettings { safety_stock, backorder_limit, low_stock_at, retired } = row.settings();
+            content.update(format!(
+                "{:?}",
+                (row.has_quantity, safety_stock, backorder_limit, low_stock_at, retired)
+            ));
+        }
     }
+    for digest in entries.iter().flat_map(|it| &it.entries).flat_map(|(_, entry)| entry.digests()) {
+        content.update(digest.to_le_bytes());
+    }
+    let has_changes = async |run| Ok::<_, Error>(entries.is_some() && changes::exist(client, run).await?);
     let id = |generation: u64| runs::id_from(content.clone().chain_update(generation.to_le_bytes()));
     let is_used = async |generation| {
         Ok(runs::extent(client, id(generation)).await?.is_some()
-            || !agreements::of_run(client, id(generation)).await?.is_empty())
+            || !agreements::of_run(client, id(generation)).await?.is_empty()
+            || has_changes(id(generation)).await?)
     };
     let unused = first_unused(is_used).await?;
-    if let Some(latest) = unused.checked_sub(1).map(id) {
+    if let Some(latest) = unused.checked_sub(1).map(id)
+        && !has_changes(runs::undo_id(latest)).await?
+    {
         match is_continued(client, latest, rows, counts).await {
             Ok(true) => return Ok((latest, true)),
             Ok(false) => {}
@@ -101,7 +125,7 @@ async fn is_continued(
     rows: &[FileRow],
     counts: Option<Counts<'_>>,
 ) -> Result<bool, Error> {
-    let Some(first_row) = rows.first() else { return Ok(false) };
+    let Some(first_row) = rows.iter().find(|row| row.has_quantity) else { return Ok(false) };
     let agreed = agreements::of_run(client, run).await?;
     if agreed.iter().any(|it| it.withdrawn_rows > 0)
         || runs::extent(client, runs::undo_id(run)).await?.is_some()
@@ -109,6 +133,10 @@ async fn is_continued(
         return Ok(false);
     }
     let first_seq = runs::extent(client, run).await?.map(|extent| *extent.start());
+    // It was interrupted while it wrote the catalog.
+    if first_seq.is_none() && agreed.is_empty() {
+        return Ok(true);
+    }
     let mut started = agreed.iter().map(|it| it.recorded_at.get()).min();
     if let Some(first_seq) = first_seq {
         let first =
@@ -127,10 +155,10 @@ async fn is_continued(
         Ok::<_, Error>(count.and_then(runs::occurred))
     };
     if let Some(time) = counted_at(last_row).await? {
-        return Ok(time == as_of);
+        return Ok(time == last_row.time(as_of));
     }
     Ok(started.is_some_and(|at| clock::now().0 - at.0 < RESUME_WINDOW_MS)
-        || counted_at(first_row).await? == Some(as_of))
+        || counted_at(first_row).await? == Some(first_row.time(as_of)))
 }
 
 #[cfg(test)]
@@ -148,7 +176,7 @@ mod tests {
     #[test]
     fn commands_without_a_run_keep_their_released_form() {
         let row = FileRow::implied_zero("S1".parse().unwrap(), "A".parse().unwrap());
-        for released in [commands::create(&row.store, &row.item, 1), commands::count(&row, UtcMillis(1))] {
+        for released in [commands::create(&row.store, &row.item, 1), commands::count(&row, 0, UtcMillis(1))] {
             assert_eq!(RunLabel::default().on([released.clone()])[0].command, released.command);
         }
     }

@@ -1,8 +1,8 @@
 //! `import --mode set`: applies a file's quantities as counts that occurred at one time.
 //!
-//! Every step sets an absolute value, so the run can be repeated, and its counts need neither event IDs nor idempotency keys. A
-//! count cannot be negative: a negative quantity is a count of 0, followed a millisecond later by a sale of the rest, less what
-//! the ledger shows as already booked.
+//! Every step sets an absolute value, so the run can be repeated, and its counts need neither event IDs nor idempotency keys. Below
+//! model version 9 a count cannot be negative: such a quantity is a count of 0, followed a millisecond later by a sale of the rest,
+//! less what the ledger shows as already booked.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -14,8 +14,8 @@ use holdfast_sdk::{Client, Error};
 use super::current::CurrentRows;
 use super::history::{self, Since};
 use super::report::Tally;
+use super::row::{FileRow, RowState};
 use super::run::RunLabel;
-use super::table::{FileRow, RowState};
 use super::{agreeing, commands};
 use crate::output::failure::CliResult;
 use crate::runs::{BATCH, SHRINK_FACTOR};
@@ -36,7 +36,7 @@ pub async fn apply(
     let history = history::read(client, rows, current, negative, as_of).await?;
     let run = SetRun { client, rows, current, history, as_of, label };
     // The last row goes last, because the next import takes it for the sign that this one has finished.
-    let last = rows.len().saturating_sub(1);
+    let last = rows.iter().rposition(|row| row.has_quantity).unwrap_or(0);
     for positions in [0..last, last..rows.len()] {
         let differing = run.record_agreeing(positions, tally).await?;
         run.count(&differing, tally).await?;
@@ -53,7 +53,7 @@ pub async fn preview(
     tally: &mut Tally,
 ) -> CliResult {
     let history = history::read(client, rows, current, (0..rows.len()).collect(), as_of).await?;
-    for (position, row) in rows.iter().enumerate() {
+    for (position, row) in rows.iter().enumerate().filter(|(_, row)| row.has_quantity) {
         let since = history.get(&position).copied().unwrap_or_default();
         if let Some(refusal) = since.refusal() {
             tally.refuse(position, &refusal);
@@ -82,19 +82,30 @@ struct SetRun<'a> {
 }
 
 impl SetRun<'_> {
+    /// The quantity of a row's count.
+    fn counted(&self, position: usize) -> i64 {
+        let on_hand = self.rows[position].on_hand;
+        // An import from before model version 9 may have booked a sale after the count's time.
+        let booked = self.history.get(&position).map_or(0, |since| since.negative_balance);
+        if self.label.has_version_9 { on_hand.saturating_sub(booked) } else { on_hand.max(0) }
+    }
+
     /// Records those of the rows that agree with the records, and returns the positions of the others.
     async fn record_agreeing(&self, positions: Range<usize>, tally: &mut Tally) -> Result<Vec<usize>, Error> {
-        let Some(run) = self.label.id.filter(|_| self.label.may_agree) else {
-            return Ok(positions.collect());
+        let has_quantity = |position: &usize| self.rows[*position].has_quantity;
+        let Some(run) = self.label.id.filter(|_| self.label.has_version_9 && self.label.book_entry) else {
+            return Ok(positions.filter(has_quantity).collect());
         };
-        // A negative balance and a change of settings write movements anyway.
+        // A change of settings writes a movement anyway, and an exported row has a time of its own.
         let is_plain = |&position: &usize| {
             let row = &self.rows[position];
-            self.current.get(position).is_some_and(|existing| {
-                row.on_hand >= 0
-                    && existing.state.on_hand >= 0
-                    && commands::settings(row, existing.state).is_empty()
-            })
+            row.has_quantity
+                && row.exported().is_none()
+                && self.counted(position) == row.on_hand
+                && self
+                    .current
+                    .get(position)
+                    .is_some_and(|it| row.over(it.state).settings == it.state.settings)
         };
         let mut has_agreed = vec![false; positions.len()];
         let on_agreed = |position: usize| {
@@ -115,6 +126,7 @@ impl SetRun<'_> {
             .zip(has_agreed)
             .filter(|&(_, has_agreed)| !has_agreed)
             .map(|(position, _)| position)
+            .filter(has_quantity)
             .collect())
     }
 
@@ -139,14 +151,17 @@ impl SetRun<'_> {
         let missing = missing.map(|&position| &self.rows[position]);
         let mut batch: Vec<_> = missing.map(|row| commands::create(&row.store, &row.item, 0)).collect();
         let creations = batch.len();
-        batch.extend(positions.iter().map(|&position| commands::count(&self.rows[position], self.as_of)));
+        batch.extend(
+            positions
+                .iter()
+                .map(|&position| commands::count(&self.rows[position], self.counted(position), self.as_of)),
+        );
         // A creation's reply adds nothing: either the row exists afterwards, or its count is refused too.
         Ok(self.client.batch_repeatable(&self.label.on(batch)).await?.split_off(creations))
     }
 
     /// Books the negative balances and settings of the rows whose counts were accepted, and records the results.
     async fn finish_rows(&self, positions: &[usize], counts: &[Reply], tally: &mut Tally) -> CliResult {
-        let occurred = Occurred::At(UtcMillis(self.as_of.0 + 1));
         let (mut batch, mut counted) = (Vec::new(), Vec::with_capacity(counts.len()));
         for (&position, reply) in positions.iter().zip(counts) {
             let view = match &reply.result {
@@ -164,11 +179,12 @@ impl SetRun<'_> {
                 ..state
             });
             let (first, since) = (batch.len(), self.history.get(&position).copied().unwrap_or_default());
-            if !since.is_superseded {
+            if !since.is_superseded && !self.label.has_version_9 {
+                let occurred = Occurred::At(UtcMillis(row.time(self.as_of).0 + 1));
                 let delta = row.on_hand.min(0).saturating_sub(since.negative_balance);
-                batch.extend(commands::negative_balance(row, delta, occurred.clone()));
+                batch.extend(commands::negative_balance(row, delta, occurred));
             }
-            batch.extend(commands::settings(row, state));
+            batch.extend(commands::settings(row, state, self.label));
             counted.push((position, before, state, first..batch.len()));
         }
         let replies = if batch.is_empty() {

@@ -8,7 +8,7 @@ use holdfast_sdk::api::{ErrorCode, Record};
 use holdfast_sdk::{Client, Error};
 
 use super::current::CurrentRows;
-use super::table::FileRow;
+use super::row::FileRow;
 use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE, OPENING_TIME, is_count, occurred};
 use crate::undo::undone_by;
 

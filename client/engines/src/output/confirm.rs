@@ -32,12 +32,7 @@ pub struct Zeroing {
 }
 
 impl Zeroing {
-    /// Adds a row whose on hand would change by `correction`.
-    pub fn add(&mut self, name: String, correction: i64) {
-        self.add_in_unit(name, correction, None, None);
-    }
-
-    /// Like [`Self::add`], for an item that may have a `unit`, and a correction that may have a `value`.
+    /// Adds a row whose on hand would change by `correction`. Its item may have a `unit`, and the correction a `value`.
     pub fn add_in_unit(&mut self, name: String, correction: i64, unit: Option<&Unit>, value: Option<&Money>) {
         if correction == 0 {
             return;

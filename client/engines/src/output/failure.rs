@@ -4,6 +4,7 @@ use std::fmt::Display;
 use std::path::Path;
 
 use holdfast_files::FileError;
+use holdfast_files::message::{Message, codes};
 use holdfast_job::{CommandError, ErrorKind};
 use holdfast_sdk::Error;
 use holdfast_sdk::api::{ErrorCode, Problem};
@@ -35,6 +36,8 @@ pub enum Failure {
     Check(String),
     /// The arguments are invalid, or a file cannot be used.
     Usage(String),
+    /// A file is unreadable, or its meaning needs a choice.
+    File(FileError),
     /// A child process exited with this code and has printed its own error.
     Program(u8),
 }
@@ -47,7 +50,7 @@ impl From<Error> for Failure {
 
 impl From<FileError> for Failure {
     fn from(error: FileError) -> Self {
-        Self::Usage(error.to_string())
+        Self::File(error)
     }
 }
 
@@ -61,7 +64,7 @@ impl Failure {
     pub fn exit_code(&self) -> u8 {
         match self {
             Self::Sdk(Error::Refused(_)) | Self::Check(_) => REFUSED,
-            Self::Sdk(Error::Invalid(_)) | Self::Usage(_) => USAGE,
+            Self::Sdk(Error::Invalid(_)) | Self::Usage(_) | Self::File(_) => USAGE,
             Self::Sdk(Error::Unavailable { .. }) => UNAVAILABLE,
             // An invalid response may come from a node that did apply the request.
             Self::Sdk(Error::OutcomeUnknown(_) | Error::Protocol(_)) => UNKNOWN,
@@ -72,8 +75,11 @@ impl Failure {
     /// Returns the human-readable message.
     pub fn text(&self) -> String {
         match self {
-            Self::Sdk(Error::Refused(problem)) => refused(problem),
+            Self::Sdk(Error::Refused(problem)) => {
+                format!("{}: {}", problem.code.as_str(), explanation(problem))
+            }
             Self::Sdk(error) => error.to_string(),
+            Self::File(error) => error.to_string(),
             Self::Check(text) | Self::Usage(text) => text.clone(),
             Self::Program(code) => format!("the child process exited with code {code}"),
         }
@@ -87,7 +93,7 @@ impl Failure {
     pub(super) fn describe(&self) -> CommandError {
         let kind = match self {
             Self::Sdk(Error::Refused(_)) => ErrorKind::Refused,
-            Self::Sdk(Error::Invalid(_)) | Self::Usage(_) => ErrorKind::Usage,
+            Self::Sdk(Error::Invalid(_)) | Self::Usage(_) | Self::File(_) => ErrorKind::Usage,
             Self::Sdk(Error::Unavailable { .. }) => ErrorKind::Unavailable,
             Self::Sdk(Error::OutcomeUnknown(_)) => ErrorKind::OutcomeUnknown,
             Self::Sdk(Error::Protocol(_)) => ErrorKind::Protocol,
@@ -96,20 +102,30 @@ impl Failure {
         };
         let problem = match self {
             Self::Sdk(error) => error.problem(),
-            Self::Check(_) | Self::Usage(_) | Self::Program(_) => None,
+            Self::Check(_) | Self::Usage(_) | Self::File(_) | Self::Program(_) => None,
         };
         CommandError {
             error: kind,
             detail: self.text(),
             exit_code: self.exit_code(),
             problem: problem.cloned(),
+            causes: if let Self::File(error) = self {
+                error.causes().iter().map(|cause| json!(cause)).collect()
+            } else {
+                Vec::new()
+            },
         }
     }
 }
 
-/// Formats a refusal, followed by the lines, items or batch commands that caused it.
-fn refused(problem: &Problem) -> String {
-    let mut text = format!("{}: {}", problem.code.as_str(), problem.detail);
+/// Words the cluster's refusal of a file's line.
+pub(crate) fn refusal_message(problem: &Problem) -> Message {
+    codes::refused(problem.code.as_str(), explanation(problem).replace("\n  ", "; "))
+}
+
+/// The detail of a refusal, followed by the lines, items or batch commands that caused it.
+fn explanation(problem: &Problem) -> String {
+    let mut text = problem.detail.clone();
     if problem.code == ErrorCode::Unauthenticated {
         text.push_str("; pass a valid API key with --api-key-file or HOLDFAST_API_KEY");
     }

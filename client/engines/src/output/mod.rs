@@ -14,6 +14,7 @@ use std::io::{ErrorKind, Write};
 
 use comfy_table::Table;
 use holdfast_files::cell_text::printable;
+use holdfast_files::message::{Message, WarningList};
 use holdfast_job::JobEvent;
 use holdfast_process::print_stderr;
 use holdfast_sdk::model::RunId;
@@ -88,6 +89,17 @@ impl Output {
         if !self.is_json() {
             print_stderr(printable(text));
         }
+    }
+
+    /// Prints a warning as a remark, and adds it to those of a report.
+    pub fn warn(&self, warnings: &mut WarningList, warning: Message) {
+        self.note(&format!("warning: {warning}"));
+        warnings.0.push(warning);
+    }
+
+    /// Returns whether the back office runs the command.
+    pub(crate) fn is_job(&self) -> bool {
+        self.format == Format::Job
     }
 
     /// Like [`Self::note`], for a table.

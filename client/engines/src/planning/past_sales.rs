@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::path::PathBuf;
 
 use holdfast_files::columns::{PastSale, PastSaleOutcome, PastSaleReader, PastSalesArgs, SaleTime};
+use holdfast_files::message::{WarningList, codes};
 use holdfast_planner::{History, PastSale as Admission};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::Record;
@@ -53,7 +54,8 @@ pub struct SalesReport {
     unused: BTreeMap<&'static str, UnusedLines>,
     as_of: Option<String>,
     detected: Value,
-    warnings: Vec<String>,
+    #[serde(flatten)]
+    warnings: WarningList,
 }
 
 #[derive(Serialize)]
@@ -134,7 +136,11 @@ impl SalesOptions {
         }
         bar.finish_and_clear();
         out.note(&reader.describe());
-        (file.report.detected, file.report.warnings) = (reader.detected(), reader.warnings().to_vec());
+        (file.report.detected, file.report.warnings) =
+            (reader.detected(), WarningList(reader.warnings().to_vec()));
+        if let (label, lines @ 1..) = reader.not_selected() {
+            file.report.unused.insert(label, UnusedLines { lines, example: "by --only".to_owned() });
+        }
         Ok(Some(file))
     }
 
@@ -194,7 +200,7 @@ impl SalesFile {
             quantity(report.used, "line", "lines")
         ));
         report.causes().for_each(|cause| out.note(&cause));
-        report.warnings.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
+        report.warnings.0.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
         Ok(report)
     }
 
@@ -205,10 +211,7 @@ impl SalesFile {
         if self.as_of.is_some() || self.has_booked_sales {
             return end;
         }
-        self.report.warnings.push(format!(
-            "the file ends at {}, so the plan takes its last sales for the most recent ones; choose another date with --as-of",
-            rfc3339(last)
-        ));
+        self.report.warnings.0.push(codes::old_sales(rfc3339(last)));
         *self.as_of.insert(last)
     }
 

@@ -1,6 +1,7 @@
 //! What `import` and `undo` share. A *run* is the movements of one import or posted stocktake, which all carry its ID.
 
 pub mod agreements;
+pub mod changes;
 pub mod stock_change;
 
 use std::ops::RangeInclusive;
@@ -24,10 +25,6 @@ pub const SHRINK_FACTOR: usize = 10;
 
 /// The time of a count that replaces a row's opening stock. It precedes every sale and every real count, so all of those still apply.
 pub const OPENING_TIME: UtcMillis = UtcMillis(0);
-
-/// The reason of the movements that book a negative balance. A later import finds them in the ledger by this text, so it must not
-/// change.
-pub const NEGATIVE_BALANCE: &str = "import: negative balance";
 
 /// Builds the count that replaces a row's opening stock.
 pub fn opening_count(store: &StoreId, item: &ItemId, counted: u64) -> Fact {

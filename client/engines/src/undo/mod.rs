@@ -2,20 +2,23 @@
 //! from each row's history, so it keeps no state and can be run again at any point.
 
 mod agreed;
+mod fields;
 mod lineage;
 mod lineage_reader;
 mod plan;
 mod report;
+mod restore;
 mod scan;
 mod send;
 
 use std::collections::HashSet;
 
-use holdfast_sdk::model::{RunId, VERSION_8};
+use holdfast_sdk::model::{RunId, VERSION_8, VERSION_9};
 use holdfast_sdk::{Client, Error, TransferQuery};
 
 use self::plan::{RowOutcome, RowUndo};
 use self::report::Report;
+use self::restore::Restoration;
 use self::scan::RunScan;
 use self::send::Sender;
 pub(crate) use self::send::undone_by;
@@ -50,7 +53,10 @@ impl UndoOptions {
         }
         let extent = runs::extent(client, run).await?;
         let agreements = runs::agreements::of_run(client, run).await?;
-        if extent.is_none() && agreements.is_empty() {
+        let has_version_9 = model_version::is_reached(client, VERSION_9).await?;
+        let mut restoration =
+            if has_version_9 { Restoration::read(client, run).await? } else { Restoration::default() };
+        if extent.is_none() && agreements.is_empty() && !restoration.exists {
             return Err(Failure::Check(format!(
                 "the cluster has no movements of {run}; check the ID, and that the import or stocktake booked anything"
             )));
@@ -89,13 +95,21 @@ impl UndoOptions {
                     if !self.dry_run {
                         sender.send(&mut rows).await?;
                     }
-                    rows.iter().for_each(|row| report.record(row));
+                    for row in &mut rows {
+                        restoration.note(row);
+                        report.record(row);
+                    }
                     progress.set(scan.records_read());
                 }
             }
             let left = runs::agreements::of_run(client, run).await?;
             agreed::withdraw(client, run, &left, self.dry_run, |row| report.record(&row)).await?;
+            has_withdrawn |= restoration.exists && !self.dry_run;
+            restoration.apply(client, run, self.dry_run, &mut report).await?;
             report.print(out)?;
+            if !has_version_9 {
+                out.note("below model version 9, an undo leaves settings and catalog entries as they are");
+            }
             if runs::extent(client, run).await? != extent {
                 let text = "the run is still booking movements; run this command again once it has ended";
                 return Err(Failure::Check(text.to_owned()));
@@ -113,6 +127,9 @@ impl UndoOptions {
                 "{} could not be undone",
                 quantity(report.refused, "row", "rows")
             ))),
+            Ok(()) if report.fields.refused + report.fields.forgotten > 0 => {
+                Err(Failure::Check("some settings or catalog entries could not be restored".to_owned()))
+            }
             other => other,
         }
     }

@@ -2,7 +2,9 @@
 
 use holdfast_sdk::model::{ItemId, RunId, StoreId};
 use serde::Serialize;
+use serde_json::Value;
 
+use super::fields::FieldUndo;
 use super::plan::{RowOutcome, RowUndo};
 use crate::output::failure::CliResult;
 use crate::output::tables::{numbers, one_row, or_blank, sparse_table};
@@ -19,6 +21,35 @@ struct ListedRow {
     after: Option<i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ListedField {
+    /// Absent for a catalog entry.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    store_id: Option<StoreId>,
+    item_id: ItemId,
+    #[serde(flatten)]
+    undo: FieldUndo,
+}
+
+/// The results for the settings of rows and for the catalog.
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct FieldReport {
+    /// The number of values that are restored.
+    restored: u64,
+    /// The number of values that stay as they are.
+    kept: u64,
+    /// The number of rows and entries that an earlier undo has restored.
+    pub already_restored: u64,
+    /// The number of rows and entries whose write was refused.
+    pub refused: u64,
+    /// The number of the run's changes that the cluster no longer has.
+    pub forgotten: u64,
+    restored_values: Vec<ListedField>,
+    kept_values: Vec<ListedField>,
 }
 
 /// The result of an undo, in the shape of `-o json`. All totals are numbers of rows.
@@ -43,6 +74,7 @@ pub struct Report {
     skipped_rows: Vec<ListedRow>,
     refused_rows: Vec<ListedRow>,
     merged_rows: Vec<ListedRow>,
+    pub fields: FieldReport,
     #[serde(skip)]
     max_listed: usize,
 }
@@ -66,6 +98,7 @@ impl Report {
             skipped_rows: Vec::new(),
             refused_rows: Vec::new(),
             merged_rows: Vec::new(),
+            fields: FieldReport::default(),
             max_listed,
         }
     }
@@ -107,6 +140,27 @@ impl Report {
         self.policies_kept += u64::from(undo.has_policy && after.is_some());
     }
 
+    pub fn record_fields(
+        &mut self,
+        store: Option<&StoreId>,
+        item: &ItemId,
+        values: Vec<FieldUndo>,
+        is_refused: bool,
+    ) {
+        let fields = &mut self.fields;
+        fields.refused += u64::from(is_refused);
+        for undo in values {
+            let (count, list) = match undo.reason {
+                None => (&mut fields.restored, &mut fields.restored_values),
+                Some(_) => (&mut fields.kept, &mut fields.kept_values),
+            };
+            *count += 1;
+            if list.len() < self.max_listed {
+                list.push(ListedField { store_id: store.cloned(), item_id: item.clone(), undo });
+            }
+        }
+    }
+
     /// Prints the totals and, in table format, the lists.
     pub fn print(&self, out: &Output) -> CliResult {
         let totals =
@@ -132,6 +186,15 @@ impl Report {
         print_rows(out, &format!("could not undo {}", rows(self.refused)), self.refused, &self.refused_rows)?;
         let advice = "after a merge, late reports and voids from before the run may be missed";
         print_rows(out, &format!("count {}: {advice}", rows(self.merged)), self.merged, &self.merged_rows)?;
+        let restored = if self.dry_run { "would restore" } else { "restored" };
+        print_fields(out, restored, self.fields.restored, &self.fields.restored_values)?;
+        print_fields(out, kept, self.fields.kept, &self.fields.kept_values)?;
+        if self.fields.forgotten > 0 {
+            let changes = quantity(self.fields.forgotten, "change", "changes");
+            out.note(&format!(
+                "the cluster no longer has {changes} of settings and entries; import a corrected file"
+            ));
+        }
         if self.skipped > 0 {
             out.note("a skipped row keeps the run's movements; if its later count is withdrawn, run this command again");
         }
@@ -164,7 +227,32 @@ fn print_rows(out: &Output, heading: &str, count: u64, rows: &[ListedRow]) -> Cl
             sparse_table(&["store", "item", "before", "after"], &["reason"], rows.iter().map(line).collect());
         out.line(&numbers(list, 2).to_string())?;
     }
-    match count - rows.len() as u64 {
+    print_rest(out, count - rows.len() as u64)
+}
+
+fn print_fields(out: &Output, verb: &str, count: u64, fields: &[ListedField]) -> CliResult {
+    if count == 0 {
+        return Ok(());
+    }
+    out.line(&format!("\n{verb} {} of settings and of the catalog", quantity(count, "value", "values")))?;
+    let text = |value: &Value| match value {
+        Value::Null => "none".to_owned(),
+        Value::String(text) => text.clone(),
+        other => other.to_string(),
+    };
+    let line = |ListedField { store_id, item_id, undo }: &ListedField| {
+        let subject = [or_blank(store_id.as_ref()), item_id.to_string(), undo.field.to_owned()];
+        [subject, [text(&undo.before), text(&undo.after), or_blank(undo.reason.as_ref())]].concat()
+    };
+    if !fields.is_empty() {
+        let header = ["store", "item", "field", "before", "after"];
+        out.line(&sparse_table(&header, &["reason"], fields.iter().map(line).collect()).to_string())?;
+    }
+    print_rest(out, count - fields.len() as u64)
+}
+
+fn print_rest(out: &Output, unlisted: u64) -> CliResult {
+    match unlisted {
         0 => Ok(()),
         unlisted => out.line(&format!("and {unlisted} more; raise --max-listed to see them")),
     }

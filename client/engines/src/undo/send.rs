@@ -4,15 +4,15 @@ use std::time::{Duration, Instant};
 
 use holdfast_sdk::api::{BatchCommand, ErrorCode, Movement, Problem};
 use holdfast_sdk::model::{
-    Command, CommandOptions, Fact, FactKind, Irreversible, MAX_TOTAL, Occurred, Outcome, Quantity, Reason,
-    Reference, Refusal, Reply, Reverse, RunId, Seq,
+    Command, CommandOptions, Fact, FactKind, Irreversible, MAX_TOTAL, NEGATIVE_BALANCE, Occurred, Outcome,
+    Quantity, Reason, Reference, Refusal, Reply, Reverse, RunId, Seq,
 };
 use holdfast_sdk::{Client, Error};
 use sha2::{Digest, Sha256};
 
 use super::plan::{RowOutcome, RowUndo, Step};
 use crate::output::row_name::RowId;
-use crate::runs::{BATCH, NEGATIVE_BALANCE, SHRINK_FACTOR, opening_count, run_of, undo_id};
+use crate::runs::{BATCH, SHRINK_FACTOR, opening_count, run_of, undo_id};
 
 /// Precedes the run's ID in the reason of an undo's movements. The cluster recognises a retried reversal by its reason.
 const REASON_PREFIX: &str = "undo of ";

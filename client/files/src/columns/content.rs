@@ -99,6 +99,11 @@ impl Content {
         self.words_for_yes_or_no + self.others > 0 && self.with_digits + self.not_stocked == 0
     }
 
+    /// Returns whether the column has whole numbers, and little else.
+    pub fn may_be_stock(self) -> bool {
+        self.zeros_and_ones + self.other_whole_numbers > 0 && !self.is_unlike_stock()
+    }
+
     /// Returns whether most values are text, fractions or amounts of money. A few of those are only faulty rows.
     pub fn is_unlike_stock(self) -> bool {
         let stock = self.zeros_and_ones + self.other_whole_numbers + self.not_stocked - self.with_cents;

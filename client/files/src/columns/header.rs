@@ -4,13 +4,11 @@ use std::str::FromStr;
 
 use holdfast_model::Unit;
 
+use super::meaning::{FileKind, Role};
 use super::vocabulary::{likelihood, words};
-use super::warnings::quoted;
 use super::words::{PARTICLES, SHOP, SHOP_ES_PT, SITE, SITE_ES_PT, STORE_NAME, STORE_NAME_ES_PT};
 use crate::input::is_separator;
-
-/// The most column names that an error message lists.
-const MAX_LISTED_COLUMNS: usize = 30;
+use crate::message::{Listed, Message, codes, listed, quoted};
 
 /// The names of the store's column, in stock files and in basket files.
 pub const STORE_NAMES: Names = Names {
@@ -21,6 +19,7 @@ pub const STORE_NAMES: Names = Names {
 
 /// A value that a column can hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[allow(missing_docs, reason = "`Field::name` relates each to the manual")]
 pub enum Field {
     Store,
     Item,
@@ -55,6 +54,10 @@ pub enum Field {
     To,
     Reference,
     ExpectedAt,
+    /// A column that `--location` names.
+    Location,
+    /// A column that `--ignore-column` names.
+    Ignored,
 }
 
 impl Field {
@@ -113,6 +116,8 @@ impl Field {
             Self::To => "to",
             Self::Reference => "reference",
             Self::ExpectedAt => "expectedAt",
+            Self::Location => "location",
+            Self::Ignored => "ignored",
         }
     }
 }
@@ -123,6 +128,12 @@ pub struct ColumnChoice {
     field: Field,
     /// Empty if the field is to be read from no column.
     header: String,
+}
+
+impl ColumnChoice {
+    pub fn new(field: Field, header: &str) -> Self {
+        Self { field, header: header.trim().to_owned() }
+    }
 }
 
 impl FromStr for ColumnChoice {
@@ -136,7 +147,7 @@ impl FromStr for ColumnChoice {
             "quantity" | "qty" | "available" | "onhand" => Field::Quantity,
             "safetystock" => Field::SafetyStock,
             "backorderlimit" => Field::BackorderLimit,
-            "lowstockat" => Field::LowStockAt,
+            "lowstockat" | "reorderlevel" => Field::LowStockAt,
             "retired" => Field::Retired,
             "basket" | "basketid" => Field::Basket,
             "date" => Field::Date,
@@ -190,16 +201,43 @@ pub struct Header {
     /// The keys without [`PARTICLES`], under which the table of words lists a Spanish or Portuguese name.
     stems: Vec<String>,
     choices: Vec<ColumnChoice>,
+    ignored: Vec<usize>,
 }
 
 impl Header {
     pub fn new(names: &[String], choices: &[ColumnChoice]) -> Self {
-        Self {
+        let mut header = Self {
             names: names.iter().map(|name| name.trim().to_owned()).collect(),
             keys: names.iter().map(|name| key(name)).collect(),
             stems: names.iter().map(|name| stem(name)).collect(),
             choices: choices.to_vec(),
+            ignored: Vec::new(),
+        };
+        header.ignored = header.chosen(Field::Ignored);
+        for &column in &header.ignored {
+            (header.keys[column], header.stems[column]) = Default::default();
         }
+        header
+    }
+
+    /// Returns the columns that the options name for `field`.
+    pub fn chosen(&self, field: Field) -> Vec<usize> {
+        let choices = self.choices.iter().filter(|choice| choice.field == field);
+        choices.flat_map(|choice| self.named(&choice.header)).collect()
+    }
+
+    /// Returns whether `--ignore-column` names the column. It then has no key.
+    pub fn is_ignored(&self, column: usize) -> bool {
+        self.ignored.contains(&column)
+    }
+
+    pub fn names(&self) -> &[String] {
+        &self.names
+    }
+
+    /// Returns the columns that have this role, unless they are ignored.
+    pub fn with_role(&self, role: Role, kind: FileKind) -> Vec<usize> {
+        self.columns(|column| !self.is_ignored(column) && Role::of(&self.names[column], kind) == Some(role))
     }
 
     pub fn width(&self) -> usize {
@@ -244,7 +282,8 @@ impl Header {
 
     /// Returns whether `--column` names this column for a field other than the quantity.
     pub fn is_claimed_for_other(&self, column: usize) -> bool {
-        let mut others = self.choices.iter().filter(|choice| choice.field != Field::Quantity);
+        let mut others =
+            self.choices.iter().filter(|choice| !matches!(choice.field, Field::Quantity | Field::Location));
         others.any(|choice| self.named(&choice.header).contains(&column))
     }
 
@@ -254,14 +293,18 @@ impl Header {
     }
 
     /// Checks that `--column` names only the `fields` that the command reads, and each only once.
-    pub fn check_choices(&self, fields: &[Field]) -> Result<(), String> {
+    pub fn check_choices(&self, fields: &[Field]) -> Result<(), Message> {
         for (index, choice) in self.choices.iter().enumerate() {
             let name = choice.field.name();
+            if matches!(choice.field, Field::Location | Field::Ignored) {
+                continue;
+            }
             if !fields.contains(&choice.field) {
-                return Err(format!("--column names the field {name}, which this command does not read"));
+                let detail = format!("--column names the field {name}, which this command does not read");
+                return Err(codes::invalid_option(detail));
             }
             if self.choices[..index].iter().any(|earlier| earlier.field == choice.field) {
-                return Err(format!("--column names the field {name} twice"));
+                return Err(codes::invalid_option(format!("--column names the field {name} twice")));
             }
         }
         Ok(())
@@ -273,73 +316,50 @@ impl Header {
     }
 
     /// Returns the column of a field, if it has one. Fails if several compete, or if `--column` names one that is absent.
-    pub fn find(&self, names: &Names) -> Result<Option<usize>, String> {
+    pub fn find(&self, names: &Names) -> Result<Option<usize>, Message> {
         self.pick(names.field, self.candidates(names))
     }
 
     /// Returns the column that `--column` names for a field, or else the only one of the `candidates`. Fails like `find`.
-    pub fn pick(&self, wanted: Field, candidates: Vec<usize>) -> Result<Option<usize>, String> {
+    pub fn pick(&self, wanted: Field, candidates: Vec<usize>) -> Result<Option<usize>, Message> {
         let field = wanted.name();
         let mut candidates = self.choice(wanted).map_or(candidates, |header| self.named(header));
         candidates.sort_unstable();
         match candidates[..] {
             [] => match self.choice(wanted) {
-                Some(header) if !header.is_empty() => Err(format!(
-                    "the header has no column {}, which --column names for {field}; its columns are {}",
-                    quoted(header),
-                    self.likely_first(wanted)
-                )),
+                Some(header) if !header.is_empty() => {
+                    Err(codes::unknown_column(quoted(header), field, self.likely_first(wanted)))
+                }
                 _ => Ok(None),
             },
             [column] => Ok(Some(column)),
-            [first, second, ..] if self.names[first] == self.names[second] => Err(format!(
-                "the header has the column {} twice, as columns {} and {}; remove or rename one",
-                quoted(&self.names[first]),
-                first + 1,
-                second + 1
-            )),
-            ref several => Err(format!(
-                "the columns {} could each be the {field}; choose one with --column {field}=HEADER",
-                self.listed(several.iter().copied())
+            [first, second, ..] if self.names[first] == self.names[second] => {
+                Err(codes::competing_twins(quoted(&self.names[first]), first + 1, second + 1))
+            }
+            ref several => Err(codes::competing_columns(
+                field,
+                self.listed(several.iter().copied()),
+                format!("--column {field}=HEADER"),
             )),
         }
     }
 
     /// Returns the column of a required field. `usual` is the name that an error gives it.
-    pub fn require(&self, names: &Names, usual: &str) -> Result<usize, String> {
+    pub fn require(&self, names: &Names, usual: &str) -> Result<usize, Message> {
         self.find(names)?.ok_or_else(|| self.missing(names.field, usual))
     }
 
     /// Returns the message for a required field that has no column.
-    pub fn missing(&self, field: Field, usual: &str) -> String {
+    pub fn missing(&self, field: Field, usual: &str) -> Message {
         if let Some(separator) = self.unused_separator() {
-            let name = quoted(&self.names[0]);
-            return format!(
-                "the header is the single column {name}; if {separator:?} separates the fields, pass --separator {:?}",
-                if separator == '\t' { "tab".to_owned() } else { separator.to_string() }
-            );
+            let argument = if separator == '\t' { "tab".to_owned() } else { separator.to_string() };
+            return codes::single_column(quoted(&self.names[0]), format!("{separator:?}"), quoted(&argument));
         }
-        let remedy = match field {
-            Field::Store => "Give the store with --store, or name its column",
-            _ => "Name one",
-        };
-        format!(
-            "the header has no column {usual}; its columns are {}. {remedy} with --column {}=HEADER",
-            self.likely_first(field),
-            field.name()
-        )
-    }
-
-    /// Adds to the `reason` why a file is refused the other required fields that have no column, so that one message has every flag.
-    pub fn with_other_missing(&self, reason: String, missing: &[Field]) -> String {
-        if missing.len() < 2 || self.unused_separator().is_some() {
-            return reason;
+        let (name, columns) = (field.name(), self.likely_first(field));
+        match field {
+            Field::Store => codes::missing_store(usual, columns, "--column store=HEADER (or --store STORE)"),
+            _ => codes::missing_column(name, usual, columns, format!("--column {name}=HEADER")),
         }
-        let flags = missing.iter().map(|field| match field {
-            Field::Store => "--column store=HEADER (or --store STORE)".to_owned(),
-            _ => format!("--column {}=HEADER", field.name()),
-        });
-        format!("{reason}. In all, this file needs {}", Vec::from_iter(flags).join(" "))
     }
 
     /// Returns the character that seems to separate the fields of a header that was read as one column.
@@ -352,18 +372,15 @@ impl Header {
     }
 
     /// Lists all columns, starting with those whose names fit `field`, so that the end of a long list hides none of them.
-    fn likely_first(&self, field: Field) -> String {
+    fn likely_first(&self, field: Field) -> Listed {
         let mut columns: Vec<usize> = (0..self.width()).collect();
         columns.sort_by_cached_key(|column| likelihood(field, &self.names[*column]));
         self.listed(columns.into_iter())
     }
 
     /// Lists the names of `columns` for a message.
-    pub fn listed(&self, columns: impl ExactSizeIterator<Item = usize>) -> String {
-        let more = columns.len().saturating_sub(MAX_LISTED_COLUMNS);
-        let names: Vec<_> =
-            columns.take(MAX_LISTED_COLUMNS).map(|column| quoted(&self.names[column])).collect();
-        if more == 0 { names.join(", ") } else { format!("{} and {more} more", names.join(", ")) }
+    pub fn listed(&self, columns: impl Iterator<Item = usize>) -> Listed {
+        listed(columns.map(|column| &self.names[column]))
     }
 
     fn choice(&self, field: Field) -> Option<&str> {
@@ -391,7 +408,7 @@ impl Header {
     }
 
     /// Returns the columns that are spelled like `header` or, if there are none, those that have its key.
-    fn named(&self, header: &str) -> Vec<usize> {
+    pub fn named(&self, header: &str) -> Vec<usize> {
         let exact = self.columns(|column| !header.is_empty() && self.names[column] == header);
         let wanted = key(header);
         if exact.is_empty() && !wanted.is_empty() {
@@ -403,6 +420,28 @@ impl Header {
 
     fn columns(&self, accepts: impl Fn(usize) -> bool) -> Vec<usize> {
         (0..self.width()).filter(|column| accepts(*column)).collect()
+    }
+}
+
+/// Collects what a header leaves open, so that one refusal names every choice.
+#[derive(Default)]
+pub struct Choices(pub Vec<Message>);
+
+impl Choices {
+    /// Returns the value, or notes why there is none.
+    pub fn take<T>(&mut self, result: Result<T, Message>) -> Option<T> {
+        result.map_err(|choice| self.add(choice)).ok()
+    }
+
+    pub fn add(&mut self, choice: Message) {
+        if !self.0.contains(&choice) {
+            self.0.push(choice);
+        }
+    }
+
+    /// Returns the columns, which may be absent only if a choice is open.
+    pub fn finish<T>(self, columns: Option<T>) -> Result<T, Vec<Message>> {
+        columns.filter(|_| self.0.is_empty()).ok_or(self.0)
     }
 }
 

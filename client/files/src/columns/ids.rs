@@ -7,8 +7,9 @@ use holdfast_model::StoreId;
 
 use super::header::{is_listed, key};
 use super::number::is_digits;
-use super::warnings::{Warnings, quoted};
+use super::warnings::Warnings;
 use crate::input::{Cell, CellKind, UNCALCULATED};
+use crate::message::{Message, Quoted, codes, quoted};
 
 /// The most stores that `Stores` remembers, which bounds its memory. Further stores are still read.
 const MAX_REMEMBERED_STORES: usize = 10_000;
@@ -84,25 +85,25 @@ impl IdRules {
     pub fn check<'a>(
         self,
         cell: Cell<'a>,
-        column: &str,
+        column: &'a str,
         line: u64,
         warnings: &mut Warnings,
-    ) -> Result<&'a str, String> {
+    ) -> Result<&'a str, Message> {
         let text = cell.text;
-        let reject = |why: &str| Err(format!("{column} {} {why}", quoted(text)));
-        let mut warn = |why: &'static str| {
-            warnings.once(why, || format!("line {line}: {column} {} {why}", quoted(text)));
+        let reject = |why: &str| Err(codes::not_an_id(column, quoted(text), why));
+        let mut warn = |kind: &'static str, message: fn(u64, &'a str, Quoted) -> Message| {
+            warnings.once(kind, || message(line, column, quoted(text)));
         };
         match cell.kind {
             CellKind::Text | CellKind::Number => {}
             CellKind::Boolean => return reject("is a Boolean, not an ID; write it as text"),
             CellKind::Date => return reject("is a date, not an ID; format the column as text"),
-            CellKind::Uncalculated => return Err(format!("{column} {UNCALCULATED}")),
+            CellKind::Uncalculated => return Err(codes::uncalculated_cell(column, UNCALCULATED)),
             CellKind::Other => return reject("cannot be used as an ID"),
         }
         let without_zero = strip_point_zero(text);
         if let Some(digits) = without_zero.filter(|_| self.strips_point_zero) {
-            warn("was read without its \".0\", as were all IDs like it");
+            warn("point zero", codes::id_without_point_zero);
             return Ok(digits);
         }
         if cell.kind == CellKind::Number && text.contains('.') {
@@ -110,25 +111,21 @@ impl IdRules {
         }
         if is_scientific(text) {
             if !self.trusts_text {
-                return reject(
-                    "is a barcode or number that a spreadsheet rounded; export the column as text, or pass --raw if this is the ID",
-                );
+                return Err(codes::rounded_id(column, quoted(text)));
             }
-            warn("looks like a number that a spreadsheet rounded, but was taken as written");
+            warn("rounded ID", codes::id_may_be_rounded);
         } else if SPREADSHEET_ERRORS.contains(&text) && !self.trusts_text {
             return reject("is a spreadsheet error; fix the formula, or pass --raw if this is the ID");
         } else if without_zero.is_some() {
-            warn(
-                "looks like an ID that became a floating-point number, as in pandas, but was taken as written",
-            );
+            warn("float ID", codes::id_like_float);
         } else if is_one_of(&MISSING_VALUES, text) {
-            warn("looks like a missing value, but was taken as an ID");
+            warn("missing ID", codes::id_like_missing);
         } else if is_total_label(text) {
-            warn("looks like the label of a total row, but was taken as an ID");
+            warn("total ID", codes::id_like_total);
         } else if is_short_date(text) {
-            warn("looks like an ID that a spreadsheet turned into a date, but was taken as written");
+            warn("date ID", codes::id_like_date);
         } else if !text.is_ascii() && text.contains(is_invisible) {
-            warn("contains a no-break space or an invisible character, which is part of the ID");
+            warn("invisible ID", codes::id_invisible);
         }
         Ok(text)
     }
@@ -142,20 +139,17 @@ pub struct Stores {
 }
 
 impl Stores {
-    pub fn get(&mut self, text: &str, line: u64, warnings: &mut Warnings) -> Result<StoreId, String> {
+    pub fn get(&mut self, text: &str, line: u64, warnings: &mut Warnings) -> Result<StoreId, Message> {
         if let Some(store) = self.by_text.get(text) {
             return Ok(store.clone());
         }
-        let store = StoreId::new(text).map_err(|error| error.to_string())?;
+        let store = StoreId::new(text).map_err(|error| codes::invalid_id(error.to_string()))?;
         if self.by_text.len() < MAX_REMEMBERED_STORES {
             self.by_text.insert(text.to_owned(), store.clone());
             let first = self.by_key.entry(similarity_key(store.as_str())).or_insert_with(|| store.clone());
             if *first != store {
                 warnings.once("similar stores", || {
-                    let (first, second) = (quoted(first.as_str()), quoted(store.as_str()));
-                    format!(
-                        "line {line}: {first} and {second} differ only in case or punctuation, but are different stores"
-                    )
+                    codes::similar_stores(line, quoted(first.as_str()), quoted(store.as_str()))
                 });
             }
         }
@@ -240,4 +234,10 @@ fn is_short_date(text: &str) -> bool {
 
 fn is_invisible(c: char) -> bool {
     matches!(c, '\u{a0}' | '\u{ad}' | '\u{200b}' | '\u{202f}' | '\u{2060}' | '\u{feff}')
+}
+
+/// The ID of one size and colour of an item, such as `TEE-Red-M`. Stock files and tills must agree on it.
+pub fn variant_id<'a>(item: &'a str, variants: impl Iterator<Item = &'a str>) -> String {
+    let stated = variants.filter(|text| !text.is_empty() && !is_placeholder(text));
+    Vec::from_iter([item].into_iter().chain(stated)).join("-")
 }

@@ -1,6 +1,6 @@
 //! What the cluster's catalog says about items, as far as it decides how a file is read.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::convert::Infallible;
 
 use holdfast_api::CatalogItem;
@@ -41,6 +41,18 @@ impl KnownItems {
     /// Records the unit that an import is about to give an item.
     pub fn set_unit(&mut self, item: ItemId, unit: Unit) {
         self.items.entry(item).or_default().unit = Some(unit);
+    }
+
+    /// Returns whether the catalog has an entry for `item`.
+    pub fn contains(&self, item: &ItemId) -> bool {
+        self.items.contains_key(item)
+    }
+
+    /// Returns the items whose quantities the catalog states: as components of kits, or as the contents of a case.
+    pub fn with_stated_quantities(&self) -> HashSet<&ItemId> {
+        let parts = self.items.values().flat_map(|known| &known.components);
+        let cases = self.codes.values().filter(|(_, units)| *units != Quantity::ONE);
+        parts.chain(cases).map(|(item, _)| item).collect()
     }
 
     /// Returns whether any item has a unit.

@@ -1,5 +1,6 @@
 //! What the readers of store lists and of transfer lists share: their options, their results and their optional cells.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use clap::Args;
@@ -7,12 +8,15 @@ use holdfast_model::UtcMillis;
 use indicatif::ProgressBar;
 use jiff::tz::TimeZone;
 
-use super::header::{ColumnChoice, Header};
+use super::baseline::BaselineSummary;
+use super::header::{ColumnChoice, Field, Header};
+use super::meaning::review::{Intent, Review};
+use super::meaning::{FileKind, Selection, possible_dates, proves_order, with_iso_date};
 use super::number::DecimalMark;
-use super::source::{Source, TOTAL_ROW};
-use super::warnings::quoted;
+use super::source::{NOT_SELECTED, Source, TOTAL_ROW};
 use super::{ImportArgs, StockArgs};
-use crate::input::FormatArgs;
+use crate::input::{CellKind, FormatArgs};
+use crate::message::{Message, codes, quoted};
 use crate::{FileError, TimeReader};
 
 /// The options that say how to read a list of stores or of transfers.
@@ -29,6 +33,8 @@ pub struct ListArgs {
     pub raw: bool,
     #[command(flatten)]
     format: FormatArgs,
+    #[command(flatten)]
+    selection: Selection,
 }
 
 /// One record of a list.
@@ -38,8 +44,10 @@ pub struct ListLine<T> {
     pub line: u64,
     /// The record as it is written in the file.
     pub text: String,
+    /// The text that names its item, if it has one.
+    pub item: String,
     /// What it states, or why it cannot be used.
-    pub stated: Result<T, String>,
+    pub stated: Result<T, Message>,
 }
 
 /// A file that has been read to its end.
@@ -47,12 +55,14 @@ pub struct ListLine<T> {
 pub struct List<T> {
     /// The records that are data.
     pub lines: Vec<ListLine<T>>,
-    /// The label of each record that was skipped, such as a total row.
-    pub skipped: Vec<&'static str>,
+    /// The number of records that were skipped, by a label such as `total row`.
+    pub skipped: BTreeMap<&'static str, u64>,
+    /// What the baselines of an export have shown.
+    pub baselines: BaselineSummary,
     /// The format and the use of each column, in one line.
     pub description: String,
     /// The first warning of each kind.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Message>,
 }
 
 /// What a reader makes of a valid record.
@@ -68,61 +78,93 @@ impl ListArgs {
         decimal_mark: Option<DecimalMark>,
         is_header: fn(&Header) -> bool,
     ) -> Result<Source, FileError> {
-        let Self { columns, raw, format, .. } = self.clone();
-        let args =
-            StockArgs { columns, store: None, decimal_mark, raw, format, import: ImportArgs::default() };
+        let Self { columns, raw, format, selection, .. } = self.clone();
+        let args = StockArgs {
+            columns,
+            store: None,
+            decimal_mark,
+            raw,
+            format,
+            selection,
+            import: ImportArgs::default(),
+        };
         Source::open(path, &args, is_header, &ProgressBar::hidden())
     }
 
-    /// Reads a time. A date alone stands for `time_of_day`.
+    /// Reads a time. A date alone stands for `time_of_day`, and `is_day_first` is the order that the column's other dates prove.
     pub(super) fn time(
         &self,
         source: &Source,
         column: usize,
-        time_of_day: &str,
-    ) -> Result<UtcMillis, String> {
+        (time_of_day, is_day_first): (&str, Option<bool>),
+    ) -> Result<UtcMillis, Message> {
         let zone = self.time_zone.clone().unwrap_or_else(TimeZone::system);
-        let read = TimeReader::new(Some(zone), None, Some(time_of_day))?.read(source.text(column));
-        read.map(|(time, _)| UtcMillis(time.as_millisecond())).map_err(|_| {
-            let (name, text) = (source.header.name(column), quoted(source.text(column)));
-            format!("{name} {text} is not a time such as 2026-11-24, 2026-11-24 09:00 or 2026-11-24T09:00:00+01:00")
-        })
+        let (name, text) = (source.header.name(column), source.text(column));
+        let is_day_first = is_day_first
+            .or_else(|| (possible_dates(text).len() == 1).then(|| proves_order(text) != Some(false)));
+        let iso =
+            with_iso_date(text, is_day_first).ok_or_else(|| codes::ambiguous_date(name, quoted(text)))?;
+        // A workbook gives a date the time 00:00.
+        let is_typed = source.record.cell(column).is_some_and(|cell| cell.kind == CellKind::Date);
+        let iso = iso.strip_suffix("T00:00:00").filter(|_| is_typed).unwrap_or(&iso);
+        let read = TimeReader::new(Some(zone), None, Some(time_of_day)).and_then(|reader| reader.read(iso));
+        read.map(|(time, _)| UtcMillis(time.as_millisecond()))
+            .map_err(|_| codes::not_a_time(name, quoted(text)))
     }
 }
 
-/// Reads all records of `source` with the columns that `match_columns` finds.
+/// Reads all records of `source` with the columns that `match_columns` finds. With a `kind`, its other columns are surveyed.
 pub(super) fn read_all<C, T>(
     source: &mut Source,
-    match_columns: impl Fn(&mut Source) -> Result<C, String>,
-    parse: impl Fn(&mut Source, &C) -> Result<Parsed<T>, String>,
+    kind: Option<FileKind>,
+    match_columns: impl Fn(&mut Source) -> Result<C, Vec<Message>>,
+    parse: impl Fn(&mut Source, &C, Option<u64>) -> Result<Parsed<T>, Message>,
 ) -> Result<List<T>, FileError> {
-    let find = |source: &mut Source| match_columns(source).map_err(|reason| source.failure(&reason));
+    let find =
+        |source: &mut Source| match_columns(source).map_err(|choices| FileError::of(source.path(), choices));
     let mut columns = find(source)?;
-    let (mut lines, mut skipped) = (Vec::new(), Vec::new());
+    let mut review = kind.map(|kind| Review::new(source, kind));
+    let (mut lines, mut skipped) = (Vec::new(), BTreeMap::new());
     while source.advance()? {
         if source.refresh_header() {
             columns = find(source)?;
         }
         let parsed = if let Some(problem) = source.record.problem() {
-            Err(problem.to_owned())
+            Err(codes::malformed_line(problem))
         } else if source.has_only_total_labels() {
             Ok(Parsed::Skipped(TOTAL_ROW))
         } else if let Some(label) = source.non_data_label()? {
             Ok(Parsed::Skipped(label))
         } else {
-            parse(source, &columns)
+            let lot = review.as_mut().and_then(|review| {
+                review.add(&source.record);
+                review.lot(&source.record)
+            });
+            parse(source, &columns, lot)
         };
         let stated = match parsed {
             Ok(Parsed::Skipped(label)) => {
-                skipped.push(label);
+                *skipped.entry(label).or_default() += 1;
                 continue;
             }
             Ok(Parsed::Data(data)) => Ok(data),
             Err(reason) => Err(reason),
         };
-        lines.push(ListLine { line: source.record.line(), text: source.record.text(), stated });
+        let item = source.mapping.columns_of(&[Field::Item]).next().map_or("", |column| source.text(column));
+        lines.push(ListLine {
+            line: source.record.line(),
+            item: item.to_owned(),
+            text: source.record.text(),
+            stated,
+        });
     }
-    Ok(List { lines, skipped, description: source.describe(), warnings: source.warnings.texts().to_vec() })
+    if let Some(review) = review {
+        let choices = review.choices(source, Intent::default());
+        source.require(choices)?;
+    }
+    skipped.extend(Some((NOT_SELECTED, source.filter.left_out)).filter(|(_, count)| *count > 0));
+    let (description, warnings) = (source.describe(), source.warnings.messages().to_vec());
+    Ok(List { lines, skipped, baselines: source.baselines.summary, description, warnings })
 }
 
 /// Returns an optional column if the current record has a value in it.

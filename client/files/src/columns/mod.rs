@@ -2,6 +2,7 @@
 //! which records are not data. `import` uses `StockReader`, `replay` uses `SaleReader`, `stocktake tally` uses `CountReader`,
 //! and `plan` uses `PastSaleReader`. `store import` and `transfer import` read their lists whole.
 
+mod baseline;
 mod catalog;
 mod content;
 mod counts;
@@ -9,6 +10,7 @@ mod header;
 mod ids;
 mod known;
 mod lists;
+pub mod meaning;
 mod number;
 mod sales;
 mod source;
@@ -25,22 +27,29 @@ mod words;
 use clap::Args;
 use holdfast_model::{Currency, ItemId, StoreId};
 
-pub use self::catalog::{CatalogLine, StatedDetails};
+pub use self::baseline::{
+    BASELINE, Baseline, BaselineSummary, Baselines, ExportPoint, NOT_EDITED, entry_baseline, row_baseline,
+    store_baseline,
+};
+pub use self::catalog::{CatalogLine, Emptied, StatedDetails};
 pub use self::counts::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
 use self::header::ColumnChoice;
-pub use self::header::key;
-pub use self::ids::{is_total_label, similarity_key};
+pub use self::header::{Field, key};
+pub use self::ids::{is_total_label, similarity_key, variant_id};
 pub use self::known::KnownItems;
 pub use self::lists::{List, ListArgs, ListLine};
+pub use self::meaning::review::Intent;
 pub use self::number::{DecimalMark, NumberError, scaled};
 pub use self::sales::past_sales::{PastSale, PastSaleOutcome, PastSaleReader, PastSalesArgs};
 pub use self::sales::sale_times::SaleTime;
 pub use self::sales::till::TillField;
 pub use self::sales::{SaleOutcome, SaleReader};
+pub use self::source::HELD_BACK;
 pub use self::stock::StockReader;
 pub use self::store_list::{StoreLine, read_stores};
 pub use self::transfer_list::{TransferArgs, TransferKind, TransferLine, read_transfers};
 use crate::input::FormatArgs;
+use crate::message::Message;
 
 /// The options of `import` and `replay` that say how to read the input file.
 #[derive(Debug, Clone, Args)]
@@ -63,6 +72,8 @@ pub struct StockArgs {
     pub raw: bool,
     #[command(flatten)]
     format: FormatArgs,
+    #[command(flatten)]
+    selection: meaning::Selection,
     /// The options that `replay` lacks.
     #[arg(skip)]
     pub import: ImportArgs,
@@ -71,7 +82,7 @@ pub struct StockArgs {
 /// The options that only `import` has for reading the input file.
 #[derive(Debug, Clone, Default, Args)]
 pub struct ImportArgs {
-    /// In an export with one column per location, read this location and none that is not named. May be repeated
+    /// In a file with one column per store or location, read this one and none that is not named. May be repeated
     #[arg(long = "location", value_name = "NAME")]
     locations: Vec<String>,
     /// Import only the catalog, such as names, barcodes and costs, even if the file has stock
@@ -86,9 +97,16 @@ pub struct ImportArgs {
     /// Currency of the costs for which the file states none, such as EUR
     #[arg(long, conflicts_with = "no_catalog")]
     currency: Option<Currency>,
-    /// Read the quantities as stock, even if the file looks like a sales log
+    /// Read the quantities as stock, even if the file looks like a sales log, an order or a delivery note
     #[arg(long)]
     as_stock: bool,
+    /// Give each weighed or measured item that has no unit the one of its line, even if all quantities are whole. Stock that the
+    /// item has already is taken to be in that unit
+    #[arg(long, conflicts_with_all = ["no_catalog", "whole_numbers"])]
+    pub adopt_units: bool,
+    /// What the import does with the lines.
+    #[arg(skip)]
+    pub intent: Intent,
 }
 
 /// The stock of one item in one store, as a file states it.
@@ -100,16 +118,47 @@ pub struct StockRow {
     pub item: ItemId,
     /// The ID in the file, if that has been merged into `item`.
     pub alias: Option<ItemId>,
-    /// The units on hand. Negative if the row is oversold or backordered.
-    pub on_hand: i64,
-    /// The safety stock. It is `None` if the file has no such column or the cell is empty, as are the fields below.
+    /// The units on hand, which are negative if the row is oversold or backordered. `None` leaves them as they are.
+    pub on_hand: Option<i64>,
+    /// The row's policy and retired flag.
+    pub settings: StatedSettings,
+    /// Identifies the lot, serial number or bin that the line is about, if it names any.
+    pub lot: Option<u64>,
+    /// Set if the line is from an export of this cluster. The values above are then those that were edited.
+    pub exported: Option<Exported>,
+}
+
+impl StockRow {
+    fn is_blank(&self) -> bool {
+        self.on_hand.is_none() && self.settings == StatedSettings::default()
+    }
+}
+
+/// The settings that a line states. Each is `None` if the file has no such column or the cell is empty.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
+pub struct StatedSettings {
+    /// The safety stock.
     pub safety_stock: Option<u64>,
     /// The backorder limit.
     pub backorder_limit: Option<u64>,
-    /// The low-stock level.
-    pub low_stock_at: Option<u64>,
+    /// The low-stock level, or `Some(None)` if the cell of an exported level has been emptied.
+    pub low_stock_at: Option<Option<u64>>,
     /// Whether the row accepts no new holds.
     pub retired: Option<bool>,
+}
+
+/// What a line's baseline says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Exported {
+    /// The line was exported for its row.
+    At {
+        /// When.
+        point: ExportPoint,
+        /// The sum of the row's corrections from counts until then.
+        counted: i64,
+    },
+    /// The baseline is that of another item: the line is a copy, or its cells have been mixed up.
+    OtherItem,
 }
 
 /// The result of parsing one record of a stock file.
@@ -120,7 +169,7 @@ pub enum StockOutcome {
     /// The record is valid but holds no stock, such as a parent product. The text is a short label to count it under.
     Skipped(&'static str),
     /// The record cannot be used, for this reason.
-    Rejected(String),
+    Rejected(Message),
     /// The record describes an item, and no stock is read from the file.
     CatalogOnly,
 }

@@ -45,23 +45,6 @@ pub enum NumberError {
     Ambiguous,
 }
 
-impl NumberError {
-    /// Completes a sentence that starts with the column and the value.
-    pub(super) fn explanation(self) -> &'static str {
-        match self {
-            Self::Invalid => "is not a whole number",
-            Self::Fraction => {
-                "has a fraction, but is counted in whole units; give a weighed item its unit with holdfast catalog put --unit"
-            }
-            Self::OutOfRange => "is too large",
-            Self::Rounded => "was rounded by a spreadsheet; write all its digits",
-            Self::Ambiguous => {
-                "is ambiguous; pass --decimal-mark point if 1,200 means 1200, or --decimal-mark comma if 1.200 does"
-            }
-        }
-    }
-}
-
 /// Reads a whole number.
 pub fn whole(text: &str, mark: Option<DecimalMark>) -> Result<i64, NumberError> {
     scaled(text, mark, 0)

@@ -4,15 +4,16 @@ use std::path::Path;
 
 use holdfast_model::{ItemName, StoreId, TradingState, UtcMillis};
 
+use super::baseline::{NOT_EDITED, keep_edited_store};
 use super::catalog::{exact_name, tidy_name};
 use super::header::{Field, Header, Names, is_listed, key};
 use super::lists::{List, ListArgs, Parsed, filled, read_all};
 use super::source::{Mapping, Source};
 use super::stock::layout::Layout;
 use super::stock::plan::StoreSource;
-use super::warnings::quoted;
 use super::words::{SHOP, SHOP_ES_PT, SITE, SITE_ES_PT, STORE_NAME, STORE_NAME_ES_PT};
 use crate::FileError;
+use crate::message::{Message, codes, quoted};
 
 const STORE: Names = Names {
     field: Field::Store,
@@ -70,23 +71,37 @@ struct Columns {
     paused_until: Option<usize>,
 }
 
-/// Reads a list of stores.
+/// Reads a list of stores for the cluster with this `epoch`. Of that cluster's own export, it keeps the edited cells.
 ///
 /// # Errors
 /// Fails if the file cannot be read to its end, has no column for the store, or has several that compete for a field.
-pub fn read_stores(path: &Path, args: &ListArgs) -> Result<List<StoreLine>, FileError> {
+pub fn read_stores(path: &Path, args: &ListArgs, epoch: &str) -> Result<List<StoreLine>, FileError> {
     let mut source = args.open(path, None, |header: &Header| header.offers(&STORE))?;
-    read_all(&mut source, match_columns, |source, columns| parse(source, columns, args).map(Parsed::Data))
+    source.baselines.compare_with(epoch, true);
+    let find = |source: &mut Source| match_columns(source).map_err(|choice| vec![choice]);
+    read_all(&mut source, None, find, |source, columns, _| {
+        let mut line = parse(source, columns, args)?;
+        Ok(if keep_edited_store(source, &mut line)? {
+            Parsed::Skipped(NOT_EDITED)
+        } else {
+            Parsed::Data(line)
+        })
+    })
 }
 
-fn match_columns(source: &mut Source) -> Result<Columns, String> {
+fn match_columns(source: &mut Source) -> Result<Columns, Message> {
     let (header, fields) =
         (&source.header, [Field::Store, Field::Name, Field::State, Field::PausedFrom, Field::PausedUntil]);
     header.check_choices(&fields)?;
     let found = Columns {
-        store: header
-            .find(&STORE)?
-            .ok_or("the header has no column storeId; name one with --column store=HEADER")?,
+        store: header.find(&STORE)?.ok_or_else(|| {
+            codes::missing_column(
+                "store",
+                "storeId",
+                header.listed(0..header.width()),
+                "--column store=HEADER",
+            )
+        })?,
         name: header.find(&NAME)?,
         state: header.find(&STATE)?,
         paused_from: header.find(&PAUSED_FROM)?,
@@ -104,31 +119,29 @@ fn match_columns(source: &mut Source) -> Result<Columns, String> {
     Ok(found)
 }
 
-fn parse(source: &mut Source, columns: &Columns, args: &ListArgs) -> Result<StoreLine, String> {
+fn parse(source: &mut Source, columns: &Columns, args: &ListArgs) -> Result<StoreLine, Message> {
     source.check_names_something(columns.store)?;
     let store = source.store(&StoreSource::Column(columns.store))?;
     let read_name = if source.header.has_spelling("tradingState") { exact_name } else { tidy_name };
     let name = columns.name.map(|column| read_name(source, column)).transpose()?;
     let name = name.filter(|name| !name.is_empty()).map(ItemName::new).transpose();
     let time = |column: Option<usize>| {
-        filled(source, column).map(|column| args.time(source, column, "00:00")).transpose()
+        filled(source, column).map(|column| args.time(source, column, ("00:00", None))).transpose()
     };
     Ok(StoreLine {
         store,
-        name: name.map_err(|error| error.to_string())?,
+        name: name.map_err(|error| codes::invalid_value(error.to_string()))?,
         state: filled(source, columns.state).map(|column| state(source, column)).transpose()?,
         paused_from: time(columns.paused_from)?,
         paused_until: time(columns.paused_until)?,
     })
 }
 
-fn state(source: &Source, column: usize) -> Result<TradingState, String> {
+fn state(source: &Source, column: usize) -> Result<TradingState, Message> {
     let text = source.text(column);
-    STATES.iter().find(|(_, words)| is_listed(words, &key(text))).map(|(state, _)| *state).ok_or_else(|| {
-        format!(
-            "{} {} is not OPEN, PAUSED or CLOSED; if the column means something else, pass --column tradingState=",
-            source.header.name(column),
-            quoted(text)
-        )
-    })
+    STATES
+        .iter()
+        .find(|(_, words)| is_listed(words, &key(text)))
+        .map(|(state, _)| *state)
+        .ok_or_else(|| codes::not_a_state(source.header.name(column), quoted(text)))
 }

@@ -1,24 +1,27 @@
 //! Reads a list of goods that move between stores and suppliers, for `transfer import`.
 
+use std::collections::HashSet;
 use std::path::Path;
 
 use clap::{Args, ValueEnum};
 use holdfast_model::{Code, ItemId, Quantity, Reference, StoreId, TransferId, UtcMillis};
 
 use super::catalog::tidy_name;
-use super::header::{Field, Header, Names};
+use super::header::{Choices, Field, Header, Names};
 use super::lists::{List, ListArgs, Parsed, filled, read_all};
+use super::meaning::FileKind;
 use super::number::DecimalMark;
-use super::source::{Mapping, Source};
+use super::sales::sale_times::{TimeColumns, proven_order};
+use super::source::{HELD_BACK, Mapping, Source};
 use super::stock::layout::{Layout, UNTRACKED};
 use super::stock::plan::StoreSource;
-use super::warnings::quoted;
 use super::words::{
-    BARCODE, BARCODE_ES_PT, CASES, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY, QUANTITY_ES_PT, SHOP,
-    SHOP_ES_PT, SITE, SKU, SKU_ES_PT, SUPPLIER, SUPPLIER_ES_PT,
+    BARCODE, BARCODE_ES_PT, CASES, ORDERED, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY, QUANTITY_ES_PT,
+    SHOP, SHOP_ES_PT, SITE, SKU, SKU_ES_PT, SUPPLIER, SUPPLIER_ES_PT,
 };
 use super::{KnownItems, units};
 use crate::FileError;
+use crate::message::{Message, codes, quoted};
 
 const SOURCE: &str = "fromstoreid fromstore from source sourcestore origin fromlocation origen origem desde \
     tiendaorigen sucursalorigen lojaorigem";
@@ -40,7 +43,7 @@ const ITEM: Names = Names {
 const QTY: Names = Names {
     field: Field::Quantity,
     exact: "qty",
-    tiers: &[&[QUANTITY], &["units"], &[QUANTITY_ES_PT], &[PIECES_ES_PT]],
+    tiers: &[&[QUANTITY], &[ORDERED], &["units"], &[QUANTITY_ES_PT], &[PIECES_ES_PT]],
 };
 const FROM: Names = Names { field: Field::From, exact: "fromStoreId", tiers: &[&[SOURCE]] };
 /// A return has only one store, so a plain name is its source.
@@ -57,8 +60,14 @@ const DOCUMENT: Names = Names {
     field: Field::Reference,
     exact: "reference",
     tiers: &[
-        &["document documentno deliverynote purchaseorder po ponumber transfernumber transferno"],
-        &["documento albaran remision folio pedido notafiscal"],
+        &[
+            "document documentno deliverynote deliverynoteno deliverynotenumber purchaseorder purchaseorderno \
+           purchaseordernumber po pono ponumber transfernumber transferno",
+        ],
+        &[
+            "documento albaran noalbaran numeroalbaran remision folio pedido nopedido numeropedido ordencompra notafiscal",
+        ],
+        &["orderno ordernumber orderid"],
         &["reference ref referencia"],
     ],
 };
@@ -66,7 +75,7 @@ const EXPECTED_AT: Names = Names {
     field: Field::ExpectedAt,
     exact: "expectedAt",
     tiers: &[&[
-        "expectedat expecteddate eta deliverydate duedate fechaprevista fechaentrega dataprevista dataentrega",
+        "expectedat expecteddate expecteddelivery expecteddeliverydate expectedarrival arrivaldate eta deliverydate duedate fechaprevista fechaentrega dataprevista dataentrega",
     ]],
 };
 
@@ -130,6 +139,8 @@ pub struct TransferLine {
     pub supplier: Option<Reference>,
     /// The document that the line belongs to.
     pub reference: Option<Reference>,
+    /// Identifies the lot or serial number that the line is about, if it names any.
+    pub lot: Option<u64>,
     /// When the goods are expected.
     pub expected_at: Option<UtcMillis>,
 }
@@ -142,6 +153,8 @@ struct Columns {
     supplier: Option<usize>,
     reference: Option<usize>,
     expected_at: Option<usize>,
+    /// The order of day and month that the dates in `expected_at` prove.
+    is_day_first: Option<bool>,
     /// Set for Holdfast's own export, which has transfers of every kind.
     export: Option<ExportColumns>,
 }
@@ -177,49 +190,73 @@ pub fn read_transfers(
     (source.items, source.has_whole_numbers) = (std::mem::take(items), args.whole_numbers);
     let list = read_all(
         &mut source,
+        Some(FileKind::Transfers),
         |source| match_columns(source, args),
-        |source, columns| parse(source, columns, args),
+        |source, columns, lot| parse(source, columns, args, lot),
     );
     *items = source.items;
-    list
+    let mut list = list?;
+    // The rest of an item's lots could not be added later, because its line of the document would be booked already.
+    let rejected = list.lines.iter().filter(|line| line.stated.is_err());
+    let incomplete = HashSet::<String>::from_iter(rejected.map(|line| line.item.clone()));
+    list.lines.retain(|line| {
+        let is_held_back =
+            line.stated.as_ref().is_ok_and(|it| it.lot.is_some()) && incomplete.contains(&line.item);
+        if is_held_back {
+            *list.skipped.entry(HELD_BACK).or_default() += 1;
+        }
+        !is_held_back
+    });
+    Ok(list)
 }
 
-fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, String> {
+fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Vec<Message>> {
     use Field::{ExpectedAt, From, Item, Quantity, Reference, Supplier, To, Unit};
     let (header, kind) = (&source.header, args.kind);
     let fields = [From, To, Item, Quantity, Unit, Supplier, Reference, ExpectedAt];
-    header.check_choices(&fields)?;
+    header.check_choices(&fields).map_err(|choice| vec![choice])?;
     let export = || {
         let (id, status) = (header.position("transferid")?, header.position("status")?);
         Some(ExportColumns { id, status, in_transit: header.position("intransit")? })
     };
+    let mut choices = Choices::default();
+    let mut find = |names: &Names, is_needed: bool| {
+        let column = header.find(names).and_then(|column| {
+            let name = names.field.name();
+            let is_missing = column.is_none() && is_needed && export().is_none();
+            if is_missing {
+                Err(codes::missing_list_column(name, format!("--{name} {}", name.to_uppercase())))
+            } else {
+                Ok(column)
+            }
+        });
+        choices.take(column).flatten()
+    };
+    let source_names = if kind.has_destination() { &FROM } else { &RETURNED_FROM };
+    let from = find(source_names, kind.has_source() && args.from.is_none());
+    let to = if kind.has_destination() { find(&TO, args.to.is_none()) } else { None };
+    let reference = find(&DOCUMENT, args.reference.is_none());
+    let (supplier, expected_at) = (find(&SUPPLIER_NAMES, false), find(&EXPECTED_AT, false));
+    let item = choices.take(header.require(&ITEM, "itemId"));
+    let quantity = choices.take(header.require(&QTY, "qty"));
+    if let Some(column) = header.position(CASES).filter(|_| !header.is_chosen(Quantity)) {
+        choices.add(units::unread_cases(header, column));
+    }
+    let unit = choices.take(units::column(header, quantity)).flatten();
+    let (item, quantity) = choices.finish(item.zip(quantity))?;
+    let dates = TimeColumns { date: expected_at, time: None };
+    let is_day_first = expected_at.and_then(|_| proven_order(source, dates).ok()?);
     let found = Columns {
-        from: header.find(if kind.has_destination() { &FROM } else { &RETURNED_FROM })?,
-        to: if kind.has_destination() { header.find(&TO)? } else { None },
-        item: header.require(&ITEM, "itemId")?,
-        quantity: header.require(&QTY, "qty")?,
-        supplier: header.find(&SUPPLIER_NAMES)?,
-        reference: header.find(&DOCUMENT)?,
-        expected_at: header.find(&EXPECTED_AT)?,
+        from,
+        to,
+        item,
+        quantity,
+        supplier,
+        reference,
+        expected_at,
+        is_day_first,
         export: export(),
     };
-    if let Some(column) = header.position(CASES).filter(|_| !header.is_chosen(Quantity)) {
-        return Err(units::unread_cases(header, column));
-    }
-    for (field, is_missing) in [
-        (From, kind.has_source() && args.from.is_none() && found.from.is_none()),
-        (To, kind.has_destination() && args.to.is_none() && found.to.is_none()),
-        (Reference, args.reference.is_none() && found.reference.is_none()),
-    ] {
-        if is_missing && found.export.is_none() {
-            let name = field.name();
-            return Err(format!(
-                "the header has no column {name}; pass --{name}, or name one with --column {name}=HEADER"
-            ));
-        }
-    }
-    let unit = units::column(header, Some(found.quantity))?;
-    let Columns { from, to, item, quantity, supplier, reference, expected_at, .. } = found;
     let used = fields.into_iter().zip([
         from,
         to,
@@ -230,7 +267,8 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, St
         reference,
         expected_at,
     ]);
-    let columns = used.filter_map(|(field, column)| Some((field, column?, None))).collect();
+    let status = found.export.map(|export| (Field::State, Some(export.status)));
+    let columns = used.chain(status).filter_map(|(field, column)| Some((field, column?, None))).collect();
     let layout = if found.export.is_some() { Layout::Holdfast } else { Layout::Plain };
     // Holdfast's exports and plans have the API's whole numbers.
     source.has_whole_numbers |= found.export.is_some() || header.has_spelling("daysOfCover");
@@ -242,7 +280,8 @@ fn parse(
     source: &mut Source,
     columns: &Columns,
     args: &TransferArgs,
-) -> Result<Parsed<TransferLine>, String> {
+    lot: Option<u64>,
+) -> Result<Parsed<TransferLine>, Message> {
     let Some(quantity) = quantity_column(source, columns, args.kind) else {
         return Ok(Parsed::Skipped("another kind of transfer"));
     };
@@ -251,7 +290,10 @@ fn parse(
         return Ok(Parsed::Skipped(UNTRACKED));
     }
     let units = match per_line {
-        1 => units::unsigned(source, quantity, &item)?,
+        1 => {
+            units::check_not_packed(source, quantity, &item)?;
+            units::unsigned(source, quantity, &item)?
+        }
         units => source.unsigned(quantity)?.saturating_mul(units),
     };
     if units == 0 {
@@ -262,22 +304,21 @@ fn parse(
         id: id
             .map(|column| source.text(column).parse::<TransferId>())
             .transpose()
-            .map_err(|error| error.to_string())?,
+            .map_err(|error| codes::invalid_id(error.to_string()))?,
+        lot,
         from: store(source, columns.from, args.from.as_ref(), Field::From, args.kind.has_source())?,
         to: store(source, columns.to, args.to.as_ref(), Field::To, args.kind.has_destination())?,
         item,
-        qty: Quantity::new(units).map_err(|error| error.to_string())?,
+        qty: Quantity::new(units).map_err(|error| codes::invalid_value(error.to_string()))?,
         supplier: label(source, columns.supplier)?.or_else(|| args.supplier.clone()),
         reference: label(source, columns.reference)?.or_else(|| args.reference.clone()),
         // Goods that are due on a day may arrive at its end, and must not be promised before.
         expected_at: filled(source, columns.expected_at)
-            .map(|at| args.list.time(source, at, "23:59"))
+            .map(|at| args.list.time(source, at, ("23:59", columns.is_day_first)))
             .transpose()?,
     };
     if line.id.is_none() && line.reference.is_none() {
-        return Err(
-            "the line has no reference, by which a rerun would recognise it; pass --reference".to_owned()
-        );
+        return Err(codes::missing_reference());
     }
     Ok(Parsed::Data(line))
 }
@@ -300,7 +341,7 @@ fn quantity_column(source: &Source, columns: &Columns, kind: TransferKind) -> Op
 }
 
 /// Returns the record's item, and the units of it that a quantity of 1 stands for.
-fn item(source: &mut Source, column: usize) -> Result<(ItemId, u64), String> {
+fn item(source: &mut Source, column: usize) -> Result<(ItemId, u64), Message> {
     source.check_names_something(column)?;
     let named = source.item(column)?;
     let is_barcode = [BARCODE, BARCODE_ES_PT].iter().any(|keys| source.header.is_named(column, keys));
@@ -316,24 +357,25 @@ fn store(
     default: Option<&StoreId>,
     field: Field,
     is_needed: bool,
-) -> Result<Option<StoreId>, String> {
+) -> Result<Option<StoreId>, Message> {
     let name = field.name();
     match (filled(source, column), is_needed) {
         (Some(column), true) => {
             source.check_names_something(column)?;
             source.store(&StoreSource::Column(column)).map(Some)
         }
-        (None, true) => default.cloned().map(Some).ok_or_else(|| format!("the store in {name} is missing")),
-        (Some(column), false) => Err(format!(
-            "{} is {}, but a delivery has no source store; if that is the supplier, pass --column supplier=HEADER",
-            source.header.name(column),
-            quoted(source.text(column))
-        )),
+        (None, true) => default.cloned().map(Some).ok_or_else(|| codes::missing_line_store(name)),
+        (Some(column), false) => {
+            Err(codes::delivery_with_source(source.header.name(column), quoted(source.text(column))))
+        }
         (None, false) => Ok(None),
     }
 }
 
-fn label(source: &Source, column: Option<usize>) -> Result<Option<Reference>, String> {
+fn label(source: &Source, column: Option<usize>) -> Result<Option<Reference>, Message> {
     let text = column.map(|column| tidy_name(source, column)).transpose()?;
-    text.filter(|text| !text.is_empty()).map(Reference::new).transpose().map_err(|error| error.to_string())
+    text.filter(|text| !text.is_empty())
+        .map(Reference::new)
+        .transpose()
+        .map_err(|error| codes::invalid_value(error.to_string()))
 }

@@ -120,6 +120,7 @@ pub fn likelihood(field: Field, name: &str) -> Likelihood {
         Field::PausedUntil | Field::ExpectedAt => "until expected date fecha data",
         Field::To => "destin store",
         Field::Reference => "ref document",
+        Field::Location | Field::Ignored => return Likelihood::Unlikely,
     };
     let key = key(name);
     if !fragments.split(' ').any(|fragment| key.contains(fragment)) {

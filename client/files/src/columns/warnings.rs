@@ -1,33 +1,34 @@
 //! Collects warnings about a file. Only the first of each kind is kept, so a million similar lines give one message.
 
-/// The longest part of a cell that a message quotes, in characters.
-const MAX_QUOTED_CHARS: usize = 64;
+use crate::message::Message;
 
 /// The warnings about one file, in the order in which they arose.
 #[derive(Default)]
 pub struct Warnings {
     kinds: Vec<&'static str>,
-    texts: Vec<String>,
+    messages: Vec<Message>,
 }
 
 impl Warnings {
     /// Adds a warning, unless there is already one of this `kind`.
-    pub fn once(&mut self, kind: &'static str, text: impl FnOnce() -> String) {
+    pub fn once(&mut self, kind: &'static str, message: impl FnOnce() -> Message) {
         if !self.kinds.contains(&kind) {
             self.kinds.push(kind);
-            self.texts.push(text());
+            self.messages.push(message());
         }
     }
 
-    pub fn texts(&self) -> &[String] {
-        &self.texts
+    /// Adds a warning, unless there is already one with its code.
+    pub fn add(&mut self, message: Message) {
+        self.once(message.code, || message);
     }
-}
 
-/// Quotes text from a file for a message: shortened, and with control characters escaped.
-pub fn quoted(text: &str) -> String {
-    match text.char_indices().nth(MAX_QUOTED_CHARS) {
-        Some((end, _)) => format!("{:?}...", &text[..end]),
-        None => format!("{text:?}"),
+    /// Adds warnings whose number the caller has limited.
+    pub fn extend(&mut self, messages: impl Iterator<Item = Message>) {
+        self.messages.extend(messages);
+    }
+
+    pub fn messages(&self) -> &[Message] {
+        &self.messages
     }
 }

@@ -153,6 +153,20 @@ pub const VAGUE_UNIT: &str = "unit units einheit unidad unidade unidades unid un
 /// A number of cases, beside a number of single units.
 pub const CASES: &str = "cases cartons packs boxes cajas bultos paquetes caixas fardos pacotes";
 
+/// The quantity of an order or of a delivery note.
+pub const ORDERED: &str = "ordered qtyordered quantityordered orderedqty orderedquantity orderqty orderquantity shipped \
+    qtyshipped quantityshipped shippedqty shippedquantity delivered qtydelivered quantitydelivered deliveredqty \
+    deliveredquantity cantidadpedida cantidadenviada cantidadentregada quantidadepedida quantidadeenviada";
+/// The level at which another system reorders, best first.
+pub const REORDER_LEVELS: [&str; 2] = [
+    "reorderlevel reorderpoint reorderthreshold reorderat lowstocklevel lowstockthreshold lowstockamount rop meldebestand \
+     puntoreorden puntopedido nivelreorden nivelreposicion nivelstockbajo pontopedido pontoreposicao nivelestoquebaixo",
+    "minstock minimumstock minstocklevel minimumstocklevel mindestbestand stockminimo existenciaminima invminimo \
+     inventariominimo estoqueminimo",
+];
+pub const SAFETY_STOCK_ES_PT: &str =
+    "stockseguridad inventarioseguridad existenciasseguridad estoqueseguranca stockseguranca";
+
 // Sales
 
 pub const RECEIPT_ID: &str = "basket basketno basketnumber cartid orderid orderno ordernumber transactionid \
@@ -178,9 +192,6 @@ pub const TIME: &str = "time saletime timeofsale transactiontime zeit uhrzeit ho
 /// A receipt of a till. Orders and invoices may also be those of a supplier.
 pub const TILL_RECEIPT: &str = "basket basketid basketno basketnumber cartid ticket ticketid ticketno noticket \
     numeroticket boleta cupom numerocupom";
-/// These may mark a line of a sales log as a return or as cancelled.
-pub const LINE_STATE: &str =
-    "type kind state status void voided cancelled transactiontype tipo estado situacao";
 /// Single words in the name of a column that tells apart the lines of one row in a stock file.
 pub const LOT_WORDS: &str = "lot lote batch serial expiry expiration expires bbd before caducidad vencimiento validade \
     bin pallet received";

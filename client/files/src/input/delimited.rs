@@ -54,8 +54,9 @@ impl DelimitedReader {
         if !qualifies && let Some(description) = describe_other_content(window.bytes()) {
             return Err(format!("the file is {description}; use CSV, JSON, xlsx or Parquet"));
         }
-        let (separator, skipped_rows) =
-            best.map_or((separators[0], 0), |(separator, candidate)| (separator, candidate.skipped_rows));
+        let (separator, skipped_rows) = best
+            .as_ref()
+            .map_or((separators[0], 0), |(separator, candidate)| (*separator, candidate.skipped_rows));
 
         let mut reader = Self::new(window, charset, separator);
         let mut record = Record::default();
@@ -67,9 +68,12 @@ impl DelimitedReader {
                 return Err(format!("line {}: {problem}", record.line()));
             }
         }
-        let names = record.names();
+        let found = best.map(|(_, candidate)| candidate);
+        detected.title = found.as_ref().map(|candidate| candidate.title.clone()).unwrap_or_default();
+        // A header that qualifies may have been joined from two rows.
+        let names = found.filter(|_| qualifies).map_or_else(|| record.names(), |candidate| candidate.names);
         reader.named_width = names.len();
-        reader.header_width = record.width();
+        reader.header_width = record.width().max(names.len());
         // A stray separator shifts the last column's value out of the table. If that value is required, an empty surplus field
         // shows that nothing was shifted.
         let is_last_required = qualifies && names.split_last().is_some_and(|(_, others)| !is_header(others));

@@ -21,6 +21,9 @@ pub struct Detected {
     pub line_ends: Option<&'static str>,
     /// The number of rows with content above the header.
     pub skipped_title_rows: usize,
+    /// The start of the text in those rows.
+    #[serde(skip)]
+    pub title: String,
     /// The number of CSV records so far that have a line break in a cell.
     pub multiline_records: u64,
     /// The name of the workbook's sheet.

@@ -40,7 +40,9 @@ impl WorkbookReader {
         let formulas = workbook_limits::check(&mut file)?;
         file.rewind().map_err(|error| error.to_string())?;
         let mut workbook = Workbook::new(file).map_err(corrupt)?;
-        let (name, Candidate { names, skipped_rows, .. }) = choose_sheet(&mut workbook, sheet, is_header)?;
+        let (name, Candidate { names, skipped_rows, title, .. }) =
+            choose_sheet(&mut workbook, sheet, is_header)?;
+        detected.title = title;
         detected.format = "xlsx";
         detected.sheet = Some(name.clone());
         detected.skipped_title_rows = skipped_rows;

@@ -4,7 +4,7 @@
 //! twice, in any order of lines, and the stored tallies show which lines have left the sheet. They are sent with revision 0, so a
 //! correction by hand stands.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -15,8 +15,11 @@ use holdfast_engines::files::rejects::Rejects;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::one_row;
 use holdfast_engines::output::{Output, quantity};
-use holdfast_files::columns::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
-use holdfast_sdk::api::time::{Timestamp, rfc3339};
+use holdfast_files::columns::{
+    CountArgs, CountLine, CountOutcome, CountReader, CountedGoods, HELD_BACK, Intent,
+};
+use holdfast_files::message::{WarningList, codes};
+use holdfast_sdk::api::time::{Timestamp, parse, rfc3339};
 use holdfast_sdk::api::{ErrorCode, NewTally, Stocktake, Tally};
 use holdfast_sdk::model::{
     ItemId, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, Place, StocktakeId, TallyId,
@@ -80,7 +83,8 @@ struct Report {
     occurred_at: String,
     stocktake: Option<Stocktake>,
     detected: Value,
-    warnings: Vec<String>,
+    #[serde(flatten)]
+    warnings: WarningList,
 }
 
 /// Derives the IDs of one sheet's tallies. Changing how would make a sheet that is loaded again count twice.
@@ -134,7 +138,9 @@ impl SheetArgs {
         if known.has_units() {
             known.scale_labels = client.scale_labels().await?.rules;
         }
-        let mut reader = CountReader::open(file, &self.reading, store, known, &bar)?;
+        let assumed_time = parse(&report.occurred_at).filter(|_| occurred_at.is_none());
+        let intent = Intent { assumed_time, ..Intent::default() };
+        let mut reader = CountReader::open(file, &self.reading, store, known, intent, &bar)?;
         let mut rejects = Rejects::create(&reject_path, self.reading.raw)?;
         let lines = read(&mut reader, &mut ids, place, &mut rejects, &mut report);
         bar.finish_and_clear();
@@ -142,8 +148,8 @@ impl SheetArgs {
         let mut lines = lines?;
         out.note(&reader.describe());
         report.detected = reader.detected();
-        report.warnings.extend_from_slice(reader.warnings());
-        report.warnings.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
+        report.warnings.0.extend_from_slice(reader.warnings());
+        report.warnings.0.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
         if lines.is_empty() && rejects.count() == 0 {
             return Err(Failure::Check(format!("{}: the sheet has no line with a quantity", file.display())));
         }
@@ -162,12 +168,8 @@ impl SheetArgs {
             false
         });
         if !self.redate && !redated.is_empty() {
-            let warning = format!(
-                "--occurred-at was not applied to {} loaded before with another time; add --redate if that time was wrong",
-                quantity(redated.len(), "line that was", "lines that were")
-            );
-            out.note(&format!("warning: {warning}"));
-            report.warnings.push(warning);
+            let lines = quantity(redated.len(), "line that was", "lines that were");
+            out.warn(&mut report.warnings, codes::sheet_time_kept(redated.len(), lines));
             redated.clear();
         }
         if !stale.is_empty() && !self.replace {
@@ -241,11 +243,7 @@ impl SheetArgs {
             clock::check_past("its modification time", clock::utc(modified))
                 .map_err(|error| Failure::file(file, &format!("{error}; pass --occurred-at")))?;
             report.occurred_at = rfc3339(clock::utc(modified));
-            report.warnings.push(format!(
-                "no --occurred-at was given, so new tallies occurred at the file's modification time, {}; if the goods were \
-                 counted earlier, load it again with that time and --redate to keep the sales in between",
-                report.occurred_at
-            ));
+            report.warnings.0.push(codes::sheet_modification_time(&report.occurred_at));
         }
         Ok(report)
     }
@@ -259,20 +257,21 @@ fn read(
     rejects: &mut Rejects,
     report: &mut Report,
 ) -> Result<Vec<SheetLine>, Failure> {
-    let mut lines = Vec::new();
+    let (mut lines, mut incomplete) = (Vec::new(), HashSet::new());
     while let Some((number, outcome)) = reader.next()? {
         match outcome {
             CountOutcome::Counted(CountLine { goods, qty, place }) => {
+                let counted = reader.identified(goods.clone());
                 let place = place.or_else(|| default_place.cloned());
                 let mut tally = new_tally(ids.assign(&goods, qty, place.as_ref()), goods, qty);
                 (tally.place, tally.occurred_at) = (place, Some(report.occurred_at.clone()));
-                lines.push(SheetLine { number, text: reader.record_text(), tally });
+                lines.push((counted, SheetLine { number, text: reader.record_text(), tally }));
             }
-            CountOutcome::Skipped(label) => {
-                report.skipped += 1;
-                *report.skipped_by_reason.entry(label).or_default() += 1;
+            CountOutcome::Skipped(label) => report.skip((label, 1)),
+            CountOutcome::Rejected(reason) => {
+                incomplete.extend(reader.named_goods());
+                rejects.add(number, &reason.text, &reader.record_text())?;
             }
-            CountOutcome::Rejected(reason) => rejects.add(number, &reason, &reader.record_text())?,
         }
         if lines.len() > MAX_STOCKTAKE_TALLIES {
             return Err(Failure::Usage(format!(
@@ -280,7 +279,10 @@ fn read(
             )));
         }
     }
-    Ok(lines)
+    report.skip(reader.not_selected());
+    // The other shelves alone would be posted as the item's whole stock.
+    report.skip((HELD_BACK, lines.extract_if(.., |(goods, _)| incomplete.contains(goods)).count() as u64));
+    Ok(lines.into_iter().map(|(_, line)| line).collect())
 }
 
 /// Gives each new line the time of the tally that it replaces. The file was edited later, and that time would lose the sales in between.
@@ -362,6 +364,13 @@ fn partly_loaded(failure: Failure) -> Failure {
 }
 
 impl Report {
+    fn skip(&mut self, (label, lines): (&'static str, u64)) {
+        if lines > 0 {
+            self.skipped += lines;
+            *self.skipped_by_reason.entry(label).or_default() += lines;
+        }
+    }
+
     /// Prints the totals, and fails if a line was rejected.
     fn print(&self, out: &Output) -> CliResult {
         out.print(self, |_| {

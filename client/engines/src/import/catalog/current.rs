@@ -3,11 +3,12 @@
 use std::collections::{HashMap, HashSet};
 
 use futures_util::TryStreamExt;
-use holdfast_sdk::model::{CatalogItem, ItemId, Reason, StopSale};
-use holdfast_sdk::{CatalogQuery, Client, Error, api};
+use holdfast_sdk::model::{CatalogItem, ItemId};
+use holdfast_sdk::{CatalogQuery, Client, Error};
 
 use super::table::{CatalogTable, stop_reason};
 use crate::cluster::snapshot_retry;
+use crate::runs::changes::entry_of;
 
 /// The state of the cluster before the import.
 #[derive(Default)]
@@ -59,23 +60,4 @@ impl CurrentCatalog {
         }
         Ok(current)
     }
-}
-
-/// The entry must be complete, because a conditional put states a hash of it.
-fn entry_of(item: api::CatalogItem) -> CatalogItem {
-    let mut entry = CatalogItem::new(item.item_id);
-    entry.name = item.name;
-    (entry.tagged.untracked, entry.tagged.unit) = (!item.tracked, item.unit);
-    (entry.tagged.category, entry.tagged.supplier) = (item.category, item.supplier);
-    (entry.tagged.attributes, entry.tagged.cost) = (item.attributes, item.cost.map(Into::into));
-    entry.tagged.stop_sale = item.stop_sale.map(|stated| {
-        let mut stop = StopSale::default();
-        stop.reason = Reason::new(stated.reason).ok();
-        stop.since = api::time::parse(&stated.since).unwrap_or_default();
-        stop.by = stated.by;
-        Box::new(stop)
-    });
-    entry.codes = item.codes.into_iter().map(|code| (code.code, code.qty)).collect();
-    entry.components = item.components.into_iter().map(|part| (part.item_id, part.qty)).collect();
-    entry
 }

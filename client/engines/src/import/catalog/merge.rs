@@ -3,14 +3,16 @@
 
 use std::collections::{HashMap, HashSet};
 
-use holdfast_files::columns::{CatalogLine, StatedDetails};
+use holdfast_files::columns::{CatalogLine, Emptied, Field, StatedDetails};
+use holdfast_files::message::{Message, codes, quoted};
 use holdfast_sdk::model::{CatalogItem, ItemId, MAX_ITEM_PARTS, Quantity, Reason, StopSale};
 
 use super::current::CurrentCatalog;
 use super::report::CatalogReport;
-use super::table::{CatalogTable, stop_reason, too_many_codes};
+use super::table::{CatalogTable, full_name, stop_reason, too_many_codes};
 use crate::clock;
 use crate::import::table::StockTable;
+use crate::runs::changes::reduced;
 
 /// An entry that the import creates or changes.
 pub struct Change {
@@ -29,13 +31,7 @@ impl Change {
 
     /// Returns the old entry without the codes and components that it loses, if it loses any.
     pub fn reduced(&self) -> Option<CatalogItem> {
-        let before = self.before.as_ref()?;
-        let mut reduced = before.clone();
-        reduced.codes.retain(|(code, _)| self.after.codes.iter().any(|(kept, _)| kept.key() == code.key()));
-        if self.after.components.is_empty() {
-            reduced.components.clear();
-        }
-        (reduced != *before).then_some(reduced)
+        reduced(self.before.as_ref()?, &self.after)
     }
 }
 
@@ -83,7 +79,11 @@ pub fn plan(
         let before = current.entries.remove(&stated.item);
         let mut after = before.clone().unwrap_or_else(|| CatalogItem::new(stated.item.clone()));
         let mut faults = Vec::new();
-        after.name = stated.name.clone().or(after.name);
+        clear(&mut after, stated.emptied);
+        // The other sizes may have sold out and left the file.
+        if after.name.is_none() || after.name != full_name(&stated) {
+            after.name = stated.name.clone().or(after.name);
+        }
         after.tagged.unit = stated.unit.clone().or(after.tagged.unit);
         after.tagged.untracked = stated.tracked.map_or(after.tagged.untracked, |tracked| !tracked);
         merge_codes(&mut after, &stated, &mut current.owners, &mut faults);
@@ -105,7 +105,9 @@ pub fn plan(
                 _ => kits.nesting(&stated),
             };
             if let Some(fault) = fault {
-                faults.push(format!("the components were left out, because {fault}"));
+                faults.push(codes::components_left_out(format!(
+                    "the components were left out, because {fault}"
+                )));
             } else {
                 kits.remove(&after);
                 after.components.clone_from(&stated.components);
@@ -125,10 +127,11 @@ pub fn plan(
                 }
             } else {
                 // Stopping a mistyped ID would leave the goods on sale, and look like a success.
-                faults.push(
-                    "its sale was not stopped, because it has no entry and no row; check its ID".to_owned(),
-                );
+                faults.push(codes::stop_sale_unknown());
             }
+        }
+        if stated.emptied.has(Field::StopSale) && after.tagged.stop_sale.is_some() {
+            faults.push(codes::stop_sale_stays());
         }
         for fault in faults {
             report.problem(line, &stated.item, fault);
@@ -142,8 +145,18 @@ pub fn plan(
     (changes, kits.kits)
 }
 
+/// Removes the values whose cells a person has emptied in an export.
+fn clear(entry: &mut CatalogItem, emptied: Emptied) {
+    entry.name.take_if(|_| emptied.has(Field::Name));
+    entry.tagged.category.take_if(|_| emptied.has(Field::Category));
+    entry.tagged.supplier.take_if(|_| emptied.has(Field::Supplier));
+    entry.tagged.attributes.take_if(|_| emptied.has(Field::Attributes));
+    entry.tagged.cost.take_if(|_| emptied.has(Field::Cost));
+    entry.tagged.unit.take_if(|_| emptied.has(Field::Unit));
+}
+
 /// A file never ends a stop-sale, because an outdated one would put recalled goods back on sale.
-fn merge_details(entry: &mut CatalogItem, stated: &StatedDetails, faults: &mut Vec<String>) {
+fn merge_details(entry: &mut CatalogItem, stated: &StatedDetails, faults: &mut Vec<Message>) {
     let tagged = &mut entry.tagged;
     tagged.category = stated.category.clone().or(tagged.category.take());
     tagged.supplier = stated.supplier.clone().or(tagged.supplier.take());
@@ -151,9 +164,7 @@ fn merge_details(entry: &mut CatalogItem, stated: &StatedDetails, faults: &mut V
         stated.attributes.clone().or(tagged.attributes.take()).filter(|pairs| !pairs.is_empty());
     tagged.cost = stated.cost.or(tagged.cost);
     if stated.stop_sale == Some(None) && tagged.stop_sale.is_some() {
-        faults.push(
-            "its sale stays stopped, because only holdfast catalog resume-sale ends a stop-sale".to_owned(),
-        );
+        faults.push(codes::stop_sale_stays());
     }
 }
 
@@ -162,7 +173,7 @@ fn merge_codes(
     entry: &mut CatalogItem,
     stated: &CatalogLine,
     owners: &mut HashMap<String, ItemId>,
-    faults: &mut Vec<String>,
+    faults: &mut Vec<Message>,
 ) {
     if stated.replaces_codes {
         entry.codes.clear();
@@ -178,10 +189,7 @@ fn merge_codes(
                 entry.codes.reserve_exact(1);
                 entry.codes.push((code.clone(), qty.unwrap_or(Quantity::ONE)));
             } else {
-                faults.push(format!(
-                    "the barcode {:?} was left out, because it belongs to {owner}",
-                    code.as_str()
-                ));
+                faults.push(codes::barcode_in_use(quoted(code.as_str()), &*owner));
             }
         }
     }

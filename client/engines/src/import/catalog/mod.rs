@@ -1,6 +1,7 @@
 //! The part of `import` that merges what a file says about items into the catalog. It runs before the stock is written,
 //! because a kit gets no rows.
 
+mod conversion;
 mod current;
 mod merge;
 mod report;
@@ -9,10 +10,12 @@ mod units;
 
 use std::collections::HashSet;
 
-use holdfast_sdk::api::{BatchCommand, NewStopSale, Problem};
-use holdfast_sdk::model::{CatalogItem, Command, ItemDetails, ItemId, SHOP_FLOOR_VERSION, VERSION_8};
+use holdfast_files::message::codes;
+use holdfast_sdk::api::{NewStopSale, Problem};
+use holdfast_sdk::model::{CatalogItem, ItemId, RunId, SHOP_FLOOR_VERSION, VERSION_8};
 use holdfast_sdk::{Client, Error};
 
+pub use self::conversion::Conversion;
 use self::current::CurrentCatalog;
 pub use self::report::CatalogReport;
 pub use self::table::CatalogTable;
@@ -20,7 +23,9 @@ pub use self::units::introduce_units;
 use super::table::StockTable;
 use crate::cluster::model_version;
 use crate::output::Output;
+use crate::output::failure::refusal_message;
 use crate::runs::BATCH;
+use crate::runs::changes::{put, recorded};
 
 /// Returns why this client must leave the catalog alone, if it must. Writing an entry would raise an older cluster's model version,
 /// which cannot be undone.
@@ -32,24 +37,26 @@ pub async fn obstacle(client: &Client) -> Result<Option<String>, Error> {
     Ok((!is_reached).then(|| model_version::needed_by("the catalog", SHOP_FLOOR_VERSION)))
 }
 
-/// Merges `file` into the catalog, or previews that. Returns the items of the file that are kits afterwards.
+/// Merges `file` into the catalog, or previews that. Returns the items of the file that are kits afterwards. With a `run`, an
+/// undo can restore the entries.
 pub async fn apply(
     client: &Client,
     out: &Output,
     file: CatalogTable,
     stock: &StockTable,
     is_correction: bool,
+    run: Option<RunId>,
     report: &mut CatalogReport,
 ) -> Result<HashSet<ItemId>, Error> {
     let current = CurrentCatalog::fetch(client, &file).await?;
     let (changes, mut kits) = merge::plan(file, current, stock, is_correction, report);
     // An entry that somebody changes during the import is reported, and not overwritten.
     let is_conditional = !changes.is_empty() && model_version::is_reached(client, VERSION_8).await?;
-    let put =
-        |before: Option<&CatalogItem>, after: &CatalogItem| put(before, after, is_correction, is_conditional);
+    let put = |before: Option<&CatalogItem>, after: &CatalogItem| {
+        recorded(put(before, after, is_correction, is_conditional), run)
+    };
     let bar = out.progress(changes.len() as u64, "catalog");
     if !report.is_dry_run() {
-        // A code may move between two items in either direction, so every entry gives up what it loses first.
         let reduced = Vec::from_iter(changes.iter().filter_map(|change| Some((change, change.reduced()?))));
         for entries in reduced.chunks(BATCH) {
             // If one of these is refused, so is the complete entry, which reports it.
@@ -74,12 +81,14 @@ pub async fn apply(
             let refusal = replies.get(index).and_then(|reply| reply.result.as_ref().err());
             // The sale is stopped even if the rest of the entry was refused.
             if let Some(reason) = change.new_stop_reason().filter(|_| !report.is_dry_run()) {
-                match client.stop_sale(&change.after.item, &NewStopSale::new(reason.clone())).await {
+                let mut body = NewStopSale::new(reason.clone());
+                body.run_id = run;
+                match client.stop_sale(&change.after.item, &body).await {
                     Err(Error::Refused(problem)) if refusal.is_some() => {
                         report.problem(
                             change.line,
                             &change.after.item,
-                            format!("its sale was not stopped: {}", problem.detail),
+                            codes::stop_sale_refused(&problem.detail),
                         );
                     }
                     stopped => drop(stopped?),
@@ -95,7 +104,7 @@ pub async fn apply(
             if unit_before != change.after.tagged.unit.as_ref() && stock.has_item(item) {
                 return Err(Error::Refused(problem.into()));
             }
-            report.problem(change.line, item, format!("{}: {}", problem.code.as_str(), problem.detail));
+            report.problem(change.line, item, refusal_message(&problem));
             if change.before.as_ref().is_none_or(|before| before.components.is_empty()) {
                 kits.remove(item);
             }
@@ -104,29 +113,4 @@ pub async fn apply(
     }
     bar.finish_and_clear();
     Ok(kits)
-}
-
-/// Putting an entry twice has no further effect, so it needs no idempotency key.
-fn put(
-    before: Option<&CatalogItem>,
-    after: &CatalogItem,
-    is_correction: bool,
-    is_conditional: bool,
-) -> BatchCommand {
-    let mut entry = after.clone();
-    let (old, new) =
-        (before.map(|before| before.tagged.clone()).unwrap_or_default(), std::mem::take(&mut entry.tagged));
-    let mut details = ItemDetails::default();
-    details.category = (new.category != old.category).then_some(new.category);
-    details.supplier = (new.supplier != old.supplier).then_some(new.supplier);
-    details.attributes = (new.attributes != old.attributes).then_some(new.attributes);
-    details.cost = (new.cost != old.cost).then_some(new.cost);
-    let command = Command::PutCatalogItem(Box::new(entry)).with_tagged(|it| {
-        it.item_details = details.if_any().cloned().map(Box::new);
-        it.correction = is_correction;
-        it.if_version = is_conditional.then(|| before.map_or(0, CatalogItem::version));
-        it.tracked = (new.untracked != old.untracked).then_some(!new.untracked);
-        it.unit = (new.unit != old.unit).then_some(new.unit);
-    });
-    BatchCommand { command, idempotency_key: None }
 }

@@ -1,6 +1,7 @@
 //! Counts what an import did to the catalog, and prints the result.
 
 use holdfast_files::cell_text::printable;
+use holdfast_files::message::{Cause, Message};
 use holdfast_files::money;
 use holdfast_sdk::api::CatalogItem;
 use holdfast_sdk::model::{ItemId, Metadata, Quantity};
@@ -50,6 +51,11 @@ impl CatalogReport {
         Self { dry_run, max_listed, problems, ..Self::default() }
     }
 
+    /// The number of entries that were created or changed.
+    pub fn written(&self) -> u64 {
+        self.created + self.changed
+    }
+
     pub fn is_dry_run(&self) -> bool {
         self.dry_run
     }
@@ -73,8 +79,8 @@ impl CatalogReport {
         self.unchanged += 1;
     }
 
-    pub(super) fn problem(&mut self, line: u64, item: &ItemId, reason: String) {
-        self.problems.push(CatalogProblem { line, item_id: item.clone(), reason });
+    pub(super) fn problem(&mut self, line: u64, item: &ItemId, reason: Message) {
+        self.problems.push(CatalogProblem { line, item_id: item.clone(), cause: Cause(reason) });
     }
 
     /// Passes every problem to `visit` in the order of the file, and keeps only the first ones.
@@ -115,8 +121,8 @@ impl CatalogReport {
         if unlisted > 0 {
             out.line(&format!("and {unlisted} more; raise --max-listed to see them"))?;
         }
-        for CatalogProblem { line, item_id, reason } in &self.problems {
-            out.note(&format!("warning: line {line}, item {item_id}: {}", printable(reason)));
+        for CatalogProblem { line, item_id, cause: Cause(reason) } in &self.problems {
+            out.note(&format!("warning: line {line}, item {item_id}: {}", printable(&reason.text)));
         }
         if *left_out > self.problems.len() {
             out.note(&format!(

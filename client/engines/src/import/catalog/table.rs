@@ -3,8 +3,9 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use holdfast_files::columns::{CatalogLine, StatedDetails};
-use holdfast_sdk::model::{ItemId, MAX_ITEM_PARTS, Reason};
+use holdfast_files::columns::{CatalogLine, Field, StatedDetails};
+use holdfast_files::message::{Cause, Message, codes, quoted};
+use holdfast_sdk::model::{ItemId, ItemName, MAX_ITEM_PARTS, Reason};
 use serde::Serialize;
 
 /// A value that was left out.
@@ -13,7 +14,8 @@ use serde::Serialize;
 pub struct CatalogProblem {
     pub line: u64,
     pub item_id: ItemId,
-    pub reason: String,
+    #[serde(flatten)]
+    pub cause: Cause,
 }
 
 /// The catalog entries of a file.
@@ -38,28 +40,25 @@ impl CatalogTable {
         let (first, entry) = &mut self.entries[position];
         let faults = &mut stated.faults;
         match (&entry.name, stated.name) {
-            (None, name) => entry.name = name,
+            (None, name) => (entry.name, entry.variant) = (name, stated.variant),
             (Some(kept), Some(other)) if *kept != other => {
-                faults.push(format!(
-                    "the name {:?} differs from the earlier {:?}, which is used",
-                    other.as_str(),
-                    kept.as_str()
-                ));
+                faults.push(codes::conflicting_name(quoted(other.as_str()), quoted(kept.as_str())));
             }
+            (Some(_), Some(_)) if entry.variant != stated.variant => entry.variant = None,
             _ => {}
         }
         if stated.tracked.is_some_and(|tracked| *entry.tracked.get_or_insert(tracked) != tracked) {
-            faults.push("tracked differs from an earlier line, which is used".to_owned());
+            faults.push(codes::conflicting_value("tracked", "tracked"));
         }
         if stated.unit.is_some_and(|unit| *entry.unit.get_or_insert_with(|| unit.clone()) != unit) {
-            faults.push("the unit differs from an earlier line, which is used".to_owned());
+            faults.push(codes::conflicting_value("unit", "the unit"));
         }
         if let Some(details) = stated.details {
             let (kept, StatedDetails { category, supplier, attributes, cost, stop_sale }) =
                 (entry.details.get_or_insert_default(), *details);
             keep_first("category", &mut kept.category, category, faults);
             keep_first("supplier", &mut kept.supplier, supplier, faults);
-            keep_first("list of attributes", &mut kept.attributes, attributes, faults);
+            keep_first("attributes", &mut kept.attributes, attributes, faults);
             keep_first("cost", &mut kept.cost, cost, faults);
             // Any line that stops the sale prevails.
             if !matches!(kept.stop_sale, Some(Some(_))) && stop_sale.is_some() {
@@ -72,8 +71,11 @@ impl CatalogTable {
             let is_full = entry.codes.len() == MAX_ITEM_PARTS;
             match entry.codes.iter_mut().find(|(known, _)| known.key() == code.key()) {
                 Some((_, known)) if known.or(qty) == qty.or(*known) => *known = known.or(qty),
-                Some(_) => faults
-                    .push(format!("the barcode {:?} already has another number of units", code.as_str())),
+                Some(_) => faults.push(codes::invalid_barcode(
+                    "the barcode",
+                    quoted(code.as_str()),
+                    "already has another number of units",
+                )),
                 None if is_full => faults.push(too_many_codes(code.as_str())),
                 None => entry.codes.push((code, qty)),
             }
@@ -91,17 +93,20 @@ impl CatalogTable {
                 }
             };
             if !std::mem::replace(&mut entry.has_faulty_component, true) {
-                faults.push(format!("{fault}, so the components of the kit on line {first} were left out"));
+                faults.push(codes::components_left_out(format!(
+                    "{fault}, so the components of the kit on line {first} were left out"
+                )));
             }
         }
-        entry.replaces_codes |= stated.replaces_codes;
-        entry.replaces_components |= stated.replaces_components;
+        entry.replaces_codes |= stated.replaces_codes || stated.emptied.has(Field::Code);
+        entry.replaces_components |= stated.replaces_components || stated.emptied.has(Field::Component);
+        entry.emptied.extend(stated.emptied);
         entry.has_faulty_component |= stated.has_faulty_component;
         let item = &stated.item;
         self.problems.extend(stated.faults.into_iter().map(|reason| CatalogProblem {
             line,
             item_id: item.clone(),
-            reason,
+            cause: Cause(reason),
         }));
     }
 
@@ -115,9 +120,24 @@ impl CatalogTable {
     }
 
     pub fn remove_details(&mut self) {
-        self.entries.retain_mut(|(_, entry)| {
-            entry.details.take().is_none() || *entry != CatalogLine::new(entry.item.clone())
-        });
+        self.retain(|entry| entry.details.take().is_none() || *entry != CatalogLine::new(entry.item.clone()));
+    }
+
+    /// Adds its size and colour to each name that several items have.
+    pub fn complete_names(&mut self) {
+        let mut uses: HashMap<ItemName, usize> = HashMap::new();
+        for name in self.entries.iter().filter_map(|(_, it)| it.variant.as_ref().and(it.name.as_ref())) {
+            *uses.entry(name.clone()).or_default() += 1;
+        }
+        for (_, entry) in &mut self.entries {
+            if entry.name.as_ref().is_some_and(|name| uses.get(name) > Some(&1)) {
+                entry.name = full_name(entry).or(entry.name.take());
+            }
+        }
+    }
+
+    pub fn retain(&mut self, mut keeps: impl FnMut(&mut CatalogLine) -> bool) {
+        self.entries.retain_mut(|(_, entry)| keeps(entry));
         self.positions =
             self.entries.iter().enumerate().map(|(position, (_, it))| (it.item.clone(), position)).collect();
     }
@@ -132,16 +152,24 @@ pub fn stop_reason(line: &CatalogLine) -> Option<&Reason> {
     line.details.as_ref()?.stop_sale.as_ref()?.as_ref()
 }
 
-fn keep_first<T: PartialEq>(name: &str, kept: &mut Option<T>, stated: Option<T>, faults: &mut Vec<String>) {
+fn keep_first<T: PartialEq>(name: &str, kept: &mut Option<T>, stated: Option<T>, faults: &mut Vec<Message>) {
     match (&kept, stated) {
         (None, stated) => *kept = stated,
         (Some(first), Some(other)) if *first != other => {
-            faults.push(format!("the {name} differs from an earlier line, which is used"));
+            faults.push(codes::conflicting_value(
+                name,
+                format!("the {}", name.replace("attributes", "list of attributes")),
+            ));
         }
         _ => {}
     }
 }
 
-pub fn too_many_codes(code: &str) -> String {
-    format!("the barcode {code:?} was left out, because an item may have {MAX_ITEM_PARTS}")
+pub fn too_many_codes(code: &str) -> Message {
+    codes::too_many_barcodes(quoted(code), MAX_ITEM_PARTS)
+}
+
+/// The line's name with its size and colour, if it has both and the result is not too long.
+pub fn full_name(line: &CatalogLine) -> Option<ItemName> {
+    ItemName::new(format!("{} - {}", line.name.as_ref()?, line.variant.as_ref()?)).ok()
 }

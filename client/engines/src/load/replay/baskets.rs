@@ -62,7 +62,7 @@ impl Baskets {
                 SaleOutcome::Skipped => found.skipped += 1,
                 SaleOutcome::Rejected { basket, reason } => {
                     found.lines += 1;
-                    rejects.add(line, &reason, &reader.record_text())?;
+                    rejects.add(line, &reason.text, &reader.record_text())?;
                     not_sold.extend(basket);
                 }
             }

@@ -142,8 +142,9 @@ fn read(
     if rejects.count() > 0 {
         out.line(&rejected)?;
     }
-    let (detected, warnings) = (reader.detected(), reader.warnings());
-    let input = json!({"detected": detected, "skipped": found.skipped, "warnings": warnings});
+    let mut input = json!(holdfast_files::message::WarningList(reader.warnings().to_vec()));
+    input["detected"] = reader.detected();
+    input["skipped"] = json!(found.skipped);
     Ok((found, rejects, input))
 }
 

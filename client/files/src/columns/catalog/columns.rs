@@ -1,12 +1,14 @@
 //! Finds the columns that hold the catalog's values. They are optional, so a doubt about one never refuses a file.
 
 use crate::columns::header::{Field, Header, is_listed};
+use crate::columns::meaning::{FileKind, Role};
 use crate::columns::stock::layout::Layout;
 use crate::columns::words::{
     ATTRIBUTES, BARCODE, BARCODE_ES_PT, CASE_CODES, CASE_QTY, CATEGORY, CATEGORY_ES_PT, CODE_QTY,
     COMPONENT_QTY, COMPONENTS, COST, COST_ES_PT, CURRENCY, DEPARTMENT, NAMES, OTHER_BARCODES, STOP_SALE,
     SUPPLIER, SUPPLIER_ES_PT,
 };
+use crate::message::{Message, codes};
 
 /// Keys of the columns in which shops tell the variants of a product apart.
 const VARIANTS: &str = "option1value option2value option3value variationname variantoptiononevalue \
@@ -20,6 +22,8 @@ pub struct CatalogColumns {
     pub handle: Option<usize>,
     /// The columns whose values complete the name of a variant.
     pub variants: Vec<usize>,
+    /// In other files than a shop's, the columns of sizes and colours.
+    pub sizes: Vec<usize>,
     pub tracked: Option<usize>,
     /// The columns of the unit's name and of its decimals. A name alone only says what a line's stock is stated in.
     pub unit: Option<(usize, usize)>,
@@ -36,12 +40,12 @@ pub struct CatalogColumns {
     pub currency: Option<usize>,
     pub stop_sale: Option<usize>,
     /// Says which columns were left out because they compete.
-    pub doubt: Option<String>,
+    pub doubt: Option<Message>,
 }
 
 impl CatalogColumns {
     /// Finds the columns. `taken` are those that hold the item, the store or the stock. Fails only for a wrong `--column`.
-    pub fn of(header: &Header, layout: Layout, taken: &[usize]) -> Result<Self, String> {
+    pub fn of(header: &Header, layout: Layout, taken: &[usize]) -> Result<Self, Message> {
         let mut doubt = None;
         let mut find = |field: Field, tiers: &[&str]| {
             let free = |keys: &&str| {
@@ -50,9 +54,10 @@ impl CatalogColumns {
                 found
             };
             let found = tiers.iter().map(free).find(|found| !found.is_empty()).unwrap_or_default();
-            match header.pick(field, found) {
-                Err(reason) if !header.is_chosen(field) => {
-                    doubt = Some(format!("no {} was read: {reason}", field.name()));
+            match header.pick(field, found.clone()) {
+                Err(_) if !header.is_chosen(field) => {
+                    doubt =
+                        Some(codes::catalog_column_unread(field.name(), header.listed(found.into_iter())));
                     Ok(None)
                 }
                 result => result,
@@ -82,8 +87,12 @@ impl CatalogColumns {
         Ok(Self {
             name,
             tracked,
-            // Beside stock, the quantities would be read before the item has the unit.
-            unit: header.position("unit").zip(header.position("decimals")).filter(|_| taken.len() == 1),
+            sizes: if has_variants || name.is_none() {
+                Vec::new()
+            } else {
+                header.with_role(Role::Variant, FileKind::Stock)
+            },
+            unit: header.position("unit").zip(header.position("decimals")),
             handle: header.position("handle urlhandle").filter(|_| layout != Layout::Plain),
             variants: if has_variants { header.unclaimed(&[VARIANTS]) } else { Vec::new() },
             code_qty: code_qty.filter(|_| !codes.is_empty()),

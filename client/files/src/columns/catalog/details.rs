@@ -12,7 +12,7 @@ use crate::columns::source::Source;
 use crate::columns::stock::layout::Layout;
 use crate::columns::stock::plan::Plan;
 use crate::columns::units;
-use crate::columns::warnings::quoted;
+use crate::message::{Message, codes, quoted};
 use crate::money;
 
 /// The decimals beyond its currency's that a cost may have. Purchasing systems keep average costs to four or six places.
@@ -34,7 +34,7 @@ pub struct StatedDetails {
 }
 
 /// Reads the details of `item`, and adds the reason for each value that is left out to `faults`.
-pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<String>) -> StatedDetails {
+pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<Message>) -> StatedDetails {
     let (columns, is_exact) = (&plan.catalog, plan.layout == Layout::HoldfastCatalog);
     let [category, supplier, attributes, cost, stop_sale] =
         [columns.category, columns.supplier, columns.attributes, columns.cost, columns.stop_sale]
@@ -49,29 +49,29 @@ pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<St
     }
 }
 
-fn usable<T>(read: Result<Option<T>, String>, faults: &mut Vec<String>) -> Option<T> {
+fn usable<T>(read: Result<Option<T>, Message>, faults: &mut Vec<Message>) -> Option<T> {
     read.unwrap_or_else(|fault| {
         faults.push(fault);
         None
     })
 }
 
-fn left_out(source: &Source, column: usize, why: impl std::fmt::Display) -> String {
-    format!("{} {} was left out: {why}", source.header.name(column), quoted(source.text(column)))
+fn left_out(source: &Source, column: usize, why: impl std::fmt::Display) -> Message {
+    codes::value_left_out(source.header.name(column), quoted(source.text(column)), why.to_string())
 }
 
-fn text(source: &Source, column: usize, is_exact: bool) -> Result<Option<String>, String> {
+fn text(source: &Source, column: usize, is_exact: bool) -> Result<Option<String>, Message> {
     let text = if is_exact { exact_name(source, column) } else { tidy_name(source, column) }?;
     Ok(Some(text).filter(|text| !text.is_empty()))
 }
 
-fn read_label(source: &Source, column: usize, is_exact: bool) -> Result<Option<Reference>, String> {
+fn read_label(source: &Source, column: usize, is_exact: bool) -> Result<Option<Reference>, Message> {
     let label = text(source, column, is_exact)?.map(Reference::new).transpose();
     label.map_err(|error| left_out(source, column, error))
 }
 
 /// Reads a JSON object, or a list such as `size=M; colour: red`.
-fn read_attributes(source: &Source, column: usize) -> Result<Option<Metadata>, String> {
+fn read_attributes(source: &Source, column: usize) -> Result<Option<Metadata>, Message> {
     let text = source.unescaped(column);
     if is_placeholder(&text) {
         return Ok(None);
@@ -109,7 +109,7 @@ fn listed_pairs(text: &str) -> Option<BTreeMap<String, String>> {
     Some(pairs)
 }
 
-fn read_stop_sale(source: &Source, column: usize, is_exact: bool) -> Result<Option<Reason>, String> {
+fn read_stop_sale(source: &Source, column: usize, is_exact: bool) -> Result<Option<Reason>, Message> {
     let says_none =
         ["none", "ninguno", "ninguna", "nenhum"].contains(&source.text(column).to_lowercase().as_str());
     if says_none || source.flag(column) == Ok(false) {
@@ -129,7 +129,7 @@ fn read_cost(
     plan: &Plan,
     column: usize,
     item: &ItemId,
-) -> Result<Option<Amount>, String> {
+) -> Result<Option<Amount>, Message> {
     let (cell, line) = (source.text(column).to_owned(), source.record.line());
     if let Ok(cost) = serde_json::from_str::<ItemCost>(&cell) {
         return Ok(Some(cost.into()));
@@ -139,9 +139,7 @@ fn read_cost(
     }
     let (number, in_cell) = split_currency(&cell);
     let Some(currency) = currency(source, plan, column, in_cell)? else {
-        source.warnings.once("no currency", || {
-            format!("line {line} is the first whose cost was not read, because it has no currency; add a currency column, or pass --currency")
-        });
+        source.warnings.once("no currency", || codes::no_currency(line));
         return Ok(None);
     };
     if let Some((stated, unit)) =
@@ -164,11 +162,7 @@ fn read_cost(
     )?;
     let exact = source.not_negative(column, exact)?;
     if exact % scale != 0 {
-        source.warnings.once("rounded cost", || {
-            format!(
-                "line {line} is the first whose cost was rounded to the {decimals} decimals of {currency}"
-            )
-        });
+        source.warnings.once("rounded cost", || codes::rounded_cost(line, decimals, currency));
     }
     // Shops export 0 for a cost that nobody has entered.
     let is_unknown =
@@ -190,7 +184,7 @@ fn currency(
     plan: &Plan,
     column: usize,
     in_cell: Option<Currency>,
-) -> Result<Option<Currency>, String> {
+) -> Result<Option<Currency>, Message> {
     let code = plan.catalog.currency.map(|column| source.text(column)).filter(|code| !code.is_empty());
     let parse = |code: &str| {
         let symbol = || Some(split_currency(code)).filter(|(rest, _)| rest.is_empty())?.1;

@@ -6,6 +6,8 @@ mod columns;
 mod details;
 mod reader;
 
+use super::header::Field;
+use crate::message::Message;
 use holdfast_model::{Code, ItemId, ItemName, Quantity, Unit};
 
 pub(super) use self::columns::CatalogColumns;
@@ -20,6 +22,10 @@ pub struct CatalogLine {
     pub item: ItemId,
     /// The name, if the record has a usable one.
     pub name: Option<ItemName>,
+    /// The size and colour, which complete a name that other items have too.
+    pub variant: Option<Box<str>>,
+    /// The fields whose exported values a person has deleted.
+    pub emptied: Emptied,
     /// Whether the item has stock, if the record says so.
     pub tracked: Option<bool>,
     /// The unit that the item is to get.
@@ -37,7 +43,28 @@ pub struct CatalogLine {
     /// Whether a component could not be read. A kit that lacks one would sell the wrong goods.
     pub has_faulty_component: bool,
     /// The reason for each value that was left out.
-    pub faults: Vec<String>,
+    pub faults: Vec<Message>,
+}
+
+/// A set of fields.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Emptied(u64);
+
+impl Emptied {
+    /// Adds a field.
+    pub fn add(&mut self, field: Field) {
+        self.0 |= 1 << field as u32;
+    }
+
+    /// Adds the fields of another set.
+    pub fn extend(&mut self, other: Self) {
+        self.0 |= other.0;
+    }
+
+    /// Returns whether the set has the field.
+    pub fn has(self, field: Field) -> bool {
+        self.0 >> field as u32 & 1 == 1
+    }
 }
 
 impl CatalogLine {
@@ -46,6 +73,8 @@ impl CatalogLine {
         Self {
             item,
             name: None,
+            variant: None,
+            emptied: Emptied(0),
             tracked: None,
             unit: None,
             codes: Vec::new(),

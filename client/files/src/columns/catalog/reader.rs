@@ -11,8 +11,8 @@ use crate::columns::number::{DecimalMark, is_digits, scaled};
 use crate::columns::source::Source;
 use crate::columns::stock::layout::Layout;
 use crate::columns::stock::plan::Plan;
-use crate::columns::warnings::quoted;
 use crate::input::{CellKind, UNCALCULATED};
+use crate::message::{Message, codes, quoted};
 
 /// The placeholder names for the variant of a product that has only one.
 const ONLY_VARIANT: [&str; 3] = ["", "Default Title", "Regular"];
@@ -54,10 +54,7 @@ impl CatalogReader {
             .map(|column| source.text(column))
             .filter(|target| is_exact && !target.is_empty())
         {
-            line.faults.push(format!(
-                "it is an alias of {}, which only holdfast catalog merge can make",
-                quoted(target)
-            ));
+            line.faults.push(codes::alias_entry(quoted(target)));
             return Some(line);
         }
         if !is_continuation {
@@ -65,6 +62,7 @@ impl CatalogReader {
                 Ok(name) => line.name = name,
                 Err(fault) => line.faults.push(fault),
             }
+            line.variant = line.name.as_ref().and_then(|name| variant(source, columns, name));
             if let Err(fault) = read_tracked_and_unit(source, columns, &mut line) {
                 line.faults.push(fault);
             }
@@ -81,7 +79,9 @@ impl CatalogReader {
                 }
                 Err(fault) => {
                     line.has_faulty_component = true;
-                    line.faults.push(format!("{fault}, so the kit's components were left out"));
+                    line.faults.push(codes::components_left_out(format!(
+                        "{fault}, so the kit's components were left out"
+                    )));
                 }
             }
         }
@@ -93,7 +93,9 @@ impl CatalogReader {
     pub fn interrupt(&mut self) -> Option<CatalogLine> {
         let mut line = CatalogLine::new(self.kit.take().filter(|_| self.is_in_kit)?);
         line.has_faulty_component = true;
-        line.faults.push("this line may hold a component, so the kit's components were left out".to_owned());
+        line.faults.push(codes::components_left_out(
+            "this line may hold a component, so the kit's components were left out",
+        ));
         Some(line)
     }
 
@@ -109,7 +111,7 @@ impl CatalogReader {
         }
     }
 
-    fn name(&mut self, source: &Source, plan: &Plan, item: usize) -> Result<Option<ItemName>, String> {
+    fn name(&mut self, source: &Source, plan: &Plan, item: usize) -> Result<Option<ItemName>, Message> {
         let columns = &plan.catalog;
         let mut name = match columns.name {
             Some(column) if plan.layout == Layout::HoldfastCatalog => exact_name(source, column)?,
@@ -137,24 +139,38 @@ impl CatalogReader {
         }
         ItemName::new(&name)
             .map(Some)
-            .map_err(|error| format!("the name {} was left out: {error}", quoted(&name)))
+            .map_err(|error| codes::value_left_out("the name", quoted(&name), error.to_string()))
     }
 }
 
+/// Joins the sizes and colours that the name does not have already.
+fn variant(source: &Source, columns: &CatalogColumns, name: &ItemName) -> Option<Box<str>> {
+    let is_in_name = |value: &str| {
+        let spaced =
+            |text: &str| format!(" {} ", text.to_lowercase().replace([',', '/', '(', ')', '-'], " "));
+        spaced(name.as_str()).contains(&spaced(value))
+    };
+    let values = columns.sizes.iter().map(|column| source.text(*column));
+    let values = Vec::from_iter(
+        values.filter(|value| !value.is_empty() && !is_placeholder(value) && !is_in_name(value)),
+    );
+    (!values.is_empty()).then(|| values.join(" / ").into())
+}
+
 /// Returns a cell's text, unless its type rules out a name or a code.
-fn usable_text(source: &Source, column: usize) -> Result<String, String> {
+fn usable_text(source: &Source, column: usize) -> Result<String, Message> {
     let header = source.header.name(column);
     match source.record.cell(column).map(|cell| cell.kind) {
-        Some(CellKind::Uncalculated) => Err(format!("{header} {UNCALCULATED}")),
+        Some(CellKind::Uncalculated) => Err(codes::uncalculated_cell(header, UNCALCULATED)),
         Some(CellKind::Other | CellKind::Date | CellKind::Boolean) => {
-            Err(format!("{header} {} is not text", quoted(source.text(column))))
+            Err(codes::invalid_value(format!("{header} {} is not text", quoted(source.text(column)))))
         }
         Some(CellKind::Text | CellKind::Number) | None => Ok(source.unescaped(column).into_owned()),
     }
 }
 
 /// Reads a text as Holdfast has exported it.
-pub fn exact_name(source: &Source, column: usize) -> Result<String, String> {
+pub fn exact_name(source: &Source, column: usize) -> Result<String, Message> {
     let text = usable_text(source, column)?;
     Ok(if source.unescapes {
         unquote_padded(&text).to_owned()
@@ -164,10 +180,14 @@ pub fn exact_name(source: &Source, column: usize) -> Result<String, String> {
 }
 
 /// Reads a text as one line. A placeholder such as `N/A` is empty.
-pub fn tidy_name(source: &Source, column: usize) -> Result<String, String> {
+pub fn tidy_name(source: &Source, column: usize) -> Result<String, Message> {
     let text = usable_text(source, column)?;
     if SPREADSHEET_ERRORS.contains(&text.as_str()) {
-        return Err(format!("{} {} is a spreadsheet error", source.header.name(column), quoted(&text)));
+        return Err(codes::invalid_value(format!(
+            "{} {} is a spreadsheet error",
+            source.header.name(column),
+            quoted(&text)
+        )));
     }
     let lines = text.split(['\n', '\r', '\t']).map(str::trim).filter(|line| !line.is_empty());
     Ok(if is_placeholder(&text) { String::new() } else { Vec::from_iter(lines).join(" ") })
@@ -177,13 +197,14 @@ fn read_tracked_and_unit(
     source: &mut Source,
     columns: &CatalogColumns,
     line: &mut CatalogLine,
-) -> Result<(), String> {
+) -> Result<(), Message> {
     if let Some(column) = columns.tracked.filter(|column| !source.text(*column).is_empty()) {
         line.tracked = Some(source.flag(column)?);
     }
     if let Some((name, decimals)) = columns.unit.filter(|(name, _)| !source.text(*name).is_empty()) {
         let decimals = u8::try_from(source.unsigned(decimals)?).unwrap_or(u8::MAX);
-        let unit = Unit::new(usable_text(source, name)?, decimals).map_err(|error| error.to_string())?;
+        let unit = Unit::new(usable_text(source, name)?, decimals)
+            .map_err(|error| codes::invalid_value(error.to_string()))?;
         source.items.set_unit(line.item.clone(), unit.clone());
         line.unit = Some(unit);
     }
@@ -217,7 +238,7 @@ fn read_codes(source: &mut Source, columns: &CatalogColumns, is_exact: bool, lin
             match code {
                 Ok(code) => line.codes.push((code, qty)),
                 Err(why) => {
-                    line.faults.push(format!("{} {} {why}", source.header.name(column), quoted(&text)));
+                    line.faults.push(codes::invalid_barcode(source.header.name(column), quoted(&text), why));
                 }
             }
         }
@@ -234,17 +255,17 @@ fn code_list(
     column: usize,
     qty: Option<usize>,
     item: &ItemId,
-) -> Result<Listed, String> {
+) -> Result<Listed, Message> {
     let text = usable_text(source, column)?;
     let codes = barcodes::split(&text);
     let qty = qty.filter(|qty| !codes.is_empty() && !source.text(*qty).is_empty());
     let qty = qty.map(|qty| quantity(source, qty, item)).transpose();
-    let qty = qty.map_err(|fault| format!("the barcode {} was left out: {fault}", quoted(&text)))?;
+    let qty = qty.map_err(|fault| codes::value_left_out("the barcode", quoted(&text), fault.text))?;
     Ok(codes.into_iter().map(|code| (code.to_owned(), qty)).collect())
 }
 
 /// Reads a cell that holds one scan. One that the catalog recognises is accepted, however damaged it looks.
-pub fn read_code(source: &mut Source, column: usize) -> Result<Code, String> {
+pub fn read_code(source: &mut Source, column: usize) -> Result<Code, Message> {
     let (text, is_trusted) = (usable_text(source, column)?, source.raw);
     code(source, column, &text, is_trusted)
         .or_else(|why| {
@@ -253,7 +274,7 @@ pub fn read_code(source: &mut Source, column: usize) -> Result<Code, String> {
                 .filter(|code| source.items.identify(&ItemRef::Code(code.clone())).is_some())
                 .ok_or(why)
         })
-        .map_err(|why| format!("{} {} {why}", source.header.name(column), quoted(&text)))
+        .map_err(|why| codes::invalid_barcode(source.header.name(column), quoted(&text), why))
 }
 
 fn code(source: &mut Source, column: usize, text: &str, is_trusted: bool) -> Result<Code, String> {
@@ -270,9 +291,7 @@ fn code(source: &mut Source, column: usize, text: &str, is_trusted: bool) -> Res
         Barcode::AsWritten(code) => code,
         Barcode::ZeroRestored(code) => {
             let line = source.record.line();
-            source.warnings.once("leading zero", || {
-                format!("line {line}: the barcode {text} is a UPC without its leading zero, and was read as {code}, as were all like it")
-            });
+            source.warnings.once("leading zero", || codes::zero_restored(line, text, &code));
             code
         }
     };
@@ -287,9 +306,11 @@ fn components(
     source: &mut Source,
     column: usize,
     qty: Option<usize>,
-) -> Result<Vec<(ItemId, Quantity)>, String> {
-    let id =
-        |text: &str| ItemId::new(text).map_err(|error| format!("the component {}: {error}", quoted(text)));
+) -> Result<Vec<(ItemId, Quantity)>, Message> {
+    let id = |text: &str| {
+        ItemId::new(text)
+            .map_err(|error| codes::invalid_id(format!("the component {}: {error}", quoted(text))))
+    };
     let listed = match source.text(column) {
         text if text.is_empty() || is_placeholder(text) => return Ok(Vec::new()),
         text if text.starts_with('[') => json_list(source, column, "itemId")?,
@@ -307,7 +328,7 @@ fn components(
     listed.into_iter().map(|(text, qty)| Ok((id(&text)?, qty.unwrap_or(Quantity::ONE)))).collect()
 }
 
-fn listed_component(source: &Source, text: &str) -> Result<(String, Option<Quantity>), String> {
+fn listed_component(source: &Source, text: &str) -> Result<(String, Option<Quantity>), Message> {
     let split = text.rsplit_once([':', '*']).or_else(|| text.rsplit_once(" x"));
     let Some((item, qty)) = split.filter(|(_, qty)| qty.trim().split('.').all(is_digits)) else {
         return Ok((text.to_owned(), None));
@@ -316,12 +337,14 @@ fn listed_component(source: &Source, text: &str) -> Result<(String, Option<Quant
         ItemId::new(item.trim()).ok().and_then(|item| source.unit_of(&item)).map_or(0, Unit::decimals);
     let qty = scaled(qty.trim(), Some(DecimalMark::Point), decimals).ok();
     let qty = qty.and_then(|units| Quantity::new(units.unsigned_abs()).ok());
-    let qty = qty.ok_or_else(|| format!("the component {} has no valid quantity", quoted(text)))?;
+    let qty = qty.ok_or_else(|| {
+        codes::invalid_value(format!("the component {} has no valid quantity", quoted(text)))
+    })?;
     Ok((item.trim().to_owned(), Some(qty)))
 }
 
 /// Reads a JSON array of texts, or of objects that have the text as `member` and may have a `qty`.
-fn json_list(source: &Source, column: usize, member: &str) -> Result<Listed, String> {
+fn json_list(source: &Source, column: usize, member: &str) -> Result<Listed, Message> {
     let entry = |value: &Value| {
         let text = match value.get(member).unwrap_or(value) {
             Value::String(text) => text.clone(),
@@ -337,12 +360,16 @@ fn json_list(source: &Source, column: usize, member: &str) -> Result<Listed, Str
     let values = serde_json::from_str::<Vec<Value>>(text).ok();
     values.and_then(|values| values.iter().map(entry).collect()).ok_or_else(|| {
         let header = source.header.name(column);
-        format!("{header} {} is not a JSON list of {member} and a positive qty", quoted(text))
+        codes::invalid_value(format!(
+            "{header} {} is not a JSON list of {member} and a positive qty",
+            quoted(text)
+        ))
     })
 }
 
-fn quantity(source: &mut Source, column: usize, item: &ItemId) -> Result<Quantity, String> {
+fn quantity(source: &mut Source, column: usize, item: &ItemId) -> Result<Quantity, Message> {
     let units = source.scaled(column, source.unit_of(item).map_or(0, Unit::decimals))?;
     let units = source.not_negative(column, units)?;
-    Quantity::new(units).map_err(|error| format!("{}: {error}", source.header.name(column)))
+    Quantity::new(units)
+        .map_err(|error| codes::invalid_value(format!("{}: {error}", source.header.name(column))))
 }

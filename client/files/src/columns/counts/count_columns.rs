@@ -1,7 +1,9 @@
 //! Decides which columns of a count sheet are read.
 
 use crate::FileError;
-use crate::columns::header::{Field, Header, Names, is_listed};
+use crate::columns::header::{Choices, Field, Header, Names, is_listed};
+use crate::columns::meaning::FileKind;
+use crate::columns::meaning::review::{Intent, Review};
 use crate::columns::source::{Mapping, Source};
 use crate::columns::stock::layout::Layout;
 use crate::columns::words::{
@@ -9,6 +11,7 @@ use crate::columns::words::{
     PRODUCT, PRODUCT_ES_PT, QUANTITY_ES_PT, RECOUNT, REFERENCE_ES_PT, SHOP, SHOP_ES_PT, SKU, SKU_ES_PT,
 };
 use crate::columns::{units, vocabulary};
+use crate::message::Message;
 
 /// Unlike in a stock file, a location is a place within the store.
 const STORE: Names =
@@ -48,18 +51,11 @@ pub struct CountColumns {
 }
 
 pub fn is_header(header: &Header) -> bool {
-    missing(header).is_empty()
-}
-
-/// Returns the required fields for which the header offers no column.
-fn missing(header: &Header) -> Vec<Field> {
-    let has_item = [&ITEM, &VAGUE_ITEM, &CODE].iter().any(|names| header.offers(names));
-    let offered = [(Field::Item, has_item), (Field::Quantity, header.offers(&QUANTITY))];
-    offered.into_iter().filter(|(_, is_offered)| !is_offered).map(|(field, _)| field).collect()
+    [&ITEM, &VAGUE_ITEM, &CODE].iter().any(|names| header.offers(names)) && header.offers(&QUANTITY)
 }
 
 /// Refuses a sheet with a second count, which may replace the first or add to it.
-fn check_single_count(source: &Source, quantity: usize) -> Result<(), String> {
+fn check_single_count(source: &Source, quantity: usize) -> Result<(), Message> {
     let header = &source.header;
     let is_quantity = |key: &str| QUANTITY.tiers.concat().iter().any(|keys| is_listed(keys, key));
     let is_recount = |column: usize| {
@@ -81,11 +77,20 @@ fn check_single_count(source: &Source, quantity: usize) -> Result<(), String> {
 }
 
 /// Finds the columns in the current header, and tells `source` which they are.
-pub fn match_columns(source: &mut Source) -> Result<CountColumns, FileError> {
-    let header = &source.header;
-    let found = find_columns(header)
-        .map_err(|reason| source.failure(&header.with_other_missing(reason, &missing(header))))?;
-    check_single_count(source, found.quantity).map_err(|reason| source.failure(&reason))?;
+pub fn match_columns(source: &mut Source, intent: Intent) -> Result<CountColumns, FileError> {
+    let found = match find_columns(source) {
+        Ok(found) => found,
+        Err(mut choices) => {
+            let first = |names: &Names| Some((names.field, *source.header.candidates(names).first()?, None));
+            let item = first(&ITEM).or_else(|| first(&VAGUE_ITEM).filter(|_| first(&CODE).is_none()));
+            let others = [&STORE, &CODE, &QUANTITY, &PLACE].into_iter().filter_map(first);
+            source.mapping.columns = item.into_iter().chain(others).collect();
+            choices.extend(
+                Review::of_whole_file(source, FileKind::Counts).further_choices(source, intent, &choices),
+            );
+            return Err(FileError::of(source.path(), choices));
+        }
+    };
     let fields = [
         (Field::Store, found.store),
         (Field::Item, found.item),
@@ -99,30 +104,35 @@ pub fn match_columns(source: &mut Source) -> Result<CountColumns, FileError> {
     Ok(found)
 }
 
-fn find_columns(header: &Header) -> Result<CountColumns, String> {
-    header.check_choices(&[
-        Field::Store,
-        Field::Item,
-        Field::Code,
-        Field::Quantity,
-        Field::Unit,
-        Field::Place,
-    ])?;
-    let code = header.find(&CODE)?;
-    let item = match (header.find(&ITEM)?, code) {
-        (None, None) => Some(header.require(&VAGUE_ITEM, "itemId or barcode")?),
-        (item, _) => item,
-    };
-    let quantity = header.require(&QUANTITY, "counted")?;
-    if let Some(column) = header.position(CASES).filter(|_| !header.is_chosen(Field::Quantity)) {
-        return Err(units::unread_cases(header, column));
+fn find_columns(source: &Source) -> Result<CountColumns, Vec<Message>> {
+    use Field::{Code, Item, Place, Quantity, Store, Unit};
+    let (header, mut choices) = (&source.header, Choices::default());
+    header.check_choices(&[Store, Item, Code, Quantity, Unit, Place]).map_err(|choice| vec![choice])?;
+    let code = choices.take(header.find(&CODE));
+    let item = choices.take(header.find(&ITEM).and_then(|item| match (item, code) {
+        (None, Some(None)) => header.require(&VAGUE_ITEM, "itemId or barcode").map(Some),
+        (item, _) => Ok(item),
+    }));
+    let quantity = choices.take(header.require(&QUANTITY, "counted"));
+    if let Some(column) = header.position(CASES).filter(|_| quantity.is_some() && !header.is_chosen(Quantity))
+    {
+        choices.add(units::unread_cases(header, column));
     }
-    Ok(CountColumns {
-        store: header.find(&STORE)?,
-        item,
-        code,
-        quantity,
-        unit: units::column(header, Some(quantity))?,
-        place: header.find(&PLACE)?,
-    })
+    if let Some(quantity) = quantity {
+        choices.take(check_single_count(source, quantity));
+    }
+    let store = choices.take(header.find(&STORE));
+    let unit = choices.take(units::column(header, quantity));
+    let place = choices.take(header.find(&PLACE));
+    let columns = || {
+        Some(CountColumns {
+            store: store?,
+            item: item?,
+            code: code?,
+            quantity: quantity?,
+            unit: unit?,
+            place: place?,
+        })
+    };
+    choices.finish(columns())
 }

@@ -12,13 +12,15 @@ use serde_json::Value;
 use self::count_columns::{CountColumns, is_header, match_columns};
 use super::catalog::read_code;
 use super::header::{ColumnChoice, Field};
+use super::meaning::review::{Intent, Review};
+use super::meaning::{FileKind, Selection};
 use super::number::DecimalMark;
-use super::source::{Source, TOTAL_ROW};
+use super::source::{NOT_SELECTED, Source, TOTAL_ROW};
 use super::stock::layout::UNTRACKED;
-use super::warnings::quoted;
 use super::{ImportArgs, KnownItems, StockArgs, units};
 use crate::FileError;
 use crate::input::{CellKind, FormatArgs};
+use crate::message::{Message, codes, quoted};
 
 /// The label of lines whose quantity was left empty, as on a printed list of which only a part was counted.
 const NOT_COUNTED: &str = "not counted";
@@ -42,6 +44,8 @@ pub struct CountArgs {
     whole_numbers: bool,
     #[command(flatten)]
     format: FormatArgs,
+    #[command(flatten)]
+    selection: Selection,
 }
 
 /// What was counted.
@@ -72,7 +76,7 @@ pub enum CountOutcome {
     /// The record is valid but states no quantity. The text is a short label to count it under.
     Skipped(&'static str),
     /// The record cannot be used, for this reason.
-    Rejected(String),
+    Rejected(Message),
 }
 
 /// Streams the lines of a count sheet in any supported format.
@@ -80,6 +84,8 @@ pub struct CountReader {
     source: Source,
     columns: CountColumns,
     store: StoreId,
+    review: Review,
+    intent: Intent,
 }
 
 impl CountReader {
@@ -92,21 +98,23 @@ impl CountReader {
         args: &CountArgs,
         store: StoreId,
         items: KnownItems,
+        intent: Intent,
         bar: &ProgressBar,
     ) -> Result<Self, FileError> {
-        let CountArgs { columns, decimal_mark, raw, whole_numbers, format } = args.clone();
+        let CountArgs { columns, decimal_mark, raw, whole_numbers, format, selection } = args.clone();
         let args = StockArgs {
             columns,
             store: None,
             decimal_mark,
             raw,
             format,
+            selection,
             import: ImportArgs { whole_numbers, ..ImportArgs::default() },
         };
         let mut source = Source::open(path, &args, is_header, bar)?;
         source.items = items;
-        let columns = match_columns(&mut source)?;
-        Ok(Self { source, columns, store })
+        let columns = match_columns(&mut source, intent)?;
+        Ok(Self { review: Review::new(&source, FileKind::Counts), source, columns, store, intent })
     }
 
     /// Returns the line number and the outcome of the next record, or `None` at the end of the file.
@@ -119,24 +127,48 @@ impl CountReader {
     )]
     pub fn next(&mut self) -> Result<Option<(u64, CountOutcome)>, FileError> {
         if !self.source.advance()? {
-            return Ok(None);
+            let choices = self.review.choices(&mut self.source, self.intent);
+            return self.source.require(choices).map(|()| None);
         }
         if self.source.refresh_header() {
-            self.columns = match_columns(&mut self.source)?;
+            self.columns = match_columns(&mut self.source, self.intent)?;
+            self.review = Review::new(&self.source, FileKind::Counts);
         }
         let outcome = if let Some(problem) = self.source.record.problem() {
-            CountOutcome::Rejected(problem.to_owned())
+            CountOutcome::Rejected(codes::malformed_line(problem))
         } else if self.source.has_only_total_labels() {
             CountOutcome::Skipped(TOTAL_ROW)
         } else if self.is_left_blank() {
             CountOutcome::Skipped(NOT_COUNTED)
         } else {
+            self.review.add(&self.source.record);
             match self.goods() {
                 Ok(goods) => self.outcome_of(goods)?,
                 Err(reason) => self.unusable(reason)?,
             }
         };
         Ok(Some((self.source.record.line(), outcome)))
+    }
+
+    /// Returns the label and the number of the lines that `--only` has left out.
+    pub fn not_selected(&self) -> (&'static str, u64) {
+        (NOT_SELECTED, self.source.filter.left_out)
+    }
+
+    /// Returns the [identified](Self::identified) goods of the last record, unless they cannot be read or are of another store.
+    pub fn named_goods(&mut self) -> Option<CountedGoods> {
+        let goods = self.goods().ok()?;
+        Some(self.identified(goods))
+    }
+
+    /// Replaces a barcode or an alias with its item, as far as the catalog tells.
+    pub fn identified(&self, goods: CountedGoods) -> CountedGoods {
+        let items = &self.source.items;
+        let found = items.identify(&match goods.clone() {
+            CountedGoods::Item(item) => ItemRef::Id(item),
+            CountedGoods::Code(code) => ItemRef::Code(code),
+        });
+        found.map_or(goods, |found| CountedGoods::Item(items.target(&found.item).clone()))
     }
 
     /// Returns the last record as it is written in the file.
@@ -155,8 +187,8 @@ impl CountReader {
     }
 
     /// Returns the first warning of each kind. The list is complete at the end of the file.
-    pub fn warnings(&self) -> &[String] {
-        self.source.warnings.texts()
+    pub fn warnings(&self) -> &[Message] {
+        self.source.warnings.messages()
     }
 
     fn is_left_blank(&self) -> bool {
@@ -180,21 +212,19 @@ impl CountReader {
         match (self.line(goods, with_unit), unconvertible) {
             (Ok(_), Some(name)) => {
                 let line = self.source.record.line();
-                Err(self.source.failure(&format!(
-                    "line {line} is counted in {name}, but its item has no unit in the catalog; if each is one unit of the item, confirm the column with --column quantity=HEADER"
-                )))
+                Err(self.source.failure(codes::counted_in_packs(line, name)))
             }
             (Ok(line), _) => Ok(CountOutcome::Counted(line)),
             (Err(reason), _) => self.unusable(reason),
         }
     }
 
-    fn unusable(&self, reason: String) -> Result<CountOutcome, FileError> {
+    fn unusable(&self, reason: Message) -> Result<CountOutcome, FileError> {
         Ok(self.source.non_data_label()?.map_or(CountOutcome::Rejected(reason), CountOutcome::Skipped))
     }
 
     /// Reads the quantity and the place of `goods`. `with_unit` is their meaning, if their item has a unit.
-    fn line(&mut self, mut goods: CountedGoods, with_unit: Option<Identified>) -> Result<CountLine, String> {
+    fn line(&mut self, mut goods: CountedGoods, with_unit: Option<Identified>) -> Result<CountLine, Message> {
         let (source, column) = (&mut self.source, self.columns.quantity);
         // Beside the barcode of a pack or the label of a scale, a plain number counts the packs.
         let is_measured = units::is_measured(source, column);
@@ -207,40 +237,42 @@ impl CountReader {
                 units::unsigned(source, column, &item)?
             }
             Some(Identified { item, per_scan: PerScan::Unweighed, .. }) => {
-                return Err(format!("the label has no weight; name the item {item} and state its weight"));
+                return Err(codes::invalid_value(format!(
+                    "the label has no weight; name the item {item} and state its weight"
+                )));
             }
             _ => source.unsigned(column)?,
         };
         let place = self.columns.place.filter(|column| !source.text(*column).is_empty());
         let place = place.map(|column| Place::new(source.unescaped(column))).transpose();
-        Ok(CountLine { goods, qty, place: place.map_err(|error| error.to_string())? })
+        Ok(CountLine { goods, qty, place: place.map_err(|error| codes::invalid_value(error.to_string()))? })
     }
 
-    fn goods(&mut self) -> Result<CountedGoods, String> {
+    fn goods(&mut self) -> Result<CountedGoods, Message> {
         let (source, columns) = (&mut self.source, self.columns);
         let [store, item, code] = [columns.store, columns.item, columns.code]
             .map(|column| column.filter(|column| !source.text(*column).is_empty()));
         if let Some(column) = store {
             let named = source.unescaped(column);
             if StoreId::new(&named).ok().as_ref() != Some(&self.store) {
-                return Err(format!(
-                    "{} {} is not the stocktake's store; pass --column store= to ignore that column",
-                    source.header.name(column),
-                    quoted(&named)
-                ));
+                return Err(codes::other_stocktake_store(source.header.name(column), quoted(&named)));
             }
         }
-        let column = item.or(code).ok_or("the line has a quantity, but no item and no barcode")?;
+        let column = item
+            .or(code)
+            .ok_or_else(|| codes::invalid_value("the line has a quantity, but no item and no barcode"))?;
         source.check_names_something(column)?;
         if item.is_none() {
             return read_code(source, column).map(CountedGoods::Code);
         }
         let item = source.item(column)?;
         match code.and_then(|column| source.items.owner(&Code::new(source.text(column)).ok()?)) {
-            Some((owner, units)) if units.get() != 1 || owner != source.items.target(&item) => Err(format!(
-                "the barcode stands for {} of {owner}; clear either the item or the barcode",
-                units.get()
-            )),
+            Some((owner, units)) if units.get() != 1 || owner != source.items.target(&item) => {
+                Err(codes::invalid_value(format!(
+                    "the barcode stands for {} of {owner}; clear either the item or the barcode",
+                    units.get()
+                )))
+            }
             _ => Ok(CountedGoods::Item(item)),
         }
     }

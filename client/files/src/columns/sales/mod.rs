@@ -21,6 +21,7 @@ use super::words::{
     RECEIPT_ES_PT, RECEIPT_ID, SKU, SKU_ES_PT, SOLD, SOLD_ES_PT,
 };
 use crate::FileError;
+use crate::message::{Message, codes};
 
 const BASKET: Names = Names {
     field: Field::Basket,
@@ -69,7 +70,7 @@ pub enum SaleOutcome {
         /// The basket's ID, if the record is complete and the ID is valid.
         basket: Option<String>,
         /// The reason why the record is invalid.
-        reason: String,
+        reason: Message,
     },
 }
 
@@ -90,9 +91,9 @@ impl SaleReader {
     pub fn open(path: &Path, args: &StockArgs, bar: &ProgressBar) -> Result<Self, FileError> {
         let mut source = Source::open(path, args, is_header, bar)?;
         let found = find_columns(&source.header, args.store.as_ref());
-        let ([basket, item, quantity], store, replaced) = found.map_err(|reason| source.failure(&reason))?;
+        let ([basket, item, quantity], store, replaced) = found.map_err(|reason| source.failure(reason))?;
         if let Some(column) = replaced {
-            source.check_single_store(column)?;
+            source.require(Vec::from_iter(source.several_stores(column)?))?;
         }
         let mut columns = vec![(Field::Basket, basket, None)];
         if let StoreSource::Column(column) = store {
@@ -117,7 +118,7 @@ impl SaleReader {
             return Ok(None);
         }
         let outcome = if let Some(problem) = self.source.record.problem() {
-            SaleOutcome::Rejected { basket: None, reason: problem.to_owned() }
+            SaleOutcome::Rejected { basket: None, reason: codes::malformed_line(problem) }
         } else if self.source.has_only_total_labels() {
             SaleOutcome::Skipped
         } else {
@@ -142,8 +143,8 @@ impl SaleReader {
     }
 
     /// Returns the first warning of each kind. The list is complete at the end of the file.
-    pub fn warnings(&self) -> &[String] {
-        self.source.warnings.texts()
+    pub fn warnings(&self) -> &[Message] {
+        self.source.warnings.messages()
     }
 
     fn read(&mut self) -> Result<SaleOutcome, FileError> {
@@ -162,13 +163,13 @@ impl SaleReader {
         })
     }
 
-    fn body(&mut self) -> Result<LineBody, String> {
+    fn body(&mut self) -> Result<LineBody, Message> {
         let units = self.source.unsigned(self.quantity)?;
         if units == 0 {
-            return Err("the quantity is 0: nothing was sold".to_owned());
+            return Err(codes::invalid_value("the quantity is 0: nothing was sold"));
         }
         Ok(LineBody {
-            qty: Quantity::new(units).map_err(|error| error.to_string())?,
+            qty: Quantity::new(units).map_err(|error| codes::invalid_value(error.to_string()))?,
             item_id: self.source.item(self.item)?,
             store_id: self.source.store(&self.store)?,
         })
@@ -184,7 +185,7 @@ fn is_header(header: &Header) -> bool {
 fn find_columns(
     header: &Header,
     store: Option<&StoreId>,
-) -> Result<([usize; 3], StoreSource, Option<usize>), String> {
+) -> Result<([usize; 3], StoreSource, Option<usize>), Message> {
     header.check_choices(&[Field::Basket, Field::Store, Field::Item, Field::Quantity])?;
     let basket = header.require(&BASKET, "basket_id")?;
     let (store, replaced) = StoreSource::choose(header, store, header.find(&STORE_NAMES)?, "store_id")?;

@@ -3,22 +3,24 @@
 use std::path::Path;
 
 use clap::Args;
-use holdfast_model::{Identified, ItemId, ItemRef, PerScan, StoreId, UtcMillis};
+use holdfast_model::{Identified, ItemId, ItemRef, PerScan, StoreId, Unit, UtcMillis};
 use indicatif::ProgressBar;
 use jiff::tz::TimeZone;
 use serde_json::Value;
 
 use super::sale_times::{DATE, SaleTime, SaleTimes, TIME, TimeColumns};
 use super::{ITEM, QUANTITY};
-use crate::columns::header::{ColumnChoice, Field, Header, STORE_NAMES};
+use crate::columns::header::{Choices, ColumnChoice, Field, Header, STORE_NAMES};
+use crate::columns::meaning::review::{Intent, Review};
+use crate::columns::meaning::{FileKind, LineState, Selection};
 use crate::columns::number::DecimalMark;
-use crate::columns::source::{Mapping, Source, TOTAL_ROW};
+use crate::columns::source::{Mapping, NOT_SELECTED, Source, TOTAL_ROW};
 use crate::columns::stock::layout::{Layout, UNTRACKED};
 use crate::columns::stock::plan::StoreSource;
-use crate::columns::warnings::quoted;
-use crate::columns::words::{BARCODE, BARCODE_ES_PT, LINE_STATE, REFERENCE, REFERENCE_ES_PT};
+use crate::columns::words::{BARCODE, BARCODE_ES_PT, REFERENCE, REFERENCE_ES_PT};
 use crate::columns::{ImportArgs, KnownItems, StockArgs, units};
 use crate::input::FormatArgs;
+use crate::message::{Message, codes, quoted};
 use crate::{FileError, TimeReader};
 
 /// The options that say how to read a sales log.
@@ -44,8 +46,13 @@ pub struct PastSalesArgs {
     /// Take quantities as the API's whole numbers, such as grams, instead of in each item's unit, such as kilograms
     #[arg(long)]
     whole_numbers: bool,
+    /// Take each line for one unit, in a file that has no quantity
+    #[arg(long)]
+    one_unit_per_line: bool,
     #[command(flatten)]
     format: FormatArgs,
+    #[command(flatten)]
+    selection: Selection,
 }
 
 fn time_zone(name: &str) -> Result<TimeZone, &'static str> {
@@ -83,7 +90,7 @@ pub enum PastSaleOutcome {
     /// The record is valid but moves no stock. The text is a short label to count it under.
     Skipped(&'static str),
     /// The record cannot be used, for this reason.
-    Rejected(String),
+    Rejected(Message),
 }
 
 struct Columns {
@@ -92,7 +99,8 @@ struct Columns {
     item: usize,
     /// Identifies the goods where the item's cell is empty.
     code: Option<usize>,
-    quantity: usize,
+    /// `None` if each line is one unit.
+    quantity: Option<usize>,
     unit: Option<usize>,
 }
 
@@ -101,6 +109,8 @@ pub struct PastSaleReader {
     source: Source,
     columns: Columns,
     times: SaleTimes,
+    review: Review,
+    first_units: units::FirstUnits,
 }
 
 impl PastSaleReader {
@@ -115,21 +125,33 @@ impl PastSaleReader {
         items: KnownItems,
         bar: &ProgressBar,
     ) -> Result<Self, FileError> {
-        let PastSalesArgs { columns, decimal_mark, raw, whole_numbers, format, .. } = args.clone();
+        let PastSalesArgs { columns, decimal_mark, raw, whole_numbers, format, selection, .. } = args.clone();
         let import = ImportArgs { whole_numbers, ..ImportArgs::default() };
-        let reading = StockArgs { columns, store: None, decimal_mark, raw, format, import };
-        let mut source = Source::open(path, &reading, is_header, bar)?;
+        let reading = StockArgs { columns, store: None, decimal_mark, raw, format, selection, import };
+        let qualifies: fn(&Header) -> bool =
+            if args.one_unit_per_line { is_header_of_units } else { is_header };
+        let mut source = Source::open(path, &reading, qualifies, bar)?;
         source.items = items;
-        let columns = Columns::find(&source.header, store).map_err(|reason| source.failure(&reason))?;
+        let columns = match Columns::find(&source.header, store, args.one_unit_per_line) {
+            Ok(columns) => columns,
+            Err(mut choices) => {
+                let stores = source.header.candidates(&STORE_NAMES);
+                source.mapping.columns =
+                    stores.into_iter().map(|column| (Field::Store, column, None)).collect();
+                let review = Review::of_whole_file(&source, FileKind::Sales);
+                choices.extend(review.further_choices(&mut source, Intent::default(), &choices));
+                return Err(FileError::of(path, choices));
+            }
+        };
         source.mapping = columns.mapping();
-        if let Some(column) = source.header.position(LINE_STATE) {
-            let name = quoted(source.header.name(column));
-            source.warnings.once("line state", || {
-                format!("the column {name} is not read, so each line is a sale, or a return if its quantity is negative")
-            });
-        }
         let times = SaleTimes::new(&source, columns.times, &args.zone(), args.time_format.as_deref())?;
-        Ok(Self { source, columns, times })
+        Ok(Self {
+            review: Review::new(&source, FileKind::Sales),
+            source,
+            columns,
+            times,
+            first_units: units::FirstUnits::default(),
+        })
     }
 
     /// Returns the line number and the outcome of the next record, or `None` at the end of the file.
@@ -142,13 +164,15 @@ impl PastSaleReader {
     )]
     pub fn next(&mut self) -> Result<Option<(u64, PastSaleOutcome)>, FileError> {
         if !self.source.advance()? {
-            return Ok(None);
+            let choices = self.review.choices(&mut self.source, Intent::default());
+            return self.source.require(choices).map(|()| None);
         }
         let outcome = if let Some(problem) = self.source.record.problem() {
-            PastSaleOutcome::Rejected(problem.to_owned())
+            PastSaleOutcome::Rejected(codes::malformed_line(problem))
         } else if self.source.has_only_total_labels() {
             PastSaleOutcome::Skipped(TOTAL_ROW)
         } else {
+            self.review.add(&self.source.record);
             match self.read() {
                 Ok(outcome) => outcome,
                 Err(reason) => self
@@ -158,6 +182,11 @@ impl PastSaleReader {
             }
         };
         Ok(Some((self.source.record.line(), outcome)))
+    }
+
+    /// Returns the label and the number of the lines that `--only` has left out.
+    pub fn not_selected(&self) -> (&'static str, u64) {
+        (NOT_SELECTED, self.source.filter.left_out)
     }
 
     /// Describes the format and the use of each column, in one line.
@@ -171,13 +200,17 @@ impl PastSaleReader {
     }
 
     /// Returns the first warning of each kind. The list is complete at the end of the file.
-    pub fn warnings(&self) -> &[String] {
-        self.source.warnings.texts()
+    pub fn warnings(&self) -> &[Message] {
+        self.source.warnings.messages()
     }
 
-    fn read(&mut self) -> Result<PastSaleOutcome, String> {
+    fn read(&mut self) -> Result<PastSaleOutcome, Message> {
         let (source, columns) = (&mut self.source, &self.columns);
-        let time = self.times.read(&source.record)?;
+        let states = Vec::from_iter(self.review.states(&source.record));
+        if states.contains(&LineState::Void) {
+            return Ok(PastSaleOutcome::Skipped("cancelled"));
+        }
+        let time = self.times.read(&source.record).map_err(codes::invalid_value)?;
         let store = source.store(&columns.store)?;
         let column = columns.code.filter(|_| source.text(columns.item).is_empty()).unwrap_or(columns.item);
         let named = source.item(column)?;
@@ -185,7 +218,16 @@ impl PastSaleReader {
         if source.items.is_untracked(&found.item) {
             return Ok(PastSaleOutcome::Skipped(UNTRACKED));
         }
-        let units = units_sold(source, columns.quantity, &found)?;
+        if let Some(column) =
+            columns.unit.and(columns.quantity).filter(|_| found.per_scan == PerScan::Units(1))
+        {
+            self.first_units.check(source, column, &found.item)?;
+        }
+        let units = match units_sold(source, columns.quantity, &found)? {
+            units if states.contains(&LineState::Return) => -units.abs(),
+            1.. if states.contains(&LineState::Refunded) => return Ok(PastSaleOutcome::Skipped("refunded")),
+            units => units,
+        };
         if units == 0 {
             return Ok(PastSaleOutcome::Skipped("quantity of 0"));
         }
@@ -202,22 +244,40 @@ impl PastSaleReader {
 }
 
 /// Beside the barcode of a pack or the label of a scale, a plain number counts the packs.
-fn units_sold(source: &mut Source, column: usize, found: &Identified) -> Result<i64, String> {
-    let is_measured = source.unit_of(&found.item).is_some() && units::is_measured(source, column);
-    if is_measured || found.per_scan == PerScan::Units(1) {
-        return units::quantity(source, column, &found.item);
-    }
-    let scans = source.whole(column)?;
-    let units = found
-        .units(scans.unsigned_abs())
-        .map_err(|_| format!("the label has no weight; name the item {} and state its weight", found.item))?;
-    Ok(i64::try_from(units).map_err(|_| "the quantity is too large")? * scans.signum())
+fn units_sold(source: &mut Source, column: Option<usize>, found: &Identified) -> Result<i64, Message> {
+    let has_unit = source.unit_of(&found.item).is_some();
+    let scans = match column {
+        Some(column)
+            if found.per_scan == PerScan::Units(1) || (has_unit && units::is_measured(source, column)) =>
+        {
+            return units::quantity(source, column, &found.item);
+        }
+        Some(column) => source.whole(column)?,
+        None if found.per_scan == PerScan::Units(1)
+            && source.unit_of(&found.item).is_some_and(Unit::is_measure) =>
+        {
+            return Err(codes::invalid_value(format!(
+                "{} is weighed or measured, so its line needs a quantity",
+                found.item
+            )));
+        }
+        None => 1,
+    };
+    let units = found.units(scans.unsigned_abs()).map_err(|_| {
+        codes::invalid_value(format!(
+            "the label has no weight; name the item {} and state its weight",
+            found.item
+        ))
+    })?;
+    Ok(i64::try_from(units).map_err(|_| codes::invalid_value("the quantity is too large"))? * scans.signum())
 }
 
 fn is_header(header: &Header) -> bool {
-    !item_candidates(header).is_empty()
-        && header.offers(&QUANTITY)
-        && (header.offers(&DATE) || header.offers(&TIME))
+    is_header_of_units(header) && header.offers(&QUANTITY)
+}
+
+fn is_header_of_units(header: &Header) -> bool {
+    !item_candidates(header).is_empty() && (header.offers(&DATE) || header.offers(&TIME))
 }
 
 /// Beside a barcode, a column such as `Product` holds a name.
@@ -230,29 +290,45 @@ pub fn item_candidates(header: &Header) -> Vec<usize> {
 }
 
 impl Columns {
-    fn find(header: &Header, store: Option<&StoreId>) -> Result<Self, String> {
+    fn find(header: &Header, store: Option<&StoreId>, is_one_unit: bool) -> Result<Self, Vec<Message>> {
         use Field::{Code, Date, Item, Quantity, Store, Time, Unit};
-        header.check_choices(&[Date, Time, Store, Item, Code, Quantity, Unit])?;
+        header
+            .check_choices(&[Date, Time, Store, Item, Code, Quantity, Unit])
+            .map_err(|choice| vec![choice])?;
         if ["seq", "kind", "onHand"].iter().all(|name| header.has_spelling(name)) {
-            return Err(
-                "this is an export of the ledger, not a sales log; a plan reads the ledger without --sales"
-                    .to_owned(),
-            );
+            return Err(vec![codes::ledger_export()]);
         }
-        let times = TimeColumns::find(header)?;
+        let mut choices = Choices::default();
+        let times = choices.take(TimeColumns::find(header));
         let code =
-            header.pick(Code, header.best(&[&[BARCODE], &[BARCODE_ES_PT]]).into_iter().take(1).collect())?;
+            header.pick(Code, header.best(&[&[BARCODE], &[BARCODE_ES_PT]]).into_iter().take(1).collect());
+        let code = choices.take(code).flatten();
         let item = if header.is_chosen(Code) && !header.is_chosen(Item) && code.is_some() {
-            code
+            Ok(code)
         } else {
-            header.pick(Item, item_candidates(header))?.or(code)
+            header.pick(Item, item_candidates(header)).map(|item| item.or(code))
         };
-        let item = item.ok_or_else(|| header.missing(Item, "item"))?;
-        let quantity = header.require(&QUANTITY, "quantity")?;
-        let column = header.find(&STORE_NAMES)?;
-        let (store, _) = StoreSource::choose(header, store.filter(|_| column.is_none()), column, "store")?;
-        let unit = units::column(header, Some(quantity))?;
-        Ok(Self { times, store, item, code: code.filter(|code| *code != item), quantity, unit })
+        let item = choices.take(item.and_then(|item| item.ok_or_else(|| header.missing(Item, "item"))));
+        let quantity = choices.take(header.find(&QUANTITY).and_then(|column| match (column, is_one_unit) {
+            (None, false) => Err(header.missing(Quantity, "quantity")),
+            (Some(column), true) => Err(codes::invalid_option(format!(
+                "--one-unit-per-line is for a file without a quantity, but this one has {}",
+                quoted(header.name(column))
+            ))),
+            _ => Ok(column),
+        }));
+        let store = choices.take(header.find(&STORE_NAMES).and_then(|column| {
+            Ok(StoreSource::choose(header, store.filter(|_| column.is_none()), column, "store")?.0)
+        }));
+        let unit = choices.take(units::column(header, quantity.flatten()));
+        if quantity.is_none() && !header.offers(&QUANTITY) {
+            choices.add(codes::one_unit_possible());
+        }
+        let code = code.filter(|code| Some(*code) != item);
+        let columns = || {
+            Some(Self { times: times?, store: store?, item: item?, code, quantity: quantity?, unit: unit? })
+        };
+        choices.finish(columns())
     }
 
     fn mapping(&self) -> Mapping {
@@ -263,7 +339,7 @@ impl Columns {
             (Field::Store, store, None),
             (Field::Item, Some(self.item), None),
             (Field::Code, self.code, None),
-            (Field::Quantity, Some(self.quantity), self.store.fixed()),
+            (Field::Quantity, self.quantity, self.store.fixed()),
             (Field::Unit, self.unit, None),
         ];
         let columns = fields.into_iter().filter_map(|(field, column, store)| Some((field, column?, store)));

@@ -7,11 +7,11 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use crate::columns::header::{Field, Header, Names};
-use crate::columns::number::is_digits;
+use crate::columns::meaning::{proves_order, split_date, with_iso_date};
 use crate::columns::source::{Source, text_of};
-use crate::columns::warnings::quoted;
 use crate::columns::words::{self, DOCUMENT_DATE, SALE_DATE, TIMESTAMP, VAGUE_DATE};
 use crate::input::{CellKind, Record};
+use crate::message::{Message, codes, quoted};
 use crate::{FileError, TimeReader};
 
 pub const DATE: Names = Names {
@@ -24,8 +24,6 @@ pub const TIME: Names = Names { field: Field::Time, exact: "", tiers: &[&[words:
 const NOON: &str = "12:00";
 /// What is tried after ISO 8601, once the date is in that form.
 const FORMATS: [&str; 5] = ["%F %H:%M", "%F %H:%M:%S%.f", "%F %I:%M %p", "%F %I:%M:%S %p", "%F %T %z"];
-/// Parquet files may have Unix times in nanoseconds, whose further digits are dropped.
-const UNIX_MS_DIGITS: usize = 13;
 
 /// When something was sold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,7 +42,7 @@ pub struct TimeColumns {
 }
 
 impl TimeColumns {
-    pub fn find(header: &Header) -> Result<Self, String> {
+    pub fn find(header: &Header) -> Result<Self, Message> {
         match (header.find(&DATE)?, header.find(&TIME)?) {
             (None, None) => Err(header.missing(Field::Date, "date")),
             (date, time) => Ok(Self { date, time }),
@@ -102,7 +100,7 @@ impl SaleTimes {
         Ok(Self {
             columns,
             zone: zone.clone(),
-            readers: readers.map_err(|reason| source.failure(&reason))?,
+            readers: readers.map_err(|reason| source.failure(codes::invalid_option(reason)))?,
             format: format.map(str::to_owned),
             is_date_format: reader(format, None).is_err(),
             is_day_first: if format.is_none() { proven_order(source, columns)? } else { None },
@@ -146,50 +144,16 @@ impl SaleTimes {
     }
 }
 
-/// Splits off the three numbers of a date.
-fn split_date(text: &str) -> Option<([&str; 3], &str)> {
-    let (date, rest) = text.split_at(text.find([' ', 'T', ',']).unwrap_or(text.len()));
-    if date.len() == "20260131".len() && is_digits(date) {
-        return Some(([&date[..4], &date[4..6], &date[6..]], rest));
-    }
-    let mut parts = date.splitn(3, ['-', '/', '.']);
-    let parts = [parts.next()?, parts.next()?, parts.next()?];
-    parts
-        .iter()
-        .all(|part| !part.is_empty() && is_digits(part))
-        .then_some((parts, rest.trim_start_matches(',')))
-}
-
-/// Rewrites the date with which `text` starts as ISO 8601. Returns `None` if that needs the order of day and month, and it is unknown.
-pub fn with_iso_date(text: &str, is_day_first: Option<bool>) -> Option<String> {
-    let Some(([first, second, third], rest)) = split_date(text) else {
-        let is_finer_than_ms =
-            is_digits(text) && [UNIX_MS_DIGITS + 3, UNIX_MS_DIGITS + 6].contains(&text.len());
-        return Some(if is_finer_than_ms { &text[..UNIX_MS_DIGITS] } else { text }.to_owned());
-    };
-    let [year, month, day] = if first.len() == 4 {
-        [first, second, third]
-    } else if is_day_first? {
-        [third, second, first]
-    } else {
-        [third, first, second]
-    };
-    let century = if year.len() == 2 { "20" } else { "" };
-    Some(format!("{century}{year}-{month:0>2}-{day:0>2}{rest}"))
-}
-
 /// Returns whether the day comes first, if some dates prove it and none contradicts it.
-fn proven_order(source: &Source, columns: TimeColumns) -> Result<Option<bool>, FileError> {
+pub fn proven_order(source: &Source, columns: TimeColumns) -> Result<Option<bool>, FileError> {
     let (mut has_day_first, mut has_month_first) = (false, false);
     source.scan(|record| {
-        if let Some(([first, second, _], _)) = split_date(&columns.text(record)) {
-            if first.len() == 4 {
-                return ControlFlow::Break(());
-            }
-            let [first, second] = [first, second].map(|part| part.parse::<u8>().unwrap_or(u8::MAX));
-            has_day_first |= (13..=31).contains(&first) && second <= 12;
-            has_month_first |= (13..=31).contains(&second) && first <= 12;
+        let text = columns.text(record);
+        if split_date(&text).is_some_and(|([first, ..], _)| first.len() == 4) {
+            return ControlFlow::Break(());
         }
+        has_day_first |= proves_order(&text) == Some(true);
+        has_month_first |= proves_order(&text) == Some(false);
         ControlFlow::Continue(())
     })?;
     Ok((has_day_first != has_month_first).then_some(has_day_first))

@@ -2,15 +2,18 @@
 //! Without either, two plausible columns for a field are an error.
 
 use super::layout::Layout;
+use super::settings::SettingColumns;
 use crate::columns::catalog::CatalogColumns;
 use crate::columns::content::Sampler;
 use crate::columns::header::{Field, Header, Names, STORE_NAMES, is_listed};
+use crate::columns::source::Mapping;
 use crate::columns::vocabulary::{Likelihood, likelihood};
 use crate::columns::words::{
     AVAILABLE, AVAILABLE_ES_PT, BARCODE, BARCODE_ES_PT, IN_STOCK_ES_PT, KIT, ON_HAND, PIECES_ES_PT, PRODUCT,
     PRODUCT_ES_PT, QUANTITY, QUANTITY_ES_PT, RECORD_ID, REFERENCE, REFERENCE_ES_PT, SHOP, SITE, SKU,
     SKU_ES_PT, STOCK, STOCK_ES_PT, STORE_NAME, VAGUE_QUANTITY,
 };
+use crate::message::Message;
 
 /// Quantity columns that other files use for a yes or no.
 const FLAG_OR_QUANTITY: &str =
@@ -46,13 +49,27 @@ const HOLDFAST_QUANTITY_NAMES: Names =
 
 /// Returns whether a row is the header of a stock file. The store is not required, because `--store` can supply it.
 pub fn is_header(header: &Header) -> bool {
-    (header.offers(&ITEM_NAMES) && header.offers(&QUANTITY_NAMES)) || Layout::of(header) != Layout::Plain
+    let has_stock = header.offers(&QUANTITY_NAMES) || !header.chosen(Field::Location).is_empty();
+    (header.offers(&ITEM_NAMES) && has_stock) || Layout::of(header) != Layout::Plain
 }
 
-/// Returns the required fields for which the header offers no column.
-pub fn missing(header: &Header, has_store: bool) -> Vec<Field> {
-    let required = [ITEM_NAMES, QUANTITY_NAMES].into_iter().chain((!has_store).then_some(STORE_NAMES));
-    required.filter(|names| !header.offers(names)).map(|names| names.field).collect()
+/// Returns whether a row is the header of a file without stock: one of settings or of catalog entries.
+pub fn is_other_header(header: &Header) -> bool {
+    is_catalog_header(header) || (header.offers(&ITEM_NAMES) && SettingColumns::are_offered(header))
+}
+
+/// Returns whether any column could hold the quantity.
+pub fn offers_quantity(header: &Header) -> bool {
+    header.offers(&QUANTITY_NAMES)
+}
+
+/// Returns the likeliest columns of a header that needs a choice, so that its other columns can still be judged.
+pub fn likeliest(header: &Header, has_store: bool) -> Mapping {
+    let names = [ITEM_NAMES, QUANTITY_NAMES].into_iter().chain((!has_store).then_some(STORE_NAMES));
+    let columns = names.filter_map(|names| Some((names.field, *header.candidates(&names).first()?, None)));
+    let barcode =
+        header.best(&[&[BARCODE], &[BARCODE_ES_PT]]).first().map(|column| (Field::Code, *column, None));
+    Mapping { layout: Layout::of(header).name(), columns: columns.chain(barcode).collect() }
 }
 
 /// Returns whether a row is the header of a file that describes items, with or without their stock.
@@ -63,7 +80,7 @@ pub fn is_catalog_header(header: &Header) -> bool {
 }
 
 /// Returns the item's column in a file without stock. In a list of components, that is the kit.
-pub fn catalog_item(header: &Header, layout: Layout) -> Result<usize, String> {
+pub fn catalog_item(header: &Header, layout: Layout) -> Result<usize, Message> {
     match header.unclaimed(&[KIT])[..] {
         [kit]
             if !header.is_chosen(Field::Item)
@@ -76,7 +93,7 @@ pub fn catalog_item(header: &Header, layout: Layout) -> Result<usize, String> {
 }
 
 /// Returns the store's column, if the file has one.
-pub fn store(header: &Header, layout: Layout) -> Result<Option<usize>, String> {
+pub fn store(header: &Header, layout: Layout) -> Result<Option<usize>, Message> {
     let mut found = by_layout(header, layout.store_keys());
     if found.is_empty() && layout != Layout::ShopifyLocations {
         found = header.candidates(&STORE_NAMES);
@@ -94,7 +111,7 @@ pub fn store(header: &Header, layout: Layout) -> Result<Option<usize>, String> {
 }
 
 /// Returns the item's column.
-pub fn item(header: &Header, layout: Layout) -> Result<usize, String> {
+pub fn item(header: &Header, layout: Layout) -> Result<usize, Message> {
     let mut found = by_layout(header, layout.item_keys());
     if found.is_empty() {
         found = header.candidates(&ITEM_NAMES);
@@ -114,7 +131,7 @@ pub fn item(header: &Header, layout: Layout) -> Result<usize, String> {
 }
 
 /// Returns the quantity's column.
-pub fn quantity(header: &Header, layout: Layout, sample: Sampler<'_>) -> Result<usize, String> {
+pub fn quantity(header: &Header, layout: Layout, sample: Sampler<'_>) -> Result<usize, Message> {
     let mut found = by_layout(header, layout.quantity_keys());
     if found.is_empty() && !header.is_chosen(Field::Quantity) {
         let is_spelled = |names: &[&str]| names.iter().any(|name| header.has_spelling(name));
@@ -126,16 +143,7 @@ pub fn quantity(header: &Header, layout: Layout, sample: Sampler<'_>) -> Result<
             plausible_quantities(header, sample)
         };
     }
-    header.pick(Field::Quantity, found)?.ok_or_else(|| {
-        let missing = header.missing(Field::Quantity, "available");
-        if layout == Layout::ShopifyProducts {
-            format!(
-                "{missing}. A Shopify shop with several locations has its quantities in the inventory export"
-            )
-        } else {
-            missing
-        }
-    })
+    header.pick(Field::Quantity, found)?.ok_or_else(|| header.missing(Field::Quantity, "available"))
 }
 
 fn plausible_quantities(header: &Header, sample: Sampler<'_>) -> Vec<usize> {

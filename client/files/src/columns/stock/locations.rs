@@ -8,7 +8,7 @@ use super::layout::Layout;
 use crate::columns::content::Sampler;
 use crate::columns::header::{Header, is_listed, key};
 use crate::columns::vocabulary::{is_attribute, is_place_or_attribute};
-use crate::columns::warnings::quoted;
+use crate::message::{Message, codes, quoted};
 
 /// The columns of Shopify's export with one column per location that are not locations, apart from the options.
 const SHOPIFY_DETAILS: &str = "handle title sku hscode coo barcode binname";
@@ -74,8 +74,14 @@ impl<'a> Locations<'a> {
     }
 
     /// Keeps exactly the locations that `--location` names, whatever they look like.
-    pub fn choose(&mut self, header: &Header, names: &[String]) -> Result<(), String> {
+    pub fn choose(&mut self, header: &'a Header, names: &[String]) -> Result<(), Message> {
         let mut all = [std::mem::take(&mut self.columns), std::mem::take(&mut self.attributes)].concat();
+        if all.is_empty() {
+            // Any column of a plain file may be named after a store.
+            let is_free =
+                |column: &usize| !header.is_claimed_for_other(*column) && !header.name(*column).is_empty();
+            all.extend((0..header.width()).filter(is_free).map(|column| (column, header.name(column))));
+        }
         all.sort_unstable();
         for wanted in names {
             let exact = all.iter().find(|(_, name)| name == wanted);
@@ -84,12 +90,7 @@ impl<'a> Locations<'a> {
                     .find(|(column, name)| key(name) == key(wanted) || header.key(*column) == key(wanted))
             });
             self.columns.push(*found.ok_or_else(|| {
-                let (wanted, all) = (quoted(wanted), header.listed(positions(&all).into_iter()));
-                if all.is_empty() {
-                    "--location applies only to an export with one column per location".to_owned()
-                } else {
-                    format!("--location {wanted} is not one of the columns {all}")
-                }
+                codes::unknown_location(quoted(wanted), header.listed(positions(&all).into_iter()))
             })?);
         }
         self.columns.sort_unstable();
@@ -99,7 +100,7 @@ impl<'a> Locations<'a> {
 
     /// Sets aside the columns that hold only text, and checks that the others hold stock. This is needed where nothing in a
     /// column's name marks it as a location.
-    pub fn check_content(&mut self, header: &Header, sample: Sampler<'_>) -> Result<(), String> {
+    pub fn check_content(&mut self, header: &Header, sample: Sampler<'_>) -> Result<(), Message> {
         let columns = self.columns.clone();
         let contents = sample(&positions(&columns));
         let has_stock = contents.iter().any(|content| !content.is_only_text());
@@ -133,14 +134,11 @@ impl<'a> Locations<'a> {
             }
             return Ok(());
         }
-        Err(format!(
-            "the file has one column per location, but the values in {} do not look like stock; remove every column that is not a location, or name each location with --location",
-            header.listed(unlike_stock.into_iter())
-        ))
+        Err(codes::locations_unlike_stock(header.listed(unlike_stock.into_iter())))
     }
 
     /// Keeps only the location that `--store` names, unless there is only one, which `--store` renames.
-    pub fn select(&mut self, header: &Header, store: &StoreId) -> Result<(), String> {
+    pub fn select(&mut self, header: &Header, store: &StoreId) -> Result<(), Message> {
         let all = header.listed(self.columns.iter().map(|(column, _)| *column));
         if self.columns.len() > 1 {
             self.columns.retain(|(_, name)| key(name) == key(store.as_str()));
@@ -148,21 +146,19 @@ impl<'a> Locations<'a> {
         if self.columns.len() == 1 {
             return Ok(());
         }
-        Err(format!(
-            "the file has one column per location, and --store {} does not select one of them: {all}. Pass the name of a location, or add --column quantity=HEADER to import that column into this store",
-            quoted(store.as_str())
-        ))
+        Err(codes::store_is_no_location(quoted(store.as_str()), all))
     }
 
     /// Returns each column with the store that is named after its location.
-    pub fn stores(&self, header: &Header) -> Result<Vec<(usize, StoreId)>, String> {
+    pub fn stores(&self, header: &Header) -> Result<Vec<(usize, StoreId)>, Message> {
         let mut stores = Vec::new();
         let mut seen = HashSet::new();
         for &(quantity, name) in &self.columns {
             let column = quoted(header.name(quantity));
-            let store = StoreId::new(name).map_err(|error| format!("the column {column}: {error}"))?;
+            let store = StoreId::new(name)
+                .map_err(|error| codes::invalid_id(format!("the column {column}: {error}")))?;
             if !seen.insert(store.clone()) {
-                return Err(format!("the header has the column {column} twice; remove or rename one"));
+                return Err(codes::repeated_column(column));
             }
             stores.push((quantity, store));
         }

@@ -1,10 +1,13 @@
 //! Reads the rows of a stock file for `import`.
 
 pub mod candidates;
+mod expiry;
 pub mod layout;
 pub mod locations;
+mod matching;
 pub mod plan;
 pub mod sales_log;
+mod settings;
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -13,20 +16,29 @@ use holdfast_model::{ItemId, StoreId, Unit};
 use indicatif::ProgressBar;
 use serde_json::Value;
 
-use self::candidates::{is_catalog_header, is_header};
+use self::candidates::{is_catalog_header, is_header, is_other_header};
+use self::expiry::ExpiredLots;
 use self::layout::{COMPOSITE, Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
+use self::matching::{goods_document, match_columns};
 use self::plan::{Plan, StoreSource, Uncarried};
 use self::sales_log::SalesLogCheck;
 use super::StatedDetails;
+use super::baseline::{
+    BASELINE, BaselineSummary, Baselines, NOT_EDITED, RowColumns, keep_edited_entry, keep_edited_name,
+    keep_edited_row,
+};
 use super::catalog::CatalogReader;
 use super::header::{Field, Header, key};
 use super::ids::{is_one_of, product_code};
 use super::lists::filled;
-use super::source::{Mapping, REPEATED_HEADER, Source, TOTAL_ROW};
+use super::meaning::FileKind;
+use super::meaning::review::Review;
+use super::source::{NOT_SELECTED, REPEATED_HEADER, Source, TOTAL_ROW};
 use super::units::{self, FirstUnits};
-use super::warnings::quoted;
+use super::words::{SUPPLIER, SUPPLIER_ES_PT};
 use super::{CatalogLine, KnownItems, StockArgs, StockLine, StockOutcome, StockRow};
 use crate::FileError;
+use crate::message::{Message, codes, quoted};
 
 /// Odoo books the other side of each sale, purchase and loss in locations under these parents, which hold no real stock.
 const ODOO_VIRTUAL_LOCATIONS: [&str; 3] = ["Virtual Locations/", "Partner Locations/", "Partners/"];
@@ -55,6 +67,9 @@ pub struct StockReader {
     args: StockArgs,
     catalog: CatalogReader,
     first_units: FirstUnits,
+    review: Review,
+    expiries: ExpiredLots,
+    edits: RowColumns,
     /// Set for a pipe, which can be judged only once it has been read.
     sales_check: Option<SalesLogCheck>,
     /// The slot of the current record to read next. The record is finished if there is no such slot.
@@ -72,19 +87,33 @@ impl StockReader {
         let mut source = Source::open(path, args, qualifies, bar)?;
         // Only a file without a table of stock is searched for a table of items, so that a workbook may have both.
         if !qualifies(&source.header)
-            && !is_catalog_header(&source.header)
+            && !is_other_header(&source.header)
             && source.can_reread()
-            && let Ok(other) = Source::open(path, args, is_catalog_header, bar)
-            && is_catalog_header(&other.header)
+            && let Ok(other) = Source::open(path, args, is_other_header, bar)
+            && is_other_header(&other.header)
         {
             source = other;
         }
         let is_checked = !args.import.as_stock && !args.import.catalog_only;
-        let sales_check = if is_checked { SalesLogCheck::start(&source)? } else { None };
+        let sales_check = match is_checked.then(|| SalesLogCheck::start(&source)).transpose() {
+            Ok(check) => check.flatten(),
+            // An order has a number and a date too, but it also names a supplier.
+            Err(refusal) if source.header.has(SUPPLIER) || source.header.has(SUPPLIER_ES_PT) => {
+                source.mapping = candidates::likeliest(&source.header, args.store.is_some());
+                let document =
+                    goods_document(&source, &Review::of_whole_file(&source, FileKind::Stock), args);
+                return Err(document.map_or(refusal, |document| source.failure(document)));
+            }
+            Err(refusal) => return Err(refusal),
+        };
         let plan = match_columns(&mut source, args)?;
+        source.suggests_units = !args.import.adopt_units && !source.has_whole_numbers;
         source.id_rules.trusts_text |=
             matches!(plan.layout, Layout::Holdfast | Layout::HoldfastCatalog) && !source.is_spreadsheet();
         Ok(Self {
+            review: Review::new(&source, FileKind::Stock),
+            expiries: ExpiredLots::new(&source.header),
+            edits: plan.row_columns(&source.header),
             source,
             plan,
             args: args.clone(),
@@ -100,16 +129,62 @@ impl StockReader {
         &mut self.source.items
     }
 
+    /// Gives access to the comparison with an export's baseline, which is off until the caller names the cluster.
+    pub fn baselines(&mut self) -> &mut Baselines {
+        &mut self.source.baselines
+    }
+
+    /// Returns whether the file is an export of the catalog of the cluster with this `epoch`, and has no edit. Such a file is imported to
+    /// restore the entries. A pipe cannot be read ahead, so it counts as edited.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read.
+    pub fn is_unedited_catalog(&self, epoch: &str) -> Result<bool, FileError> {
+        if !self.is_catalog_only() || !self.source.can_reread() {
+            return Ok(false);
+        }
+        let mut reader = Self::open(self.source.path(), &self.args, &ProgressBar::hidden())?;
+        reader.baselines().compare_with(epoch, true);
+        while let Some(line) = reader.next()? {
+            if line.outcome != StockOutcome::Skipped(NOT_EDITED) {
+                return Ok(false);
+            }
+        }
+        Ok(reader.baseline_summary().is_own)
+    }
+
+    /// Returns what the baselines of the lines so far have shown.
+    pub fn baseline_summary(&self) -> BaselineSummary {
+        self.source.baselines.summary
+    }
+
+    /// Returns whether the file is an export of rows or a download of the back office, and has no baseline.
+    pub fn lacks_baseline(&self) -> bool {
+        let header = &self.source.header;
+        let is_download = header.has("forsale paravender") && header.has("incoming encamino acaminho");
+        (self.plan.layout == Layout::Holdfast || is_download) && !header.has_spelling(BASELINE)
+    }
+
+    /// Returns the label and the number of the lines that `--only` has left out.
+    pub fn not_selected(&self) -> (&'static str, u64) {
+        (NOT_SELECTED, self.source.filter.left_out)
+    }
+
     /// Returns each item whose stock is stated as a weight, a volume or a length, with its first line and a unit for it. There are
-    /// none if all such stock is whole, because the file then needs no units, or if the file is a pipe, which cannot be read ahead.
+    /// none if all such stock is whole and `--adopt-units` is absent, or if the file is a pipe, which cannot be read ahead.
     ///
     /// # Errors
     /// Fails if the file cannot be read.
     pub fn needed_units(&self) -> Result<HashMap<ItemId, (u64, Unit)>, FileError> {
-        let (mut found, mut has_fraction) = (HashMap::new(), false);
-        let in_header = self.plan.slots.first().and_then(|slot| units::stated(&self.source, slot.quantity));
+        let (mut found, mut has_fraction) = (HashMap::new(), self.args.import.adopt_units);
+        let Some(first) = self.plan.quantities().next() else { return Ok(found) };
+        if self.args.import.adopt_units && !self.source.can_reread() {
+            return Err(self
+                .source
+                .failure(codes::invalid_option("--adopt-units needs a file, and not a pipe")));
+        }
+        let in_header = units::stated(&self.source, first);
         if (self.plan.unit.is_none() && in_header.is_none())
-            || self.plan.slots.is_empty()
             || self.args.import.no_catalog
             || self.source.has_whole_numbers
             || !self.source.can_reread()
@@ -119,12 +194,11 @@ impl StockReader {
         let Self { mut source, plan, .. } =
             Self::open(self.source.path(), &self.args, &ProgressBar::hidden())?;
         while source.advance()? {
-            let unit = units::stated(&source, plan.slots[0].quantity).and_then(units::measure);
+            let unit = units::stated(&source, first).and_then(units::measure);
             let is_readable = source.record.problem().is_none();
             if let (Some(unit), true, Ok(item)) = (unit, is_readable, read_item(&mut source, &plan)) {
-                has_fraction |= plan.slots.iter().any(|slot| {
-                    source.whole(slot.quantity).is_err()
-                        && source.scaled(slot.quantity, unit.decimals()).is_ok()
+                has_fraction |= plan.quantities().any(|column| {
+                    source.whole(column).is_err() && source.scaled(column, unit.decimals()).is_ok()
                 });
                 found.entry(item).or_insert((source.record.line(), unit));
             }
@@ -146,28 +220,70 @@ impl StockReader {
             self.next_outcome()?
         } else {
             if !self.source.advance()? {
-                self.sales_check.take().map(|check| check.finish(&self.source)).transpose()?;
-                return Ok(None);
+                return self.finish().map(|()| None);
             }
             if let Some(check) = &mut self.sales_check {
                 check.add(&self.source.record);
             }
             self.next_slot = usize::MAX;
             self.match_new_columns()?;
-            let outcome = match self.outcome_of_record() {
+            let mut outcome = match self.outcome_of_record() {
                 Some(outcome) => outcome,
-                None if self.is_catalog_only() => self.outcome_without_stock(),
+                None if self.is_catalog_only() => {
+                    self.review.add(&self.source.record);
+                    self.outcome_without_stock()
+                }
                 None => {
                     self.warn_of_new_counts();
+                    self.review.add(&self.source.record);
                     self.next_slot = 0;
                     self.next_outcome()?
                 }
             };
             catalog = self.read_catalog(&outcome);
+            if let Some(line) = catalog.as_mut().filter(|_| self.is_catalog_only()) {
+                match keep_edited_entry(&mut self.source, line) {
+                    Ok(false) => {}
+                    Ok(true) => {
+                        line.faults.retain(|fault| fault.code != "alias_entry");
+                        if *line == CatalogLine::new(line.item.clone()) {
+                            (catalog, outcome) = (None, StockOutcome::Skipped(NOT_EDITED));
+                        }
+                    }
+                    Err(reason) => (catalog, outcome) = (None, StockOutcome::Rejected(reason)),
+                }
+            }
+            if !self.is_catalog_only() {
+                catalog = catalog.and_then(|line| keep_edited_name(&mut self.source, line));
+            }
+            catalog = catalog.and_then(|line| self.without_alias(line));
             // Whether a shop counts an item's stock does not matter to the catalog.
             if self.is_catalog_only() && catalog.is_some() { StockOutcome::CatalogOnly } else { outcome }
         };
         Ok(Some(StockLine { line: self.source.record.line(), outcome, catalog }))
+    }
+
+    /// Judges the file as a whole, once it has been read.
+    fn finish(&mut self) -> Result<(), FileError> {
+        self.sales_check.take().map(|check| check.finish(&self.source)).transpose()?;
+        if self.has_quantities() {
+            self.source.require(Vec::from_iter(goods_document(&self.source, &self.review, &self.args)))?;
+        }
+        self.expiries.finish(&mut self.source.warnings);
+        let mut choices = self.review.choices(&mut self.source, self.args.import.intent);
+        // An entry is the same in every store, on every date and in every state.
+        choices.retain(|choice| !self.is_catalog_only() || choice.code == "unused_variants");
+        self.source.require(choices)
+    }
+
+    /// Returns the item that the last result is about, if its ID can be read.
+    pub fn named_item(&mut self) -> Option<ItemId> {
+        let plan = &self.plan;
+        self.source.quietly(|source| {
+            let column = item_column(source, plan);
+            let item = source.item(column).ok()?;
+            Some(source.items.target(&item).clone())
+        })
     }
 
     /// Returns the rows that the last result is about, even if it was skipped or rejected. Those whose IDs cannot be read are missing.
@@ -184,6 +300,11 @@ impl StockReader {
             let item = source.items.target(&item).clone();
             slots.iter().filter_map(|slot| Some((source.store(&slot.store).ok()?, item.clone()))).collect()
         })
+    }
+
+    /// Returns whether the file states stock, and not only settings or catalog entries.
+    pub fn has_quantities(&self) -> bool {
+        self.plan.quantities().next().is_some()
     }
 
     /// Returns whether only names, barcodes and kits are read.
@@ -212,13 +333,17 @@ impl StockReader {
     }
 
     /// Returns the first warning of each kind. The list is complete at the end of the file.
-    pub fn warnings(&self) -> &[String] {
-        self.source.warnings.texts()
+    pub fn warnings(&self) -> &[Message] {
+        self.source.warnings.messages()
     }
 
     /// Returns the stores that are named after columns which may not be locations. An import must not create them.
     pub fn doubtful_stores(&self) -> Vec<StoreId> {
-        let slots = self.plan.slots.iter().filter(|slot| self.plan.doubtful.contains(&slot.quantity));
+        let slots = self
+            .plan
+            .slots
+            .iter()
+            .filter(|slot| slot.quantity.is_some_and(|column| self.plan.doubtful.contains(&column)));
         slots.filter_map(|slot| slot.store.fixed()).collect()
     }
 
@@ -251,6 +376,8 @@ impl StockReader {
     fn match_new_columns(&mut self) -> Result<(), FileError> {
         if self.source.refresh_header() {
             self.plan = match_columns(&mut self.source, &self.args)?;
+            self.review = Review::new(&self.source, FileKind::Stock);
+            self.edits = self.plan.row_columns(&self.source.header);
         }
         Ok(())
     }
@@ -259,13 +386,11 @@ impl StockReader {
     fn outcome_of_record(&mut self) -> Option<StockOutcome> {
         let source = &self.source;
         if let Some(problem) = source.record.problem() {
-            return Some(StockOutcome::Rejected(problem.to_owned()));
+            return Some(StockOutcome::Rejected(codes::malformed_line(problem)));
         }
         let line = source.record.line();
         if source.has_only_total_labels() {
-            self.source.warnings.once("total row", || {
-                format!("line {line} was skipped as a total row; pass --raw if its label is an ID")
-            });
+            self.source.warnings.once("total row", || codes::total_row(line));
             return Some(StockOutcome::Skipped(TOTAL_ROW));
         }
         let rule = self.plan.skip_rules.iter().find(|rule| {
@@ -274,11 +399,9 @@ impl StockReader {
                 Condition::Filled => !source.text(column).is_empty(),
             })
         })?;
-        let quantity = self.plan.slots.first().map_or("", |slot| source.text(slot.quantity));
+        let quantity = self.plan.quantities().next().map_or("", |column| source.text(column));
         if rule.label == PARENT && quantity.contains(|c: char| matches!(c, '1'..='9')) {
-            self.source.warnings.once("parent stock", || {
-                format!("line {line}: a parent product was skipped although it has stock of its own")
-            });
+            self.source.warnings.once("parent stock", || codes::parent_stock(line));
         }
         Some(StockOutcome::Skipped(rule.label))
     }
@@ -289,9 +412,10 @@ impl StockReader {
         self.next_slot += 1;
         Ok(match self.read_slot(slot) {
             Ok(StockOutcome::Row(row)) if self.plan.unit.is_some() => {
-                let checked =
-                    self.first_units.check(&mut self.source, self.plan.slots[slot].quantity, &row.item);
-                checked.map_err(|reason| self.source.failure(&reason))?;
+                if let Some(quantity) = self.plan.slots[slot].quantity {
+                    let checked = self.first_units.check(&mut self.source, quantity, &row.item);
+                    checked.map_err(|reason| self.source.failure(reason))?;
+                }
                 StockOutcome::Row(row)
             }
             Ok(outcome) => outcome,
@@ -335,18 +459,18 @@ impl StockReader {
             return None;
         }
         let item = item_column(source, plan);
-        let line = self.catalog.read(source, plan, item)?;
-        let target = source.items.target(&line.item);
+        self.catalog.read(source, plan, item)
+    }
+
+    fn without_alias(&self, line: CatalogLine) -> Option<CatalogLine> {
+        let target = self.source.items.target(&line.item);
         if *target == line.item {
             return Some(line);
         }
         // An alias may have been a duplicate with details of its own, so only a recall applies to its target.
         let stated = line.details?;
         let details = StatedDetails { stop_sale: stated.stop_sale.clone(), ..StatedDetails::default() };
-        let fault = format!(
-            "the details of {} were left out, because it has been merged; state them for {target}",
-            line.item
-        );
+        let fault = codes::alias_details(&line.item, target);
         let faults = Vec::from_iter((*stated != details).then_some(fault));
         let details = details.stop_sale.is_some().then(|| Box::new(details));
         (details.is_some() || !faults.is_empty()).then(|| CatalogLine {
@@ -360,30 +484,15 @@ impl StockReader {
         let source = &mut self.source;
         if let Some(&column) = self.plan.new_counts.iter().find(|column| !source.text(**column).is_empty()) {
             let (line, name) = (source.record.line(), source.header.name(column));
-            source.warnings.once("new count", || {
-                format!(
-                    "line {line}: the column {} is filled in but was not read; to read it, pass --column quantity=HEADER",
-                    quoted(name)
-                )
-            });
+            source.warnings.once("new count", || codes::unread_new_count(line, quoted(name)));
         }
     }
 
-    fn read_slot(&mut self, slot: usize) -> Result<StockOutcome, String> {
+    fn read_slot(&mut self, slot: usize) -> Result<StockOutcome, Message> {
         let (source, plan) = (&mut self.source, &self.plan);
         let slot = &plan.slots[slot];
-        let quantity = source.text(slot.quantity);
-        if quantity.eq_ignore_ascii_case(NOT_STOCKED) {
-            return Ok(StockOutcome::Skipped(NOT_STOCKED));
-        }
-        if quantity.is_empty()
-            && !plan.layout.leaves_untracked_empty()
-            && filled(source, plan.catalog.component).is_some_and(|column| source.text(column) != "[]")
-        {
-            return Ok(StockOutcome::Skipped(COMPOSITE));
-        }
-        if quantity.is_empty() && plan.layout.leaves_untracked_empty() {
-            return Ok(StockOutcome::Skipped(UNTRACKED));
+        if let Some(label) = slot.quantity.and_then(|column| label_without_stock(source, plan, column)) {
+            return Ok(StockOutcome::Skipped(label));
         }
         if plan.layout == Layout::Odoo
             && let StoreSource::Column(column) = slot.store
@@ -392,13 +501,6 @@ impl StockReader {
             return Ok(StockOutcome::Skipped("virtual location"));
         }
         let line = source.record.line();
-        if is_one_of(&NO_QUANTITY, quantity) {
-            let quantity = quoted(quantity);
-            source.warnings.once("no quantity", || {
-                format!("line {line}: the quantity {quantity} was taken to mean that stock is not tracked; write 0 if there is none")
-            });
-            return Ok(StockOutcome::Skipped(UNTRACKED));
-        }
         let named = read_item(source, plan)?;
         if source.items.is_untracked(&named)
             || plan.catalog.tracked.is_some_and(|column| source.flag(column) == Ok(false))
@@ -408,55 +510,55 @@ impl StockReader {
         let item = source.items.target(&named).clone();
         let alias = (named != item).then_some(named);
         if let Some(alias) = &alias {
-            source.warnings.once("alias", || {
-                format!("line {line}: {alias} was read as {item}, into which it has been merged")
-            });
+            source.warnings.once("alias", || codes::read_as_target(line, alias, &item));
         }
-        let on_hand = units::quantity(source, slot.quantity, &item)?;
+        let on_hand = slot.quantity.map(|column| units::quantity(source, column, &item)).transpose()?;
         if let StoreSource::Column(column) = slot.store {
             source.check_names_something(column)?;
         }
-        let level = |source: &mut Source, column| {
-            filled(source, column).map(|column| units::unsigned(source, column, &item)).transpose()
-        };
-        let row = StockRow {
+        let mut row = StockRow {
             store: source.store(&slot.store)?,
             on_hand,
-            safety_stock: level(source, plan.safety_stock)?
-                .map(|units| without_planned_buffer(source, plan, units)),
-            backorder_limit: level(source, plan.backorder_limit)?,
-            low_stock_at: level(source, plan.low_stock_at)?,
+            settings: plan.settings.read(source, &item)?,
+            lot: self.review.lot(&source.record),
             item,
             alias,
-            retired: filled(source, plan.retired).map(|column| source.flag(column)).transpose()?,
+            exported: None,
         };
-        warn_of_row(source, plan, on_hand);
+        keep_edited_row(source, &self.edits, slot.quantity, &mut row)?;
+        if row.is_blank() && (row.alias.is_some() || row.exported.is_none()) {
+            return Ok(StockOutcome::Skipped(if row.exported.is_some() { NOT_EDITED } else { "no setting" }));
+        }
+        if let Some((column, on_hand)) = slot.quantity.zip(on_hand).filter(|_| row.exported.is_none()) {
+            warn_of_row(source, plan, on_hand);
+            self.expiries.check(source, column, &row);
+        }
         Ok(StockOutcome::Row(row))
     }
 }
 
-/// Plans how to read the file with its current header, and prepares `source` for that.
-fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, FileError> {
-    let plan = Plan::new(&source.header, args, &|columns| source.sample(columns));
-    let plan = plan.map_err(|reason| source.failure(&reason))?;
-    if let Some(column) = plan.replaced_store {
-        source.check_single_store(column)?;
+/// Returns the label under which the current record is skipped, if its cell in `column` states no stock.
+fn label_without_stock(source: &mut Source, plan: &Plan, column: usize) -> Option<&'static str> {
+    let quantity = source.text(column);
+    if quantity.eq_ignore_ascii_case(NOT_STOCKED) {
+        return Some(NOT_STOCKED);
     }
-    if let Some(warning) = &plan.unread_warning {
-        source.warnings.once("unread columns", || warning.clone());
+    if is_one_of(&NO_QUANTITY, quantity) {
+        let (line, quantity) = (source.record.line(), quoted(quantity));
+        source.warnings.once("no quantity", || codes::no_quantity(line, quantity));
+        return Some(UNTRACKED);
     }
-    if let Some(doubt) = &plan.catalog.doubt {
-        source.warnings.once("catalog columns", || doubt.clone());
+    match quantity {
+        "" if plan.layout.leaves_untracked_empty() => Some(UNTRACKED),
+        "" if filled(source, plan.catalog.component).is_some_and(|column| source.text(column) != "[]") => {
+            Some(COMPOSITE)
+        }
+        "" if plan.skips_empty => Some(NOT_STOCKED),
+        _ => None,
     }
-    source.mapping = mapping(&plan);
-    source.has_three_decimals = plan.layout.writes_three_decimals();
-    // Every export of rows has these columns, also that of a past time.
-    source.has_whole_numbers |= plan.layout == Layout::Holdfast
-        || ["storeId", "itemId", "reserved", "onHand"].iter().all(|name| source.header.has_spelling(name));
-    Ok(plan)
 }
 
-fn read_item(source: &mut Source, plan: &Plan) -> Result<ItemId, String> {
+fn read_item(source: &mut Source, plan: &Plan) -> Result<ItemId, Message> {
     let column = item_column(source, plan);
     source.check_names_something(column)?;
     source.item(column)
@@ -469,7 +571,7 @@ fn item_column(source: &mut Source, plan: &Plan) -> usize {
     let (line, header) = (source.record.line(), &source.header);
     source.warnings.once("item fallback", || {
         let [code, other] = [plan.item, fallback].map(|column| quoted(header.name(column)));
-        format!("line {line} is the first without a {code}; such items are identified by their {other}")
+        codes::item_fallback(line, code, other)
     });
     fallback
 }
@@ -480,54 +582,18 @@ fn warn_of_row(source: &mut Source, plan: &Plan, on_hand: i64) {
         && matches!(source.header.key(plan.item), "product" | "productid")
         && product_code(source.text(plan.item)).is_none()
     {
-        source.warnings.once("no product code", || {
-            format!("line {line}: the product is not written as \"[CODE] name\", so the whole text is its ID")
-        });
+        source.warnings.once("no product code", || codes::no_product_code(line));
     }
-    for &Uncarried { column, state, consequence } in &plan.uncarried {
+    for &Uncarried { column, state, warning } in &plan.uncarried {
         let text = source.text(column);
         if text.contains(|c: char| matches!(c, '1'..='9')) || is_one_of(&["yes", "y", "true"], text) {
-            source
-                .warnings
-                .once(state, || format!("line {line} is the first with {state} units; {consequence}"));
+            source.warnings.once(state, || warning(line));
         }
     }
     let number = |column: usize| source.text(column).parse::<i64>().ok();
     let sum =
         plan.balance.and_then(|(available, reserved)| number(available)?.checked_add(number(reserved)?));
     if sum.is_some_and(|sum| sum != on_hand) {
-        source.warnings.once("edited export", || {
-            format!(
-                "line {line}: onHand was read, but it is not available plus reserved; if you edited available, pass --column quantity=available"
-            )
-        });
+        source.warnings.once("edited export", || codes::unbalanced_export(line));
     }
-}
-
-/// A planned safety stock that comes back unedited must not become the row's minimum.
-fn without_planned_buffer(source: &Source, plan: &Plan, safety_stock: u64) -> u64 {
-    let number = |column: usize| source.text(column).parse::<u64>().ok();
-    let unedited = plan.planned.filter(|&(planned, _)| number(planned) == Some(safety_stock));
-    safety_stock.saturating_sub(unedited.and_then(|(_, buffer)| number(buffer)).unwrap_or(0))
-}
-
-fn mapping(plan: &Plan) -> Mapping {
-    let mut columns = Vec::new();
-    if let Some(&StoreSource::Column(column)) = plan.slots.first().map(|slot| &slot.store) {
-        columns.push((Field::Store, column, None));
-    }
-    columns.push((Field::Item, plan.item, None));
-    columns.extend(plan.item_fallback.map(|column| (Field::Item, column, None)));
-    columns.extend(plan.slots.iter().map(|slot| (Field::Quantity, slot.quantity, slot.store.fixed())));
-    for (field, column) in [
-        (Field::Unit, plan.unit),
-        (Field::SafetyStock, plan.safety_stock),
-        (Field::BackorderLimit, plan.backorder_limit),
-        (Field::LowStockAt, plan.low_stock_at),
-        (Field::Retired, plan.retired),
-    ] {
-        columns.extend(column.map(|column| (field, column, None)));
-    }
-    columns.extend(plan.catalog.fields().into_iter().map(|(field, column)| (field, column, None)));
-    Mapping { layout: plan.layout.name(), columns }
 }

@@ -5,40 +5,28 @@ use holdfast_model::StoreId;
 use super::candidates;
 use super::layout::{Condition, Layout, RuleByKeys};
 use super::locations::{Locations, positions};
+use super::settings::SettingColumns;
 use crate::columns::StockArgs;
+use crate::columns::baseline::RowColumns;
 use crate::columns::catalog::CatalogColumns;
 use crate::columns::content::Sampler;
-use crate::columns::header::{Field, Header, Names, STORE_NAMES};
+use crate::columns::header::{Choices, Field, Header, STORE_NAMES};
 use crate::columns::units;
 use crate::columns::vocabulary::{Likelihood, is_attribute, likelihood};
-use crate::columns::warnings::quoted;
 use crate::columns::words::{AVAILABLE, CASES, ON_HAND, PIECES_ES_PT, QUANTITY, SKU, SKU_ES_PT, STOCK};
+use crate::message::{Message, argument, codes, quoted};
 
-const SAFETY_STOCK: Names =
-    Names { field: Field::SafetyStock, exact: "safetyStock", tiers: &[&["safetystock"]] };
-const BACKORDER_LIMIT: Names =
-    Names { field: Field::BackorderLimit, exact: "backorderLimit", tiers: &[&["backorderlimit"]] };
-const LOW_STOCK_AT: Names =
-    Names { field: Field::LowStockAt, exact: "lowStockAt", tiers: &[&["lowstockat"]] };
-const RETIRED: Names = Names { field: Field::Retired, exact: "retired", tiers: &[&["retired"]] };
+/// The most columns that a hint names with `--location`.
+const MAX_SUGGESTED_LOCATIONS: usize = 30;
 
-/// The states of units that belong to records that an import does not create, each with its names and the consequence.
-const UNCARRIED: [(&str, &[&str], &str); 3] = [
-    (
-        "blocked",
-        &["blocked", "unavailable", "damaged", "quarantine", "quarantined"],
-        "import creates no blocks, so they go on sale unless this cluster blocks them too (holdfast block create)",
-    ),
-    (
-        "committed",
-        &["committed", "allocated"],
-        "import creates no orders, so they go on sale again unless this cluster has the paid orders too",
-    ),
-    (
-        "incoming",
-        &["incoming"],
-        "import creates no transfers, so announce any that this cluster lacks (holdfast transfer expect)",
-    ),
+/// Builds the warning about a line.
+type LineWarning = fn(u64) -> Message;
+
+/// The states of units that belong to records that an import does not create, each with its names and its warning.
+const UNCARRIED: [(&str, &[&str], LineWarning); 3] = [
+    ("blocked", &["blocked", "unavailable", "damaged", "quarantine", "quarantined"], codes::blocked_units),
+    ("committed", &["committed", "allocated"], codes::committed_units),
+    ("incoming", &["incoming"], codes::incoming_units),
 ];
 /// The words that a column's key may have before or after the name of a state.
 const STATE_AFFIXES: [&str; 6] = ["", "qty", "quantity", "units", "stock", "noteditable"];
@@ -47,7 +35,7 @@ const STATE_AFFIXES: [&str; 6] = ["", "qty", "quantity", "units", "stock", "note
 pub struct Uncarried {
     pub column: usize,
     pub state: &'static str,
-    pub consequence: &'static str,
+    pub warning: LineWarning,
 }
 
 /// Where the store of a row comes from.
@@ -64,7 +52,7 @@ impl StoreSource {
         store: Option<&StoreId>,
         column: Option<usize>,
         usual: &str,
-    ) -> Result<(Self, Option<usize>), String> {
+    ) -> Result<(Self, Option<usize>), Message> {
         match (store, column) {
             (Some(store), _) => Ok((Self::Fixed(store.clone()), column)),
             (None, Some(column)) => Ok((Self::Column(column), None)),
@@ -84,7 +72,8 @@ impl StoreSource {
 /// A quantity column and its store. Each record yields one row per slot.
 pub struct Slot {
     pub store: StoreSource,
-    pub quantity: usize,
+    /// `None` in a file of settings alone.
+    pub quantity: Option<usize>,
 }
 
 /// Skips the records in which each of the columns meets its condition.
@@ -103,12 +92,9 @@ pub struct Plan {
     pub slots: Vec<Slot>,
     /// The column that states the unit of each record's quantities.
     pub unit: Option<usize>,
-    pub safety_stock: Option<usize>,
-    /// In Holdfast's own export, the columns of the planned safety stock and of its buffer.
-    pub planned: Option<(usize, usize)>,
-    pub backorder_limit: Option<usize>,
-    pub low_stock_at: Option<usize>,
-    pub retired: Option<usize>,
+    pub settings: SettingColumns,
+    /// Whether an empty quantity only means that the store does not carry the item, as in a file with a column for each store.
+    pub skips_empty: bool,
     pub uncarried: Vec<Uncarried>,
     pub skip_rules: Vec<SkipRule>,
     /// The file's own store column, if `--store` replaces it.
@@ -118,7 +104,7 @@ pub struct Plan {
     /// The columns `available` and `reserved` of Holdfast's own export, if on hand is read from `onHand`.
     pub balance: Option<(usize, usize)>,
     /// A warning about columns that could be expected to hold stock, but are not read.
-    pub unread_warning: Option<String>,
+    pub unread_warning: Option<Message>,
     /// The quantity columns that may not be locations at all.
     pub doubtful: Vec<usize>,
     pub catalog: CatalogColumns,
@@ -127,48 +113,59 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Plans how to read a table.
-    pub fn new(header: &Header, args: &StockArgs, sample: Sampler<'_>) -> Result<Self, String> {
+    /// Plans how to read a table, or returns every choice that its header needs.
+    pub fn new(header: &Header, args: &StockArgs, sample: Sampler<'_>) -> Result<Self, Vec<Message>> {
         use Field::{BackorderLimit, Item, LowStockAt, Quantity, Retired, SafetyStock, Store};
         let stock = [Store, Item, Quantity, SafetyStock, BackorderLimit, LowStockAt, Retired];
-        header.check_choices(&[&stock[..], &Field::CATALOG].concat())?;
+        header.check_choices(&[&stock[..], &Field::CATALOG].concat()).map_err(|choice| vec![choice])?;
         let layout = Layout::of(header);
         if args.import.catalog_only {
-            return Self::for_catalog(header, layout);
+            return Self::for_catalog(header, layout).map_err(|choice| vec![choice]);
         }
         let mut plan = match Self::for_stock(header, layout, args, sample) {
             Ok(plan) => plan,
-            Err(mut reason) => {
-                if layout == Layout::Plain {
-                    reason =
-                        header.with_other_missing(reason, &candidates::missing(header, args.store.is_some()));
-                }
+            Err(mut choices) => {
                 let plan = Self::for_catalog(header, layout).ok().filter(|_| !args.import.no_catalog);
-                let Some(plan) = plan else { return Err(reason) };
+                let Some(mut plan) = plan else { return Err(choices) };
                 if args.store.is_some() || plan.may_have_stock(header, sample) {
-                    return Err(format!(
-                        "{reason}. To import only names, barcodes and kits, pass --catalog-only"
-                    ));
+                    choices.push(codes::catalog_only_possible());
+                    return Err(choices);
                 }
+                let settings = SettingColumns::find(header, false).unwrap_or_default().fields();
+                plan.unread_warning = (!settings.is_empty()).then(|| {
+                    codes::unread_settings(header.listed(settings.into_iter().map(|(_, column)| column)))
+                });
                 return Ok(plan);
             }
         };
         if !args.import.no_catalog {
             let mut taken = vec![plan.item];
             for slot in &plan.slots {
-                taken.push(slot.quantity);
+                taken.extend(slot.quantity);
                 if let StoreSource::Column(column) = slot.store {
                     taken.push(column);
                 }
             }
-            plan.catalog = CatalogColumns::of(header, layout, &taken)?;
+            plan.catalog = CatalogColumns::of(header, layout, &taken).map_err(|choice| vec![choice])?;
+            // Beside stock or settings, the quantities would be read before the item has the unit.
+            plan.catalog.unit = None;
             plan.reads_name_from_item = layout == Layout::Odoo && !args.raw && !header.is_chosen(Field::Name);
         }
         Ok(plan)
     }
 
+    /// The columns of the quantities, which a file of settings or of catalog entries lacks.
+    pub fn quantities(&self) -> impl Iterator<Item = usize> {
+        self.slots.iter().filter_map(|slot| slot.quantity)
+    }
+
+    /// The columns that are compared with a baseline.
+    pub fn row_columns(&self, header: &Header) -> RowColumns {
+        RowColumns::find(header, self.quantities().next(), self.settings.low_stock_at.is_some())
+    }
+
     /// Plans to read only names, barcodes and kits.
-    fn for_catalog(header: &Header, layout: Layout) -> Result<Self, String> {
+    fn for_catalog(header: &Header, layout: Layout) -> Result<Self, Message> {
         let item = candidates::catalog_item(header, layout)?;
         let mut catalog = CatalogColumns::of(header, layout, &[item])?;
         let reads_name_from_item = layout == Layout::Odoo && !header.is_chosen(Field::Name);
@@ -196,11 +193,8 @@ impl Plan {
             } else {
                 None
             },
-            safety_stock: None,
-            planned: None,
-            backorder_limit: None,
-            low_stock_at: None,
-            retired: None,
+            settings: SettingColumns::default(),
+            skips_empty: false,
             uncarried: Vec::new(),
             skip_rules: skip_rules(header, layout),
             replaced_store: None,
@@ -243,45 +237,51 @@ impl Plan {
         layout: Layout,
         args: &StockArgs,
         sample: Sampler<'_>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, Vec<Message>> {
         use Field::{Quantity, Store};
-        let store = args.store.as_ref();
+        let (store, mut choices) = (args.store.as_ref(), Choices::default());
         let mut locations = Locations::of(header, layout);
         if !args.import.locations.is_empty() {
-            locations.choose(header, &args.import.locations)?;
+            locations.choose(header, &args.import.locations).map_err(|choice| vec![choice])?;
         } else if layout == Layout::ShopifyLocations {
             locations.restore_proven(header, sample);
         }
-        if header.is_chosen(Quantity) {
-            let chosen = candidates::quantity(header, layout, sample)?;
-            locations.columns.retain(|(column, _)| *column == chosen);
+        if !header.chosen(Quantity).is_empty() {
+            locations.columns.retain(|(column, _)| header.chosen(Quantity).contains(column));
         }
-        let (item, slots, replaced_store) = if locations.columns.is_empty() || header.is_chosen(Store) {
-            // A missing store is reported last: --store, which its message suggests, would not repair the other faults.
-            let quantity = candidates::quantity(header, layout, sample)?;
-            let item = candidates::item(header, layout)?;
-            if header.unclaimed(&["units", PIECES_ES_PT]).contains(&quantity)
-                && let Some(cases) = header.position(CASES)
-            {
-                return Err(units::unread_cases(header, cases));
+        let has_locations = !locations.columns.is_empty() && !header.is_chosen(Store);
+
+        let (slots, item, replaced_store) = if has_locations {
+            if header.is_chosen(Quantity) {
+                choices.take(candidates::quantity(header, layout, sample));
             }
-            let column = candidates::store(header, layout)?;
-            if layout.is_prestashop() && store.is_none() && column.is_none() {
-                return Err(
-                    "a PrestaShop export does not say where its stock is. Give the store with --store"
-                        .to_owned(),
-                );
-            }
-            let (store, replaced) = StoreSource::choose(header, store, column, "storeId")?;
-            (item, vec![Slot { store, quantity }], replaced)
+            let slots = choices.take(location_slots(header, layout, &mut locations, args, sample));
+            (slots, choices.take(candidates::item(header, layout)), None)
         } else {
-            let slots = location_slots(header, layout, &mut locations, args, sample)?;
-            (candidates::item(header, layout)?, slots, None)
+            let (quantity, hints) = quantity_column(header, layout, sample);
+            let quantity = choices.take(quantity);
+            let item = choices.take(candidates::item(header, layout));
+            // A missing store is reported last: --store, which its message suggests, would not repair the other faults.
+            let source = choices.take(candidates::store(header, layout).and_then(|column| {
+                if layout.is_prestashop() && store.is_none() && column.is_none() {
+                    return Err(codes::prestashop_store_needed("--store STORE"));
+                }
+                StoreSource::choose(header, store, column, "storeId")
+            }));
+            choices.0.extend(hints);
+            let replaced = source.as_ref().and_then(|(_, replaced)| *replaced);
+            let slot = source.zip(quantity).map(|((store, _), quantity)| vec![Slot { store, quantity }]);
+            (slot, item, replaced)
         };
+        let quantity = slots.as_ref().and_then(|slots| slots[0].quantity);
+        let unit = choices.take(units::column(header, quantity));
+        let settings = choices.take(SettingColumns::find(header, slots.is_none() || quantity.is_some()));
+        let ((slots, item), (unit, settings)) = choices.finish(slots.zip(item).zip(unit.zip(settings)))?;
+
         let is_new_count = |column: &usize| {
             let key = header.key(*column);
             (key == "onhandnew" || key.starts_with("newquantity"))
-                && slots.iter().all(|slot| slot.quantity != *column)
+                && slots.iter().all(|slot| slot.quantity != Some(*column))
         };
         let new_counts = (0..header.width()).filter(is_new_count).collect();
         let is_balanced = layout == Layout::Holdfast && !header.is_chosen(Quantity);
@@ -289,18 +289,16 @@ impl Plan {
             layout,
             item,
             item_fallback: item_fallback(header, layout, item),
-            unit: units::column(header, Some(slots[0].quantity))?,
-            safety_stock: header.find(&SAFETY_STOCK)?,
-            planned: header.position("plannedsafetystock").zip(header.position("plannedbuffer")),
-            backorder_limit: header.find(&BACKORDER_LIMIT)?,
-            low_stock_at: header.find(&LOW_STOCK_AT)?,
-            retired: header.find(&RETIRED)?,
+            unit,
+            settings,
+            skips_empty: has_locations && !layout.leaves_untracked_empty(),
             uncarried: uncarried(header),
             skip_rules: skip_rules(header, layout),
             replaced_store,
             new_counts,
             balance: header.position("available").zip(header.position("reserved")).filter(|_| is_balanced),
-            unread_warning: unread_warning(header, &locations, slots[0].quantity)
+            unread_warning: quantity
+                .and_then(|quantity| unread_warning(header, &locations, quantity))
                 .or_else(|| unread_id_warning(header, item)),
             doubtful: locations.doubtful,
             catalog: CatalogColumns::default(),
@@ -308,6 +306,58 @@ impl Plan {
             slots,
         })
     }
+}
+
+/// Returns the quantity's column, which a file of settings alone lacks, and hints for the case that it is missing.
+fn quantity_column(
+    header: &Header,
+    layout: Layout,
+    sample: Sampler<'_>,
+) -> (Result<Option<usize>, Message>, Vec<Message>) {
+    let missing = match candidates::quantity(header, layout, sample) {
+        Ok(quantity) => {
+            let is_part = header.unclaimed(&["units", PIECES_ES_PT]).contains(&quantity);
+            let cases = header.position(CASES).filter(|_| is_part);
+            return (
+                cases.map_or(Ok(Some(quantity)), |cases| Err(units::unread_cases(header, cases))),
+                Vec::new(),
+            );
+        }
+        Err(choice) if candidates::offers_quantity(header) || choice.code == "unknown_column" => {
+            return (Err(choice), Vec::new());
+        }
+        Err(missing) => missing,
+    };
+    let ids = candidates::likeliest(header, false).columns;
+    let is_open = |column: &usize| {
+        let name = header.name(*column);
+        !header.is_ignored(*column)
+            && !header.is_claimed_for_other(*column)
+            && ids.iter().all(|(_, used, _)| used != column)
+            && (!is_attribute(name) || likelihood(Field::Quantity, name) == Likelihood::Likely)
+    };
+    let open = Vec::from_iter((0..header.width()).filter(is_open));
+    let contents = open.iter().zip(sample(&open));
+    let numeric = contents.filter(|(_, content)| content.may_be_stock()).map(|(column, _)| *column);
+    let numeric = Vec::from_iter(numeric);
+    let settings = SettingColumns::find(header, false).unwrap_or_default().fields();
+    let may_have_stock = numeric.iter().any(|column| settings.iter().all(|(_, used)| used != column));
+    if layout == Layout::Plain
+        && !settings.is_empty()
+        && (header.is_chosen(Field::Quantity) || !may_have_stock)
+    {
+        return (Ok(None), Vec::new());
+    }
+    let mut hints = Vec::from_iter((layout == Layout::ShopifyProducts).then(codes::shopify_inventory_needed));
+    if layout == Layout::Plain && numeric.len() > 1 && !header.offers(&STORE_NAMES) {
+        let flags = numeric
+            .iter()
+            .take(MAX_SUGGESTED_LOCATIONS)
+            .map(|column| format!("--location {}", argument(header.name(*column))));
+        let suggestion = Vec::from_iter(flags).join(" ");
+        hints.push(codes::store_columns_possible(header.listed(numeric.into_iter()), suggestion));
+    }
+    (Err(missing), hints)
 }
 
 fn item_fallback(header: &Header, layout: Layout, item: usize) -> Option<usize> {
@@ -322,7 +372,7 @@ fn location_slots(
     locations: &mut Locations<'_>,
     args: &StockArgs,
     sample: Sampler<'_>,
-) -> Result<Vec<Slot>, String> {
+) -> Result<Vec<Slot>, Message> {
     let store = args.store.as_ref();
     if let Some(store) = store {
         locations.select(header, store)?;
@@ -339,18 +389,17 @@ fn location_slots(
     };
     Ok(stores
         .into_iter()
-        .map(|(quantity, store)| Slot { store: StoreSource::Fixed(store), quantity })
+        .map(|(quantity, store)| Slot { store: StoreSource::Fixed(store), quantity: Some(quantity) })
         .collect())
 }
 
-fn unread_warning(header: &Header, locations: &Locations<'_>, quantity: usize) -> Option<String> {
+fn unread_warning(header: &Header, locations: &Locations<'_>, quantity: usize) -> Option<Message> {
     if header.is_chosen(Field::Quantity) {
         return None;
     }
     if !locations.attributes.is_empty() {
-        return Some(format!(
-            "these columns were not read as stores, because they seem to hold money, a measure, a level or another property of the item: {}",
-            header.listed(positions(&locations.attributes).into_iter())
+        return Some(codes::attributes_not_stores(
+            header.listed(positions(&locations.attributes).into_iter()),
         ));
     }
     if let Some(cases) = header.position(CASES) {
@@ -358,33 +407,26 @@ fn unread_warning(header: &Header, locations: &Locations<'_>, quantity: usize) -
     }
     let rival =
         *header.unclaimed(&[QUANTITY, STOCK]).first().filter(|_| header.name(quantity) == "available")?;
-    Some(format!(
-        "the quantity was read from \"available\", which is Holdfast's name for it, and not from {}",
-        quoted(header.name(rival))
-    ))
+    Some(codes::available_preferred(quoted(header.name(rival))))
 }
 
-fn unread_id_warning(header: &Header, item: usize) -> Option<String> {
+fn unread_id_warning(header: &Header, item: usize) -> Option<Message> {
     let is_certain = header.is_chosen(Field::Item) || header.has(SKU) || header.has("itemid");
     let rival = *header.unclaimed(&[SKU_ES_PT]).first().filter(|rival| !is_certain && **rival != item)?;
     let [item, rival] = [item, rival].map(|column| quoted(header.name(column)));
-    Some(format!("items are identified by {item}, and not by {rival}; --column item=HEADER chooses"))
+    Some(codes::item_column_preferred(item, rival))
 }
 
 fn uncarried(header: &Header) -> Vec<Uncarried> {
     let mut found = Vec::new();
-    for (state, names, consequence) in UNCARRIED {
+    for (state, names, warning) in UNCARRIED {
         let is_state = |column: &usize| {
             let key = header.key(*column);
             let mut affixes =
                 names.iter().filter_map(|name| key.strip_prefix(name).or(key.strip_suffix(name)));
             affixes.any(|affix| STATE_AFFIXES.contains(&affix))
         };
-        found.extend((0..header.width()).filter(is_state).map(|column| Uncarried {
-            column,
-            state,
-            consequence,
-        }));
+        found.extend((0..header.width()).filter(is_state).map(|column| Uncarried { column, state, warning }));
     }
     found
 }

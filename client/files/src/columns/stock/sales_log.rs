@@ -9,21 +9,22 @@ use super::candidates;
 use super::layout::Layout;
 use crate::FileError;
 use crate::columns::header::{Header, STORE_NAMES, is_listed};
+use crate::columns::meaning::with_iso_date;
 use crate::columns::sales::QUANTITY;
 use crate::columns::sales::past_sales::item_candidates;
-use crate::columns::sales::sale_times::{DATE, TIME, TimeColumns, with_iso_date};
+use crate::columns::sales::sale_times::{DATE, TIME, TimeColumns};
 use crate::columns::source::{Source, text_of};
 use crate::columns::vocabulary;
-use crate::columns::warnings::quoted;
 use crate::columns::words::{
     AVAILABLE, AVAILABLE_ES_PT, COUNTED, COUNTED_ES_PT, IN_STOCK_ES_PT, LOT_WORDS, ON_HAND, OTHER_SOLD,
     PLACE, PLACE_ES_PT, RECEIPT, RECEIPT_ES_PT, RECEIPT_ID, SALE_DATE, SOLD, SOLD_ES_PT, STOCK, STOCK_ES_PT,
     TILL_RECEIPT,
 };
 use crate::input::Record;
+use crate::message::{argument, codes, quoted};
 
 /// The names of quantities that cannot be sales.
-const BALANCES: [&str; 8] =
+pub const BALANCES: [&str; 8] =
     [ON_HAND, AVAILABLE, AVAILABLE_ES_PT, STOCK, STOCK_ES_PT, IN_STOCK_ES_PT, COUNTED, COUNTED_ES_PT];
 /// The rows that are followed through the file, which bounds the memory of the check.
 const SAMPLED_ROWS: usize = 10_000;
@@ -151,10 +152,5 @@ fn has_close_dates(times: &[String]) -> bool {
 
 fn refusal(source: &Source, evidence: &str) -> FileError {
     let path = source.path().to_string_lossy();
-    source.failure(&format!(
-        "this looks like a sales log and not like stock, because {evidence}, so nothing was imported. To plan from past sales, run \
-         holdfast plan safety-stock --sales {} (with the same --store and --column, if any). To book sales, use holdfast sku sale or \
-         holdfast batch, or let holdfast-agent read the till's files. If the quantities are stock, pass --as-stock",
-        shlex::try_quote(&path).unwrap_or_default()
-    ))
+    source.failure(codes::sales_log(evidence, argument(&path)))
 }

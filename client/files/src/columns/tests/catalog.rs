@@ -23,7 +23,7 @@ pub fn entries(text: &str, flags: &[&str]) -> Vec<String> {
         let parts = entry.components.iter().map(|(item, qty)| format!("{item}*{}", qty.get()));
         let (codes, parts) = (Vec::from_iter(codes).join(" "), Vec::from_iter(parts).join(" "));
         let name = entry.name.map(|name| name.to_string()).unwrap_or_default();
-        let faults: String = entry.faults.iter().flat_map(|fault| ["!", fault.as_str()]).collect();
+        let faults: String = entry.faults.iter().flat_map(|fault| ["!", fault.text.as_str()]).collect();
         entries.push(format!("{}|{name}|{codes}|{parts}{faults}", entry.item));
     }
     entries

@@ -4,7 +4,7 @@ use clap::Parser;
 use holdfast_model::StoreId;
 use indicatif::ProgressBar;
 
-use crate::columns::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
+use crate::columns::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods, Intent};
 
 #[derive(Parser)]
 struct Flags {
@@ -22,6 +22,7 @@ pub fn read(text: &str, flags: &[&str]) -> Result<Vec<String>, String> {
         &args,
         StoreId::new("S1").unwrap(),
         super::known_items(),
+        Intent::default(),
         &ProgressBar::hidden(),
     );
     let mut reader = opened.map_err(|error| error.to_string())?;

@@ -7,7 +7,7 @@ use crate::money;
 fn costs(text: &str, flags: &[&str]) -> Vec<String> {
     let cost = |line: crate::columns::CatalogLine| match line.details.and_then(|details| details.cost) {
         Some(cost) => money::format(cost.minor_units().cast_signed(), cost.currency()),
-        None => line.faults.concat(),
+        None => line.faults.iter().map(|fault| fault.text.as_str()).collect(),
     };
     lines(text, flags).into_iter().map(cost).collect()
 }

@@ -45,7 +45,7 @@ fn a_file_that_english_names_suffice_for_keeps_its_columns() {
 #[test]
 fn one_message_names_every_missing_field() {
     let (file, flags) = ("Sklep,Towar,Stan\nS1,A,3\n", "--column item=HEADER --column quantity=HEADER");
-    check_refused(file, &[], &format!("{flags} --column store=HEADER"));
+    check_refused(file, &[], "--column quantity=HEADER --column item=HEADER --column store=HEADER");
     assert!(read(file, &[]).unwrap_err().ends_with(flags));
 }
 

@@ -5,6 +5,7 @@ mod catalog;
 mod counts;
 mod details;
 mod languages;
+mod meaning;
 mod past_sales;
 mod sales_log;
 mod units;
@@ -72,14 +73,18 @@ fn check(text: &str, flags: &[&str], expected: &[&str]) -> String {
     assert_eq!(outcomes.len(), expected.len(), "{text}: {outcomes:?}");
     for (outcome, expected) in outcomes.iter().zip(expected) {
         let fits = match outcome {
-            StockOutcome::Row(row) => format!("{}|{}|{}", row.store, row.item, row.on_hand) == *expected,
+            StockOutcome::Row(row) => {
+                format!("{}|{}|{}", row.store, row.item, row.on_hand.unwrap()) == *expected
+            }
             StockOutcome::CatalogOnly => *expected == "catalog",
             StockOutcome::Skipped(label) => expected.strip_prefix("skipped: ") == Some(*label),
-            StockOutcome::Rejected(why) => expected.strip_prefix('!').is_some_and(|part| why.contains(part)),
+            StockOutcome::Rejected(why) => {
+                expected.strip_prefix('!').is_some_and(|part| why.text.contains(part))
+            }
         };
         assert!(fits, "{text}: expected {expected}, got {outcome:?}");
     }
-    reader.warnings().join("\n")
+    Vec::from_iter(reader.warnings().iter().map(|warning| warning.text.as_str())).join("\n")
 }
 
 #[track_caller]
@@ -112,7 +117,10 @@ fn headers_match_in_any_spelling() {
 fn an_export_keeps_its_low_stock_level_and_warns_of_units_that_an_import_cannot_carry() {
     let header = "storeId,itemId,onHand,committed,blocked,incoming,lowStockAt\n";
     let (outcomes, reader) = try_read(&format!("{header}S1,A,9,0,0,0,3\n"), &[]).unwrap();
-    assert!(matches!(&outcomes[..], [StockOutcome::Row(row)] if row.low_stock_at == Some(3)), "{outcomes:?}");
+    assert!(
+        matches!(&outcomes[..], [StockOutcome::Row(row)] if row.settings.low_stock_at == Some(Some(3))),
+        "{outcomes:?}"
+    );
     assert!(reader.warnings().is_empty(), "{:?}", reader.warnings());
     let warnings = check(&format!("{header}S1,A,9,0,2,0,\nS1,B,9,1,1,4,\n"), &[], &["S1|A|9", "S1|B|9"]);
     for (line, state) in [(2, "blocked"), (3, "committed"), (3, "incoming")] {
@@ -142,8 +150,11 @@ fn holdfast_column_names_take_precedence_and_on_hand_overrides_available() {
     let export = "storeId,itemId,available,reserved,onHand,lastSeq,safetyStock,backorderLimit,retired\n";
     let (outcomes, reader) = try_read(&format!("{export}S1,A,6,4,10,5,3,2,TRUE\n"), &[]).unwrap();
     let [StockOutcome::Row(row)] = &outcomes[..] else { panic!("{outcomes:?}") };
-    assert_eq!((row.on_hand, row.safety_stock, row.backorder_limit), (10, Some(3), Some(2)));
-    assert_eq!(row.retired, Some(true));
+    assert_eq!(
+        (row.on_hand, row.settings.safety_stock, row.settings.backorder_limit),
+        (Some(10), Some(3), Some(2))
+    );
+    assert_eq!(row.settings.retired, Some(true));
     assert_eq!(reader.detected()["layout"], "Holdfast export");
     assert_eq!(reader.detected()["ignoredColumns"][0], "available");
     assert!(reader.describe().contains("quantity from \"onHand\""), "{}", reader.describe());
@@ -286,5 +297,5 @@ fn a_json_key_that_first_appears_late_is_read() {
     let early = "{\"storeId\":\"S1\",\"itemId\":\"A\",\"available\":1}\n".repeat(1500);
     let text = early + "{\"storeId\":\"S1\",\"itemId\":\"B\",\"available\":1,\"safetyStock\":2}\n";
     let (outcomes, _) = try_read(&text, &[]).unwrap();
-    assert!(matches!(outcomes.last(), Some(StockOutcome::Row(row)) if row.safety_stock == Some(2)));
+    assert!(matches!(outcomes.last(), Some(StockOutcome::Row(row)) if row.settings.safety_stock == Some(2)));
 }

@@ -26,7 +26,7 @@ fn check_sales(text: &str, flags: &[&str], expected: &[&str]) {
             format!("{} {store} {}", &rfc3339(time.at)[..16], goods.concat())
         }
         PastSaleOutcome::Skipped(label) => label.to_owned(),
-        PastSaleOutcome::Rejected(reason) => reason,
+        PastSaleOutcome::Rejected(reason) => reason.text,
     };
     let found = match PastSaleReader::open(file.path(), &args, Some(&store), items, &ProgressBar::hidden()) {
         Ok(mut reader) => std::iter::from_fn(|| reader.next().unwrap()).map(describe).collect(),

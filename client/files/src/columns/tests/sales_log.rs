@@ -26,13 +26,17 @@ fn dates_lots_and_repeated_rows_do_not_make_a_sales_log() {
     for text in [
         "timestamp,sku,qty\n2026-03-02 10:00,MUG,2\n2026-03-02 10:05,POT,1\n",
         "date,sku,qty\n2026-03-02,MUG,2\n2026-03-02,MUG,1\n",
-        "date,sku,qty\n2026-01-02,MUG,2\n2026-02-11,MUG,1\n2026-03-02,MUG,4\n",
         "date,Lot No,invoice,sku,qty\n2026-03-02,A,1,MUG,2\n2026-03-03,B,2,MUG,1\n",
         "timestamp,bin,sku,qty\n2026-03-02 10:00,A,MUG,2\n2026-03-02 10:05,B,MUG,1\n",
-        "date,sku,on hand\n2026-03-02,MUG,2\n2026-03-03,MUG,1\n",
         "date,sku,qty,units sold,last sale date\n2026-03-02,MUG,2,40,2026-03-01\n",
         "sku,qty,date sold\nMUG,1,\n",
     ] {
         assert_eq!(try_read(text, &["--store", "S"]).err(), None, "{text}");
+    }
+    for text in [
+        "date,sku,qty\n2026-01-02,MUG,2\n2026-02-11,MUG,1\n2026-03-02,MUG,4\n",
+        "date,sku,on hand\n2026-03-02,MUG,2\n2026-03-03,MUG,1\n",
+    ] {
+        check_refused(text, &["--store", "S"], "--only 'date=2026-03-0");
     }
 }

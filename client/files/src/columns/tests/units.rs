@@ -22,7 +22,7 @@ fn stock_is_read_in_the_items_unit() {
     }
     check("Store,SKU,Qty (g)\nX,CHEESE,350\n", &["--column", "quantity=Qty (g)"], &["X|CHEESE|350"]);
     let (outcomes, _) = try_read("SKU,Qty,Safety stock\nCHEESE,2,0.5\n", STORE).unwrap();
-    assert!(matches!(&outcomes[..], [StockOutcome::Row(row)] if row.safety_stock == Some(500)));
+    assert!(matches!(&outcomes[..], [StockOutcome::Row(row)] if row.settings.safety_stock == Some(500)));
     for kit in ["Kit,Component,Qty\nK,CHEESE,0.25\n", "SKU,Components\nK,CHEESE:0.25\n"] {
         assert_eq!(entries(kit, &[]), ["K|||CHEESE*250"]);
     }

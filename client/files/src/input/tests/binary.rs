@@ -68,10 +68,13 @@ fn a_formula_without_a_calculated_value_rejects_its_row() {
         let mut outcomes = Vec::new();
         while let Some(line) = reader.next().unwrap() {
             outcomes.push(match line.outcome {
-                StockOutcome::Row(row) => format!("{}: {}", row.item, row.on_hand),
-                StockOutcome::Rejected(why) => {
-                    why.split_once(" is a formula without a calculated value").expect(&why).0.to_owned()
-                }
+                StockOutcome::Row(row) => format!("{}: {}", row.item, row.on_hand.unwrap()),
+                StockOutcome::Rejected(why) => why
+                    .text
+                    .split_once(" is a formula without a calculated value")
+                    .expect(&why.text)
+                    .0
+                    .to_owned(),
                 StockOutcome::CatalogOnly => "catalog".to_owned(),
                 StockOutcome::Skipped(label) => label.to_owned(),
             });

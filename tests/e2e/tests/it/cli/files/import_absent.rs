@@ -106,7 +106,7 @@ async fn a_row_whose_line_is_rejected_or_skipped_is_never_zeroed() {
     let lines = "S1,A,3\nS1,A,1\nS1,BAD,six\nS1,UNSTOCKED,not stocked\nS1,4006381333931,8\n";
     shop.write("night.csv", &format!("{HEADER}{lines}"));
     let report = shop.json(&sync, 1).await;
-    assert_eq!(totals(&report, ["rejected", "skipped"]), [2, 1]);
+    assert_eq!(totals(&report, ["rejected", "skipped"]), [2, 2]);
     assert_eq!(totals(&report["absent"], ["total", "zeroed"]), [1, 1]);
     assert_eq!(balances(&shop, items).await, [3, 6, 4, 8, 0]);
 }

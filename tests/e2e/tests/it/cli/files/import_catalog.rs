@@ -11,7 +11,10 @@ const NAMED_STOCK: &str = "Store,SKU,Barcode,Name,On hand\nS1,A,5449000000996,Co
 
 async fn catalog(shop: &Fixture) -> Vec<Value> {
     let (text, _) = shop.run("export catalog --form jsonl", 0).await;
-    text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+    let mut entries: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    // It names the cluster.
+    entries.iter_mut().for_each(|entry| assert!(entry["baseline"].take().is_string()));
+    entries
 }
 
 async fn put(shop: &Fixture, item: &str, mut entry: Value) {

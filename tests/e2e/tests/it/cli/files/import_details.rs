@@ -28,7 +28,7 @@ async fn details_and_stores_survive_an_export_and_an_import_and_an_older_file_ke
         (&json!("2999-12-23T23:00:00.000Z"), &json!("CLOSED"))
     );
 
-    let exported = source.run("export catalog", 0).await.0;
+    let exported = source.catalog_csv().await;
     assert!(
         exported.contains(",Lácteos,,,1.250,KWD,Retirada 7\n") && exported.contains(",'=Acme,"),
         "{exported}"
@@ -47,18 +47,18 @@ async fn details_and_stores_survive_an_export_and_an_import_and_an_older_file_ke
     target.write("list.csv", &source.read("list.csv"));
     target.run("import catalog.csv", 0).await;
     target.run("store import list.csv", 0).await;
-    assert_eq!(target.run("export catalog", 0).await.0, exported);
+    assert_eq!(target.catalog_csv().await, exported);
     assert_eq!(target.json("store list", 0).await, stores);
 
     source.write("old.csv", "itemId,name,codes,components\nA,Mug,[],[]\nB,Cheese,[],[]\n");
     assert_eq!(source.json("import old.csv", 0).await["catalog"]["changed"], 2);
     let renamed = exported.replace("Taza", "Mug").replace("Queso", "Cheese");
-    assert_eq!(source.run("export catalog", 0).await.0, renamed);
+    assert_eq!(source.catalog_csv().await, renamed);
 
     source.write("recall.csv", "SKU,Stop sale\nB,no\nTYPO,recall\n");
     let (_, warnings) = source.run("import recall.csv", 1).await;
     assert!(warnings.contains("stays stopped") && warnings.contains("no entry and no row"), "{warnings}");
-    assert_eq!(source.run("export catalog", 0).await.0, renamed);
+    assert_eq!(source.catalog_csv().await, renamed);
 }
 
 #[tokio::test]

@@ -58,6 +58,22 @@ impl Fixture {
         serde_json::from_str(&self.run(&format!("-o json {line}"), code).await.0).unwrap()
     }
 
+    /// Writes `file.csv`, and imports it with `flags`, each of which follows a space.
+    pub async fn import(&self, text: &str, flags: &str, code: i32) -> Value {
+        self.write("file.csv", text);
+        self.json(&format!("import file.csv{flags}"), code).await
+    }
+
+    /// The catalog's export without its last column, the baseline, which names the cluster.
+    pub async fn catalog_csv(&self) -> String {
+        let (text, _) = self.run("export catalog", 0).await;
+        text.lines().flat_map(|line| [line.rsplit_once(',').unwrap().0, "\n"]).collect()
+    }
+
+    pub async fn get(&self, path: &str) -> Value {
+        self.http.get(path).await.expect(200).body
+    }
+
     pub async fn on_hand(&self, item: &str) -> i64 {
         self.http.get(&format!("/inventory/S1/items/{item}")).await.expect(200).body["onHand"]
             .as_i64()
@@ -76,6 +92,11 @@ impl Fixture {
         let metrics = self.http.get("/metrics").await.expect(200).text;
         metrics.lines().find(|line| line.starts_with("holdfast_keys ")).unwrap().to_owned()
     }
+}
+
+/// The codes in one of a report's lists of messages.
+pub fn codes(messages: &Value) -> Vec<&str> {
+    messages.as_array().unwrap().iter().map(|message| message["code"].as_str().unwrap()).collect()
 }
 
 pub fn minutes_ago(minutes: i64) -> String {

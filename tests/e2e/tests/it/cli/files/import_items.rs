@@ -56,7 +56,7 @@ async fn kilograms_are_imported_in_the_items_unit_and_survive_an_export() {
     assert_eq!([source.on_hand("FLOUR").await, source.on_hand("SUGAR").await], [12_500, 4000]);
     source.write("names.csv", "itemId,name,tracked\nFLOUR,Flour,\nBAG,Bag,no\n");
     source.run("import names.csv", 0).await;
-    let catalog = source.run("export catalog", 0).await.0;
+    let catalog = source.catalog_csv().await;
     assert!(
         catalog.contains("FLOUR,Flour,[],[],,kg,3,") && catalog.contains("BAG,Bag,[],[],false,"),
         "{catalog}"
@@ -70,10 +70,10 @@ async fn kilograms_are_imported_in_the_items_unit_and_survive_an_export() {
             std::fs::copy(source.dir.path().join(&name), target.dir.path().join(&name)).unwrap();
             target.run(&format!("import {name}"), 0).await;
         }
-        assert_eq!(target.run("export catalog", 0).await.0, catalog);
+        assert_eq!(target.catalog_csv().await, catalog);
         assert_eq!(target.rows().await, source.rows().await);
     }
-    assert!(source.read("rows.csv").contains(",12.500 kg,\n"));
+    assert!(source.read("rows.csv").contains(",12.500 kg,,hf_"));
 }
 
 #[tokio::test]
@@ -92,7 +92,7 @@ async fn a_file_gives_no_unit_to_an_item_that_any_store_stocks() {
     shop.run("sku create S2 FLOUR 7", 0).await;
     let report = shop.json("import stock-kilograms.csv --store S1", 1).await;
     assert_eq!(totals(&report, ["created", "rejected"]), [1, 1]);
-    assert!(shop.read("stock-kilograms.rejects.csv").contains("catalog put --unit"));
+    assert!(shop.read("stock-kilograms.rejects.csv").contains("--adopt-units"));
     shop.http.get("/catalog/FLOUR").await.expect(404);
 }
 

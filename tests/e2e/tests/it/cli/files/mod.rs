@@ -1,9 +1,13 @@
 //! Importing and exporting files, and undoing an import.
 
+mod edited_exports;
 pub mod export_columns;
 pub mod import_absent;
 pub mod import_catalog;
 pub mod import_details;
 pub mod import_export;
 pub mod import_items;
+mod meaning;
+mod round_trip;
 pub mod undo;
+mod undo_fields;

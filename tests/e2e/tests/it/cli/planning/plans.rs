@@ -241,8 +241,10 @@ async fn a_file_sets_a_minimum_but_an_exported_buffer_does_not() {
             ],
         )
         .await;
-        shell.json(&format!("import {file} --mode set")).await;
-        assert_eq!(safety_stock(&shell, "S1/FAST").await, 0, "{file}");
+        for flags in ["", " --as-of now"] {
+            shell.json(&format!("import {file} --mode set{flags}")).await;
+            assert_eq!(safety_stock(&shell, "S1/FAST").await, 0, "{file}{flags}");
+        }
     }
     shell.json("plan safety-stock --apply").await;
     let planned = safety_stock(&shell, "S1/FAST").await;

@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use holdfast_files::columns::{List, ListLine};
+use holdfast_files::columns::{List, ListLine, NOT_EDITED};
+use holdfast_files::message::{Cause, Message, WarningList, codes};
 use serde::Serialize;
+use serde_json::Value;
 
-use super::rejections::Rejections;
-use super::report::Rejection;
 use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
+use crate::import::rejections::Rejections;
+use crate::import::report::Rejection;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::quantity;
@@ -43,6 +45,8 @@ struct Change {
     /// The store or the transfer.
     id: String,
     change: String,
+    /// The parts of `change`, for a page that words it itself.
+    values: Value,
 }
 
 /// The results so far.
@@ -54,7 +58,7 @@ pub struct ListReport<'a> {
     unchanged: u64,
     changes: Vec<Change>,
     skipped: BTreeMap<&'static str, u64>,
-    warnings: Vec<String>,
+    warnings: WarningList,
 }
 
 /// The results, in the shape of `-o json`.
@@ -70,7 +74,8 @@ struct Printed<'a> {
     changes: &'a [Change],
     rejections: &'a [Rejection],
     reject_file: Option<&'a Path>,
-    warnings: &'a [String],
+    #[serde(flatten)]
+    warnings: &'a WarningList,
 }
 
 impl<'a> ListReport<'a> {
@@ -78,7 +83,7 @@ impl<'a> ListReport<'a> {
     pub fn start<T>(
         options: &'a ListOptions,
         out: &Output,
-        list: List<T>,
+        mut list: List<T>,
         raw: bool,
     ) -> Result<(Self, Vec<Line<T>>), Failure> {
         let reject_path =
@@ -90,20 +95,20 @@ impl<'a> ListReport<'a> {
             reject_path,
             rejections: Rejections::new(file, options.max_listed),
             applied: 0,
-            unchanged: 0,
+            unchanged: list.skipped.remove(NOT_EDITED).unwrap_or(0),
             changes: Vec::new(),
-            skipped: BTreeMap::new(),
-            warnings: Vec::new(),
+            skipped: list.skipped,
+            warnings: WarningList::default(),
         };
         out.note(&list.description);
         for warning in list.warnings {
             report.warn(out, warning);
         }
-        for label in list.skipped {
-            *report.skipped.entry(label).or_default() += 1;
+        if list.baselines.is_own && !list.baselines.has_edits {
+            report.warn(out, codes::nothing_edited());
         }
         let mut usable = Vec::new();
-        for ListLine { line, text, stated } in list.lines {
+        for ListLine { line, text, stated, .. } in list.lines {
             match stated {
                 Ok(stated) => usable.push(Line { number: line, text, stated }),
                 Err(reason) => report.rejections.add(line, &reason, &text)?,
@@ -112,19 +117,22 @@ impl<'a> ListReport<'a> {
         Ok((report, usable))
     }
 
-    pub fn warn(&mut self, out: &Output, warning: String) {
-        out.note(&format!("warning: {warning}"));
-        self.warnings.push(warning);
+    pub fn warn(&mut self, out: &Output, warning: Message) {
+        out.warn(&mut self.warnings, warning);
     }
 
-    pub fn reject<T>(&mut self, line: &Line<T>, reason: &str) -> CliResult {
-        self.rejections.add(line.number, &reason.replace("\n  ", "; "), &line.text)
+    pub fn reject<T>(&mut self, line: &Line<T>, reason: &Message) -> CliResult {
+        self.rejections.add(line.number, reason, &line.text)
     }
 
-    pub fn record<T>(&mut self, line: &Line<T>, id: String, change: String) {
+    pub fn skip(&mut self, label: &'static str) {
+        *self.skipped.entry(label).or_default() += 1;
+    }
+
+    pub fn record<T>(&mut self, line: &Line<T>, id: String, change: String, values: Value) {
         self.applied += 1;
         if self.changes.len() < self.options.max_listed {
-            self.changes.push(Change { line: line.number, id, change });
+            self.changes.push(Change { line: line.number, id, change, values });
         }
     }
 
@@ -179,7 +187,7 @@ impl<'a> ListReport<'a> {
         for (reason, count) in &self.skipped {
             out.line(&format!("skipped {count}: {reason}"))?;
         }
-        for Rejection { line, reason } in self.rejections.listed() {
+        for Rejection { line, cause: Cause(reason) } in self.rejections.listed() {
             out.note(&format!("line {line}: {reason}"));
         }
         let lines = quantity(rejected, "line", "lines");

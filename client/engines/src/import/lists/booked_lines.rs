@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_files::columns::{TransferKind, TransferLine};
+use holdfast_files::message::{Message, codes};
 use holdfast_sdk::api::time;
 use holdfast_sdk::api::{ErrorCode, Movement, Record, TransferDetails};
 use holdfast_sdk::model::{ReasonCode, TransferId, is_same_name};
@@ -18,7 +19,7 @@ pub enum Booking {
     /// It is booked with this other quantity.
     Other(u64),
     /// Its transfer is not what the line states. The text says why, and what to do.
-    Conflict(&'static str),
+    Conflict(Message),
 }
 
 /// Looks for `line`, which gets the ID `id` if it is a transfer.
@@ -50,23 +51,17 @@ pub async fn find(
     })
 }
 
-fn conflict(kind: TransferKind, line: &TransferLine, booked: &TransferDetails) -> Option<&'static str> {
+fn conflict(kind: TransferKind, line: &TransferLine, booked: &TransferDetails) -> Option<Message> {
     let suppliers = line.supplier.as_ref().zip(booked.supplier.as_ref());
     let is_redated =
         || line.expected_at.is_some_and(|at| booked.expected_at.as_deref().and_then(time::parse) != Some(at));
     Some(match booked.status.as_str() {
-        "CANCELLED" => {
-            "this line of the document has been cancelled; to book it again, use another reference"
-        }
-        "REQUESTED" if kind == TransferKind::Shipments => {
-            "this line of the document is requested and has not left; ship it with holdfast transfer document ship"
-        }
+        "CANCELLED" => codes::booked_and_cancelled(),
+        "REQUESTED" if kind == TransferKind::Shipments => codes::booked_as_request(),
         _ if suppliers.is_some_and(|(stated, known)| !is_same_name(stated.as_str(), known)) => {
-            "another supplier's document has this reference and item; use another reference"
+            codes::booked_for_other_supplier()
         }
-        "SHIPPED" if is_redated() => {
-            "this line of the document is already booked, for another date; correct that with holdfast transfer change"
-        }
+        "SHIPPED" if is_redated() => codes::booked_for_other_date(),
         _ => return None,
     })
 }

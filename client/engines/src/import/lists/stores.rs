@@ -3,15 +3,17 @@
 use std::collections::HashMap;
 
 use holdfast_files::columns::{ListArgs, StoreLine, read_stores, similarity_key};
+use holdfast_files::message::{codes, quoted};
 use holdfast_sdk::api::time::rfc3339;
 use holdfast_sdk::api::{StoreChange, StoreEntry};
 use holdfast_sdk::model::{StoreId, TradingState, VERSION_9};
 use holdfast_sdk::{Client, Error};
+use serde_json::json;
 
-use super::list_report::{ListOptions, ListReport};
-use crate::cluster::model_version;
+use super::report::{ListOptions, ListReport};
+use crate::cluster::{members, model_version};
 use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
+use crate::output::failure::{CliResult, Failure, refusal_message};
 use crate::{Task, clock};
 
 /// The options of an import of stores.
@@ -31,7 +33,7 @@ impl StoreImport {
     }
 
     async fn execute(self, client: &Client, out: &Output) -> CliResult {
-        let list = read_stores(&self.list.file, &self.reading)?;
+        let list = read_stores(&self.list.file, &self.reading, &members::epoch(client).await?)?;
         if !model_version::is_reached(client, VERSION_9).await? {
             return Err(Failure::Check(model_version::needed_by("a store's record", VERSION_9)));
         }
@@ -45,7 +47,7 @@ impl StoreImport {
             let store = &line.stated.store;
             let first = *first_lines.entry(store).or_insert(line.number);
             if first != line.number {
-                report.reject(line, &format!("duplicate of the store on line {first}"))?;
+                report.reject(line, &codes::duplicate_store(first))?;
                 continue;
             }
             let before = current.get(store).copied();
@@ -55,18 +57,21 @@ impl StoreImport {
                 continue;
             }
             if let Err(reason) = change.clone().into_command(store.clone()) {
-                report.reject(line, &reason)?;
+                report.reject(line, &codes::invalid_value(reason))?;
                 continue;
             }
             if let Some(old) = by_key.get(&similarity_key(store.as_str())).filter(|_| before.is_none()) {
-                let (new, old) = (store.as_str(), old.as_str());
-                report.warn(out, format!("the new store {new:?} and the existing store {old:?} differ only in case or punctuation"));
+                report.warn(out, codes::similar_new_store(quoted(store.as_str()), quoted(old.as_str())));
             }
             let sent =
                 if self.list.dry_run { Ok(()) } else { client.put_store(store, &change).await.map(drop) };
             match sent {
-                Ok(()) => report.record(line, store.to_string(), describe(&change, before.is_none())),
-                Err(error @ Error::Refused(_)) => report.reject(line, &Failure::from(error).text())?,
+                Ok(()) => {
+                    let mut values = json!(change);
+                    values["created"] = json!(before.is_none());
+                    report.record(line, store.to_string(), describe(&change, before.is_none()), values);
+                }
+                Err(Error::Refused(problem)) => report.reject(line, &refusal_message(&problem))?,
                 Err(error) => return Err(report.interrupted(error)),
             }
         }

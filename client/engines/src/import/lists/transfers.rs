@@ -2,24 +2,30 @@
 //!
 //! A transfer's ID is a hash of its reference, its stores and its item, so two imports of one file cannot both create it.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::hash_map::Entry;
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use holdfast_files::columns::{KnownItems, TransferArgs, TransferKind, TransferLine, read_transfers};
+use holdfast_files::columns::{
+    HELD_BACK, KnownItems, TransferArgs, TransferKind, TransferLine, read_transfers,
+};
+use holdfast_files::message::{Message, codes, listed};
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::api::{Adjustment, BatchCommand, NewShipment, Problem};
+use holdfast_sdk::api::{Adjustment, BatchCommand, ErrorCode, NewShipment, Problem};
 use holdfast_sdk::model::{
-    Command, ItemId, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9,
+    Command, ItemId, Quantity, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9,
 };
 use holdfast_sdk::{Client, Error};
+use serde_json::json;
 use sha2::{Digest, Sha256};
 use uuid::Builder;
 
 use super::booked_lines::{self, Booking};
-use super::list_report::{Line, ListOptions, ListReport};
+use super::report::{Line, ListOptions, ListReport};
 use crate::Task;
 use crate::cluster::{known_items, known_stores, model_version};
-use crate::output::failure::{CliResult, Failure};
+use crate::import::commands::create;
+use crate::output::failure::{CliResult, Failure, refusal_message};
 use crate::output::{Output, amounts};
 use crate::runs::{BATCH, CONCURRENT_READS};
 
@@ -50,6 +56,7 @@ impl TransferImport {
         let lines = check(client, kind, lines, &mut report).await?;
         let bar = out.progress(lines.len() as u64, "import");
         let aliases = known.aliases();
+        let mut new_items = BTreeSet::new();
         for lines in lines.chunks(BATCH) {
             let booked = stream::iter(lines)
                 .map(|(line, _)| {
@@ -70,17 +77,26 @@ impl TransferImport {
                         new.push((line, BatchCommand { command: command.clone(), idempotency_key: None }));
                     }
                     Booking::Same => report.record_unchanged(),
-                    Booking::Conflict(reason) => report.reject(line, reason)?,
+                    Booking::Conflict(reason) => report.reject(line, &reason)?,
                     Booking::Other(qty) => {
                         let qty = amounts::in_unit(qty.cast_signed(), known.unit_of(&line.stated.item));
-                        report.reject(line, &format!("this line of the document is already booked, with {qty}; correct that, or use another reference"))?;
+                        report.reject(line, &codes::booked_differently(qty))?;
                     }
                 }
             }
-            self.send(client, new, &known, &mut report).await?;
+            let mut missing = BTreeSet::new();
+            if kind == TransferKind::Deliveries {
+                let found = missing_rows(client, new.iter().map(|(line, _)| &line.stated), &known).await;
+                missing = found.map_err(|error| report.interrupted(error))?;
+            }
+            new_items.extend(missing.iter().map(|(_, item)| item.as_str()));
+            self.send(client, &missing, new, &known, &mut report).await?;
             bar.inc(lines.len() as u64);
         }
         bar.finish_and_clear();
+        if !new_items.is_empty() {
+            report.warn(out, codes::new_delivery_items(new_items.len(), listed(new_items)));
+        }
         if self.list.dry_run {
             out.note("a dry run does not check that the stores have the items and the stock");
         }
@@ -90,6 +106,7 @@ impl TransferImport {
     async fn send(
         &self,
         client: &Client,
+        missing: &BTreeSet<(&StoreId, &ItemId)>,
         new: Vec<(&Line<TransferLine>, BatchCommand)>,
         known: &KnownItems,
         report: &mut ListReport<'_>,
@@ -97,13 +114,18 @@ impl TransferImport {
         let (lines, commands): (Vec<_>, Vec<_>) = new.into_iter().unzip();
         let mut replies = Vec::new();
         if !self.list.dry_run && !commands.is_empty() {
-            replies = client.batch(commands).await.map_err(|error| report.interrupted(error))?;
+            let batch =
+                Vec::from_iter(missing.iter().map(|(store, item)| create(store, item, 0)).chain(commands));
+            replies = client
+                .batch(batch)
+                .await
+                .map_err(|error| report.interrupted(error))?
+                .split_off(missing.len());
         }
         for (index, line) in lines.into_iter().enumerate() {
             let stated = &line.stated;
             if let Some(refusal) = replies.get(index).and_then(|reply| reply.result.as_ref().err()) {
-                report
-                    .reject(line, &Failure::from(Error::Refused(Box::new(Problem::from(refusal)))).text())?;
+                report.reject(line, &refusal_message(&Problem::from(refusal)))?;
                 continue;
             }
             let end = |store: &Option<StoreId>| {
@@ -121,10 +143,68 @@ impl TransferImport {
                 line,
                 id,
                 format!("{qty} of {} from {} to {}", stated.item, end(&stated.from), end(&stated.to)),
+json!({"itemId": stated.item, "qty": stated.qty, "fromStoreId": stated.from, "toStoreId": stated.to, "supplier": stated.supplier}),
             );
         }
         Ok(())
     }
+}
+
+/// The rows that deliveries need, and that the cluster does not create because the catalog lacks their items.
+async fn missing_rows<'a>(
+    client: &Client,
+    lines: impl Iterator<Item = &'a TransferLine>,
+    known: &KnownItems,
+) -> Result<BTreeSet<(&'a StoreId, &'a ItemId)>, Error> {
+    let unlisted = lines.filter(|line| !known.contains(&line.item));
+    stream::iter(unlisted.filter_map(|line| Some((line.to.as_ref()?, &line.item))))
+        .map(|(store, item)| async move {
+            match client.row(store, item).await {
+                Err(error) if error.code() == Some(ErrorCode::UnknownItem) => Ok(Some((store, item))),
+                // The delivery is refused too, and its line says why.
+                Ok(_) | Err(Error::Refused(_)) => Ok(None),
+                Err(error) => Err(error),
+            }
+        })
+        .buffered(CONCURRENT_READS)
+        .try_filter_map(async |row| Ok(row))
+        .try_collect()
+        .await
+}
+
+/// Adds up the lots of each line of a document. Any other repeat is rejected, and then none of its item's lines there is booked.
+fn join_lots(
+    lines: Vec<Line<TransferLine>>,
+    report: &mut ListReport<'_>,
+) -> Result<Vec<Line<TransferLine>>, Failure> {
+    let mut joined: Vec<Line<TransferLine>> = Vec::new();
+    let (mut positions, mut lots, mut incomplete) = (HashMap::new(), HashSet::new(), HashSet::new());
+    for line in lines {
+        let id = id_of(&line.stated);
+        let is_new_lot = line.stated.lot.is_some_and(|lot| lots.insert((id, lot)));
+        let first = match positions.entry(id) {
+            Entry::Occupied(position) => &mut joined[*position.get()],
+            Entry::Vacant(position) => {
+                position.insert(joined.len());
+                joined.push(line);
+                continue;
+            }
+        };
+        let is_part =
+            is_new_lot && first.stated.lot.is_some() && first.stated.expected_at == line.stated.expected_at;
+        if let Some(sum) =
+            Quantity::new(first.stated.qty.get() + line.stated.qty.get()).ok().filter(|_| is_part)
+        {
+            first.stated.qty = sum;
+        } else {
+            incomplete.insert(id);
+            report.reject(&line, &codes::duplicate_transfer(first.number))?;
+        }
+    }
+    for _ in joined.extract_if(.., |line| incomplete.contains(&id_of(&line.stated))) {
+        report.skip(HELD_BACK);
+    }
+    Ok(joined)
 }
 
 /// A line may have been booked before its item was renamed, under one of its `aliases`.
@@ -154,22 +234,14 @@ async fn check(
     let directory = known_stores::directory(client).await?;
     let stores: Option<BTreeSet<StoreId>> =
         directory.map(|all| all.into_iter().map(|it| it.store_id).collect());
-    let (mut first_lines, mut usable) = (HashMap::new(), Vec::new());
-    for line in lines {
+    let mut usable = Vec::new();
+    for line in join_lots(lines, report)? {
         let stated = &line.stated;
-        let first = *first_lines.entry(id_of(stated)).or_insert(line.number);
         let unknown = stores.as_ref().and_then(|stores| {
             let store = stated.from.iter().chain(&stated.to).find(|store| !stores.contains(store))?;
-            Some(known_stores::unknown(store, stores))
+            Some(codes::unknown_store(store, known_stores::unknown(store, stores)))
         });
-        let command = match unknown {
-            Some(reason) => Err(reason),
-            None if first != line.number => Err(format!(
-                "duplicate of line {first}; state an item once for each document and pair of stores"
-            )),
-            None => command_of(kind, stated),
-        };
-        match command {
+        match unknown.map_or_else(|| command_of(kind, stated), Err) {
             Ok(command) => usable.push((line, command)),
             Err(reason) => report.reject(&line, &reason)?,
         }
@@ -188,17 +260,19 @@ fn id_of(line: &TransferLine) -> TransferId {
     })
 }
 
-fn command_of(kind: TransferKind, line: &TransferLine) -> Result<Command, String> {
+fn command_of(kind: TransferKind, line: &TransferLine) -> Result<Command, Message> {
     let Some(to) = &line.to else {
-        let store = line.from.clone().ok_or("the line has no store")?;
+        let store = line.from.clone().ok_or_else(|| codes::missing_line_store("from"))?;
         let reason = Reason::new(line.supplier.as_ref().map_or(SUPPLIER_RETURN, Reference::as_str));
-        let mut body =
-            Adjustment::new(-line.qty.get().cast_signed(), reason.map_err(|error| error.to_string())?);
+        let mut body = Adjustment::new(
+            -line.qty.get().cast_signed(),
+            reason.map_err(|error| codes::invalid_value(error.to_string()))?,
+        );
         (body.to_supplier, body.reference) = (true, line.reference.clone());
         return Ok(body.into_command(store, line.item.clone()));
     };
     if line.from.as_ref() == Some(to) {
-        return Err("the source and the destination are the same store".to_owned());
+        return Err(codes::same_stores());
     }
     let mut body = NewShipment::new(line.item.clone(), to.clone(), line.qty);
     body.transfer_id = Some(id_of(line));
@@ -207,7 +281,7 @@ fn command_of(kind: TransferKind, line: &TransferLine) -> Result<Command, String
     body.reference.clone_from(&line.reference);
     body.expected_at = line.expected_at.map(rfc3339);
     body.requested = kind == TransferKind::Requests;
-    body.into_command()
+    body.into_command().map_err(codes::invalid_value)
 }
 
 #[cfg(test)]
@@ -218,10 +292,11 @@ mod tests {
     fn the_id_of_a_line_is_stable_and_does_not_depend_on_its_quantity() {
         let line = |qty: u64| TransferLine {
             id: None,
+            lot: None,
             from: "S1".parse().ok(),
             to: "S2".parse().ok(),
             item: "MUG".parse().unwrap(),
-            qty: holdfast_sdk::model::Quantity::new(qty).unwrap(),
+            qty: Quantity::new(qty).unwrap(),
             supplier: None,
             reference: "TR-1".parse().ok(),
             expected_at: None,

@@ -1,6 +1,8 @@
 //! The part that the readers of stock, sales and counts share: it steps through a table and reads the current record's cells as IDs,
 //! numbers and flags.
 
+mod numbers;
+
 use std::borrow::Cow;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -10,7 +12,7 @@ use indicatif::ProgressBar;
 use serde_json::{Value, json};
 
 use super::StockArgs;
-use super::catalog::split_currency;
+use super::baseline::{BASELINE, Baselines};
 use super::content::{Content, SAMPLE_RECORDS};
 use super::header::{ColumnChoice, Field, Header, key_chars};
 use super::ids::{
@@ -18,18 +20,26 @@ use super::ids::{
     text_formula,
 };
 use super::known::KnownItems;
-use super::number::{DecimalMark, NumberError, proven_mark, scaled};
+use super::meaning::{FileKind, Filter, Role};
+use super::number::DecimalMark;
 use super::stock::layout::Layout;
 use super::stock::plan::StoreSource;
-use super::warnings::{Warnings, quoted};
+use super::warnings::Warnings;
+use super::words::{BARCODE, BARCODE_ES_PT};
 use crate::FileError;
 use crate::cell_text::unescape;
 use crate::input::{Cell, CellKind, FormatArgs, Record, Table, UNCALCULATED};
+use crate::message::{Message, codes, listed, quoted};
 
 /// The label of rows that sum up others.
 pub const TOTAL_ROW: &str = "total row";
 /// The label of copies of the header, which joined files and printed reports have.
 pub const REPEATED_HEADER: &str = "repeated header";
+
+/// The label of usable lines that are left out, because they may state only a part of their item's goods.
+pub const HELD_BACK: &str = "another line of the item was rejected";
+/// The label of the lines that `--only` does not select.
+pub const NOT_SELECTED: &str = "not selected";
 
 /// The columns that a reader uses.
 #[derive(Default)]
@@ -80,6 +90,14 @@ pub struct Source {
     pub mapping: Mapping,
     pub id_rules: IdRules,
     pub warnings: Warnings,
+    /// Whether a message about an item without a unit may suggest `--adopt-units`.
+    pub suggests_units: bool,
+    pub filter: Filter,
+    /// The columns that `--split-variants` adds to an item's ID.
+    pub split_variants: Vec<usize>,
+    /// The file's own store column, if `--store` replaces it.
+    pub replaced_store: Option<usize>,
+    pub baselines: Baselines,
 }
 
 impl Source {
@@ -89,11 +107,30 @@ impl Source {
         is_header: fn(&Header) -> bool,
         bar: &ProgressBar,
     ) -> Result<Self, FileError> {
-        let table = open_table(path, &args.format, &args.columns, is_header, bar)?;
+        let ignored = args.selection.ignored.iter().map(|name| ColumnChoice::new(Field::Ignored, name));
+        let locations = args.import.locations.iter().map(|name| ColumnChoice::new(Field::Location, name));
+        let choices = Vec::from_iter(args.columns.iter().cloned().chain(ignored).chain(locations));
+        let table = open_table(path, &args.format, &choices, is_header, bar)?;
+        let header = Header::new(table.header(), &choices);
+        let refuse = |cause| FileError::of(path, vec![cause]);
+        let mut split_variants = Vec::new();
+        if args.selection.split_variants {
+            split_variants = header.with_role(Role::Variant, FileKind::Stock);
+            if split_variants.is_empty() {
+                return Err(refuse(codes::no_variant_columns(header.listed(0..header.width()))));
+            }
+        }
+        let mut baselines = Baselines::default();
+        baselines.column = header.position(BASELINE);
         Ok(Self {
             path: path.to_owned(),
             format: args.format.clone(),
-            choices: args.columns.clone(),
+            choices,
+            suggests_units: false,
+            filter: Filter::new(&args.selection, &header).map_err(refuse)?,
+            split_variants,
+            replaced_store: None,
+            baselines,
             is_header,
             raw: args.raw,
             unescapes: !args.raw && table.detected().format == "CSV",
@@ -105,7 +142,7 @@ impl Source {
             has_three_decimals: false,
             has_whole_numbers: args.import.whole_numbers,
             items: KnownItems::default(),
-            header: Header::new(table.header(), &args.columns),
+            header,
             record: Record::default(),
             mapping: Mapping::default(),
             id_rules: IdRules { trusts_text: args.raw, strips_point_zero: false },
@@ -115,8 +152,18 @@ impl Source {
     }
 
     /// Builds an error about the whole file.
-    pub fn failure(&self, reason: &str) -> FileError {
-        FileError::new(&self.path, &reason)
+    pub fn failure(&self, cause: Message) -> FileError {
+        FileError::of(&self.path, vec![cause])
+    }
+
+    /// Refuses the file if it needs any of these `choices`.
+    pub fn require(&self, choices: Vec<Message>) -> Result<(), FileError> {
+        if choices.is_empty() { Ok(()) } else { Err(FileError::of(&self.path, choices)) }
+    }
+
+    /// The start of the text above the header.
+    pub fn title(&self) -> &str {
+        &self.table.detected().title
     }
 
     pub fn path(&self) -> &Path {
@@ -128,9 +175,17 @@ impl Source {
         matches!(self.table.detected().format, "CSV" | "xlsx")
     }
 
-    /// Moves to the next record. Returns false at the end of the file.
+    /// Moves to the next record that `--only` selects. Returns false at the end of the file.
     pub fn advance(&mut self) -> Result<bool, FileError> {
-        self.table.next(&mut self.record)
+        while self.table.next(&mut self.record)? {
+            if self.filter.admit(&self.record) {
+                if let Some(column) = self.baselines.column {
+                    self.baselines.start_line(text_of(&self.record, column));
+                }
+                return Ok(true);
+            }
+        }
+        self.filter.check_any(&self.header).map(|()| false).map_err(|cause| self.failure(cause))
     }
 
     /// Takes over the keys that a JSON record has added to the header. Returns whether there were any.
@@ -160,32 +215,46 @@ impl Source {
         result
     }
 
-    pub fn store(&mut self, source: &StoreSource) -> Result<StoreId, String> {
+    pub fn store(&mut self, source: &StoreSource) -> Result<StoreId, Message> {
         match source {
             StoreSource::Fixed(store) => Ok(store.clone()),
             StoreSource::Column(column) => {
                 let (name, line) = (self.header.name(*column), self.record.line());
                 let (text, kind) = id_text(&self.record, *column, name, self.unescapes)?;
                 let text = self.id_rules.check(Cell { text: &text, kind }, name, line, &mut self.warnings)?;
-                self.stores.get(text, line, &mut self.warnings)
+                let restored = self.baselines.with_lost_zeros(text, true);
+                if let Some(id) = &restored {
+                    self.warnings.once("lost zeros", || codes::id_zeros_restored(line, text, id));
+                }
+                self.stores.get(restored.as_deref().unwrap_or(text), line, &mut self.warnings)
             }
         }
     }
 
-    pub fn item(&mut self, column: usize) -> Result<ItemId, String> {
+    pub fn item(&mut self, column: usize) -> Result<ItemId, Message> {
         let has_codes = !self.raw && matches!(self.header.key(column), "product" | "productid");
-        self.id(column, |text| {
-            let code = if has_codes { product_code(text) } else { None };
-            ItemId::new(code.unwrap_or(text)).map_err(|error| error.to_string())
-        })
+        let build = |text: &str| ItemId::new(text).map_err(|error| codes::invalid_id(error.to_string()));
+        let item = self.id(column, |text| build(product_code(text).filter(|_| has_codes).unwrap_or(text)))?;
+        if let Some(id) = self.baselines.with_lost_zeros(item.as_str(), false) {
+            let line = self.record.line();
+            self.warnings.once("lost zeros", || codes::id_zeros_restored(line, &item, &id));
+            return build(&id);
+        }
+        if self.split_variants.is_empty()
+            || [BARCODE, BARCODE_ES_PT].iter().any(|keys| self.header.is_named(column, keys))
+        {
+            return Ok(item);
+        }
+        let variants = self.split_variants.iter().map(|column| self.text(*column));
+        build(&super::variant_id(item.as_str(), variants))
     }
 
     /// Checks the ID in a cell and passes it to `build`.
     pub fn id<T>(
         &mut self,
         column: usize,
-        build: impl FnOnce(&str) -> Result<T, String>,
-    ) -> Result<T, String> {
+        build: impl FnOnce(&str) -> Result<T, Message>,
+    ) -> Result<T, Message> {
         let (name, line) = (self.header.name(column), self.record.line());
         let (text, kind) = id_text(&self.record, column, name, self.unescapes)?;
         build(self.id_rules.check(Cell { text: &text, kind }, name, line, &mut self.warnings)?)
@@ -196,88 +265,8 @@ impl Source {
         self.items.unit_of(item).filter(|_| !self.has_whole_numbers)
     }
 
-    /// Reads a cell as a whole number.
-    pub fn whole(&mut self, column: usize) -> Result<i64, String> {
-        self.scaled(column, 0)
-    }
-
-    /// Reads a cell with up to `decimals` decimals, as a whole number of its last decimal place.
-    pub fn scaled(&mut self, column: usize, decimals: u8) -> Result<i64, String> {
-        self.check_calculated(column)?;
-        let mut result = self.scaled_with(column, self.given_mark, decimals);
-        if result == Err(NumberError::Ambiguous) {
-            let is_decided = self.has_three_decimals && self.text(column).contains('.');
-            let mark = if is_decided { Some(DecimalMark::Point) } else { self.file_mark() };
-            result = self.scaled_with(column, mark, decimals);
-        }
-        result.map_err(|error| {
-            let (name, text) = (self.header.name(column), self.text(column));
-            match (error, self.given_mark) {
-                _ if text.is_empty() => format!("{name} is missing"),
-                (NumberError::Invalid | NumberError::Fraction, _) if decimals > 0 => {
-                    format!("{name} {} is not a number with at most {decimals} decimals", quoted(text))
-                }
-                (NumberError::Invalid, Some(mark)) => {
-                    format!(
-                        "{name} {} is not a whole number with --decimal-mark {}",
-                        quoted(text),
-                        mark.name()
-                    )
-                }
-                _ => format!("{name} {} {}", quoted(text), error.explanation()),
-            }
-        })
-    }
-
-    /// Reads `number`, which is the amount in a cell without its currency, as a whole number of its last of `decimals` places.
-    pub fn amount(
-        &mut self,
-        column: usize,
-        number: &str,
-        decimals: u8,
-        has_point: bool,
-    ) -> Result<i64, String> {
-        self.check_calculated(column)?;
-        let result = if self.record.cell(column).is_some_and(|cell| cell.kind == CellKind::Number) {
-            // A calculated cost can have any number of decimals.
-            let end = number.find('.').map_or(usize::MAX, |point| point + 1 + usize::from(decimals));
-            scaled(number.get(..end).unwrap_or(number), Some(DecimalMark::Point), decimals)
-        } else {
-            match scaled(number, self.given_mark, decimals) {
-                Err(NumberError::Ambiguous) if has_point => {
-                    scaled(number, Some(DecimalMark::Point), decimals)
-                }
-                Err(NumberError::Ambiguous) => scaled(number, self.cost_mark(column), decimals),
-                result => result,
-            }
-        };
-        result.map_err(|error| {
-            let why = match error {
-                NumberError::Invalid => "is not an amount such as 12.99",
-                NumberError::Fraction => "has too many decimals",
-                NumberError::OutOfRange | NumberError::Rounded | NumberError::Ambiguous => {
-                    error.explanation()
-                }
-            };
-            format!("{} {} {why}", self.header.name(column), quoted(self.text(column)))
-        })
-    }
-
-    /// Reads a cell as a number that is not negative.
-    pub fn unsigned(&mut self, column: usize) -> Result<u64, String> {
-        let value = self.whole(column)?;
-        self.not_negative(column, value)
-    }
-
-    /// Checks the `value` that was read from `column`.
-    pub fn not_negative(&self, column: usize, value: i64) -> Result<u64, String> {
-        u64::try_from(value).map_err(|_| {
-            format!("{} must not be negative, got {}", self.header.name(column), self.text(column))
-        })
-    }
-
     /// Reads a cell as true or false.
-    pub fn flag(&self, column: usize) -> Result<bool, String> {
+    pub fn flag(&self, column: usize) -> Result<bool, Message> {
         self.check_calculated(column)?;
         match self.text(column) {
             text if is_one_of(
@@ -308,7 +297,7 @@ impl Source {
             {
                 Ok(false)
             }
-            text => Err(format!("{} must be true or false, got {}", self.header.name(column), quoted(text))),
+            text => Err(codes::not_a_flag(self.header.name(column), quoted(text))),
         }
     }
 
@@ -323,7 +312,7 @@ impl Source {
     }
 
     /// Refuses a cell that has a placeholder or the label of a total where an ID belongs.
-    pub fn check_names_something(&self, column: usize) -> Result<(), String> {
+    pub fn check_names_something(&self, column: usize) -> Result<(), Message> {
         let what = match self.text(column) {
             _ if !self.doubts_labels() => return Ok(()),
             text if is_placeholder(text) => "stands for a missing value",
@@ -331,7 +320,7 @@ impl Source {
             _ => return Ok(()),
         };
         let (name, text) = (self.header.name(column), quoted(self.text(column)));
-        Err(format!("{name} {text} {what}; pass --raw if this is the ID"))
+        Err(codes::placeholder_id(name, text, what))
     }
 
     /// Holdfast's own exports have neither totals nor placeholders.
@@ -361,9 +350,7 @@ impl Source {
         }
         if used().all(|column| cells().any(|cell| names(cell, column))) {
             let line = self.record.line();
-            return Err(self.failure(&format!(
-                "line {line} is a second header with another column order; split the file there"
-            )));
+            return Err(self.failure(codes::second_header(line)));
         }
         let lacks_id = self.mapping.id_columns().any(|column| self.text(column).is_empty());
         let is_subtotal = self.mapping.columns_of(&[Field::Store]).any(|at| is_subtotal_label(self.text(at)));
@@ -403,8 +390,8 @@ impl Source {
         is_found
     }
 
-    /// Checks that the column that `--store` replaces names only one store. Merging several by accident would overwrite their stock.
-    pub fn check_single_store(&self, column: usize) -> Result<(), FileError> {
+    /// Returns a refusal unless the column that `--store` replaces names only one store. Merging several by accident would overwrite their stock.
+    pub fn several_stores(&self, column: usize) -> Result<Option<Message>, FileError> {
         let name = self.header.name(column);
         let mut stores: Vec<String> = Vec::new();
         let is_scanned = self.scan(|record| {
@@ -415,17 +402,13 @@ impl Source {
             }
             if stores.len() > 1 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })?;
-        let found = match &stores[..] {
-            [first, second, ..] => {
-                format!("names several stores, such as {} and {}", quoted(first), quoted(second))
+        let flag = "--column store=";
+        Ok(match stores.len() {
+            2.. => Some(codes::replaced_stores(quoted(name), listed(stores), flag)),
+            _ => {
+                (!is_scanned && !self.filter.has(column)).then(|| codes::unchecked_stores(quoted(name), flag))
             }
-            _ if !is_scanned => "may name several stores".to_owned(),
-            _ => return Ok(()),
-        };
-        Err(self.failure(&format!(
-            "the column {} {found}. If they are stores, omit --store to keep them apart. If they are bins or shelves of one store, add --column store= to put every row in it",
-            quoted(name)
-        )))
+        })
     }
 
     /// Describes the format, the layout and the use of each column, in one line.
@@ -444,8 +427,7 @@ impl Source {
             format!("{}; {} layout; {}", self.table.detected(), self.mapping.layout, fields.join(", "));
         let ignored = self.ignored();
         if !ignored.is_empty() {
-            text.push_str("; ignored ");
-            text.push_str(&self.header.listed(ignored.into_iter()));
+            text = format!("{text}; ignored {}", self.header.listed(ignored.into_iter()));
         }
         text
     }
@@ -470,83 +452,22 @@ impl Source {
     }
 
     fn ignored(&self) -> Vec<usize> {
-        let is_used = |column: usize| self.mapping.columns.iter().any(|(_, used, _)| *used == column);
+        let is_used = |column: usize| {
+            self.mapping.columns.iter().any(|(_, used, _)| *used == column)
+                || self.filter.has(column)
+                || self.split_variants.contains(&column)
+                || self.baselines.column == Some(column)
+        };
         (0..self.header.width()).filter(|at| !is_used(*at) && !self.header.name(*at).is_empty()).collect()
     }
 
-    fn check_calculated(&self, column: usize) -> Result<(), String> {
+    fn check_calculated(&self, column: usize) -> Result<(), Message> {
         match self.record.cell(column) {
             Some(Cell { kind: CellKind::Uncalculated, .. }) => {
-                Err(format!("{} {UNCALCULATED}", self.header.name(column)))
+                Err(codes::uncalculated_cell(self.header.name(column), UNCALCULATED))
             }
             _ => Ok(()),
         }
-    }
-
-    fn scaled_with(
-        &self,
-        column: usize,
-        mark: Option<DecimalMark>,
-        decimals: u8,
-    ) -> Result<i64, NumberError> {
-        let cell = self.record.cell(column).ok_or(NumberError::Invalid)?;
-        match cell.kind {
-            CellKind::Text => scaled(cell.text.trim(), mark, decimals),
-            CellKind::Number => scaled(cell.text, Some(DecimalMark::Point), decimals),
-            CellKind::Boolean | CellKind::Date | CellKind::Uncalculated | CellKind::Other => {
-                Err(NumberError::Invalid)
-            }
-        }
-    }
-
-    /// Returns the decimal mark that some of the file's numbers prove and none contradicts. The first call reads the whole file, so
-    /// the result does not depend on the order of the rows.
-    fn file_mark(&mut self) -> Option<DecimalMark> {
-        if let Some(mark) = self.file_mark {
-            return mark;
-        }
-        let numbers = &[Field::Quantity, Field::SafetyStock, Field::BackorderLimit];
-        let mut columns: Vec<usize> = self.mapping.columns_of(numbers).collect();
-        if self.has_three_decimals {
-            // Every quantity of such a file may be ambiguous, but its prices have two decimals.
-            let is_money = |key: &str| key == "cost" || key.starts_with("price");
-            columns.extend((0..self.header.width()).filter(|column| is_money(self.header.key(*column))));
-        }
-        let mark = self.proven_mark_in(&columns, |text| text);
-        *self.file_mark.insert(mark)
-    }
-
-    fn cost_mark(&mut self, column: usize) -> Option<DecimalMark> {
-        let mark =
-            self.cost_mark.unwrap_or_else(|| self.proven_mark_in(&[column], |text| split_currency(text).0));
-        *self.cost_mark.insert(mark)
-    }
-
-    /// Reads the whole file for the decimal mark of `columns`. `number` finds the number in a cell.
-    fn proven_mark_in(&mut self, columns: &[usize], number: fn(&str) -> &str) -> Option<DecimalMark> {
-        let mut proof: Option<(DecimalMark, u64, String)> = None;
-        let scanned = self.scan(|record| {
-            let cells = columns.iter().filter_map(|column| record.cell(*column));
-            for cell in cells.filter(|cell| cell.kind == CellKind::Text) {
-                let Some(mark) = proven_mark(number(cell.text.trim())) else { continue };
-                if proof.get_or_insert_with(|| (mark, record.line(), quoted(cell.text))).0 != mark {
-                    proof = None;
-                    return ControlFlow::Break(());
-                }
-            }
-            ControlFlow::Continue(())
-        });
-        // A file that cannot be read to its end proves nothing. The main pass reports the error when it gets there.
-        let proof = proof.filter(|_| scanned.is_ok());
-        if let Some((mark, line, text)) = &proof {
-            self.warnings.once("decimal mark", || {
-                format!(
-                    "numbers such as 1,200 and 1.200 were read with a decimal {}, because line {line} has {text}; --decimal-mark overrides this",
-                    mark.name()
-                )
-            });
-        }
-        proof.map(|(mark, ..)| mark)
     }
 
     /// Returns whether the input is a file rather than a pipe.
@@ -564,7 +485,10 @@ impl Source {
             open_table(&self.path, &self.format, &self.choices, self.is_header, &ProgressBar::hidden())?;
         let mut record = Record::default();
         while table.next(&mut record)? {
-            if record.problem().is_none() && visit(&record).is_break() {
+            if record.problem().is_none()
+                && self.filter.failed_column(&record).is_none()
+                && visit(&record).is_break()
+            {
                 break;
             }
         }
@@ -592,9 +516,9 @@ fn id_text<'a>(
     column: usize,
     name: &str,
     unescapes: bool,
-) -> Result<(Cow<'a, str>, CellKind), String> {
+) -> Result<(Cow<'a, str>, CellKind), Message> {
     let cell = record.cell(column).filter(|cell| !cell.text.trim().is_empty());
-    let cell = cell.ok_or_else(|| format!("{name} is missing"))?;
+    let cell = cell.ok_or_else(|| codes::missing_cell(name))?;
     Ok((unprotected(cell.text.trim(), unescapes), cell.kind))
 }
 

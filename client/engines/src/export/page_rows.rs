@@ -1,0 +1,41 @@
+//! A store's rows with their baselines, from which the back office builds a workbook that can be edited and uploaded.
+
+use std::collections::HashMap;
+
+use futures_util::TryStreamExt;
+use holdfast_files::columns::{ExportPoint, row_baseline};
+use holdfast_sdk::api::{SnapshotHead, time};
+use holdfast_sdk::model::{Seq, StoreId};
+use holdfast_sdk::{Client, Error};
+use serde_json::json;
+use serde_json::value::to_raw_value;
+
+use crate::cluster::{known_items, snapshot_retry};
+use crate::output::Output;
+use crate::output::failure::CliResult;
+
+/// The epoch of a snapshot, and its point in that history.
+pub fn point_of(head: &SnapshotHead) -> Result<(String, ExportPoint), Error> {
+    let at = time::parse(&head.at)
+        .ok_or_else(|| Error::Protocol(format!("a snapshot has the invalid time {:?}", head.at)))?;
+    Ok((head.epoch.as_str().to_owned(), ExportPoint { at, seq: Seq(head.seq) }))
+}
+
+pub async fn print(client: &Client, out: &Output, store: &StoreId) -> CliResult {
+    let mut names = HashMap::new();
+    known_items::for_each(client, Some(store), |entry| {
+        names.extend(entry.name.map(|name| (entry.item_id.to_string(), name)))
+    })
+    .await?;
+    let snapshot = snapshot_retry::open(client, Some(store)).await?;
+    let (epoch, point) = point_of(&snapshot.head)?;
+    let lines = snapshot.into_rows().map_ok(|row| {
+        let name = names.get(&row.item_id);
+        let line = json!({
+            "storeId": row.store_id, "itemId": row.item_id, "name": name, "onHand": row.on_hand, "reserved": row.reserved,
+            "sellable": row.sellable, "incoming": row.incoming, "baseline": row_baseline(&epoch, point, &row, name).to_string(),
+        });
+        to_raw_value(&line).expect("a value is JSON")
+    });
+    out.json(&HashMap::from([("rows", lines.try_collect::<Vec<_>>().await?)]))
+}

@@ -1,0 +1,150 @@
+//! A stock row as a file states it, and as the cluster has it.
+
+use holdfast_files::columns::{ExportPoint, Exported, StatedSettings, StockRow};
+use holdfast_files::message::{Message, codes};
+use holdfast_sdk::api::Row;
+use holdfast_sdk::model::{ItemId, MAX_TOTAL, RowView, StoreId, UtcMillis};
+use serde::Serialize;
+
+use crate::runs::changes::Settings;
+
+/// The parts of a stock row that an import can set.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct RowState {
+    pub on_hand: i64,
+    #[serde(flatten)]
+    pub settings: Settings,
+}
+
+impl From<&RowView> for RowState {
+    fn from(view: &RowView) -> Self {
+        let settings = Settings {
+            safety_stock: view.policy.safety_stock.saturating_sub(view.detail.planned_buffer),
+            backorder_limit: view.policy.backorder_limit,
+            low_stock_at: view.detail.low_stock_at,
+            retired: view.retired,
+        };
+        Self { on_hand: view.on_hand(), settings }
+    }
+}
+
+impl From<&Row> for RowState {
+    fn from(row: &Row) -> Self {
+        let settings = Settings {
+            safety_stock: row.safety_stock.saturating_sub(row.planned_buffer.unwrap_or(0)),
+            backorder_limit: row.backorder_limit,
+            low_stock_at: row.low_stock_at,
+            retired: row.retired,
+        };
+        Self { on_hand: row.on_hand, settings }
+    }
+}
+
+/// A row as the file states it.
+pub struct FileRow {
+    pub store: StoreId,
+    pub item: ItemId,
+    /// The first line that names the row.
+    pub line: u64,
+    /// It is 0 unless `has_quantity` is set. An `Option` would add 8 bytes to every row.
+    pub on_hand: i64,
+    /// False in a file of settings, and for an exported quantity that was not edited.
+    pub has_quantity: bool,
+    /// Whether its lines name lots, which are added up.
+    pub has_lots: bool,
+    /// The decimals of the item's unit.
+    pub decimals: u8,
+    /// Boxed because most files have none, and every row is held in memory.
+    extras: Option<Box<Extras>>,
+}
+
+#[derive(Default, PartialEq)]
+struct Extras {
+    settings: StatedSettings,
+    exported: Option<Exported>,
+}
+
+impl FileRow {
+    pub fn new(line: u64, row: StockRow) -> Self {
+        let extras = Extras { settings: row.settings, exported: row.exported };
+        Self {
+            line,
+            on_hand: row.on_hand.unwrap_or(0),
+            has_quantity: row.on_hand.is_some(),
+            has_lots: row.lot.is_some(),
+            extras: (extras != Extras::default()).then(|| Box::new(extras)),
+            ..Self::implied_zero(row.store, row.item)
+        }
+    }
+
+    /// A quantity of 0 for a row that no line names.
+    pub fn implied_zero(store: StoreId, item: ItemId) -> Self {
+        Self {
+            store,
+            item,
+            line: 0,
+            on_hand: 0,
+            has_quantity: true,
+            has_lots: false,
+            decimals: 0,
+            extras: None,
+        }
+    }
+
+    /// Returns the state that the file states, taking what it does not state from `base`.
+    pub fn over(&self, base: RowState) -> RowState {
+        let (stated, old) = (self.settings(), base.settings);
+        let settings = Settings {
+            safety_stock: stated.safety_stock.unwrap_or(old.safety_stock),
+            backorder_limit: stated.backorder_limit.unwrap_or(old.backorder_limit),
+            low_stock_at: stated.low_stock_at.unwrap_or(old.low_stock_at),
+            retired: stated.retired.unwrap_or(old.retired),
+        };
+        RowState { on_hand: if self.has_quantity { self.on_hand } else { base.on_hand }, settings }
+    }
+
+    pub fn settings(&self) -> StatedSettings {
+        self.extras.as_ref().map(|extras| extras.settings).unwrap_or_default()
+    }
+
+    pub fn exported(&self) -> Option<Exported> {
+        self.extras.as_ref()?.exported
+    }
+
+    /// When the row was exported, if only its edited cells apply.
+    pub fn export_point(&self) -> Option<ExportPoint> {
+        if let Exported::At { point, .. } = self.exported()? { Some(point) } else { None }
+    }
+
+    /// When the quantity was true: at the row's export, or else at the file's time.
+    pub fn time(&self, as_of: UtcMillis) -> UtcMillis {
+        self.export_point().map_or(as_of, |point| point.at)
+    }
+
+    /// Adds another line for the same store and item.
+    pub fn add(&mut self, other: &StockRow) -> Result<(), Message> {
+        let settings = either(self.settings(), other.settings);
+        if settings != either(other.settings, self.settings()) {
+            return Err(codes::conflicting_settings(self.line));
+        }
+        let sum = self.on_hand + other.on_hand.unwrap_or(0);
+        if sum.unsigned_abs() > MAX_TOTAL {
+            return Err(codes::sum_beyond_limit(self.line, MAX_TOTAL));
+        }
+        self.on_hand = sum;
+        if settings != self.settings() {
+            self.extras.get_or_insert_default().settings = settings;
+        }
+        Ok(())
+    }
+}
+
+fn either(first: StatedSettings, second: StatedSettings) -> StatedSettings {
+    StatedSettings {
+        safety_stock: first.safety_stock.or(second.safety_stock),
+        backorder_limit: first.backorder_limit.or(second.backorder_limit),
+        low_stock_at: first.low_stock_at.or(second.low_stock_at),
+        retired: first.retired.or(second.retired),
+    }
+}

@@ -1,0 +1,337 @@
+//! Takes a file that has been read through the rest of its import: the checks, the catalog, the stock and the report.
+
+use std::collections::{HashMap, HashSet};
+use std::path::Path;
+
+use holdfast_files::FileError;
+use holdfast_files::message::{Message, codes};
+use holdfast_sdk::Client;
+use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::model::{MAX_RUN_CHANGES, Unit, VERSION_8, VERSION_9};
+
+use super::absent::AbsentRows;
+use super::catalog::{self, CatalogReport};
+use super::current::CurrentRows;
+use super::new_stores::NewStores;
+use super::read::ImportFile;
+use super::report::{Refused, Report, Tally};
+use super::run::{self, Counts, RunLabel};
+use super::{ImportOptions, create_mode, edits, max_change, renames, set_mode, settings_only, vacant};
+use crate::cluster::{model_version, open_stocktakes};
+use crate::output::Output;
+use crate::output::confirm::{Loss, can_ask};
+use crate::output::failure::{CliResult, Failure};
+
+/// An import whose file has been read.
+pub struct Import<'a> {
+    pub options: &'a ImportOptions,
+    pub client: &'a Client,
+    pub out: &'a Output,
+    pub file: ImportFile,
+}
+
+impl Import<'_> {
+    pub async fn execute(mut self, reject_path: &Path) -> CliResult {
+        let Self { options, client, out, .. } = self;
+        let mut current = self.read_rows().await?;
+        let new_stores = self.check_stores(&current).await?;
+        let ImportFile { table, entries, known, .. } = &self.file;
+        let mut absent =
+            AbsentRows::take(&mut current, table, |item| known.unit_of(item).map_or(0, Unit::decimals));
+        let mut renamed = Vec::from_iter(renames::by_barcode(entries, known).take(options.max_listed.max(1)));
+        if renamed.is_empty() {
+            renamed.extend(renames::by_absence(table, &current, &absent));
+        }
+        self.warn(renamed.iter().map(|rename| rename.warning.clone()));
+        let has_version_9 = model_version::is_reached(client, VERSION_9).await?;
+        let has_runs = has_version_9 || model_version::is_reached(client, VERSION_8).await?;
+        if options.correction && !has_runs {
+            return Err(Failure::Check(model_version::needed_by("--correction", VERSION_8)));
+        }
+        self.check_change(&current, &mut absent).await?;
+        let mut catalog = self.check_catalog(has_version_9).await?;
+
+        let label = if has_runs && !options.dry_run {
+            self.start_run(&absent, has_version_9).await?
+        } else {
+            RunLabel::default()
+        };
+        if self.write_catalog(catalog.as_mut(), label).await? {
+            current = CurrentRows::fetch(client, &self.file.table, &self.file.known, None).await?;
+        }
+        let bar = out.progress(self.file.table.rows.len() as u64, "import");
+        let mut tally = Tally::new(options.dry_run, options.max_listed, bar);
+        let written = self.write_rows(&current, has_runs, label, &mut tally).await;
+        self.reject(tally.finish())?;
+        written?;
+        if !options.dry_run {
+            if let Some(time) = self.file.complete_at().filter(|_| options.zero_absent) {
+                absent.zero(client, out, time, label).await?;
+            }
+            renames::preview(client, out, &renamed, options.max_listed).await;
+        }
+        let changes = tally.settings_changed + catalog.as_ref().map_or(0, CatalogReport::written);
+        self.warn((changes > MAX_RUN_CHANGES).then(|| codes::too_many_to_undo(changes, MAX_RUN_CHANGES)));
+
+        let file = self.file;
+        let is_usable = !file.table.rows.is_empty()
+            || file.edits_only
+            || catalog.as_ref().is_some_and(|it| it.not_imported.is_none());
+        let report = Report {
+            tally: &tally,
+            run_id: label.id,
+            stock_change: absent.added_to(tally.stock_change),
+            rejected: file.rejections.count(),
+            reject_file: (!options.dry_run).then(|| reject_path.display().to_string()),
+            rejections: file.rejections.listed(),
+            skipped: file.table.skipped.values().sum(),
+            skipped_by_reason: &file.table.skipped,
+            summed: file.table.summed,
+            as_of: file.complete_at().map(rfc3339),
+            absent: file.complete_at().map(|_| absent.into_report(options.max_listed)),
+            new_stores,
+            catalog,
+            detected: file.detected,
+            edits_only: file.edits_only,
+            warnings: file.warnings,
+        };
+        report.print(out)?;
+        outcome(options, &report, is_usable)
+    }
+
+    fn warn(&mut self, warnings: impl IntoIterator<Item = Message>) {
+        for warning in warnings {
+            self.out.warn(&mut self.file.warnings, warning);
+        }
+    }
+
+    fn reject(&mut self, refused: Vec<Refused>) -> CliResult {
+        let ImportFile { rejections, table, known, .. } = &mut self.file;
+        rejections.add_refused(&table.rows, refused, &self.options.file, &self.options.stock, known)
+    }
+
+    /// Reads the cluster's rows, and rejects the lines that do not fit them.
+    async fn read_rows(&mut self) -> Result<CurrentRows, Failure> {
+        let Self { options, client, .. } = *self;
+        if options.zero_absent && self.file.complete_at().is_none() {
+            return Err(Failure::file(&options.file, &"--zero-absent needs a file with quantities"));
+        }
+        let unlisted = self
+            .file
+            .complete_at()
+            .map(|_| if options.zero_absent { usize::MAX } else { options.max_listed });
+        let mut current = CurrentRows::fetch(client, &self.file.table, &self.file.known, unlisted).await?;
+        let unusable = edits::unusable(&self.file.table.rows, &current, &self.file.known, &self.file.entries);
+        if !unusable.is_empty() {
+            let positions = unusable.iter().map(|refused| refused.position).collect();
+            self.reject(unusable)?;
+            self.file.table.reject(&positions, &mut self.file.entries);
+            current = CurrentRows::fetch(client, &self.file.table, &self.file.known, unlisted).await?;
+        }
+        current.check_merges()?;
+
+        let ImportFile { table, conversions, exported_at, .. } = &mut self.file;
+        conversions.retain(|conversion| table.has_item(&conversion.item));
+        let by_item = HashMap::<_, _>::from_iter(conversions.iter().map(|it| (&it.item, it)));
+        for (position, row) in table.rows.iter().enumerate() {
+            if let Some(conversion) = by_item.get(&row.item) {
+                current.anticipate(position, |state| conversion.scale(state));
+            }
+        }
+        let mut warnings = Vec::from_iter(
+            table.held_back.first().map(|item| codes::items_held_back(table.held_back.len(), item)),
+        );
+        warnings.extend(
+            conversions.first().map(|it| codes::units_converted(conversions.len(), &it.item, it.unit.name())),
+        );
+        if let Some(time) = *exported_at {
+            warnings.extend(edits::warnings(client, &table.rows, &current, time).await?);
+        }
+        self.warn(warnings);
+        Ok(current)
+    }
+
+    /// Announces the stores that the import creates, and warns of the open stocktakes in the others.
+    async fn check_stores(&mut self, current: &CurrentRows) -> Result<NewStores, Failure> {
+        let Self { options, client, out, .. } = *self;
+        let new_stores = NewStores::find(client, current.new_stores(), self.file.store_hint.clone()).await?;
+        new_stores
+            .check_doubtful(&self.file.doubtful_stores)
+            .map_err(|cause| FileError::of(&options.file, vec![cause]))?;
+        new_stores.announce(out, options.dry_run, options.max_listed);
+        let similar = new_stores.similar_names(client, options.max_listed).await;
+        self.warn(similar.unwrap_or_else(|error| vec![codes::stores_not_compared(error.to_string())]));
+        if self.file.complete_at().is_some() {
+            let mut open = open_stocktakes::unfinished(client, None).await?;
+            open.retain(|it| it.tallies > 0 && self.file.table.store(it.store_id.as_str()).is_some());
+            self.warn(open.iter().map(|it| codes::open_stocktake(it.stocktake_id.to_string(), &it.store_id)));
+        }
+        Ok(new_stores)
+    }
+
+    /// Plans the absent rows of `--mode set` and, unless this is a dry run, enforces `--max-change` and gets the operator's consent.
+    async fn check_change(&self, current: &CurrentRows, absent: &mut AbsentRows) -> CliResult {
+        let Self { options, client, out, ref file } = *self;
+        let Some((as_of, complete_at)) = file.as_of.zip(file.complete_at()) else { return Ok(()) };
+        let mut loss = if options.zero_absent {
+            absent.plan_zeroing(client, complete_at, &file.known).await?
+        } else {
+            Loss::default()
+        };
+        if options.dry_run {
+            return Ok(());
+        }
+        if options.max_change.is_some() || (can_ask(out) && !options.yes) {
+            let mut tally = Tally::new(true, 0, out.progress(file.table.rows.len() as u64, "check"));
+            settings_only::apply(client, &file.table.rows, current, None, &mut tally).await?;
+            set_mode::preview(client, &file.table.rows, current, as_of, &mut tally).await?;
+            tally.finish();
+            let change = absent.added_to(tally.stock_change);
+            match options.max_change {
+                Some(limit) => limit.check(&change)?,
+                None if max_change::is_large(&change) => loss.sentences.push(max_change::describe(&change)),
+                None => {}
+            }
+        }
+        loss.confirm(out, options.yes)
+    }
+
+    /// Leaves out what the cluster or the key does not allow. Starts the catalog's report, if the file has entries.
+    async fn check_catalog(&mut self, has_version_9: bool) -> Result<Option<CatalogReport>, Failure> {
+        if self.file.entries.has_details() && !has_version_9 {
+            let reason = model_version::needed_by("importing them", VERSION_9);
+            if self.file.entries.has_stop_sales() {
+                return Err(Failure::Check(format!(
+                    "nothing was changed, because the file has stop-sales: {reason}"
+                )));
+            }
+            self.warn([codes::details_need_version(reason)]);
+            self.file.entries.remove_details();
+        }
+        let entries = &mut self.file.entries;
+        if entries.entries.is_empty() && !self.file.is_catalog_only {
+            return Ok(None);
+        }
+        let problems = std::mem::take(&mut entries.problems);
+        let mut report = CatalogReport::new(self.options.dry_run, self.options.max_listed, problems);
+        if entries.entries.is_empty() {
+            return Ok(self.file.edits_only.then_some(report));
+        }
+        if let Some(reason) = catalog::obstacle(self.client).await? {
+            let what =
+                if entries.has_details() { "the catalog's columns" } else { "names, barcodes and kits" };
+            let warning = codes::catalog_not_imported(what, &reason);
+            // Goods that are recalled must not stay on sale with only a warning.
+            if self.file.is_catalog_only || entries.has_stop_sales() {
+                return Err(Failure::Check(warning.text));
+            }
+            self.warn([warning]);
+            report.not_imported = Some(reason);
+        }
+        Ok(Some(report))
+    }
+
+    /// Chooses the run, and names it before anything is written, so that an interrupted import can be undone too.
+    async fn start_run(&self, absent: &AbsentRows, has_version_9: bool) -> Result<RunLabel, Failure> {
+        let Self { options, client, out, ref file } = *self;
+        let last_absent = absent.last_counted();
+        let last = match &last_absent {
+            Some(row) => file.complete_at().zip(Some(row)),
+            None => file.as_of.zip(file.table.rows.iter().rfind(|row| row.has_quantity)),
+        };
+        let counts = last.map(|(as_of, last_row)| Counts { as_of, last_row });
+        let (id, is_continued) =
+            run::choose(client, &file.table.rows, has_version_9.then_some(&file.entries), counts).await?;
+        out.announce_run(id);
+        if is_continued {
+            out.note(&format!(
+                "this continues an earlier import of the same rows; holdfast undo {id} takes back both"
+            ));
+        } else if has_version_9 && !(file.table.rows.is_empty() && file.entries.entries.is_empty()) {
+            out.note(&format!("holdfast undo {id} takes back this import"));
+        } else if !file.table.rows.is_empty() {
+            out.note(&format!("holdfast undo {id} takes back this import's stock"));
+        }
+        Ok(RunLabel { id: Some(id), book_entry: !options.physical_count, has_version_9 })
+    }
+
+    /// Writes or previews the units and the entries. Returns whether the rows must be read again.
+    async fn write_catalog(
+        &mut self,
+        report: Option<&mut CatalogReport>,
+        label: RunLabel,
+    ) -> Result<bool, Failure> {
+        let Self { options, client, out, ref mut file } = *self;
+        let mut are_rows_stale = false;
+        for conversion in file.conversions.iter().filter(|_| !options.dry_run) {
+            conversion.apply(client).await?;
+            are_rows_stale = true;
+        }
+        let Some(report) = report else { return Ok(are_rows_stale) };
+        let entries = std::mem::take(&mut file.entries);
+        if report.not_imported.is_none() {
+            let kits = catalog::apply(
+                client,
+                out,
+                entries,
+                &file.table,
+                options.correction,
+                label.undoable(),
+                report,
+            )
+            .await?;
+            are_rows_stale |= file.table.skip_kits(|item| kits.contains(item));
+        }
+        // Beside stock, a value that is left out is only a warning, because the line's row is imported.
+        report.finish(|problem| {
+            if file.is_catalog_only {
+                file.rejections.add(problem.line, &problem.cause.0, problem.item_id.as_str())
+            } else {
+                Ok(())
+            }
+        })?;
+        Ok(are_rows_stale)
+    }
+
+    /// Writes or previews the stock and the settings.
+    async fn write_rows(
+        &self,
+        current: &CurrentRows,
+        has_runs: bool,
+        label: RunLabel,
+        tally: &mut Tally,
+    ) -> CliResult {
+        let (client, rows, dry_run) = (self.client, &self.file.table.rows, self.options.dry_run);
+        settings_only::apply(client, rows, current, (!dry_run).then_some(label), tally).await?;
+        match self.file.as_of {
+            _ if !self.file.has_quantities => Ok(()),
+            Some(as_of) if dry_run => set_mode::preview(client, rows, current, as_of, tally).await,
+            Some(as_of) => set_mode::apply(client, rows, current, as_of, label, tally).await,
+            None => {
+                let vacant =
+                    if has_runs { vacant::find(client, rows, current).await? } else { HashSet::new() };
+                if dry_run {
+                    create_mode::preview(rows, current, &vacant, tally);
+                    return Ok(());
+                }
+                create_mode::apply(client, rows, current, &vacant, label, tally).await
+            }
+        }
+    }
+}
+
+/// Decides the exit code.
+fn outcome(options: &ImportOptions, report: &Report<'_>, is_usable: bool) -> CliResult {
+    if let Some(limit) = options.max_change.filter(|_| options.dry_run) {
+        limit.check(&report.stock_change)?;
+    }
+    Err(Failure::Check(match (report.rejected, &report.reject_file) {
+        (0, _) if !is_usable => format!("{}: the file has no usable row", options.file.display()),
+        (0, _) => match report.absent.as_ref().map_or(0, |absent| absent.refused) {
+            0 => return Ok(()),
+            count => format!("{count} absent rows cannot be counted as 0"),
+        },
+        (count, Some(path)) => format!("{count} lines were rejected, see {path}"),
+        (count, None) => format!("{count} lines would be rejected"),
+    }))
+}

@@ -1,0 +1,140 @@
+//! The baselines of catalog entries and of stores. Their values are hashes, and 0 stands for an empty cell.
+
+use holdfast_api::{CatalogItem, StoreEntry, time};
+use holdfast_model::{Amount, Quantity, Reason, Seq, UtcMillis};
+use serde::Serialize;
+
+use super::{Baseline, Comparison, ExportPoint, compare, digest};
+use crate::columns::header::Field;
+use crate::columns::source::Source;
+use crate::columns::{CatalogLine, StatedDetails, StoreLine};
+use crate::message::Message;
+
+/// These lists have no history, so two exports of the same state are equal.
+const NO_POINT: ExportPoint = ExportPoint { at: UtcMillis(0), seq: Seq(0) };
+
+/// The fields of an entry in the order of their values, which is a file format.
+const ENTRY_FIELDS: [Field; 10] = [
+    Field::Name,
+    Field::Code,
+    Field::Tracked,
+    Field::Category,
+    Field::Supplier,
+    Field::Cost,
+    Field::Unit,
+    Field::Attributes,
+    Field::Component,
+    Field::StopSale,
+];
+
+fn hash(value: Option<impl Serialize>) -> i64 {
+    value.map_or(0, |value| digest(&serde_json::to_string(&value).expect("it has string keys")).max(1))
+}
+
+fn entry_values(line: &CatalogLine) -> Vec<i64> {
+    let none = StatedDetails::default();
+    let details = line.details.as_deref().unwrap_or(&none);
+    let codes = Vec::from_iter(line.codes.iter().map(|(code, qty)| (code, qty.unwrap_or(Quantity::ONE))));
+    vec![
+        hash(line.name.as_ref()),
+        hash(Some(codes).filter(|codes| !codes.is_empty())),
+        hash(line.tracked.filter(|tracked| !tracked)),
+        hash(details.category.as_ref()),
+        hash(details.supplier.as_ref()),
+        hash(details.cost),
+        hash(line.unit.as_ref()),
+        hash(details.attributes.as_ref().filter(|pairs| !pairs.is_empty())),
+        hash(Some(&line.components).filter(|parts| !parts.is_empty())),
+        hash(details.stop_sale.as_ref().and_then(Option::as_ref)),
+    ]
+}
+
+impl CatalogLine {
+    /// Hashes of the values that the line states.
+    pub fn digests(&self) -> Vec<i64> {
+        entry_values(self)
+    }
+}
+
+/// Builds the baseline of a catalog entry, for an export of the cluster with this epoch.
+pub fn entry_baseline(epoch: &str, entry: &CatalogItem) -> Baseline {
+    let details = StatedDetails {
+        category: entry.category.clone(),
+        supplier: entry.supplier.clone(),
+        attributes: entry.attributes.clone(),
+        cost: entry.cost.clone().map(Amount::from),
+        stop_sale: entry.stop_sale.as_ref().map(|stop| Reason::new(&stop.reason).ok()),
+    };
+    let line = CatalogLine {
+        name: entry.name.clone(),
+        tracked: Some(entry.tracked),
+        unit: entry.unit.clone(),
+        codes: entry.codes.iter().map(|code| (code.code.clone(), Some(code.qty))).collect(),
+        components: entry.components.iter().map(|part| (part.item_id.clone(), part.qty)).collect(),
+        details: Some(Box::new(details)),
+        ..CatalogLine::new(entry.item_id.clone())
+    };
+    Baseline::new(epoch, NO_POINT, ["", entry.item_id.as_str()], entry_values(&line))
+}
+
+/// Removes from `line` what is as it was exported, and notes the cells that were emptied. Returns whether it has a baseline.
+pub fn keep_edited_entry(source: &mut Source, line: &mut CatalogLine) -> Result<bool, Message> {
+    let Comparison::Own(baseline) = compare(source, ["", line.item.as_str()])? else { return Ok(false) };
+    let values = entry_values(line);
+    let mut details = line.details.take().unwrap_or_default();
+    for (index, field) in ENTRY_FIELDS.into_iter().enumerate() {
+        if values[index] != baseline.value(index) {
+            let mut columns = source.mapping.columns.iter().filter(|(used, ..)| *used == field);
+            let is_emptied = columns.next().is_some_and(|(_, column, _)| source.text(*column).is_empty());
+            if is_emptied {
+                line.emptied.add(field);
+            }
+            continue;
+        }
+        match field {
+            Field::Name => line.name = None,
+            Field::Code => (line.codes, line.replaces_codes) = Default::default(),
+            Field::Tracked => line.tracked = None,
+            Field::Category => details.category = None,
+            Field::Supplier => details.supplier = None,
+            Field::Cost => details.cost = None,
+            Field::Unit => line.unit = None,
+            Field::Attributes => details.attributes = None,
+            Field::Component => (line.components, line.replaces_components) = Default::default(),
+            _ => details.stop_sale = None,
+        }
+    }
+    line.details = Some(details).filter(|details| **details != StatedDetails::default());
+    source.baselines.summary.has_edits |= *line != CatalogLine::new(line.item.clone());
+    Ok(true)
+}
+
+fn store_values(line: &StoreLine) -> Vec<i64> {
+    let state = line.state.map(|state| (state.name(), line.paused_from, line.paused_until));
+    vec![hash(line.name.as_ref()), hash(state)]
+}
+
+/// Builds the baseline of a store, for an export of the cluster with this epoch.
+pub fn store_baseline(epoch: &str, entry: &StoreEntry) -> Baseline {
+    let line = StoreLine {
+        store: entry.store_id.clone(),
+        name: entry.name.clone(),
+        state: Some(entry.trading_state),
+        paused_from: entry.paused_from.as_deref().and_then(time::parse),
+        paused_until: entry.paused_until.as_deref().and_then(time::parse),
+    };
+    Baseline::new(epoch, NO_POINT, [entry.store_id.as_str(); 2], store_values(&line))
+}
+
+/// Removes from `line` what is as it was exported. A state and its pause go together. Returns whether nothing is left.
+pub fn keep_edited_store(source: &mut Source, line: &mut StoreLine) -> Result<bool, Message> {
+    let Comparison::Own(baseline) = compare(source, [line.store.as_str(); 2])? else { return Ok(false) };
+    let values = store_values(line);
+    line.name.take_if(|_| values[0] == baseline.value(0));
+    if values[1] == baseline.value(1) {
+        (line.state, line.paused_from, line.paused_until) = (None, None, None);
+    }
+    let is_unedited = line.name.is_none() && line.state.is_none() && line.paused_until.is_none();
+    source.baselines.summary.has_edits |= !is_unedited;
+    Ok(is_unedited)
+}

@@ -1,0 +1,85 @@
+//! Prepares a stock file's source for its header, or refuses it with every choice that it needs.
+
+use super::candidates;
+use super::layout::Layout;
+use super::plan::{Plan, StoreSource};
+use super::sales_log::BALANCES;
+use super::settings::SettingColumns;
+use crate::FileError;
+use crate::columns::header::Field;
+use crate::columns::meaning::FileKind;
+use crate::columns::meaning::review::Review;
+use crate::columns::source::{Mapping, Source};
+use crate::columns::{BASELINE, StockArgs};
+use crate::message::Message;
+
+/// Plans how to read the file with its current header, and prepares `source` for that.
+pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, FileError> {
+    let plan = Plan::new(&source.header, args, &|columns| source.sample(columns));
+    let has_store = args.store.is_some();
+    source.replaced_store = match &plan {
+        Ok(plan) => plan.replaced_store,
+        Err(_) => {
+            candidates::store(&source.header, Layout::of(&source.header)).ok().flatten().filter(|_| has_store)
+        }
+    };
+    source.mapping = plan.as_ref().map_or_else(|_| candidates::likeliest(&source.header, has_store), mapping);
+    let stores = source.replaced_store.map(|column| source.several_stores(column)).transpose()?.flatten();
+    let plan = match (plan, stores) {
+        (Ok(plan), None) => plan,
+        (plan, stores) => {
+            let review = Review::of_whole_file(source, FileKind::Stock);
+            source.require(Vec::from_iter(goods_document(source, &review, args)))?;
+            let mut choices = plan.err().unwrap_or_default();
+            choices.extend(stores);
+            choices.extend(review.further_choices(source, args.import.intent, &choices));
+            return Err(FileError::of(source.path(), choices));
+        }
+    };
+    if let Some(warning) = &plan.unread_warning {
+        source.warnings.once("unread columns", || warning.clone());
+    }
+    if let Some(doubt) = &plan.catalog.doubt {
+        source.warnings.once("catalog columns", || doubt.clone());
+    }
+    source.has_three_decimals = plan.layout.writes_three_decimals();
+    // Every export of rows has these columns, also that of a past time.
+    let has_all = |names: &[&str]| names.iter().all(|name| source.header.has_spelling(name));
+    source.has_whole_numbers |= plan.layout == Layout::Holdfast
+        || has_all(&["storeId", "itemId", "reserved", "onHand"])
+        || (has_all(&["itemId", BASELINE]) && !plan.slots.is_empty());
+    Ok(plan)
+}
+
+/// Refuses an order or a delivery note, unless the file's quantity or its levels show that it has balances.
+pub fn goods_document(source: &Source, review: &Review, args: &StockArgs) -> Option<Message> {
+    let (header, mapping) = (&source.header, &source.mapping);
+    let is_balance = |column: usize| BALANCES.iter().any(|keys| header.is_named(column, keys));
+    let is_stock = args.import.as_stock
+        || args.import.catalog_only
+        || Layout::of(header) != Layout::Plain
+        || mapping.columns_of(&[Field::Quantity]).any(is_balance)
+        || SettingColumns::are_offered(header);
+    if is_stock { None } else { review.goods_document(source) }
+}
+
+fn mapping(plan: &Plan) -> Mapping {
+    let mut columns = Vec::new();
+    if let Some(&StoreSource::Column(column)) = plan.slots.first().map(|slot| &slot.store) {
+        columns.push((Field::Store, column, None));
+    }
+    columns.push((Field::Item, plan.item, None));
+    columns.extend(plan.item_fallback.map(|column| (Field::Item, column, None)));
+    columns.extend(
+        plan.slots.iter().filter_map(|slot| Some((Field::Quantity, slot.quantity?, slot.store.fixed()))),
+    );
+    columns.extend(plan.unit.map(|column| (Field::Unit, column, None)));
+    columns.extend(
+        plan.settings
+            .fields()
+            .into_iter()
+            .chain(plan.catalog.fields())
+            .map(|(field, column)| (field, column, None)),
+    );
+    Mapping { layout: plan.layout.name(), columns }
+}

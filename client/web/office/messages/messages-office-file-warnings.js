@@ -1,0 +1,405 @@
+// @ts-check
+// Warnings about an uploaded file, by message code.
+
+import { messages } from "../../shared/locale.js";
+
+export const warnings = messages({
+  id_without_point_zero: {
+    en: "Line {line}: “{value}” in “{column}” was read without its “.0”, as were all ids like it.",
+    es: "Línea {line}: “{value}” en “{column}” se leyó sin su “.0”, igual que todos los ID similares.",
+    pt: "Linha {line}: “{value}” em “{column}” foi lido sem o “.0”, assim como todos os IDs semelhantes.",
+  },
+  id_may_be_rounded: {
+    en: "Line {line}: “{value}” in “{column}” looks like a number that a spreadsheet rounded, but was taken as written. Check the id.",
+    es: "Línea {line}: “{value}” en “{column}” parece un número que una planilla redondeó, pero se tomó tal cual. Revise el ID.",
+    pt: "Linha {line}: “{value}” em “{column}” parece um número que uma planilha arredondou, mas foi lido como está. Confira o ID.",
+  },
+  id_like_float: {
+    en: "Line {line}: “{value}” in “{column}” looks like an id that became a decimal number, but was taken as written. Check it.",
+    es: "Línea {line}: “{value}” en “{column}” parece un ID convertido en número decimal, pero se tomó tal cual. Revíselo.",
+    pt: "Linha {line}: “{value}” em “{column}” parece um ID que virou número decimal, mas foi lido como está. Confira-o.",
+  },
+  id_like_missing: {
+    en: "Line {line}: “{value}” in “{column}” looks like a missing value, but was taken as an id. Check it.",
+    es: "Línea {line}: “{value}” en “{column}” parece un valor faltante, pero se tomó como ID. Revíselo.",
+    pt: "Linha {line}: “{value}” em “{column}” parece um valor ausente, mas foi lido como ID. Confira-o.",
+  },
+  id_like_total: {
+    en: "Line {line}: “{value}” in “{column}” was taken as an id. If the line is a total, remove it.",
+    es: "Línea {line}: “{value}” en “{column}” se tomó como ID. Si la línea es un total, quítela.",
+    pt: "Linha {line}: “{value}” em “{column}” foi lido como ID. Se a linha é um total, remova-a.",
+  },
+  id_like_date: {
+    en: "Line {line}: “{value}” in “{column}” looks like an id that a spreadsheet turned into a date, but was taken as written. Check it.",
+    es: "Línea {line}: “{value}” en “{column}” parece un ID que una planilla convirtió en fecha, pero se tomó tal cual. Revíselo.",
+    pt: "Linha {line}: “{value}” em “{column}” parece um ID que uma planilha transformou em data, mas foi lido como está. Confira-o.",
+  },
+  id_invisible: {
+    en: "Line {line}: “{value}” in “{column}” has a special space or an invisible character, which is part of the id. If that is a mistake, type the id again.",
+    es: "Línea {line}: “{value}” en “{column}” tiene un espacio especial o un carácter invisible, que forma parte del ID. Si es un error, escriba el ID de nuevo.",
+    pt: "Linha {line}: “{value}” em “{column}” tem um espaço especial ou um caractere invisível, que faz parte do ID. Se for um erro, digite o ID de novo.",
+  },
+  id_zeros_restored: {
+    en: "Line {line}: “{value}” has lost its leading zeros since the export, and was read as “{id}”. All ids like it were restored too.",
+    es: "Línea {line}: “{value}” perdió sus ceros iniciales tras la exportación y se leyó como “{id}”. También se restauraron los ID similares.",
+    pt: "Linha {line}: “{value}” perdeu os zeros à esquerda após a exportação e foi lido como “{id}”. Os IDs semelhantes também foram restaurados.",
+  },
+  similar_stores: {
+    en: "Line {line}: “{first}” and “{second}” differ only in capitals or punctuation, but count as two stores. Check their spelling.",
+    es: "Línea {line}: “{first}” y “{second}” solo difieren en mayúsculas o puntuación, pero cuentan como dos tiendas. Revise cómo están escritas.",
+    pt: "Linha {line}: “{first}” e “{second}” só diferem em maiúsculas ou pontuação, mas contam como duas lojas. Confira a grafia.",
+  },
+  decimal_mark: {
+    en: "Numbers such as 1,200 and 1.200 were read in the format of “{value}” on line {line}. If that is wrong, change “Number format”.",
+    es: "Los números como 1,200 y 1.200 se leyeron con el formato de “{value}”, de la línea {line}. Si no es correcto, cambie “Formato de números”.",
+    pt: "Números como 1,200 e 1.200 foram lidos no formato de “{value}”, da linha {line}. Se não estiver certo, altere “Formato dos números”.",
+  },
+  read_in_unit: {
+    en: "Line {line}: the quantity of “{item}” was read in “{unit}”, as each item is read in its own unit. If the file has grams or the like, tick “Weights are whole numbers, such as grams”.",
+    es: "Línea {line}: la cantidad de “{item}” se leyó en “{unit}”, ya que cada artículo se lee en su unidad. Si el archivo usa gramos o algo similar, marque “Los pesos son números enteros, como gramos”.",
+    pt: "Linha {line}: a quantidade de “{item}” foi lida em “{unit}”, pois cada item é lido na própria unidade. Se o arquivo usa gramas ou algo semelhante, marque “Os pesos são números inteiros, como gramas”.",
+  },
+  no_unit: {
+    en: "Line {line}: “{item}” has no unit in the catalog, so each “{unit}” counts as one unit.",
+    es: "Línea {line}: “{item}” no tiene unidad en el catálogo, así que cada “{unit}” cuenta como una unidad.",
+    pt: "Linha {line}: “{item}” não tem unidade no catálogo, então cada “{unit}” conta como uma unidade.",
+  },
+  no_measure: {
+    en: "Line {line}: “{item}” has no unit in the catalog, so each “{unit}” counts as one unit, and fractions are rejected. To allow them, tick “Give weighed items the unit of their lines”.",
+    es: "Línea {line}: “{item}” no tiene unidad en el catálogo, así que cada “{unit}” cuenta como una unidad y se rechazan los decimales. Para admitirlos, marque “Dar a los artículos pesados la unidad de sus líneas”.",
+    pt: "Linha {line}: “{item}” não tem unidade no catálogo, então cada “{unit}” conta como uma unidade e os decimais são rejeitados. Para aceitá-los, marque “Dar aos itens pesados a unidade das suas linhas”.",
+  },
+  total_row: {
+    en: "Line {line} is skipped, because it looks like a total.",
+    es: "Se omite la línea {line} porque parece un total.",
+    pt: "A linha {line} é ignorada porque parece um total.",
+  },
+  parent_stock: {
+    en: "Line {line}: a parent product is skipped, although it has stock of its own. Check that its variants have that stock.",
+    es: "Línea {line}: se omite un producto principal, aunque tiene stock propio. Revise que ese stock figure en sus variantes.",
+    pt: "Linha {line}: um produto principal é ignorado, embora tenha estoque próprio. Confira se esse estoque consta nas variações.",
+  },
+  unread_new_count: {
+    en: "Line {line}: the column “{column}” is filled in, but was not read. To read it, enter it in “Column for: Quantity”.",
+    es: "Línea {line}: la columna “{column}” tiene datos, pero no se leyó. Para leerla, ingrésela en “Columna de: Cantidad”.",
+    pt: "Linha {line}: a coluna “{column}” está preenchida, mas não foi lida. Para lê-la, digite-a em “Coluna de: Quantidade”.",
+  },
+  no_quantity: {
+    en: "Line {line}: the quantity “{value}” was taken to mean that stock is not tracked. Write 0 if there is none.",
+    es: "Línea {line}: la cantidad “{value}” se interpretó como sin control de stock. Escriba 0 si no hay stock.",
+    pt: "Linha {line}: a quantidade “{value}” foi entendida como sem controle de estoque. Escreva 0 se não há estoque.",
+  },
+  read_as_target: {
+    en: "Line {line}: “{alias}” was read as “{item}”, into which it has been merged.",
+    es: "Línea {line}: “{alias}” se leyó como “{item}”, con el que se unificó.",
+    pt: "Linha {line}: “{alias}” foi lido como “{item}”, com o qual foi unificado.",
+  },
+  item_fallback: {
+    en: "Line {line} is the first with nothing in “{column}”. Such items take their id from “{other}”.",
+    es: "La línea {line} es la primera sin valor en “{column}”. Esos artículos toman su ID de “{other}”.",
+    pt: "A linha {line} é a primeira sem valor em “{column}”. O ID desses itens vem de “{other}”.",
+  },
+  no_product_code: {
+    en: "Line {line}: the product is not written as “[CODE] name”, so the whole text is its id.",
+    es: "Línea {line}: el producto no está escrito como “[CÓDIGO] nombre”, así que todo el texto es su ID.",
+    pt: "Linha {line}: o produto não está escrito como “[CÓDIGO] nome”, então o texto inteiro é o ID.",
+  },
+  blocked_units: {
+    en: "Line {line} is the first with blocked units. An upload blocks nothing, so they go on sale unless they are blocked in Holdfast too.",
+    es: "La línea {line} es la primera con unidades bloqueadas. Una carga no bloquea nada: salen a la venta, salvo que también se bloqueen en Holdfast.",
+    pt: "A linha {line} é a primeira com unidades bloqueadas. Um envio não bloqueia nada: elas ficam à venda, a menos que também sejam bloqueadas no Holdfast.",
+  },
+  committed_units: {
+    en: "Line {line} is the first with units committed to orders. An upload creates no orders, so they go on sale again unless Holdfast has the paid orders too.",
+    es: "La línea {line} es la primera con unidades comprometidas para pedidos. Una carga no crea pedidos: vuelven a la venta, salvo que Holdfast también tenga los pedidos pagados.",
+    pt: "A linha {line} é a primeira com unidades comprometidas com pedidos. Um envio não cria pedidos: elas voltam à venda, a menos que o Holdfast também tenha os pedidos pagos.",
+  },
+  incoming_units: {
+    en: "Line {line} is the first with incoming units. A stock file announces no deliveries, so upload any that are missing under “Transfers, deliveries and returns”.",
+    es: "La línea {line} es la primera con unidades en camino. Un archivo de stock no anuncia entregas: cargue las que falten en “Transferencias, entregas y devoluciones”.",
+    pt: "A linha {line} é a primeira com unidades a caminho. Um arquivo de estoque não anuncia entregas: envie as que faltam em “Transferências, entregas e devoluções”.",
+  },
+  expired_units: {
+    en: "Line {line}: one lot of “{item}” (quantity: {quantity}) expired on {date}, but counts as stock. Block it to take it off sale.",
+    es: "Línea {line}: un lote de “{item}” (cantidad: {quantity}) venció el {date}, pero cuenta como stock. Bloquéelo para retirarlo de la venta.",
+    pt: "Linha {line}: um lote de “{item}” (quantidade: {quantity}) venceu em {date}, mas conta como estoque. Bloqueie-o para tirá-lo de venda.",
+  },
+  more_expired: {
+    en: { one: "{count} more lot has expired, but counts as stock.", other: "{count} more lots have expired, but count as stock." },
+    es: { one: "{count} lote más venció, pero cuenta como stock.", other: "{count} lotes más vencieron, pero cuentan como stock." },
+    pt: { one: "Mais {count} lote venceu, mas conta como estoque.", other: "Mais {count} lotes venceram, mas contam como estoque." },
+  },
+  unbalanced_export: {
+    en: "Line {line}: “onHand” was read, but is not “available” plus “reserved”. If you edited “available”, enter that heading in “Column for: Quantity”.",
+    es: "Línea {line}: se leyó “onHand”, pero no es la suma de “available” y “reserved”. Si editó “available”, ingrese ese encabezado en “Columna de: Cantidad”.",
+    pt: "Linha {line}: “onHand” foi lido, mas não é a soma de “available” e “reserved”. Se você editou “available”, digite esse título em “Coluna de: Quantidade”.",
+  },
+  level_left_out: {
+    en: "Line {line}: “{value}” in “{column}” is not a quantity, and is left out, as are all values like it.",
+    es: "Línea {line}: “{value}” en “{column}” no es una cantidad y se omite, igual que todos los valores similares.",
+    pt: "Linha {line}: “{value}” em “{column}” não é uma quantidade e fica de fora, assim como todos os valores semelhantes.",
+  },
+  unread_settings: {
+    en: "These columns were not read, because the file names no store: {columns}. Fill in “Store of all rows”.",
+    es: "Estas columnas no se leyeron porque el archivo no nombra ninguna tienda: {columns}. Complete “Tienda de todas las filas”.",
+    pt: "Estas colunas não foram lidas porque o arquivo não cita nenhuma loja: {columns}. Preencha “Loja de todas as linhas”.",
+  },
+  attributes_not_stores: {
+    en: "These columns seem to describe the item, and were not read as stores: {columns}. If one is a store, enter all the stores in “Columns that are stores”.",
+    es: "Estas columnas parecen describir el artículo y no se leyeron como tiendas: {columns}. Si alguna es una tienda, ingrese todas las tiendas en “Columnas que son tiendas”.",
+    pt: "Estas colunas parecem descrever o item e não foram lidas como lojas: {columns}. Se alguma é uma loja, digite todas as lojas em “Colunas que são lojas”.",
+  },
+  available_preferred: {
+    en: "The quantity was read from “available”, and not from “{column}”. To change that, fill in “Column for: Quantity”.",
+    es: "La cantidad se leyó de “available”, no de “{column}”. Para cambiarlo, complete “Columna de: Cantidad”.",
+    pt: "A quantidade foi lida de “available”, não de “{column}”. Para mudar isso, preencha “Coluna de: Quantidade”.",
+  },
+  item_column_preferred: {
+    en: "Items are identified by “{column}”, and not by “{other}”. To change that, fill in “Column for: Item id”.",
+    es: "Los artículos se identifican por “{column}”, no por “{other}”. Para cambiarlo, complete “Columna de: ID del artículo”.",
+    pt: "Os itens são identificados por “{column}”, não por “{other}”. Para mudar isso, preencha “Coluna de: ID do item”.",
+  },
+  catalog_column_unread: {
+    en: "“{field}” was not read, because it could be in several columns: {columns}. Enter the wrong ones in “Columns to ignore”.",
+    es: "No se leyó “{field}” porque podría estar en varias columnas: {columns}. Ingrese las que no correspondan en “Columnas que se ignoran”.",
+    pt: "O dado “{field}” não foi lido porque pode estar em várias colunas: {columns}. Digite as que não servem em “Colunas a ignorar”.",
+  },
+  zero_restored: {
+    en: "Line {line}: the barcode “{value}” lacks its leading zero, and was read as “{barcode}”. All barcodes like it were restored too.",
+    es: "Línea {line}: al código de barras “{value}” le falta el cero inicial, y se leyó como “{barcode}”. También se restauraron los códigos similares.",
+    pt: "Linha {line}: o código de barras “{value}” está sem o zero à esquerda e foi lido como “{barcode}”. Os códigos semelhantes também foram restaurados.",
+  },
+  no_currency: {
+    en: "Line {line} is the first whose cost was not read, because it has no currency. Add a currency column, or fill in “Currency of the costs”.",
+    es: "La línea {line} es la primera cuyo costo no se leyó por falta de moneda. Agregue una columna de moneda, o complete “Moneda de los costos”.",
+    pt: "A linha {line} é a primeira cujo custo não foi lido por falta de moeda. Adicione uma coluna de moeda, ou preencha “Moeda dos custos”.",
+  },
+  rounded_cost: {
+    en: "Line {line} is the first whose cost was rounded, because {currency} has {decimals} decimals.",
+    es: "La línea {line} es la primera cuyo costo se redondeó, porque {currency} tiene {decimals} decimales.",
+    pt: "A linha {line} é a primeira cujo custo foi arredondado, porque {currency} tem {decimals} casas decimais.",
+  },
+  lines_told_apart: {
+    en: "The column “{column}” is not read, although it has {values} for “{item}”. Such lines count as the same goods.",
+    es: "La columna “{column}” no se lee, aunque tiene {values} para “{item}”. Esas líneas cuentan como la misma mercadería.",
+    pt: "A coluna “{column}” não é lida, embora tenha {values} para “{item}”. Essas linhas contam como a mesma mercadoria.",
+  },
+  unknown_states: {
+    en: "The column “{column}” has values whose meaning is unknown: {values}. Their lines all count. If only some should, enter “{column}=value” in “Only lines with”.",
+    es: "La columna “{column}” tiene valores de significado desconocido: {values}. Todas sus líneas cuentan. Si solo deben contar algunas, ingrese “{column}=valor” en “Solo las líneas con”.",
+    pt: "A coluna “{column}” tem valores de significado desconhecido: {values}. Todas essas linhas contam. Se só algumas devem contar, digite “{column}=valor” em “Só as linhas com”.",
+  },
+  modification_time: {
+    en: "The quantities are taken as of when the file was saved ({time}). If it was exported earlier, enter that time in “The quantities were true at” to keep the sales in between.",
+    es: "Las cantidades corresponden al momento en que se guardó el archivo ({time}). Si se exportó antes, indique cuándo en “Las cantidades corresponden a” para conservar las ventas intermedias.",
+    pt: "As quantidades valem para o momento em que o arquivo foi salvo ({time}). Se ele foi exportado antes, informe quando em “As quantidades valem para” para manter as vendas do intervalo.",
+  },
+  sheet_modification_time: {
+    en: "New counts are taken as of when the file was saved ({time}). If the goods were counted earlier, the sales in between are not deducted. Check this before posting the stocktake.",
+    es: "Los conteos nuevos corresponden al momento en que se guardó el archivo ({time}). Si se contó antes, las ventas intermedias no se descuentan. Revíselo antes de aplicar el inventario.",
+    pt: "As contagens novas valem para o momento em que o arquivo foi salvo ({time}). Se foram feitas antes, as vendas do intervalo não são descontadas. Confira isso antes de lançar o inventário.",
+  },
+  sheet_time_kept: {
+    en: {
+      one: "{count} line was uploaded before with another time, and keeps that time.",
+      other: "{count} lines were uploaded before with another time, and keep that time.",
+    },
+    es: {
+      one: "{count} línea ya se cargó con otra hora, y la conserva.",
+      other: "{count} líneas ya se cargaron con otra hora, y la conservan.",
+    },
+    pt: {
+      one: "{count} linha já foi enviada com outro horário, e o mantém.",
+      other: "{count} linhas já foram enviadas com outro horário, e o mantêm.",
+    },
+  },
+  nothing_edited: {
+    en: "No cell was edited since the export, so nothing changes. To apply every cell, enter “baseline” in “Columns to ignore”.",
+    es: "No se editó ninguna celda desde la exportación, así que nada cambia. Para aplicar todas, ingrese “baseline” en “Columnas que se ignoran”.",
+    pt: "Nenhuma célula foi editada desde a exportação, então nada muda. Para aplicar todas, digite “baseline” em “Colunas a ignorar”.",
+  },
+  catalog_restored: {
+    en: "This export of the catalog has no edit, so its values are restored, also where they have been changed since.",
+    es: "Esta exportación del catálogo no se editó, así que se restauran sus valores, aunque se hayan modificado después.",
+    pt: "Esta exportação do catálogo não foi editada, então seus valores são restaurados, mesmo que tenham sido alterados depois.",
+  },
+  edited_rows_moved: {
+    en: {
+      one: "{count} edited row has moved since the export: “{item}”. Quantities are taken as of the export ({time}), and later movements are applied on top. If you counted later, export again.",
+      other:
+        "{count} edited rows have moved since the export, such as “{item}”. Quantities are taken as of the export ({time}), and later movements are applied on top. If you counted later, export again.",
+    },
+    es: {
+      one: "{count} fila editada tuvo movimientos desde la exportación: “{item}”. Las cantidades corresponden a la exportación ({time}), y los movimientos posteriores se aplican encima. Si contó después, exporte de nuevo.",
+      other:
+        "{count} filas editadas tuvieron movimientos desde la exportación, como “{item}”. Las cantidades corresponden a la exportación ({time}), y los movimientos posteriores se aplican encima. Si contó después, exporte de nuevo.",
+    },
+    pt: {
+      one: "{count} linha editada teve movimentos desde a exportação: “{item}”. As quantidades valem para o momento da exportação ({time}), e os movimentos posteriores são aplicados por cima. Se você contou depois, exporte de novo.",
+      other:
+        "{count} linhas editadas tiveram movimentos desde a exportação, como “{item}”. As quantidades valem para o momento da exportação ({time}), e os movimentos posteriores são aplicados por cima. Se você contou depois, exporte de novo.",
+    },
+  },
+  edited_rows_counted: {
+    en: {
+      one: "{count} edited quantity is not applied, because its row was counted after the export: “{item}”. Export again to change it.",
+      other:
+        "{count} edited quantities are not applied, because their rows were counted after the export, such as “{item}”. Export again to change them.",
+    },
+    es: {
+      one: "{count} cantidad editada no se aplica porque su fila se contó tras la exportación: “{item}”. Exporte de nuevo para cambiarla.",
+      other:
+        "{count} cantidades editadas no se aplican porque sus filas se contaron tras la exportación, como “{item}”. Exporte de nuevo para cambiarlas.",
+    },
+    pt: {
+      one: "{count} quantidade editada não é aplicada porque a linha foi contada após a exportação: “{item}”. Exporte de novo para alterá-la.",
+      other:
+        "{count} quantidades editadas não são aplicadas porque as linhas foram contadas após a exportação, como “{item}”. Exporte de novo para alterá-las.",
+    },
+  },
+  earlier_edit_stays: {
+    en: {
+      one: "An earlier upload of this export changed {count} row that is not edited in this file: “{item}”. That change stays, unless you undo that upload.",
+      other:
+        "An earlier upload of this export changed {count} rows that are not edited in this file, such as “{item}”. Those changes stay, unless you undo that upload.",
+    },
+    es: {
+      one: "Una carga anterior de esta exportación cambió {count} fila sin editar en este archivo: “{item}”. Ese cambio se conserva, salvo que deshaga esa carga.",
+      other:
+        "Una carga anterior de esta exportación cambió {count} filas sin editar en este archivo, como “{item}”. Esos cambios se conservan, salvo que deshaga esa carga.",
+    },
+    pt: {
+      one: "Um envio anterior desta exportação alterou {count} linha não editada neste arquivo: “{item}”. Essa alteração é mantida, a menos que você desfaça esse envio.",
+      other:
+        "Um envio anterior desta exportação alterou {count} linhas não editadas neste arquivo, como “{item}”. Essas alterações são mantidas, a menos que você desfaça esse envio.",
+    },
+  },
+  baseline_overridden: {
+    en: "Every quantity of this export is applied, and not only the edited ones. Clear “The quantities were true at” to keep the sales and deliveries since the export.",
+    es: "Se aplican todas las cantidades de esta exportación, no solo las editadas. Vacíe “Las cantidades corresponden a” para conservar las ventas y entregas posteriores a la exportación.",
+    pt: "Todas as quantidades desta exportação são aplicadas, não só as editadas. Limpe “As quantidades valem para” para manter as vendas e entregas posteriores à exportação.",
+  },
+  other_cluster: {
+    en: "This export is from another Holdfast installation, or from before a backup was restored. Every cell is applied, and not only the edited ones.",
+    es: "Esta exportación es de otra instalación de Holdfast, o de antes de restaurar una copia de seguridad. Se aplican todas las celdas, no solo las editadas.",
+    pt: "Esta exportação é de outra instalação do Holdfast, ou de antes da restauração de um backup. Todas as células são aplicadas, não só as editadas.",
+  },
+  export_without_baseline: {
+    en: "This export has no “baseline” column, so every quantity is applied, which undoes the sales and deliveries since. Export again, or enter the export's time in “The quantities were true at”.",
+    es: "Esta exportación no tiene la columna “baseline”, así que se aplican todas las cantidades, lo que deshace las ventas y entregas posteriores. Exporte de nuevo, o indique la hora de la exportación en “Las cantidades corresponden a”.",
+    pt: "Esta exportação não tem a coluna “baseline”, então todas as quantidades são aplicadas, o que desfaz as vendas e entregas posteriores. Exporte de novo, ou informe o horário da exportação em “As quantidades valem para”.",
+  },
+  items_held_back: {
+    en: {
+      one: "{count} item has a rejected line, and stays as it is in every store: “{item}”. Correct the file and upload it again.",
+      other:
+        "{count} items have rejected lines, and stay as they are in every store, such as “{item}”. Correct the file and upload it again.",
+    },
+    es: {
+      one: "{count} artículo tiene una línea rechazada y no cambia en ninguna tienda: “{item}”. Corrija el archivo y cárguelo de nuevo.",
+      other:
+        "{count} artículos tienen líneas rechazadas y no cambian en ninguna tienda; por ejemplo, “{item}”. Corrija el archivo y cárguelo de nuevo.",
+    },
+    pt: {
+      one: "{count} item tem uma linha rejeitada e não muda em nenhuma loja: “{item}”. Corrija o arquivo e envie-o de novo.",
+      other: "{count} itens têm linhas rejeitadas e não mudam em nenhuma loja; por exemplo, “{item}”. Corrija o arquivo e envie-o de novo.",
+    },
+  },
+  units_adopted: {
+    en: {
+      one: "{count} item gets the file's unit: “{item}”, in “{unit}”. Connected systems must send 1 {unit} as {scale}.",
+      other: "{count} items get the file's unit, such as “{item}”, in “{unit}”. Connected systems must send 1 {unit} as {scale}.",
+    },
+    es: {
+      one: "{count} artículo recibe la unidad del archivo: “{item}”, en “{unit}”. Los sistemas conectados deben enviar 1 {unit} como {scale}.",
+      other:
+        "{count} artículos reciben la unidad del archivo, como “{item}”, en “{unit}”. Los sistemas conectados deben enviar 1 {unit} como {scale}.",
+    },
+    pt: {
+      one: "{count} item recebe a unidade do arquivo: “{item}”, em “{unit}”. Os sistemas conectados devem enviar 1 {unit} como {scale}.",
+      other:
+        "{count} itens recebem a unidade do arquivo, como “{item}”, em “{unit}”. Os sistemas conectados devem enviar 1 {unit} como {scale}.",
+    },
+  },
+  units_converted: {
+    en: {
+      one: "The stock of {count} item is converted to the file's unit: “{item}”, to “{unit}”. An undo keeps that. Earlier movements are not converted, and connected systems must now send fractions of the unit, such as grams.",
+      other:
+        "The stock of {count} items is converted to the file's unit, such as “{item}”, to “{unit}”. An undo keeps that. Earlier movements are not converted, and connected systems must now send fractions of the unit, such as grams.",
+    },
+    es: {
+      one: "El stock de {count} artículo se convierte a la unidad del archivo: “{item}”, a “{unit}”. Deshacer no lo revierte. Los movimientos anteriores no se convierten, y los sistemas conectados ahora deben enviar fracciones de la unidad, como gramos.",
+      other:
+        "El stock de {count} artículos se convierte a la unidad del archivo, como “{item}”, a “{unit}”. Deshacer no lo revierte. Los movimientos anteriores no se convierten, y los sistemas conectados ahora deben enviar fracciones de la unidad, como gramos.",
+    },
+    pt: {
+      one: "O estoque de {count} item é convertido para a unidade do arquivo: “{item}”, para “{unit}”. Desfazer não reverte isso. Os movimentos anteriores não são convertidos, e os sistemas conectados agora devem enviar frações da unidade, como gramas.",
+      other:
+        "O estoque de {count} itens é convertido para a unidade do arquivo, como “{item}”, para “{unit}”. Desfazer não reverte isso. Os movimentos anteriores não são convertidos, e os sistemas conectados agora devem enviar frações da unidade, como gramas.",
+    },
+  },
+  unit_not_adopted: {
+    en: "“{item}” cannot get the file's unit, and is still counted in whole units.",
+    es: "“{item}” no puede recibir la unidad del archivo y se sigue contando en unidades enteras.",
+    pt: "“{item}” não pode receber a unidade do arquivo e continua sendo contado em unidades inteiras.",
+  },
+  similar_new_store: {
+    en: "The new store “{store}” differs from the existing “{existing}” only in capitals or punctuation. If they are one store, correct the file.",
+    es: "La tienda nueva “{store}” solo difiere de la existente “{existing}” en mayúsculas o puntuación. Si son la misma, corrija el archivo.",
+    pt: "A loja nova “{store}” só difere da existente “{existing}” em maiúsculas ou pontuação. Se são a mesma, corrija o arquivo.",
+  },
+  stores_not_compared: {
+    en: "The new stores could not be compared with the existing ones. Check their spelling.",
+    es: "No se pudieron comparar las tiendas nuevas con las existentes. Revise cómo están escritas.",
+    pt: "Não foi possível comparar as lojas novas com as existentes. Confira a grafia.",
+  },
+  open_stocktake: {
+    en: "The stocktake “{stocktake}” in “{store}” is not posted yet. This file's quantities replace its earlier counts of the same items.",
+    es: "El inventario “{stocktake}” de “{store}” aún no se aplicó. Las cantidades de este archivo reemplazan sus conteos anteriores de los mismos artículos.",
+    pt: "O inventário “{stocktake}” de “{store}” ainda não foi lançado. As quantidades deste arquivo substituem as contagens anteriores dos mesmos itens.",
+  },
+  renamed_by_barcode: {
+    en: "Line {line}: “{new}” has the barcode of “{old}”. If the item only has a new id, merge the two afterwards, so that its stock is not counted twice.",
+    es: "Línea {line}: “{new}” tiene el código de barras de “{old}”. Si el artículo solo cambió de ID, unifique luego los dos para no contar su stock dos veces.",
+    pt: "Linha {line}: “{new}” tem o código de barras de “{old}”. Se o item só mudou de ID, unifique os dois depois, para não contar o estoque duas vezes.",
+  },
+  renamed_by_absence: {
+    en: "The file has new items, and lacks some that have stock. If an item only has a new id, merge the two afterwards, so that its stock is not counted twice.",
+    es: "El archivo tiene artículos nuevos y le faltan otros con stock. Si un artículo solo cambió de ID, unifique luego los dos para no contar su stock dos veces.",
+    pt: "O arquivo tem itens novos e não tem outros com estoque. Se um item só mudou de ID, unifique os dois depois, para não contar o estoque duas vezes.",
+  },
+  details_need_version: {
+    en: "Categories, suppliers, attributes and costs are left out. Ask your administrator to finish updating Holdfast.",
+    es: "Se omiten las categorías, los proveedores, los atributos y los costos. Pida a su administrador que termine de actualizar Holdfast.",
+    pt: "Categorias, fornecedores, atributos e custos ficam de fora. Peça ao administrador que conclua a atualização do Holdfast.",
+  },
+  catalog_not_imported: {
+    en: "The catalog cannot be changed, so the file's names, barcodes and other item details are left out.",
+    es: "No se puede cambiar el catálogo, así que se omiten los nombres, códigos de barras y demás datos de los artículos.",
+    pt: "Não é possível alterar o catálogo, então os nomes, códigos de barras e demais dados dos itens ficam de fora.",
+  },
+  new_delivery_items: {
+    en: {
+      one: "{count} item is in neither the catalog nor its store, and is added with no stock. Check its id: {items}.",
+      other: "{count} items are in neither the catalog nor their store, and are added with no stock. Check their ids: {items}.",
+    },
+    es: {
+      one: "{count} artículo no está en el catálogo ni en su tienda, y se agrega sin stock. Revise su ID: {items}.",
+      other: "{count} artículos no están en el catálogo ni en su tienda, y se agregan sin stock. Revise sus ID: {items}.",
+    },
+    pt: {
+      one: "{count} item não está no catálogo nem na loja, e é adicionado sem estoque. Confira o ID: {items}.",
+      other: "{count} itens não estão no catálogo nem na loja, e são adicionados sem estoque. Confira os IDs: {items}.",
+    },
+  },
+  old_sales: {
+    en: "The plan takes the file's last sales ({time}) for the most recent ones. If there are later sales, use a newer file.",
+    es: "El plan toma las últimas ventas del archivo ({time}) como las más recientes. Si hay ventas posteriores, use un archivo más nuevo.",
+    pt: "O plano considera as últimas vendas do arquivo ({time}) como as mais recentes. Se há vendas posteriores, use um arquivo mais novo.",
+  },
+  too_many_to_undo: {
+    en: "This upload changes {count} settings and catalog entries, and an undo can restore at most {limit}. To be able to undo it all, split the file before applying it.",
+    es: "Esta carga cambia {count} ajustes y entradas del catálogo, y al deshacer se restauran como máximo {limit}. Para poder deshacer todo, divida el archivo antes de aplicarlo.",
+    pt: "Este envio altera {count} configurações e cadastros do catálogo, e desfazer restaura no máximo {limit}. Para poder desfazer tudo, divida o arquivo antes de aplicá-lo.",
+  },
+});

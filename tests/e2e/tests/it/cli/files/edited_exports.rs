@@ -1,0 +1,112 @@
+//! Of an export that comes back, only the edited cells apply.
+
+use holdfast_kit::scenario::requests::{assert_fields, put};
+use serde_json::json;
+
+use super::import_export::{Fixture, codes};
+
+const SET: &str = " --mode set";
+
+/// An export in a spreadsheet program.
+pub struct Sheet(pub Vec<Vec<String>>);
+
+impl Sheet {
+    pub async fn export(shop: &Fixture, what: &str) -> Self {
+        let (text, _) = shop.run(&format!("export {what}"), 0).await;
+        let reader = csv::ReaderBuilder::new().has_headers(false).from_reader(text.as_bytes());
+        Self(reader.into_records().map(|line| line.unwrap().iter().map(str::to_owned).collect()).collect())
+    }
+
+    /// Types into the line that starts with `ids`.
+    pub fn set(&mut self, ids: &[&str], column: &str, value: impl ToString) {
+        let column = self.0[0].iter().position(|name| name == column).unwrap();
+        self.0.iter_mut().find(|line| line[..ids.len()] == *ids).unwrap()[column] = value.to_string();
+    }
+
+    /// Saves as a Spanish Excel does, which drops leading zeros too.
+    pub fn save(&self) -> String {
+        let mut writer = csv::WriterBuilder::new()
+            .delimiter(b';')
+            .terminator(csv::Terminator::CRLF)
+            .from_writer(Vec::new());
+        let saved = |cell: &String| match cell.as_str() {
+            "true" => "VERDADERO".to_owned(),
+            "false" => "FALSO".to_owned(),
+            _ => cell.parse::<i64>().map_or_else(|_| cell.clone(), |number| number.to_string()),
+        };
+        for line in &self.0 {
+            writer.write_record(line.iter().map(saved)).unwrap();
+        }
+        format!("\u{feff}{}", String::from_utf8(writer.into_inner().unwrap()).unwrap())
+    }
+}
+
+async fn balances(shop: &Fixture) -> [i64; 3] {
+    [shop.on_hand("A").await, shop.on_hand("B").await, shop.on_hand("C").await]
+}
+
+async fn exported_shop() -> (Fixture, Sheet) {
+    let shop = Fixture::start().await;
+    shop.import("Store,SKU,Name,Qty\nS1,A,Apple,20\nS1,B,Bun,10\nS1,C,Cup,7\n", "", 0).await;
+    let sheet = Sheet::export(&shop, "rows").await;
+    shop.run("sku sale S1/A 5", 0).await;
+    shop.run("sku receive S1/B 24", 0).await;
+    (shop, sheet)
+}
+
+#[tokio::test]
+async fn an_edit_keeps_the_trade_unless_the_time_is_stated_or_the_cluster_is_another() {
+    let (shop, mut sheet) = exported_shop().await;
+    assert_eq!(codes(&shop.import(&sheet.save(), SET, 0).await["warningDetails"]), ["nothing_edited"]);
+    sheet.set(&["S1", "C"], "onHand", 9);
+    assert_fields(
+        &shop.import(&sheet.save(), SET, 0).await,
+        json!({"changed": 1, "editsOnly": true, "warnings": []}),
+    );
+    assert_eq!(balances(&shop).await, [15, 34, 9]);
+
+    let other = Fixture::start().await;
+    other.import(&sheet.save(), SET, 0).await;
+    shop.import(&sheet.save(), " --mode set --as-of now", 0).await;
+    assert_eq!([balances(&shop).await, balances(&other).await], [[20, 10, 9]; 2]);
+}
+
+#[tokio::test]
+async fn an_edit_that_cannot_apply_as_written_says_so() {
+    let (shop, mut sheet) = exported_shop().await;
+    shop.run("sku count S1/C 6", 0).await;
+    sheet.set(&["S1", "A"], "onHand", 18);
+    sheet.set(&["S1", "B"], "sellable", 3);
+    sheet.set(&["S1", "C"], "onHand", 9);
+    let report = shop.import(&sheet.save(), SET, 1).await;
+    assert_eq!(codes(&report["rejections"]), ["derived_cell_edited"]);
+    assert_eq!(codes(&report["warningDetails"]), ["edited_rows_counted", "edited_rows_moved"]);
+    assert_eq!(balances(&shop).await, [13, 34, 6]);
+
+    sheet.set(&["S1", "A"], "onHand", 20);
+    let misplaced = sheet.0[1].last().unwrap().clone();
+    sheet.set(&["S1", "B"], "baseline", &misplaced);
+    sheet.set(&["S1", "C"], "baseline", &misplaced[..20]);
+    let report = shop.import(&sheet.save(), SET, 1).await;
+    assert_eq!(codes(&report["rejections"]), ["corrupt_baseline", "foreign_baseline"]);
+    assert_eq!(codes(&report["warningDetails"]), ["earlier_edit_stays"]);
+    assert_eq!(balances(&shop).await, [13, 34, 6]);
+}
+
+#[tokio::test]
+async fn exports_of_the_catalog_and_of_the_stores_keep_later_edits() {
+    let (shop, _) = exported_shop().await;
+    let (mut catalog, mut stores) =
+        (Sheet::export(&shop, "catalog").await, Sheet::export(&shop, "stores").await);
+    put(&shop.http, "/catalog/A", json!({"name": "Red apple"})).await.expect(200);
+    put(&shop.http, "/stores/S1", json!({"tradingState": "PAUSED"})).await.expect(200);
+    catalog.set(&["A"], "category", "Fruit");
+    catalog.set(&["B"], "name", "");
+    shop.import(&catalog.save(), "", 0).await;
+    assert_fields(&shop.get("/catalog/A").await, json!({"name": "Red apple", "category": "Fruit"}));
+    assert_eq!(shop.get("/catalog/B").await["name"], json!(null));
+    stores.set(&["S1"], "name", "Harbour");
+    shop.write("stores.csv", &stores.save());
+    shop.run("store import stores.csv", 0).await;
+    assert_fields(&shop.get("/stores/S1").await, json!({"name": "Harbour", "tradingState": "PAUSED"}));
+}

@@ -1,0 +1,161 @@
+//! A file means what its author meant, or nothing is written.
+
+use holdfast_kit::scenario::requests::assert_fields;
+use serde_json::{Value, json};
+
+use super::import_export::{Fixture, codes, minutes_ago};
+use crate::cli::support::text_of;
+
+const NIGHTLY: &str = " --mode set --as-of now";
+
+/// Returns the error with which a file is refused.
+async fn refusal(shop: &Fixture, text: &str, flags: &str) -> Value {
+    shop.write("file.csv", text);
+    serde_json::from_str(&shop.run(&format!("-o json import file.csv{flags}"), 2).await.1).unwrap()
+}
+
+#[tokio::test]
+async fn a_negative_balance_is_a_book_entry_and_no_demand() {
+    let shop = Fixture::start().await;
+    for night in (1..=7).rev() {
+        let flags = format!(" --mode set --as-of {}", minutes_ago(night * 24 * 60));
+        shop.import("Store,SKU,Qty\nS1,CARD,-40\nS1,PEN,5\n", &flags, 0).await;
+    }
+    assert_fields(
+        &shop.get("/inventory/S1/items/CARD").await,
+        json!({"onHand": -40, "sold": 0, "version": 2}),
+    );
+    let plan = shop.run("plan replenishment", 0).await.0;
+    assert!(!plan.contains("CARD"), "{plan}");
+
+    let wrong = shop.import("Store,SKU,Qty\nS1,CARD,3\n", NIGHTLY, 0).await;
+    shop.run("sku sale S1/CARD 1", 0).await;
+    shop.run(&format!("undo {}", text_of(&wrong, "runId")), 0).await;
+    assert_eq!(shop.on_hand("CARD").await, -41);
+    let path = "/inventory/S1/items/CARD/count";
+    shop.http.post(path, json!({"counted": 0, "deficit": 2})).await.expect(400);
+    shop.http.post(path, json!({"counted": 0, "deficit": 2, "bookEntry": true})).await.expect(200);
+    assert_eq!(shop.on_hand("CARD").await, -2);
+}
+
+#[tokio::test]
+async fn lots_are_added_up_and_an_item_with_a_rejected_line_writes_nothing() {
+    let shop = Fixture::start().await;
+    let lots = "Store,SKU,Lot,Expiry date,Qty\nS1,YOGURT,L1,2020-01-01,4\nS1,YOGURT,L2,2099-01-01,26\n";
+    let report = shop.import(lots, NIGHTLY, 0).await;
+    assert_fields(
+        &report["warningDetails"][0],
+        json!({"code": "expired_units", "params": {"quantity": "4"}}),
+    );
+    assert_eq!(shop.on_hand("YOGURT").await, 30);
+
+    for second in ["L2,many", "L1,26", ",30"] {
+        let text = format!(
+            "Store,SKU,Name,Lot,Qty\nS1,YOGURT,Yogurt,L1,4\nS1,YOGURT,Yogurt,{second}\nS1,MILK,,L1,2\n"
+        );
+        let report = shop.import(&text, &format!("{NIGHTLY} --zero-absent --yes"), 1).await;
+        assert_eq!(codes(&report["warningDetails"]), ["items_held_back"]);
+        assert_eq!([shop.on_hand("YOGURT").await, shop.on_hand("MILK").await], [30, 2]);
+        shop.http.get("/catalog/YOGURT").await.expect(404);
+    }
+
+    let stocktake = text_of(&shop.json("stocktake open S1", 0).await, "stocktakeId");
+    shop.write("sheet.csv", "SKU,Place,Counted\nYOGURT,Shelf,4\nYOGURT,Back,2O\nMILK,Shelf,2\n");
+    let report = shop.json(&format!("stocktake tally {stocktake} --file sheet.csv"), 1).await;
+    assert_fields(&report, json!({"loaded": 1, "rejected": 1, "skipped": 1}));
+}
+
+#[tokio::test]
+async fn sizes_become_items_and_complete_their_names() {
+    let shop = Fixture::start().await;
+    let sizes = "Store,Item code,Name,Colour,Size,Barcode,Qty\nS1,TEE,Tee,Red,S,2000000000015,1\nS1,TEE,Tee,Red,L,2000000000039,7\n";
+    for flags in ["", " --sum-duplicates", " --catalog-only"] {
+        let error = refusal(&shop, sizes, flags).await;
+        assert_fields(&error["causes"][0], json!({"code": "unused_variants", "params": {"column": "Size"}}));
+    }
+    assert_eq!((shop.rows().await.len(), &shop.get("/catalog").await["items"]), (0, &json!([])));
+    shop.import(sizes, " --split-variants", 0).await;
+    assert_eq!([shop.on_hand("TEE-Red-S").await, shop.on_hand("TEE-Red-L").await], [1, 7]);
+
+    let first = "Store,SKU,Name,Colour,Size,Qty\nS1,100231,Boot,Black,38,1\n";
+    for text in [&format!("{first}S1,100877,Boot,Black,39,2\n"), first] {
+        shop.import(text, "", 0).await;
+        let found = shop.cli.text(&["catalog", "find", "boot 38"]).await;
+        assert!(found.contains("Boot - Black / 38") && !found.contains("100877"), "{found}");
+    }
+}
+
+#[tokio::test]
+async fn whole_kilograms_get_their_unit_only_on_request() {
+    let shop = Fixture::start().await;
+    let file = |item: &str, qty: &str| format!("Store,SKU,Unit,Qty\nS1,{item},kg,{qty}\n");
+    let adopting = format!("{NIGHTLY} --adopt-units");
+    for (qty, grams, code) in [("12", 12_000, 0), ("11.5", 11_500, 1)] {
+        shop.import(&file("RICE", qty), &adopting, 0).await;
+        assert!(shop.import(&file("SUGAR", qty), NIGHTLY, code).await.to_string().contains("--adopt-units"));
+        assert_eq!([shop.on_hand("RICE").await, shop.on_hand("SUGAR").await], [grams, 12]);
+    }
+
+    shop.import("Store,SKU,Qty,Safety stock\nS2,SUGAR,3,1\n", "", 0).await;
+    let report = shop.import(&file("SUGAR", "11.5"), &adopting, 0).await;
+    assert_eq!(shop.on_hand("SUGAR").await, 11_500);
+    assert_fields(&shop.get("/inventory/S2/items/SUGAR").await, json!({"onHand": 3000, "safetyStock": 1000}));
+    shop.run(&format!("undo {}", text_of(&report, "runId")), 0).await;
+    assert_eq!(shop.on_hand("SUGAR").await, 12_000);
+}
+
+#[tokio::test]
+async fn unusual_headers_need_one_refusal_at_most() {
+    let shop = Fixture::start().await;
+    let text = "Product,Barcode,Warehouse,Location,Quantity,Reserved,Available\nLAMP,2000000000046,North,North/Stock,5,2,3\n";
+    assert_eq!(codes(&refusal(&shop, text, "").await["causes"]), ["competing_columns"; 3]);
+    shop.import("SKU,Leeds,York\nSCARF,5,\nGLOVE,2,9\n", " --location Leeds --location York", 0).await;
+    let rows = Vec::from_iter(shop.rows().await.iter().map(|row| json!(row[..3])));
+    assert_eq!(json!(rows), json!([["Leeds", "SCARF", 5], ["Leeds", "GLOVE", 2], ["York", "GLOVE", 9]]));
+    shop.import("Item,Closing\n,Quantity\nRIBBON,14\n", " --store S1 --column quantity=Quantity", 0).await;
+    assert_eq!(shop.on_hand("RIBBON").await, 14);
+}
+
+#[tokio::test]
+async fn reorder_levels_are_read_with_or_without_stock() {
+    let shop = Fixture::start().await;
+    shop.import("Store,SKU,Qty,Reorder level\nS1,BATTERY,0,5\nS2,BATTERY,9,2\n", "", 0).await;
+    assert!(shop.run("plan replenishment", 0).await.0.contains("BATTERY"));
+    for (flags, level) in [("", 4), (NIGHTLY, 6)] {
+        let report = shop
+            .import(&format!("Tienda,SKU,Punto de pedido\nS2,BATTERY,{level}\nS2,BATERY,1\n"), flags, 1)
+            .await;
+        assert_eq!(codes(&report["rejections"]), ["no_row"]);
+        assert_fields(
+            &shop.get("/inventory/S2/items/BATTERY").await,
+            json!({"onHand": 9, "lowStockAt": level}),
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_purchase_order_is_no_stock_and_is_expected_once() {
+    let shop = Fixture::start().await;
+    shop.run("sku create S1/CUP 40", 0).await;
+    let order = "PO Number,Supplier,Delivery date,Store,SKU,Qty\nPO-1,Acme,2099-01-09,S1,CUP,12\nPO-1,Acme,2099-01-09,S1,BOWL,6\n";
+    assert_eq!(codes(&refusal(&shop, order, NIGHTLY).await["causes"]), ["goods_document"]);
+    for applied in [2, 0] {
+        assert_eq!(shop.json("transfer import file.csv --as deliveries", 0).await["applied"], applied);
+        assert_fields(&shop.get("/inventory/S1/items/CUP").await, json!({"onHand": 40, "incoming": 12}));
+        assert_fields(&shop.get("/inventory/S1/items/BOWL").await, json!({"onHand": 0, "incoming": 6}));
+    }
+    shop.write("note.csv", "Albarán,SKU,Lote,Unidad,Cantidad\n7,CUP,A,ud,2\n7,CUP,B,ud,3\n7,BOWL,C,Caja,1\n");
+    let report = shop.json("transfer import note.csv --as deliveries --to S1 --supplier Acme", 1).await;
+    assert_eq!(codes(&report["rejections"]), ["counted_in_packs"]);
+    assert_eq!(shop.get("/inventory/S1/items/CUP").await["incoming"], 17);
+}
+
+#[tokio::test]
+async fn a_plan_reads_month_names_states_and_lines_of_one_unit() {
+    let shop = Fixture::start().await;
+    shop.run("sku create S1/COLA 40", 0).await;
+    shop.write("sales.csv", "Date,Store,SKU,Status\n29 Dec 2025,S1,COLA,Paid\n30 dic 2025,S1,COLA,Paid\n30 Dec 2025,S1,COLA,Void\n");
+    assert!(shop.run("plan replenishment --sales sales.csv", 2).await.1.contains("--one-unit-per-line"));
+    let (_, notes) = shop.run("plan replenishment --sales sales.csv --one-unit-per-line", 0).await;
+    assert!(notes.contains("learned from 2 lines") && notes.contains("1 line: cancelled"), "{notes}");
+}
