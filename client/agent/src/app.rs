@@ -16,6 +16,7 @@ use crate::clock::Clock;
 use crate::config::Config;
 use crate::metrics::Counters;
 use crate::storage::{Outbox, View};
+use crate::tills::survey::ColumnSurvey;
 use crate::tills::write_back::WriteBackStatus;
 
 /// How late a heartbeat may be before the link counts as down.
@@ -36,6 +37,8 @@ pub struct Shared {
     pub view_turn: Arc<tokio::sync::Mutex<()>>,
     pub link: Mutex<LinkStatus>,
     pub sources: Mutex<BTreeMap<String, SourceStatus>>,
+    /// What each source's rows have shown about its unused columns, since the agent started with these settings.
+    pub surveys: Mutex<BTreeMap<String, ColumnSurvey>>,
     pub write_back: Mutex<Option<WriteBackStatus>>,
     /// How often write-back has asked the sources to compare their recent rows at once.
     pub sweep_requests: AtomicU64,

@@ -162,6 +162,7 @@ fn build(config: Config) -> Result<App, String> {
         sources: Mutex::default(),
         write_back: Mutex::default(),
         sweep_requests: Default::default(),
+        surveys: Default::default(),
         position: watch::Sender::new(None),
         is_draining: watch::Sender::new(false),
         has_news: Notify::new(),

@@ -1,6 +1,6 @@
 //! Watches a folder of CSV and JSON Lines files, and reads what is new. A file may grow, be replaced or be copied.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
@@ -12,12 +12,13 @@ use xxhash_rust::xxh3::Xxh3;
 
 use super::exports::{Doubt, Export, adopt, record_error};
 use super::zone::ZoneWatch;
-use super::{fault, store, units, view_error};
+use super::{WAITS_FOR_CHOICE, fault, has_worked, store, survey, units, view_error};
 use crate::app::App;
 use crate::storage::FileRows;
 use crate::tills::config::{Folder, Source};
 use crate::tills::file::{MAX_LINE_BYTES, for_each_row};
 use crate::tills::row::{Row, void};
+use crate::tills::survey::ColumnSurvey;
 
 /// The number of rows that are stored with one fsync.
 const ROWS_AT_ONCE: usize = 1000;
@@ -29,6 +30,9 @@ const STALE_WARNING_AFTER: Duration = Duration::from_secs(26 * 3600);
 const DOUBT_LIFETIME: Duration = Duration::from_secs(86_400);
 /// The part of the source that has the time when a file was last written. No file has such a name.
 const LAST_WRITTEN: &str = "/written";
+
+/// The endings of files that may be exports, although the default `suffixes` lack them.
+const WORKBOOKS: [&str; 3] = [".xlsx", ".xls", ".ods"];
 
 /// The size and the modification time of a file.
 type Version = (u64, Option<SystemTime>);
@@ -68,6 +72,8 @@ pub struct Reader {
     /// By kind and file, with the time when each arose.
     doubts: BTreeMap<(Doubt, String), (String, Instant)>,
     zone: ZoneWatch,
+    /// The files that a new source has last surveyed, and the choices that they need.
+    surveyed: (BTreeMap<String, Version>, Option<String>),
 }
 
 impl Reader {
@@ -79,13 +85,19 @@ impl Reader {
             booked: None,
             doubts: BTreeMap::new(),
             zone: ZoneWatch::default(),
+            surveyed: Default::default(),
         }
     }
 
     /// Reads what is new. A file that cannot be read is reported, and does not hold up the others. This call blocks.
     pub fn poll(&mut self, app: &App) -> Result<(), String> {
         self.zone.observe(app, &self.source, &[], 0);
-        let found = list(&self.folder)?;
+        let (found, unread) = list(&self.folder)?;
+        let source = &self.source.name;
+        app.set_warning(&format!("{source}/unread"), unread.map(|text| format!("source {source}: {text}")));
+        if !has_worked(app, source)? {
+            self.check_columns(app, &found)?;
+        }
         for name in self.files.keys().filter(|name| !found.contains_key(*name)) {
             app.view.lock().forget_source_position(&self.source.name, name).map_err(view_error)?;
         }
@@ -99,6 +111,8 @@ impl Reader {
         for (name, version) in found {
             let path = self.folder.path.join(&name);
             let bytes = match self.files.get(&name).filter(|known| known.version == version) {
+                // A part of a workbook cannot be read.
+                None if is_workbook(&name) => 0,
                 // The last line may still be incomplete.
                 None => whole_lines(&path, version.0),
                 // A file that failed is tried again too, because the cause may have been a permission or the agent's disk.
@@ -117,6 +131,28 @@ impl Reader {
         self.booked = Some(booked);
         self.list_doubts(app);
         self.files.values().find_map(|file| file.failure.clone()).map_or_else(|| self.check_age(app), Err)
+    }
+
+    /// Surveys all files before a new source books its first row, because another store's rows may come last or in a file of their own.
+    fn check_columns(&mut self, app: &App, files: &BTreeMap<String, Version>) -> Result<(), String> {
+        if self.surveyed.0 != *files {
+            let mut survey = ColumnSurvey::default();
+            for name in files.keys() {
+                // An unreadable file is reported when it is booked.
+                let _ = for_each_row(
+                    &self.source,
+                    &self.folder,
+                    (name, &self.folder.path.join(name)),
+                    &mut |line| {
+                        survey.add(&self.source.mapping, &line.row);
+                        Ok(())
+                    },
+                );
+            }
+            self.surveyed = (files.clone(), survey.choices());
+            app.surveys.lock().remove(&self.source.name);
+        }
+        self.surveyed.1.as_ref().map_or(Ok(()), |choices| Err(format!("{WAITS_FOR_CHOICE}: {choices}")))
     }
 
     /// Opens the record of booked rows. A new one starts with what the outbox has.
@@ -233,6 +269,7 @@ impl Reader {
         for_each_row(source, &self.folder, (name, path), &mut |mut line| {
             rows += 1;
             export.count(&line);
+            survey(app, source, &line.row);
             if rows <= known.rows {
                 return if known.is_recorded {
                     Ok(())
@@ -276,14 +313,25 @@ impl Reader {
     }
 }
 
-/// The files to read, by name. Hidden files and the lock files of spreadsheet programs are left out.
-pub fn list(folder: &Folder) -> Result<BTreeMap<String, Version>, String> {
+fn is_workbook(name: &str) -> bool {
+    WORKBOOKS.iter().any(|suffix| name.to_lowercase().ends_with(suffix))
+}
+
+/// The files to read, by name, and a warning about others that may be exports. Hidden files and the lock files of spreadsheet programs
+/// are left out.
+pub fn list(folder: &Folder) -> Result<(BTreeMap<String, Version>, Option<String>), String> {
     let unreadable = |error| format!("{}: {error}", folder.path.display());
-    let mut files = BTreeMap::new();
+    let (mut files, mut others) = (BTreeMap::new(), BTreeSet::new());
     for entry in std::fs::read_dir(&folder.path).map_err(unreadable)? {
         let entry = entry.map_err(unreadable)?;
         let (name, lower) = (entry.file_name(), entry.file_name().to_string_lossy().to_lowercase());
-        if lower.starts_with(['.', '~']) || !folder.suffixes.iter().any(|suffix| lower.ends_with(suffix)) {
+        if lower.starts_with(['.', '~']) {
+            continue;
+        }
+        if !folder.suffixes.iter().any(|suffix| lower.ends_with(suffix)) {
+            if !folder.has_own_suffixes && entry.file_type().is_ok_and(|kind| !kind.is_dir()) {
+                others.insert(name.to_string_lossy().into_owned());
+            }
             continue;
         }
         let name = name.into_string().map_err(|name| format!("the file name {name:?} is not UTF-8"))?;
@@ -291,7 +339,9 @@ pub fn list(folder: &Folder) -> Result<BTreeMap<String, Version>, String> {
             files.insert(name, (file.len(), file.modified().ok()));
         }
     }
-    Ok(files)
+    let unread = others.iter().find(|name| is_workbook(name)).or(others.first().filter(|_| files.is_empty()));
+    let advice = "have the till export CSV, or list the endings to read in the source's suffixes";
+    Ok((files, unread.map(|name| format!("the file {name:?} is not read, because of its ending; {advice}"))))
 }
 
 /// The length of the whole lines among the first `bytes` of a file, or 0 if no line ends near there.

@@ -22,6 +22,8 @@ use crate::app::{App, SourceStatus};
 use crate::input::Input;
 use crate::intake::accept_from_source;
 use crate::tills::config::{Origin, Source};
+use crate::tills::row::Row;
+use crate::tills::survey::ColumnSurvey;
 
 /// How often [`drained`] looks at the sources.
 const DRAINED_CHECK_INTERVAL: Duration = Duration::from_millis(20);
@@ -30,6 +32,8 @@ const MAX_CLOCK_CORRECTION_MS: i64 = 5000;
 /// The part of a source under which the view notes that it has produced a valid event. No file has this name.
 const HAS_WORKED: &str = "/worked";
 const ALL_INVALID: &str = "no row is a valid event, so check the source's settings";
+
+const WAITS_FOR_CHOICE: &str = "a new source books nothing until its settings decide this";
 
 pub fn spawn(app: &App, tasks: &mut JoinSet<()>) {
     let journals = database::Journals::default();
@@ -98,6 +102,14 @@ async fn run(app: App, source: Source, journals: database::Journals) {
 
 /// Records the result of a poll, and waits until the next one is due.
 async fn report(app: &App, source: &Source, started_ms: i64, result: Result<(), String>) {
+    let doubts = app.surveys.lock().get(&source.name).map(|it| [it.choices(), it.unknown_states()]);
+
+    for (key, doubt) in ["columns", "states"].into_iter().zip(doubts.unwrap_or_default()) {
+        let warning = doubt
+            .filter(|_| result.is_ok())
+            .map(|it| format!("source {}: rows may be booked wrongly, because {it}", source.name));
+        app.set_warning(&format!("{}/{key}", source.name), warning);
+    }
     if let Some(status) = app.sources.lock().get_mut(&source.name) {
         match &result {
             Ok(()) if status.error.is_some() => {
@@ -125,12 +137,20 @@ fn store(app: &App, source: &str, inputs: Vec<Input>) -> Result<(), String> {
     append(app, source, inputs)
 }
 
-/// Until a source has produced a valid event, rows that are all invalid point to a mistake in its settings. They are then left
-/// unread, where they can be read again once that is corrected, instead of becoming dead letters.
+/// Adds a row to the survey of its source's unused columns.
+fn survey(app: &App, source: &Source, row: &Row) {
+    app.surveys.lock().entry(source.name.clone()).or_default().add(&source.mapping, row);
+}
+
+/// Until a source has produced a valid event, a doubtful column or rows that are all invalid point to a mistake in its settings. The
+/// rows are then left unread, where they can be read again once that is corrected. A source that has worked keeps selling.
 fn check_settings(app: &App, source: &str, inputs: &[Input]) -> Result<(), String> {
     let mut rows = inputs.iter().filter(|input| !matches!(input, Input::Notice { .. })).peekable();
     if rows.peek().is_none() || has_worked(app, source)? {
         return Ok(());
+    }
+    if let Some(choices) = app.surveys.lock().get(source).and_then(ColumnSurvey::choices) {
+        return Err(format!("{WAITS_FOR_CHOICE}: {choices}"));
     }
     match rows.map(|input| fault(&app.config.store, input)).collect::<Option<Vec<String>>>() {
         Some(faults) => Err(format!("{ALL_INVALID}: {}", faults[0])),

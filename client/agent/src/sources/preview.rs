@@ -10,12 +10,13 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use super::exports::{Doubt, Export, record_error, repeated_id};
 use super::units::{Converter, needs_catalog};
-use super::{ALL_INVALID, database, fault, folder, view_error};
+use super::{ALL_INVALID, WAITS_FOR_CHOICE, database, fault, folder, view_error};
 use crate::input::Input;
 use crate::storage::{Copy, FileRows, View};
 use crate::tills::config::{Folder, Origin, Source};
 use crate::tills::file::for_each_row;
 use crate::tills::row::{Row, Skip};
+use crate::tills::survey::ColumnSurvey;
 
 /// The number of events, of invalid rows and of warnings that are shown for each source.
 const SHOWN: usize = 10;
@@ -26,7 +27,7 @@ const TEMPORARY: &str = "";
 /// Prints a report on each source. With a `client`, quantities are read in the units of its catalog.
 ///
 /// # Errors
-/// If a source cannot be read, has only invalid rows, or repeats an event id.
+/// If a source cannot be read, has only invalid rows, has a doubtful column, or repeats an event id.
 pub async fn preview(store: &StoreId, sources: &[Source], client: Option<&Client>) -> Result<(), String> {
     if sources.is_empty() {
         return Err("--preview needs --sources".to_owned());
@@ -87,7 +88,9 @@ struct Preview<'a> {
 impl Preview<'_> {
     fn read_folder(&mut self, folder: &Folder) -> Result<(), String> {
         let booked = FileRows::open(Path::new(TEMPORARY)).map_err(record_error)?;
-        for (name, _) in folder::list(folder)?.into_iter().filter(|(_, (bytes, _))| *bytes > 0) {
+        let (files, unread) = folder::list(folder)?;
+        self.report.warnings.extend(unread);
+        for (name, _) in files.into_iter().filter(|(_, (bytes, _))| *bytes > 0) {
             let mut export = Export::new(&booked, folder, &name);
             let read = for_each_row(
                 self.converter.source,
@@ -125,6 +128,7 @@ impl Preview<'_> {
     /// Counts a row, and tells whether it would be booked.
     fn add(&mut self, row: &Row) -> bool {
         let report = &mut self.report;
+        report.survey.add(&self.converter.source.mapping, row);
         let input = self.converter.input(row).unwrap_or_else(|error| {
             report.errors.push(view_error(error));
             None
@@ -172,6 +176,7 @@ struct Report {
     first_fault: Option<String>,
     repeated_id: Option<String>,
     lacks_units: bool,
+    survey: ColumnSurvey,
     warnings: Vec<String>,
     errors: Vec<String>,
 }
@@ -179,6 +184,12 @@ struct Report {
 impl Report {
     /// Prints the totals and examples on standard output, and the warnings on standard error.
     fn print(mut self, source: &str) -> Result<(), String> {
+        if let Some(choices) = self.survey.choices() {
+            self.errors.truncate(SHOWN);
+            self.errors.insert(0, format!("{WAITS_FOR_CHOICE}: {choices}"));
+            return Err(self.errors.join("\n  "));
+        }
+        self.warnings.splice(..0, self.survey.unknown_states());
         let examples: String =
             self.examples.iter().map(|line| format!("  {}\n", line.replace(char::is_control, " "))).collect();
         let text = format!("source {source}: {}\n{examples}", self.totals());

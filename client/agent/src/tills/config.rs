@@ -38,6 +38,8 @@ pub struct Folder {
     pub path: PathBuf,
     /// The endings of the names of the files to read, in lower case.
     pub suffixes: Vec<String>,
+    /// Whether the settings state them, so that the other files are left out on purpose.
+    pub has_own_suffixes: bool,
     /// How long a file must stay unchanged before a last line without a line end is read.
     pub settle: Duration,
     /// How long the folder may go without new data before the source fails.
@@ -119,6 +121,12 @@ pub(super) struct Table {
     types: BTreeMap<String, String>,
     #[serde(default)]
     only: BTreeMap<String, String>,
+    #[serde(default)]
+    ignore_columns: Vec<String>,
+    #[serde(default)]
+    one_unit_per_line: bool,
+    #[serde(default)]
+    split_variants: bool,
 }
 
 #[derive(Deserialize)]
@@ -156,6 +164,9 @@ impl Table {
             columns: columns.collect(),
             types: self.types,
             only: self.only,
+            ignore_columns: self.ignore_columns,
+            one_unit_per_line: self.one_unit_per_line,
+            split_variants: self.split_variants,
         })?;
         Ok(Source { name: self.name, origin, mapping, quantities: self.quantities, poll })
     }
@@ -213,6 +224,7 @@ impl Table {
                 .iter()
                 .map(|it| it.to_lowercase())
                 .collect(),
+            has_own_suffixes: self.suffixes.is_some(),
             settle: Duration::from_millis(self.settle_ms.unwrap_or(5000).min(3_600_000)),
             stale_after: self.stale_after_seconds.map(seconds),
             file_name_in_id: self.file_name_in_id.unwrap_or(false),
@@ -224,6 +236,7 @@ impl Table {
         let of_folder = [
             ("suffixes", self.suffixes.is_some()),
             ("settle_ms", self.settle_ms.is_some()),
+            ("split_variants", self.split_variants),
             ("stale_after_seconds", self.stale_after_seconds.is_some()),
             ("file_name_in_id", self.file_name_in_id.is_some()),
             ("separator", self.separator.is_some() && self.command.is_none()),

@@ -8,5 +8,6 @@ pub mod mapping;
 pub mod preset;
 pub mod row;
 pub mod sources_file;
+pub mod survey;
 pub mod values;
 pub mod write_back;

@@ -18,7 +18,7 @@ fn case(path: &str) -> PathBuf {
 }
 
 /// Writes a file in one step, with its rows moved to yesterday.
-fn export(sources: &Sources, name: &str, text: &str) {
+pub fn export(sources: &Sources, name: &str, text: &str) {
     static YESTERDAY: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| time(now_ms() - 86_400_000));
     std::fs::write(sources.path(".new"), text.replace("2026-12-28", &YESTERDAY[..10])).unwrap();
     std::fs::rename(sources.path(".new"), sources.path(name)).unwrap();
@@ -30,7 +30,7 @@ fn export_case(sources: &Sources, name: &str, path: &str) {
 }
 
 /// The exit code, and both output streams.
-async fn preview(file: &Path, flags: &[&str]) -> (i32, String) {
+pub async fn preview(file: &Path, flags: &[&str]) -> (i32, String) {
     let mut command = Command::new(binary("holdfast-agent"));
     let output =
         command.args(["--store=S1", "--preview", "--sources"]).arg(file).args(flags).output().await.unwrap();

@@ -9,4 +9,5 @@ mod migration;
 mod off_sale;
 mod reconciliation;
 mod seeded_till;
+mod unused_columns;
 mod write_back;

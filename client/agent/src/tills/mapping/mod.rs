@@ -1,9 +1,13 @@
 //! Turns a row of a file or of a query into a store event.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeMap;
 
 use holdfast_files::TimeReader;
-use holdfast_files::columns::{DecimalMark, TillField, is_total_label};
+use holdfast_files::columns::meaning::{FileKind, Role};
+use holdfast_files::columns::{DecimalMark, TillField, is_total_label, variant_id};
 use holdfast_sdk::model::QtyCounts;
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -53,6 +57,9 @@ pub struct MappingSettings {
     pub columns: BTreeMap<String, Vec<String>>,
     pub types: BTreeMap<String, String>,
     pub only: BTreeMap<String, String>,
+    pub ignore_columns: Vec<String>,
+    pub one_unit_per_line: bool,
+    pub split_variants: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -64,6 +71,10 @@ pub struct Mapping {
     has_order_setting: bool,
     types: BTreeMap<String, String>,
     only: BTreeMap<String, String>,
+    ignore_columns: Vec<String>,
+    one_unit_per_line: bool,
+    /// With `split_variants`, the file's columns of sizes and colours, which complete an `itemId`.
+    variants: Option<Vec<String>>,
     times: TimeReader,
     zone_name: Option<String>,
     has_clock_times: bool,
@@ -156,6 +167,9 @@ impl Mapping {
             has_order_setting,
             types: settings.types,
             only: settings.only,
+            ignore_columns: settings.ignore_columns,
+            one_unit_per_line: settings.one_unit_per_line,
+            variants: settings.split_variants.then(Vec::new),
             times: TimeReader::new(zone, settings.time_format, settings.time_of_day.as_deref())?,
             zone_name: settings.time_zone,
             has_clock_times: settings.time_of_day.is_none(),
@@ -175,19 +189,44 @@ impl Mapping {
     /// The mapping of a file with these columns. A required member that has none takes the only column with a usual name for it.
     pub fn for_header(&self, header: &[String]) -> Result<Self, String> {
         let mut mapping = self.clone();
-        for (member, usual) in [
+        let fields = [
             ("occurredAt", TillField::Time),
             ("itemId", TillField::Item),
             ("code", TillField::Code),
             ("qty", TillField::Quantity),
-        ] {
-            if mapping.lacking(header).iter().any(|members| members.contains(&member))
-                && let [column] = usual.columns(header)[..]
+        ];
+        let open = Vec::from_iter(header.iter().filter(|name| !self.is_ignored(name)).cloned());
+        let usual = fields.map(|(member, field)| {
+            (member, Some(field.columns(&open)).filter(|it| it.len() == 1).unwrap_or_default())
+        });
+        let others = fields.map(|(member, field)| (member, field.columns_of_sales_log(&open)));
+        for (member, columns) in usual.into_iter().chain(others) {
+            if !columns.is_empty() && mapping.lacking(header).iter().any(|members| members.contains(&member))
             {
-                mapping.columns.insert(member, vec![header[column].clone()]);
+                mapping
+                    .columns
+                    .insert(member, columns.into_iter().map(|column| open[column].clone()).collect());
             }
         }
+        if let Some(variants) = &mut mapping.variants {
+            variants.extend(
+                open.into_iter().filter(|name| Role::of(name, FileKind::Sales) == Some(Role::Variant)),
+            );
+        }
         mapping.check_columns(header).map(|()| mapping)
+    }
+
+    fn is_ignored(&self, column: &str) -> bool {
+        self.ignore_columns.iter().any(|ignored| is_same_name(ignored, column))
+    }
+
+    /// Whether the settings select, translate or dismiss the values of a column. Its use in an id or a reference does none of that.
+    pub fn settles(&self, column: &str) -> bool {
+        let mut used = ["type", "qty", "counted", "toSupplier"]
+            .iter()
+            .flat_map(|member| &self.columns[member])
+            .chain(self.only.keys());
+        self.is_ignored(column) || used.any(|name| is_same_name(name, column))
     }
 
     /// The groups of required members that have no column.
@@ -204,12 +243,22 @@ impl Mapping {
         {
             return Err(format!("there is no column {column:?} among {header:?}"));
         }
-        let lacking: Vec<String> = self.lacking(header).iter().map(|members| members.join(" or ")).collect();
+        let mut lacking = self.lacking(header);
+        let lacks_quantity = lacking.last().is_some_and(|members| members.contains(&"qty"));
+        if self.one_unit_per_line && lacking.pop_if(|_| lacks_quantity).is_none() {
+            return Err(format!("one_unit_per_line is for rows without a quantity, but {header:?} has one"));
+        }
+        let hint = if lacks_quantity && !self.one_unit_per_line {
+            ", or set one_unit_per_line = true if each row is one unit"
+        } else {
+            ""
+        };
+        let lacking = Vec::from_iter(lacking.iter().map(|members| members.join(" or ")));
         if lacking.is_empty() {
             return Ok(());
         }
         Err(format!(
-            "no column of {header:?} is {}; name one in the source's columns",
+            "no column of {header:?} is {}; name one in the source's columns{hint}",
             lacking.join(", and none is ")
         ))
     }
@@ -221,7 +270,8 @@ impl Mapping {
         }
         let is_used = |name: &str| {
             let has_order_id = || text_of(fields, name).is_none_or(|id| id.starts_with("O-"));
-            self.named.iter().any(|named| is_same_name(name, named))
+            self.is_ignored(name)
+                || self.named.iter().any(|named| is_same_name(name, named))
                 || (is_same_name(name, "orderId") && has_order_id())
         };
         let column = fields.keys().find(|name| is_order_column(name) && !is_used(name))?;
@@ -342,7 +392,12 @@ impl Mapping {
 
     /// Tills often record both the id and the code, and the cluster takes one.
     fn item(&self, fields: &Fields) -> Option<(&'static str, String)> {
-        ["itemId", "code"].into_iter().find_map(|member| Some((member, self.text(fields, member, " ")?)))
+        let Some(item) = self.text(fields, "itemId", " ") else {
+            return Some(("code", self.text(fields, "code", " ")?));
+        };
+        let variants =
+            Vec::from_iter(self.variants.iter().flatten().filter_map(|column| text_of(fields, column)));
+        Some(("itemId", variant_id(&item, variants.iter().map(String::as_str))))
     }
 
     fn text(&self, fields: &Fields, member: &str, separator: &str) -> Option<String> {
@@ -396,7 +451,8 @@ impl Mapping {
         let lines =
             self.columns["lines"].first().and_then(|column| field(fields, column)).filter(|it| it.is_array());
         let counted = self.quantity(fields, "counted").filter(|_| kind == "COUNT");
-        let qty = counted.or_else(|| self.quantity(fields, "qty"));
+        let one = || (self.one_unit_per_line && kind != "COUNT").then(|| Decimal::read("1", None));
+        let qty = counted.or_else(|| self.quantity(fields, "qty")).or_else(one);
         let (mut members, quantity) = match (kind.as_str(), qty) {
             ("VOID", _) => {
                 let voided =
@@ -467,173 +523,5 @@ impl Mapping {
             }),
             fields: fields.clone(),
         }))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn mapping() -> Mapping {
-        let pairs = |pairs: &[(&str, &str)]| {
-            pairs.iter().map(|(key, value)| (key.to_string(), value.to_string())).collect()
-        };
-        let columns = [("occurredAt", vec!["Day", "Time"]), ("code", vec!["EAN"]), ("type", vec!["Kind"])];
-        Mapping::new(MappingSettings {
-            since: Some("2027-01-05 09:00:00".to_owned()),
-            time_zone: Some("Europe/Berlin".to_owned()),
-            time_format: None,
-            time_of_day: None,
-            decimal_mark: None,
-            qty_counts: None,
-            event_id_prefix: String::new(),
-            columns: columns
-                .map(|(member, columns)| (member.into(), columns.into_iter().map(Into::into).collect()))
-                .into(),
-            types: pairs(&[("S", "SALE"), ("Training", "SKIP")]),
-            only: pairs(&[("Branch", "7")]),
-        })
-        .unwrap()
-    }
-
-    /// The event of a sale with `changes`, the reason why it is invalid, or null if it is skipped.
-    fn map(changes: Value) -> Value {
-        let row = json!({"day": "2027-01-05", "time": "10:00:00", "ean": 4006381333931_u64, "kind": "S", "QTY": "2.00", "branch": 7});
-        let mut row = row.as_object().unwrap().clone();
-        row.extend(changes.as_object().unwrap().clone());
-        match mapping().row(&row, || "till-1".to_owned()) {
-            Row::Event(event) => event.to_json(),
-            Row::Invalid { reason, .. } => reason.into(),
-            Row::Skipped(_) => Value::Null,
-        }
-    }
-
-    #[test]
-    fn a_row_becomes_the_event_that_it_describes() {
-        let at = "2027-01-05T09:00:00.000Z";
-        let event = |kind, member: &str, qty| json!({"eventId": "till-1", "occurredAt": at, "type": kind, "code": "4006381333931", member: qty});
-        assert_eq!(map(json!({})), event("SALE", "qty", 2));
-        assert_eq!(map(json!({"QTY": -1})), event("RETURN", "qty", 1));
-        assert_eq!(map(json!({"kind": "count", "QTY": 0})), event("COUNT", "counted", 0));
-        for (kind, qty, delta) in
-            [("adjustment", 3, 3), ("adjustment", -3, -3), ("receipt", -24, -24), ("waste", -1, 1)]
-        {
-            assert_eq!(map(json!({"kind": kind, "QTY": qty})), event("ADJUSTMENT", "delta", delta));
-        }
-        assert_eq!(map(json!({"event_id": "r-9"}))["eventId"], "r-9");
-        assert_eq!(map(json!({"QTY": 0.1 + 0.2, "name": "Total"}))["qty"], "0.3");
-    }
-
-    #[test]
-    fn an_order_column_and_qty_counts_are_opt_in_and_keep_the_identity_of_a_row() {
-        let row =
-            json!({"day": "2027-01-05", "time": "10:00:00", "ean": "40", "qty": 2, "order_reference": "W-1"});
-        let mut mapping = mapping();
-        let before = mapping.as_sale(row.as_object().unwrap()).unwrap();
-        mapping.columns.insert("orderReference", vec!["order_reference".to_owned()]);
-        mapping.qty_counts = Some(QtyCounts::Units);
-        let after = mapping.as_sale(row.as_object().unwrap()).unwrap();
-        assert_eq!([before.needs_version_9(), after.needs_version_9()], [false, true]);
-        assert_eq!((before.content_hash(), before.to_json()), (after.content_hash(), after.to_json()));
-        let sent = after.to_full_json();
-        assert_eq!([&sent["orderReference"], &sent["qtyCounts"]], ["W-1", "UNITS"]);
-    }
-
-    #[test]
-    fn a_column_or_a_type_marks_a_supplier_return_and_keeps_the_identity_of_a_row() {
-        let mut mapping = mapping();
-        let fingerprint = mapping.fingerprint();
-        mapping.columns.remove("toSupplier");
-        assert_eq!(mapping.fingerprint(), fingerprint);
-        mapping.columns.insert("toSupplier", vec!["back".to_owned()]);
-        mapping.types.insert("RTV".to_owned(), SUPPLIER_RETURN.to_owned());
-        let read = |kind: &str, back: &str| {
-            let row = json!({"day": "2027-01-05", "time": "10:00:00", "ean": "40", "qty": 2, "branch": 7, "kind": kind, "back": back});
-            match mapping.row(row.as_object().unwrap(), String::new) {
-                Row::Event(event) => Ok((event.content_hash(), event.to_full_json()["toSupplier"].take())),
-                Row::Invalid { reason, .. } => Err(reason),
-                Row::Skipped(skip) => panic!("{skip:?}"),
-            }
-        };
-        let (hash, flag) = read("waste", "no").unwrap();
-        assert_eq!(flag, Value::Null);
-        assert_eq!(
-            [read("waste", "TRUE"), read("RTV", "")],
-            [Ok((hash, json!(true))), Ok((hash, json!(true)))]
-        );
-        assert!(read("waste", "maybe").unwrap_err().contains("true or false"));
-        assert!(read("return", "1").unwrap_err().contains("need the type WASTE"));
-    }
-
-    #[test]
-    fn an_optional_text_never_makes_a_sale_invalid() {
-        let row = json!({"day": "2027-01-05", "time": "10:00:00", "ean": "40", "qty": 2,
-            "reference": "ring first\r\nback door", "reason": "ñ".repeat(200), "note": "\u{0}"});
-        let mut mapping = mapping();
-        mapping.columns.insert("orderReference", vec!["note".to_owned()]);
-        let sent = mapping.as_sale(row.as_object().unwrap()).unwrap().to_full_json();
-        assert_eq!([&sent["reference"], &sent["reason"]], ["ring first back door", &"ñ".repeat(128)]);
-        assert_eq!(sent.get("orderReference"), None);
-    }
-
-    #[test]
-    fn an_order_column_causes_a_warning_until_it_is_mapped() {
-        let row = json!({"order_reference": null});
-        let fields = row.as_object().unwrap();
-        let mut mapping = mapping();
-        assert_eq!(mapping.ignored_order_column(&Fields::new()), None);
-        let warning = mapping.ignored_order_column(fields).unwrap();
-        assert!(warning.contains(r#"add orderReference = "order_reference""#), "{warning}");
-        let warns = |name: &str, value: &str| {
-            mapping.ignored_order_column(json!({name: value}).as_object().unwrap()).is_some()
-        };
-        for name in [
-            "Order No",
-            "Web Order",
-            "Order #",
-            "order_id",
-            "Bestellnummer",
-            "Nº de pedido",
-            "Número do pedido",
-        ] {
-            assert!(warns(name, "W1"), "{name}");
-        }
-        for (name, value) in [("Order Date", "today"), ("Reorder", "5"), ("orderId", "O-1"), ("orderId", "")]
-        {
-            assert!(!warns(name, value), "{name}");
-        }
-        mapping.has_order_setting = true;
-        assert_eq!(mapping.ignored_order_column(fields), None);
-    }
-
-    #[test]
-    fn rows_of_other_branches_of_earlier_times_and_without_goods_are_skipped() {
-        for changes in [
-            json!({"branch": 8}),
-            json!({"time": "08:59:59"}),
-            json!({"kind": "Training"}),
-            json!({"QTY": 0}),
-            json!({"day": "Total", "time": ""}),
-            json!({"day": "Total caja 2", "ean": ""}),
-            json!({"ean": "", "name": "Subtotal"}),
-        ] {
-            assert_eq!(map(changes.clone()), Value::Null, "{changes}");
-        }
-    }
-
-    #[test]
-    fn an_invalid_row_says_why() {
-        for (changes, part) in [
-            (json!({"QTY": "half"}), "whole number"),
-            (json!({"kind": "x"}), "\"x\" is unknown"),
-            (json!({"QTY": "1.000"}), "decimal_mark"),
-            (json!({"day": "2001-01-01"}), "clock reset"),
-            (json!({"time": null}), "occurredAt"),
-        ] {
-            assert!(map(changes.clone()).as_str().unwrap().contains(part), "{changes}");
-        }
-        let error =
-            mapping().check_columns(&["Day", "Time", "EAN", "Kind", "Branch"].map(Into::into)).unwrap_err();
-        assert!(error.contains("qty or counted"), "{error}");
     }
 }

@@ -1,0 +1,97 @@
+//! Finds the columns that a source does not use, although they would change what it books: a store, a status or a unit.
+
+use std::collections::BTreeSet;
+
+use holdfast_files::columns::meaning::{Doubt, FileKind, Finding, Survey, SurveyedLine};
+use holdfast_files::message::{listed, quoted};
+
+use super::mapping::{Mapping, text_of};
+use super::row::{Fields, Row};
+
+/// The most sets of columns that are followed. Each line of JSON could have its own.
+const MAX_HEADERS: usize = 32;
+
+/// The survey of one source's events, across its files.
+#[derive(Default)]
+pub struct ColumnSurvey {
+    by_header: Vec<(Vec<String>, Survey)>,
+}
+
+impl ColumnSurvey {
+    pub fn add(&mut self, mapping: &Mapping, row: &Row) {
+        let Row::Event(event) = row else { return };
+        let Some((header, survey)) = self.survey_of(mapping, &event.fields) else { return };
+        let cells = Vec::from_iter(
+            survey.columns().map(|(column, _)| (column, text_of(&event.fields, &header[column]))),
+        );
+        let item = ["itemId", "code"].iter().find_map(|member| event.members[member].as_str());
+        let line = SurveyedLine {
+            item: item.unwrap_or_default(),
+            is_return: event.members["type"] == "RETURN",
+            ..SurveyedLine::default()
+        };
+        survey.add(line, |wanted| {
+            cells
+                .iter()
+                .find(|(column, _)| *column == wanted)
+                .and_then(|(_, text)| text.as_deref())
+                .unwrap_or_default()
+        });
+    }
+
+    fn survey_of(&mut self, mapping: &Mapping, fields: &Fields) -> Option<&mut (Vec<String>, Survey)> {
+        if let Some(known) = self.by_header.iter().position(|(header, _)| header.iter().eq(fields.keys())) {
+            return self.by_header.get_mut(known);
+        }
+        if self.by_header.len() == MAX_HEADERS {
+            return None;
+        }
+        let header = Vec::from_iter(fields.keys().cloned());
+        let survey = Survey::new(FileKind::Sales, &header, |column, _| mapping.settles(&header[column]));
+        self.by_header.push((header, survey));
+        self.by_header.last_mut()
+    }
+
+    /// Describes every column for which a new source waits.
+    pub fn choices(&self) -> Option<String> {
+        self.describe(|finding| finding != Finding::UnknownStates)
+    }
+
+    /// Describes the states that may or may not be sales. Their rows are booked.
+    pub fn unknown_states(&self) -> Option<String> {
+        self.describe(|finding| finding == Finding::UnknownStates)
+    }
+
+    fn describe(&self, selects: impl Fn(Finding) -> bool) -> Option<String> {
+        let mut columns = BTreeSet::new();
+        let doubts = self
+            .by_header
+            .iter()
+            .flat_map(|(header, survey)| survey.doubts().into_iter().map(|it| (&header[it.column], it)));
+        let doubts = doubts.filter(|(name, doubt)| selects(doubt.finding) && columns.insert(*name));
+        let texts = Vec::from_iter(doubts.filter_map(|(name, doubt)| advice(name, &doubt)));
+        (!texts.is_empty()).then(|| texts.join("; and "))
+    }
+}
+
+fn advice(name: &str, doubt: &Doubt) -> Option<String> {
+    let (column, values) = (quoted(name), listed(&doubt.values));
+    let (finding, remedy) = match doubt.finding {
+        Finding::Stores => (
+            format!("names several stores, such as {values}"),
+            format!("select this one with only = {{ {column} = \"VALUE\" }}"),
+        ),
+        Finding::States | Finding::UnknownStates => (
+            format!("marks rows as {values}"),
+            format!("set columns.type = {column} and give each value SALE, RETURN or SKIP in types"),
+        ),
+        Finding::Units => (
+            format!("has units such as {values}"),
+            "export single units, or identify each pack by its own barcode".to_owned(),
+        ),
+        Finding::Variants { .. } | Finding::Dates { .. } => return None,
+    };
+    Some(format!(
+        "the unused column {column} {finding}: {remedy}, or add it to ignore_columns if all rows count alike"
+    ))
+}

@@ -1,0 +1,80 @@
+//! Columns of a till's export that change what its rows mean.
+
+use holdfast_kit::scenario::store::{Store, until};
+
+use super::exports::{export, preview};
+use super::folders::Sources;
+
+const PLAIN: &str = "folder = '.'\ntime_zone = 'UTC'";
+
+/// Writes a file whose rows all have the same time.
+fn sales(sources: &Sources, name: &str, header: &str, rows: &[&str]) {
+    let rows = Vec::from_iter(rows.iter().map(|row| format!("2026-12-28,10:00:00,{row}\n")));
+    export(sources, name, &format!("Date,Time,{header}\n{}", rows.concat()));
+}
+
+#[tokio::test]
+async fn a_preview_names_each_doubtful_column_until_a_setting_decides() {
+    for (header, rows, doubt, setting, result) in [
+        ("Store,SKU,Qty", ["S1,A,1", "S2,A,9"], "several stores", "only = { Store = 'S1' }", "1 valid"),
+        (
+            "Location,Item,Qty",
+            ["Bar,A,1", "Deli,A,9"],
+            "several stores",
+            "ignore_columns = ['Location']",
+            "2 valid",
+        ),
+        (
+            "SKU,Qty,Status",
+            ["A,1,Completed", "A,9,Cancelled"],
+            "Cancelled",
+            "columns.type = 'Status'\ntypes = { Completed = 'SALE', Cancelled = 'SKIP' }",
+            "1 by SKIP",
+        ),
+        ("SKU,Qty,Void?", ["A,1,FALSE", "A,9,TRUE"], "Void?", "only = { 'Void?' = 'FALSE' }", "1 valid"),
+        ("SKU,Qty,Unidad", ["A,1,Pieza", "A,1,Caja"], "Caja", "ignore_columns = ['Unidad']", "2 valid"),
+        ("Receipt,SKU", ["1,A", "1,A"], "one_unit_per_line", "one_unit_per_line = true", "2 valid"),
+        (
+            "SKU,Size,Qty,Receipt type",
+            ["A,M,1,Sale", "A,M,-1,Refund"],
+            "",
+            "split_variants = true",
+            "\"A-M\"",
+        ),
+    ] {
+        let sources = Sources::new();
+        sales(&sources, "1.csv", header, &rows);
+        let (code, text) = preview(sources.write(PLAIN).as_ref(), &[]).await;
+        assert!(code == if doubt.is_empty() { 0 } else { 2 } && text.contains(doubt), "{header}: {text}");
+        let (code, text) = preview(sources.write(&format!("{PLAIN}\n{setting}")).as_ref(), &[]).await;
+        assert!(
+            code == 0 && text.contains(result) && text.contains("T10:00:00") && !text.contains("warning"),
+            "{header}: {text}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_new_source_waits_and_a_running_one_warns_the_centre_and_keeps_selling() {
+    let (sources, header) = (Sources::new(), "Store,SKU,Qty,Status");
+    sales(&sources, "1.csv", header, &["S1,A,1,Completed"]);
+    sales(&sources, "2.csv", header, &["S2,A,9,Completed"]);
+    let mut store = Store::open(&["--sources", &sources.write(PLAIN)]).await;
+    store.until_problem("a new source books nothing").await;
+    assert_eq!(store.gone("A").await, 0);
+    std::fs::remove_file(sources.path("2.csv")).unwrap();
+    store.until_gone("A", 1).await;
+
+    sales(&sources, "3.csv", header, &["S1,B,2,Cancelled", "S1,A,3,Completed"]);
+    store.until_gone("A", 4).await;
+    until(&store.centre, "/stores/S1", |status| status["warning"].to_string().contains("Cancelled")).await;
+
+    // The setting changes no event id, so a copy books nothing again.
+    sources.write(&format!("{PLAIN}\nignore_columns = ['Status']"));
+    store.crash_and_restart().await;
+    sales(&sources, "4.csv", header, &["S1,A,3,Completed", "S1,B,1,Completed"]);
+    store.until_gone("B", 3).await;
+    assert_eq!(store.gone("A").await, 4);
+    export(&sources, "5.xlsx", "");
+    store.until_problem("5.xlsx").await;
+}
