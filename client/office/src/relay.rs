@@ -7,9 +7,9 @@ use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
     Access, AvailabilityRoute, BatchRoute, CatalogRoute, CategoryRoute, ClusterRoute, HoldRoute, KeyRoute,
-    MergePreviewRoute, MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, StockReportRoute,
-    StockRoute, StocktakeRoute, StopSaleRoute, StoreListRoute, StoreRecordRoute, StoreRoute, TransferRoute,
-    WriteBackRoute,
+    MergePreviewRoute, MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, RunChangeRoute,
+    StockReportRoute, StockRoute, StocktakeRoute, StopSaleRoute, StoreListRoute, StoreRecordRoute,
+    StoreRoute, TransferRoute, WriteBackRoute,
 };
 use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
 use holdfast_service::of_cluster;
@@ -52,6 +52,7 @@ const RELAYED: &[Access] = &[
     RegistryRoute::GroupLetters.access(),
     RegistryRoute::ListLetters.access(),
     ReportRoute::Get.access(),
+    RunChangeRoute::List.access(),
     StockReportRoute::Items.access(),
     StockReportRoute::Value.access(),
     StockRoute::Create.access(),

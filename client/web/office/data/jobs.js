@@ -12,7 +12,9 @@ import { settings } from "./viewer.js";
 /**
  * @typedef {{ step: string, done: number, total: number }} Progress
  * @typedef {{ onProgress?: (progress: Progress) => void, onRun?: (runId: string) => void, file?: Blob, signal?: AbortSignal }} JobOptions
- * @typedef {{ error: string, detail: string, problem?: import("../../shared/api-types.d.ts").Problem | null }} JobFailure
+ * @typedef {{ code: string, params: Record<string, any>, message?: string, reason?: string }} FileMessage
+ * @typedef {{ error: string, detail: string, causes?: FileMessage[],
+ *   problem?: import("../../shared/api-types.d.ts").Problem | null }} JobFailure
  */
 
 /**
@@ -39,14 +41,17 @@ export async function runJob(kind, options, { onProgress, onRun, file, signal } 
 }
 
 /** A job that has failed for a reason that the command words in English. */
-export class JobError extends Error {}
+export class JobError extends Error {
+  /** @type {FileMessage[]} Why its file was refused, which the page can word itself. */
+  causes = [];
+}
 
 /** @param {JobFailure} failure */
-function errorOf({ error, detail, problem }) {
+function errorOf({ error, detail, problem, causes = [] }) {
   if (error === "timeLimit") return new JobError(text.jobTimeLimit({ minutes: Math.ceil(settings.jobTimeoutSeconds / 60) }));
   if (error === "memoryLimit") return new JobError(text.jobMemoryLimit());
   if (problem?.code === "unauthenticated") return new JobError(text.jobOutlivedToken());
   if (error === "refused" && problem) return new RequestError(problem.status, problem);
-  if (error === "usage" || error === "check") return new JobError(detail);
+  if (error === "usage" || error === "check") return Object.assign(new JobError(detail), { causes });
   return new RequestError(503, { code: error === "unavailable" ? "no_leader" : "outcome_unknown", detail });
 }

@@ -25,8 +25,8 @@ function cell(value) {
  * @template T
  * @param {import("./table.js").List<T> & { source: import("../data/client.js").Source<T> }} list
  */
-export function downloadButton({ name, source, columns: all, items }) {
-  const columns = all.flatMap((column) => (column && column.value ? [column] : []));
+export function downloadButton({ name, source, columns: all, items, download: own }) {
+  const columns = (own ? own.columns : all).flatMap((column) => (column && column.value ? [column] : []));
   const element = action("download", text.download(), async () => {
     element.disabled = true;
     try {
@@ -37,7 +37,9 @@ export function downloadButton({ name, source, columns: all, items }) {
     [element.disabled, element.textContent] = [false, text.download()];
   });
   async function download() {
-    const records = await readAll(source, settings.maxDownloadRows, (count) => (element.textContent = text.readingRows({ count })));
+    const records = own
+      ? await own.read()
+      : await readAll(source, settings.maxDownloadRows, (count) => (element.textContent = text.readingRows({ count })));
     if (records.length > settings.maxDownloadRows) throw new Error(text.tooManyRows({ most: settings.maxDownloadRows }));
     if (items) await loadItems(records.flatMap(items));
     // Another screen has replaced the names and units by now.

@@ -36,6 +36,7 @@ import { itemLink, storeCell } from "./links.js";
  * @property {string} [empty] What to say without records.
  * @property {string} [about] Explains the list.
  * @property {boolean} [isDownloadable] True by default.
+ * @property {{ read: () => Promise<T[]>, columns: Column<T>[] } | false} [download] What to download in place of the list's own records.
  * @property {number} [pageSize]
  */
 

@@ -6,7 +6,9 @@ import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
-import { at, listOf, request } from "../../data/client.js";
+import { unitOf } from "../../data/catalog.js";
+import { at, listOf, readAll, request } from "../../data/client.js";
+import { runJob } from "../../data/jobs.js";
 import { isStopped } from "../../data/off-sale.js";
 import { rememberStores, storeList, storeName } from "../../data/stores.js";
 import { hasVersion9, may, settings } from "../../data/viewer.js";
@@ -44,6 +46,30 @@ export const balanceColumns = () => [
   quantityColumn(text.incoming(), (row) => row.incoming),
   { title: common.status(), show: rowBadges },
 ];
+
+/**
+ * A download that can be edited and uploaded. Its last column records what each line said, so that only the edits apply.
+ * @param {string} store
+ * @param {import("../../data/client.js").Source<Row>} [only] The rows of a filtered list.
+ * @returns {import("../../parts/table.js").List<Row & { name?: string, baseline?: string }>["download"]}
+ */
+const editableDownload = (store, only) =>
+  may.stock() && {
+    async read() {
+      const listed = only && new Set((await readAll(only, settings.maxDownloadRows)).map(({ itemId }) => itemId));
+      /** @type {{ rows: Row[] }} */
+      const { rows } = await runJob("store-rows", { store });
+      return rows.filter(({ itemId }) => listed?.has(itemId) ?? true);
+    },
+    columns: [
+      { title: common.store(), value: ({ storeId }) => storeId },
+      { title: common.itemId(), value: ({ itemId }) => itemId },
+      { title: common.name(), value: ({ name }) => name },
+      { title: common.unit(), value: ({ itemId }) => unitOf(itemId)?.name },
+      ...balanceColumns(),
+      { title: "baseline", value: ({ baseline }) => baseline },
+    ],
+  };
 
 /** @param {StoreStatus | undefined} status */
 export const linkBadge = (status) =>
@@ -101,13 +127,15 @@ export async function storeScreen({ ids: [store], query }) {
     ["oversold", text.oversold()],
   ];
   const [filter, title] = views.find(([name]) => name === view) ?? views[0];
+  const source = listOf(path, "rows", filter ? { [filter]: true } : {});
   /** @type {[StoreStatus, HTMLElement, { rows: Row[] }]} */
   const [status, list, any] = await Promise.all([
     request(at`/stores/${store}`),
     listCard({
       name: "stock",
       title,
-      source: listOf(path, "rows", filter ? { [filter]: true } : {}),
+      source,
+      download: editableDownload(store, filter ? source : undefined),
       items: ({ itemId }) => [itemId],
       columns: [
         { ...storeColumn((/** @type {Row} */ row) => row.storeId), isHidden: true },

@@ -6,7 +6,7 @@ import { chainStores } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-files.js";
 import { checkbox, choice, field, input, optional, select, storeInput } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
-import { columnChoices, decimalMarkInput } from "./upload-options.js";
+import { columnChoices, decimalMarkInput, selectionOptions } from "./upload-options.js";
 
 /**
  * @typedef {object} ListKind
@@ -28,15 +28,18 @@ function readingOptions(names, more = []) {
   const [sheet, encoding] = [input("sheet"), input("encoding")];
   const columns = names.map((name) => input(`column-${name}`, { placeholder: text.detect() }));
   const fields = columns.map((control, at) => field(text.columnFor({ field: text[`field_${names[at]}`]() }), control));
+  const selection = selectionOptions({ hasItems: names.includes("item") });
   const element = h(
     "details",
     {},
     h("summary", {}, text.readDifferently()),
     hint(text.noColumnHint()),
     h("div", { class: "o-pair" }, fields, field(text.encoding(), encoding), field(text.sheet(), sheet)),
+    selection.elements,
     more,
   );
   const read = () => ({
+    ...selection.read(),
     sheet: optional(sheet),
     encoding: optional(encoding),
     column: columnChoices(names, columns),

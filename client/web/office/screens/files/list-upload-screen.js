@@ -2,7 +2,7 @@
 // Uploads a list of stores or of transfers: a preview first, and then the same bytes and options for real.
 
 import { h } from "../../../shared/elements.js";
-import { number } from "../../../shared/locale.js";
+import { dateTime, number } from "../../../shared/locale.js";
 import { notify } from "../../../shared/store-toast.js";
 import { RequestError } from "../../../shared/transport.js";
 import { failureText } from "../../data/failures.js";
@@ -10,14 +10,15 @@ import { runJob } from "../../data/jobs.js";
 import { forgetStoreNames } from "../../data/stores.js";
 import { may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
-import { text as common } from "../../messages/messages-office.js";
+import { text as common, tradingStates } from "../../messages/messages-office.js";
 import { field } from "../../parts/fields.js";
 import { action, banner, card, figures, hint, page } from "../../parts/layout.js";
 import { progressBar } from "../../parts/progress.js";
-import { listCard } from "../../parts/table.js";
+import { itemColumns, listCard, quantityColumn } from "../../parts/table.js";
+import { fileNotes } from "./file-messages.js";
 import { LIST_KINDS } from "./list-kinds.js";
 import { errorBanner, fileInput, takeFile, uploadTabs } from "./upload-parts.js";
-import { english, rejectedList, skippedNotes } from "./upload-report.js";
+import { rejectedList } from "./upload-report.js";
 
 /** @typedef {import("./upload-parts.js").ChosenFile} ChosenFile */
 /** @typedef {import("../../data/client.js").Parameters} Parameters */
@@ -28,16 +29,38 @@ import { english, rejectedList, skippedNotes } from "./upload-report.js";
  * @property {number} unchanged
  * @property {number} rejected
  * @property {Record<string, number>} skippedByReason
- * @property {{ line: number, id: string, change: string }[]} changes
+ * @property {{ line: number, id: string, values: any }[]} changes
  * @property {import("./upload-report.js").Rejection[]} rejections
- * @property {string[]} warnings
+ * @property {import("../../data/jobs.js").FileMessage[]} warningDetails
  */
 
+/**
+ * @param {{ created: boolean, name?: string, tradingState?: keyof typeof tradingStates, pausedFrom?: string, pausedUntil?: string }} change
+ */
+const storeChange = ({ created, name, tradingState, pausedFrom, pausedUntil }) =>
+  [
+    created && text.newStore(),
+    name,
+    tradingState && !pausedFrom && !pausedUntil && tradingStates[tradingState](),
+    pausedFrom && `${text.field_pausedFrom()} ${dateTime(pausedFrom)}`,
+    pausedUntil && `${text.field_pausedUntil()} ${dateTime(pausedUntil)}`,
+  ]
+    .filter(Boolean)
+    .join(" · ");
+
+/** @returns {import("../../parts/table.js").Column<any>[]} */
+const transferColumns = () => [
+  ...itemColumns((/** @type {{ itemId: string }} */ { itemId }) => itemId),
+  quantityColumn(text.field_quantity(), (/** @type {{ itemId: string, qty: number }} */ { qty }) => qty),
+  { title: text.field_from(), value: ({ fromStoreId, supplier }) => fromStoreId ?? supplier },
+  { title: text.field_to(), value: ({ toStoreId, supplier }) => toStoreId ?? supplier },
+];
+
 /** @type {(report: ListReport, namesStores: boolean) => Promise<HTMLElement[]>} */
-async function reportParts({ dryRun, applied, unchanged, rejected, skippedByReason, changes, rejections, warnings }, namesStores) {
+async function reportParts({ dryRun, applied, unchanged, rejected, skippedByReason, changes, rejections, warningDetails }, namesStores) {
   /** @type {(listed: unknown[], total: number) => string | false} */
   const firstOf = (listed, total) => total > listed.length && text.firstOf({ count: listed.length, total });
-  const notes = [...skippedNotes(skippedByReason), ...warnings.map((warning) => h("p", {}, english(warning)))];
+  const notes = fileNotes({ skippedByReason, warningDetails });
   const parts = await Promise.all([
     figures([
       [dryRun ? text.linesToApply() : text.linesApplied(), number(applied)],
@@ -51,12 +74,13 @@ async function reportParts({ dryRun, applied, unchanged, rejected, skippedByReas
         name: "changes",
         title: text.changes(),
         about: firstOf(changes, applied) || undefined,
-        source: changes,
+        source: changes.map(({ line, id, values }) => ({ ...values, line, id })),
+        items: ({ itemId }) => [itemId],
         pageSize: 20,
         columns: [
           { title: text.line(), value: ({ line }) => line, isNumber: true },
           { title: namesStores ? common.store() : common.id(), value: ({ id }) => id, isHidden: !namesStores },
-          { title: common.change(), value: ({ change }) => change, show: ({ change }) => english(change) },
+          ...(namesStores ? [{ title: common.change(), value: storeChange }] : transferColumns()),
         ],
       }),
   ]);

@@ -7,7 +7,7 @@ import { refresh } from "../../app/router.js";
 import { at, find, listOf, request } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { runJob } from "../../data/jobs.js";
-import { may, requiredStore } from "../../data/viewer.js";
+import { hasVersion9, may, requiredStore } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
 import { openDialog } from "../../parts/forms.js";
@@ -15,18 +15,52 @@ import { action, banner, card, figures, hint, page } from "../../parts/layout.js
 import { movementList } from "../../parts/movement-list.js";
 import { progressBar } from "../../parts/progress.js";
 import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/table.js";
-import { english } from "./upload-report.js";
+import { fieldValue } from "./field-values.js";
+import { english, fieldName } from "./file-messages.js";
 import { running, uploads } from "./uploads.js";
 
 /**
  * @typedef {{ storeId: string, itemId: string, before: number, after: number | null, reason?: string }} ListedRow
+ * @typedef {{ storeId?: string, itemId: string, field: string, before: unknown, after: unknown, reason?: string }} ListedField
+ * @typedef {{ restored: number, kept: number, alreadyRestored: number, forgotten: number, restoredValues: ListedField[],
+ *   keptValues: ListedField[] }} FieldReport
  * @typedef {{ undone: number, alreadyUndone: number, skipped: number, refused: number, changes: ListedRow[], skippedRows: ListedRow[],
- *   refusedRows: ListedRow[], mergedRows: ListedRow[], failure?: string }} UndoReport
+ *   refusedRows: ListedRow[], mergedRows: ListedRow[], fields: FieldReport, failure?: string }} UndoReport
  */
 
+const REASONS = new Map([
+  ["counted since", text.countedSince],
+  ["removed since", text.removedSince],
+  ["changed since", text.changedSince],
+  ["the item has stock in this unit", text.unitInUse],
+]);
+
 /** @param {string | undefined} reason */
-const reasonOf = (reason) =>
-  reason === "counted since" ? text.countedSince() : reason === "removed since" ? text.removedSince() : reason && english(reason);
+const reasonOf = (reason) => reason && (REASONS.get(reason)?.() ?? english(reason));
+
+/** @type {(name: string, title: string, fields: ListedField[]) => Promise<HTMLElement> | null} */
+const fieldList = (name, title, fields) =>
+  fields.length === 0
+    ? null
+    : listCard({
+        name,
+        title,
+        source: fields,
+        items: ({ itemId }) => [itemId],
+        pageSize: 20,
+        columns: [
+          { title: common.store(), value: ({ storeId }) => storeId ?? common.allStores() },
+          ...itemColumns((/** @type {ListedField} */ { itemId }) => itemId),
+          { title: text.setting(), value: ({ field }) => fieldName(field) },
+          { title: text.now(), value: ({ field, before, itemId }) => fieldValue(field, before, itemId) },
+          { title: text.after(), value: ({ field, after, itemId }) => fieldValue(field, after, itemId) },
+          fields.some(({ reason }) => reason) && {
+            title: common.notes(),
+            value: ({ reason }) => reason,
+            show: ({ reason }) => reasonOf(reason),
+          },
+        ],
+      });
 
 /** @type {(name: string, title: string, rows: ListedRow[]) => Promise<HTMLElement> | null} */
 const rowList = (name, title, rows) =>
@@ -55,7 +89,7 @@ const rowList = (name, title, rows) =>
       });
 
 /** @type {(runId: string, report: UndoReport) => void} */
-function openUndo(runId, { undone, alreadyUndone }) {
+function openUndo(runId, { undone, alreadyUndone, fields }) {
   const progress = progressBar();
   progress.element.hidden = true;
   async function act() {
@@ -63,14 +97,20 @@ function openUndo(runId, { undone, alreadyUndone }) {
     /** @type {UndoReport} */
     const report = await runJob("undo", { run: runId }, progress).finally(() => (progress.element.hidden = true));
     // After a lost response, the rows of the earlier submission count too.
-    return {
-      message:
-        text.undoneRows({ count: report.undone + report.alreadyUndone - alreadyUndone }) +
-        (report.skipped + report.refused > 0 ? ` ${text.leftRows({ count: report.skipped + report.refused })}` : ""),
-    };
+    const sentences = [
+      undone > 0 && text.undoneRows({ count: report.undone + report.alreadyUndone - alreadyUndone }),
+      report.skipped + report.refused > 0 && text.leftRows({ count: report.skipped + report.refused }),
+      fields.restored > 0 && text.restoredValues({ count: report.fields.restored }),
+      report.fields.kept > 0 && text.keptValues({ count: report.fields.kept }),
+    ];
+    return { message: sentences.filter(Boolean).join(" ") };
   }
   openDialog(text.undo(), {
-    content: [h("p", {}, text.confirmUndo({ count: undone })), progress.element],
+    content: [
+      undone > 0 && h("p", {}, text.confirmUndo({ count: undone })),
+      fields.restored > 0 && h("p", {}, text.restoresValues({ count: fields.restored })),
+      progress.element,
+    ],
     submit: text.undo(),
     isDangerous: true,
     act,
@@ -87,22 +127,23 @@ async function previewUndo(runId, element, signal) {
   try {
     /** @type {UndoReport} */
     const report = await runJob("undo", { run: runId, "dry-run": true }, { ...progress, signal });
-    if (report.failure && report.refused === 0) throw new Error(text.runIsGrowing());
+    if (report.failure && report.refused + report.fields.forgotten === 0) throw new Error(text.runIsGrowing());
     const lists = await Promise.all([
       rowList("undo-changes", text.undoWouldChange(), report.changes),
       rowList("undo-merged", text.undoMerged(), report.mergedRows),
       rowList("undo-skipped", text.undoLeaves(), [...report.skippedRows, ...report.refusedRows]),
+      fieldList("undo-restored", text.undoWouldRestore(), report.fields.restoredValues),
+      fieldList("undo-kept", text.undoWouldKeep(), report.fields.keptValues),
+      report.fields.forgotten > 0 ? banner("warn", text.forgottenValues({ count: report.fields.forgotten })) : null,
     ]);
+    const isUndone = report.alreadyUndone + report.fields.alreadyRestored > 0;
     const top =
-      report.undone === 0
-        ? banner(
-            report.alreadyUndone > 0 ? "good" : "warn",
-            h("b", {}, report.alreadyUndone > 0 ? text.alreadyUndone() : text.nothingToUndo()),
-          )
+      report.undone + report.fields.restored === 0
+        ? banner(isUndone ? "good" : "warn", h("b", {}, isUndone ? text.alreadyUndone() : text.nothingToUndo()))
         : h(
             "section",
             { class: "o-card o-card-top" },
-            h("div", {}, h("h2", {}, text.undo()), hint(text.undoExplained())),
+            h("div", {}, h("h2", {}, text.undo()), hint(hasVersion9() ? text.undoExplained() : text.undoOfStockOnly())),
             action("undo", text.undo(), () => openUndo(runId, report), "primary"),
           );
     const totals = figures([
@@ -129,8 +170,10 @@ export async function runScreen({ ids: [runId], query, signal }) {
     void job.ended.then(() => void (signal.aborted || refresh()));
     return page(upload?.name ?? common.run(), { back: ["/upload", common.upload()] }, card(text.stillRunning(), job.progress));
   }
-  await request(at`/runs/${runId}`);
-  const source = listOf("/movements", "movements", { runId, storeId: requiredStore(query) });
+  // A run that has changed only the catalog has no movements.
+  const hasChanges = hasVersion9() && may.stock() && (await request(at`/runs/${runId}/changes`, { limit: 1 })).total > 0;
+  const hasMovements = await (hasChanges ? find : request)(at`/runs/${runId}`);
+  const source = hasMovements ? listOf("/movements", "movements", { runId, storeId: requiredStore(query) }) : [];
   const [movements, undo] = [
     await listCard({ ...movementList(), name: "run", title: common.movements(), source, pageSize: 20 }),
     h("div", { class: "o-stack", id: "undo" }),

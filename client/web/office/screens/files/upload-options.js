@@ -8,7 +8,18 @@ import { InputError, checkbox, choice, field, input, localTime, optional, radio,
 import { hint } from "../../parts/layout.js";
 
 /** The columns that somebody may have to point out. */
-export const NAMED_COLUMNS = /** @type {const} */ (["store", "item", "quantity", "name", "barcode", "category", "supplier", "cost"]);
+export const NAMED_COLUMNS = /** @type {const} */ ([
+  "store",
+  "item",
+  "quantity",
+  "unit",
+  "lowStockAt",
+  "name",
+  "barcode",
+  "category",
+  "supplier",
+  "cost",
+]);
 
 /** @type {Record<string, () => string>} The command's messages name its flags, and the page has a field for each of these. */
 const FIELD_OF_FLAG = {
@@ -29,6 +40,8 @@ const FIELD_OF_FLAG = {
   "whole-numbers": text.wholeNumbers,
   "no-catalog": text.noCatalog,
   "catalog-only": text.catalogOnly,
+  only: text.onlyLines,
+  "ignore-column": text.ignoredColumns,
 };
 
 /** @param {string} message */
@@ -48,9 +61,39 @@ export const decimalMarkInput = () =>
     ["comma", "1.250,5"],
   ]);
 
+/** @type {(name: string) => HTMLTextAreaElement} A heading or a value may contain any separator but a line break. */
+const linesInput = (name) => h("textarea", { name, rows: 2, spellcheck: "false" });
+
+/** @param {HTMLTextAreaElement} control */
+const linesOf = (control) =>
+  control.value
+    .split("\n")
+    .map((line) => line.trim())
+    .filter(Boolean);
+
+/** The fields with which a column that changes the meaning of lines is used or dismissed. */
+export function selectionOptions({ hasItems = true } = {}) {
+  const [only, ignored, split] = [linesInput("only"), linesInput("ignore-column"), checkbox("split-variants")];
+  return {
+    elements: [
+      h(
+        "div",
+        { class: "o-pair" },
+        field(text.onlyLines(), only, text.onlyLinesHint()),
+        field(text.ignoredColumns(), ignored, text.onePerLine()),
+      ),
+      hasItems && choice(split, text.splitVariants()),
+    ],
+    read: () => ({ only: linesOf(only), "ignore-column": linesOf(ignored), "split-variants": split.checked }),
+  };
+}
+
 export function uploadOptions() {
   const [set, create, asOf] = [radio("mode", "set", true), radio("mode", "create"), input("as-of", { type: "datetime-local", step: 1 })];
-  const [store, sheet, encoding, location, currency] = ["store", "sheet", "encoding", "location", "currency"].map((name) => input(name));
+  const [locations, selection, asOfField] = [linesInput("location"), selectionOptions(), field(text.asOf(), asOf, text.asOfHint())];
+  /** The time that the page has filled in. Another one is the viewer's statement, which overrides an export's baseline. */
+  let savedAt = "";
+  const [store, sheet, encoding, currency] = ["store", "sheet", "encoding", "currency"].map((name) => input(name));
   const separator = select("separator", [
     ["", text.detect()],
     ["comma", ","],
@@ -60,10 +103,9 @@ export function uploadOptions() {
   ]);
   const decimalMark = decimalMarkInput();
   const switches = Object.fromEntries(
-    ["physical-count", "zero-absent", "sum-duplicates", "no-catalog", "catalog-only", "whole-numbers", "as-stock"].map((name) => [
-      name,
-      checkbox(name),
-    ]),
+    ["physical-count", "zero-absent", "sum-duplicates", "no-catalog", "catalog-only", "whole-numbers", "as-stock", "adopt-units"].map(
+      (name) => [name, checkbox(name)],
+    ),
   );
   const headers = h("datalist", { id: "file-headers" });
   const columns = NAMED_COLUMNS.map((name) => input(`column-${name}`, { list: headers.id, placeholder: text.detect() }));
@@ -71,7 +113,7 @@ export function uploadOptions() {
   const setOnly = h(
     "div",
     { class: "o-indented" },
-    field(text.asOf(), asOf, text.asOfHint()),
+    asOfField,
     hasVersion8() && choice(switches["physical-count"], text.physicalCount(), text.physicalCountHint()),
     choice(switches["zero-absent"], text.zeroAbsent(), text.zeroAbsentHint()),
   );
@@ -104,9 +146,11 @@ export function uploadOptions() {
       field(text.decimalMark(), decimalMark),
       field(text.encoding(), encoding),
       field(text.sheet(), sheet),
-      field(text.location(), location),
+      field(text.location(), locations, text.onePerLine()),
       hasVersion9() && may.editCatalog() && field(text.currencyOfCosts(), currency),
     ),
+    selection.elements,
+    hasVersion8() && may.editCatalog() && choice(switches["adopt-units"], text.adoptUnits()),
     choice(switches["sum-duplicates"], text.sumDuplicates()),
     may.editCatalog() && [choice(switches["no-catalog"], text.noCatalog()), choice(switches["catalog-only"], text.catalogOnly())],
     choice(switches["whole-numbers"], text.wholeNumbers()),
@@ -115,12 +159,15 @@ export function uploadOptions() {
 
   /** @returns {import("../../data/client.js").Parameters} */
   function read() {
-    if (set.checked && !asOf.value) throw new InputError(text.asOfNeeded(), asOf);
+    if (set.checked && asOf.validity.badInput) throw new InputError(text.asOfNeeded(), asOf);
+    asOf.value ||= savedAt;
     const isOn = (/** @type {string} */ name) => switches[name].checked && (set.checked || !setOnly.contains(switches[name]));
     return {
       mode: set.checked ? "set" : "create",
-      "as-of": set.checked && new Date(asOf.value).toISOString(),
-      ...Object.fromEntries([store, sheet, encoding, location, currency].map((control) => [control.name, optional(control)])),
+      [asOf.value === savedAt ? "saved-at" : "as-of"]: set.checked && new Date(asOf.value).toISOString(),
+      location: linesOf(locations),
+      ...selection.read(),
+      ...Object.fromEntries([store, sheet, encoding, currency].map((control) => [control.name, optional(control)])),
       ...Object.fromEntries([separator, decimalMark].map((control) => [control.name, control.value])),
       ...Object.fromEntries(Object.keys(switches).map((name) => [name, isOn(name)])),
       column: columnChoices(NAMED_COLUMNS, columns),
@@ -131,7 +178,13 @@ export function uploadOptions() {
     read,
     showReading: () => void (reading.open = true),
     /** @param {File} file Like the command, the page takes the file's time for that of its quantities. */
-    startWith: (file) => void (asOf.value = localTime(new Date(Math.min(file.lastModified, Date.now())))),
+    startWith(file) {
+      asOf.value = localTime(new Date(Math.min(file.lastModified, Date.now())));
+      savedAt = asOf.value;
+      asOfField.hidden = false;
+    },
+    /** @param {boolean} isNeeded An export has its own time. */
+    showTime: (isNeeded) => void (asOfField.hidden = !isNeeded),
     /** @param {string[]} names */
     suggestHeaders: (names) => headers.replaceChildren(...names.map((value) => h("option", { value }))),
   };

@@ -1,6 +1,7 @@
 // @ts-check
 // What the uploads of stock and of lists share: their tabs, the choice of a file, and the notice of a failure.
 
+import { h } from "../../../shared/elements.js";
 import { failureText } from "../../data/failures.js";
 import { JobError } from "../../data/jobs.js";
 import { hasVersion9, settings } from "../../data/viewer.js";
@@ -8,7 +9,7 @@ import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, input } from "../../parts/fields.js";
 import { banner, tabs } from "../../parts/layout.js";
-import { english } from "./upload-report.js";
+import { english, fileMessage } from "./file-messages.js";
 
 /** @typedef {{ name: string, bytes: Promise<Blob> }} ChosenFile A copy, because the file may be saved again after its preview. */
 
@@ -37,6 +38,9 @@ export function takeFile(chooser) {
   return { file: { name: chosen.name, bytes: chosen.arrayBuffer().then((bytes) => new Blob([bytes])) } };
 }
 
+/** @param {JobError} error */
+const causesOf = ({ causes, message }) => (causes.length > 0 ? causes.map((cause) => h("p", {}, fileMessage(cause))) : english(message));
+
 /** @param {unknown} error */
 export const errorBanner = (error) =>
-  Object.assign(banner("bad", error instanceof JobError ? english(error.message) : failureText(error)), { role: "alert" });
+  Object.assign(banner("bad", error instanceof JobError ? causesOf(error) : failureText(error)), { role: "alert" });

@@ -1,7 +1,6 @@
 // @ts-check
 // Shows the report of `holdfast import`: how the file was read, and what would change or has changed.
 
-import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { number } from "../../../shared/locale.js";
 import { attributesOf, loadItems, rememberItems } from "../../data/catalog.js";
@@ -10,13 +9,15 @@ import { text as common } from "../../messages/messages-office.js";
 import { banner, card, facts, figures, hint } from "../../parts/layout.js";
 import { money } from "../../parts/money.js";
 import { itemColumns, listCard, quantityColumn, storeColumn } from "../../parts/table.js";
-import { withFieldNames } from "./upload-options.js";
+import { fieldValue, settingChanges } from "./field-values.js";
+import { fieldName, fileMessage, fileNotes, sentence } from "./file-messages.js";
 
 /**
  * @typedef {{ storeId: string, itemId: string, line: number, file: { onHand: number }, before: { onHand: number } | null,
  *   after: { onHand: number } }} ListedRow
  * @typedef {{ storeId: string, itemId: string, onHand: number, correction?: number }} AbsentRow
- * @typedef {{ line: number, reason: string }} Rejection
+ * @typedef {import("../../data/jobs.js").FileMessage} FileMessage
+ * @typedef {FileMessage & { line: number }} Rejection
  * @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem
  * @typedef {{ line: number, before: CatalogItem | null, after: CatalogItem }} ListedEntry
  * @typedef {{ rows: number, unitsAdded: number, unitsRemoved: number, unitsBefore: number }} StockChange
@@ -35,7 +36,9 @@ import { withFieldNames } from "./upload-options.js";
  * @property {ListedRow[]} differences
  * @property {Rejection[]} rejections
  * @property {string[]} newStores
- * @property {string[]} warnings
+ * @property {FileMessage[]} warningDetails
+ * @property {boolean} editsOnly
+ * @property {number} summed
  * @property {{ total: number, withStock: number, rows: AbsentRow[] }} [absent]
  * @property {{ created: number, changed: number, stopped?: number, changes: ListedEntry[], problems: Rejection[] }} [catalog]
  * @property {{ format: string, encoding: string | null, separator: string | null, sheet: string | null, ignoredColumns: string[],
@@ -53,17 +56,12 @@ export const isLarge = ({ unitsAdded, unitsRemoved, unitsBefore }) =>
 export const changesAnything = ({ created, changed, stockChange, catalog }) =>
   created + changed + stockChange.rows + (catalog?.created ?? 0) + (catalog?.changed ?? 0) > 0;
 
-/** @param {string} message The command's messages are in English. */
-export const english = (message) => h("span", { lang: "en" }, userText(withFieldNames(message)));
-
 /** @param {ImportReport} report */
 function reading({ detected: { format, encoding, separator, sheet, columns, ignoredColumns } }) {
-  const meaning = (/** @type {string} */ name) =>
-    Object.hasOwn(text, `field_${name}`) ? text[/** @type {"field_item"} */ (`field_${name}`)]() : name;
   const list = facts([
     ...columns.map(
       ({ header, field, storeId }) =>
-        /** @type {[string, string]} */ ([header, storeId ? `${meaning(field)} · ${storeId}` : meaning(field)]),
+        /** @type {[string, string]} */ ([header, storeId ? `${fieldName(field)} · ${storeId}` : fieldName(field)]),
     ),
     ...ignoredColumns.map((header) => /** @type {[string, Node]} */ ([header, h("span", { "data-state": "quiet" }, text.ignored())])),
   ]);
@@ -78,6 +76,10 @@ function reading({ detected: { format, encoding, separator, sheet, columns, igno
     list,
   );
 }
+
+/** @type {(list: string, row: ListedRow) => string} A row that still differs shows what the file would set. */
+const settingsOf = (list, { itemId, file, before, after }) =>
+  list === "differences" ? settingChanges(after, file, itemId) : settingChanges(before, after, itemId);
 
 /** @type {(name: string, title: string, rows: ListedRow[], total: number, about?: string) => Promise<HTMLElement> | null} */
 const rowList = (name, title, rows, total, about) =>
@@ -100,6 +102,7 @@ const rowList = (name, title, rows, total, about) =>
           quantityColumn(common.change(), (/** @type {ListedRow} */ { before, after }) => after.onHand - (before?.onHand ?? 0), {
             isChange: true,
           }),
+          rows.some((row) => settingsOf(name, row)) && { title: text.settings(), value: (row) => settingsOf(name, row) },
         ],
       });
 
@@ -113,31 +116,29 @@ export const rejectedList = (rejections, about) =>
     pageSize: 20,
     columns: [
       { title: text.line(), value: ({ line }) => line, isNumber: true },
-      { title: common.reason(), value: ({ reason }) => reason, show: ({ reason }) => english(reason) },
+      { title: common.reason(), value: sentence, show: fileMessage },
     ],
   });
-
-/** @param {Record<string, number>} skippedByReason */
-export const skippedNotes = (skippedByReason) =>
-  Object.entries(skippedByReason).map(([reason, count]) => h("p", {}, text.skipped({ count }), " ", english(reason)));
 
 /** @param {CatalogItem | null} entry */
 function entryText(entry) {
   if (!entry) return null;
-  const { name, codes, unit, category, supplier, cost, stopSale } = entry;
+  const { name, codes, unit, category, supplier, cost, stopSale, components, tracked, itemId } = entry;
   const details = [
+    components.length > 0 && `${text.field_components()}: ${fieldValue("components", components, itemId)}`,
+    tracked === false && `${text.field_tracked()}: ${text.no()}`,
     category,
     supplier,
     ...attributesOf(entry),
     money(cost ?? {}),
     stopSale && `${common.saleStopped()}: ${stopSale.reason}`,
   ];
-  return [name, ...codes.map(({ code }) => code), unit?.name, ...details].filter(Boolean).join(" · ");
+  return [name, ...codes.map((code) => fieldValue("codes", [code], itemId)), unit?.name, ...details].filter(Boolean).join(" · ");
 }
 
 /** @type {(report: ImportReport, mode: string) => Promise<(HTMLElement | null | false)[]>} */
 export async function importReport(report, mode) {
-  const { created, changed, rejected, stockChange, newStores, warnings, absent, catalog } = report;
+  const { created, changed, rejected, stockChange, newStores, absent, catalog } = report;
   // The quantities of a preview are in the units that the file would give its items.
   await loadItems(report.changes.slice(0, 20).map(({ itemId }) => itemId));
   rememberItems(catalog?.changes.map(({ after }) => after) ?? []);
@@ -147,7 +148,7 @@ export async function importReport(report, mode) {
     problems.length > 0 &&
       rejectedList(problems, [
         text.rejectedAbout(),
-        Boolean(catalog?.changes.length) && text.rejectedKeepNames(),
+
         rejected > report.rejections.length && text.firstOf({ count: report.rejections.length, total: rejected }),
       ]),
     rowList("changes", text.stockChanges(), report.changes, changed + (report.dryRun ? created : 0)),
@@ -189,8 +190,8 @@ export async function importReport(report, mode) {
   const notes = [
     newStores.length > 0 && h("p", {}, text.newStores({ count: newStores.length, stores: newStores.slice(0, 20).join(", ") })),
     Boolean(catalog?.stopped) && h("p", {}, text.stopsSales({ count: catalog?.stopped ?? 0 })),
-    ...skippedNotes(report.skippedByReason),
-    ...warnings.map((warning) => h("p", {}, warning.includes("OLD was renamed to NEW") ? text.maybeRenamed() : english(warning))),
+    report.summed > 0 && h("p", {}, text.summed({ count: report.summed })),
+    ...fileNotes(report),
   ].filter((note) => note !== false);
   const totals = figures([
     [text.newRows(), number(created)],
@@ -199,5 +200,11 @@ export async function importReport(report, mode) {
     [text.unitsRemoved(), number(stockChange.unitsRemoved), isLarge(stockChange) && "warn"],
     [text.rejectedLines(), number(rejected), rejected > 0 && "bad"],
   ]);
-  return [totals, notes.length > 0 && banner("warn", notes), report.dryRun && reading(report), ...lists];
+  return [
+    totals,
+    report.editsOnly && banner("good", text.editsOnly()),
+    notes.length > 0 && banner("warn", notes),
+    report.dryRun && reading(report),
+    ...lists,
+  ];
 }

@@ -10,7 +10,7 @@ import { forgetItems } from "../../data/catalog.js";
 import { at } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { JobError, runJob } from "../../data/jobs.js";
-import { may, settings, viewer } from "../../data/viewer.js";
+import { hasVersion9, may, settings, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, checkbox, choice, field } from "../../parts/fields.js";
@@ -61,6 +61,7 @@ export async function uploadScreen({ signal }) {
         { ...progress, file: await chosen.bytes, signal: AbortSignal.any([signal, own.signal]) },
       );
       options.suggestHeaders([...report.detected.columns.map(({ header }) => header), ...report.detected.ignoredColumns]);
+      options.showTime(!report.editsOnly);
       forgetItems();
       const parts = await importReport(report, String(options.read().mode));
       if (own.signal.aborted) return;
@@ -126,7 +127,7 @@ export async function uploadScreen({ signal }) {
       forgetItems();
       // A retry continues the run of the earlier submission, which may have changed everything already.
       const undo =
-        report.runId && (isRetry || report.created + report.changed + report.stockChange.rows > 0)
+        report.runId && (isRetry || changesAnything(hasVersion9() ? report : { ...report, catalog: undefined }))
           ? actionLink(at`/runs/${report.runId}`, text.undoUpload())
           : null;
       const done = Object.assign(
