@@ -102,7 +102,8 @@ async fn run(app: App, source: Source, journals: database::Journals) {
 
 /// Records the result of a poll, and waits until the next one is due.
 async fn report(app: &App, source: &Source, started_ms: i64, result: Result<(), String>) {
-    let doubts = app.surveys.lock().get(&source.name).map(|it| [it.choices(), it.unknown_states()]);
+    let doubts =
+        app.surveys.lock().get(&source.name).map(|it| [it.choices(), it.warnings(app.config.store.as_str())]);
 
     for (key, doubt) in ["columns", "states"].into_iter().zip(doubts.unwrap_or_default()) {
         let warning = doubt

@@ -53,6 +53,7 @@ pub async fn preview(store: &StoreId, sources: &[Source], client: Option<&Client
                 warnings.map(|warnings| preview.report.warnings.extend(warnings))
             }
         };
+        preview.report.warnings.splice(..0, preview.report.survey.warnings(store.as_str()));
         let result = read.and_then(|()| preview.report.print(&source.name));
         failures.extend(result.err().map(|error| format!("source {}: {error}", source.name)));
     }
@@ -189,7 +190,7 @@ impl Report {
             self.errors.insert(0, format!("{WAITS_FOR_CHOICE}: {choices}"));
             return Err(self.errors.join("\n  "));
         }
-        self.warnings.splice(..0, self.survey.unknown_states());
+
         let examples: String =
             self.examples.iter().map(|line| format!("  {}\n", line.replace(char::is_control, " "))).collect();
         let text = format!("source {source}: {}\n{examples}", self.totals());

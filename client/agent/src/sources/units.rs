@@ -129,6 +129,28 @@ impl Converter<'_> {
         let (item, count) = (found.item.as_str(), quantity.to_whole(0));
         let entry = self.view.catalog_item(item)?;
         let of_unit = entry.as_ref().and_then(|entry| entry.unit.as_ref()).map_or(0, Unit::decimals);
+        let unit = entry
+            .as_ref()
+            .filter(|it| it.tracked)
+            .and_then(|it| it.unit.as_ref())
+            .filter(|it| it.is_measure());
+        if let Some(unit) = unit
+            .filter(|_| found.per_scan == PerScan::Units(1) && event.qty_counts != Some(QtyCounts::Labels))
+            && let Some(stated) =
+                self.source.mapping.stated_measure(event).filter(|it| !unit.is_named(it.name()))
+        {
+            let converted = unit.convert(quantity.millionths().unsigned_abs(), &stated);
+            let mismatch = || {
+                format!(
+                    "the quantity is in {}, which does not convert to {}, the unit of {item}",
+                    stated.name(),
+                    unit.name()
+                )
+            };
+            return Ok(Some(
+                converted.map(|units| units.cast_signed() * quantity.signum()).ok_or_else(mismatch),
+            ));
+        }
         let weighs = |weight: u64| quantity.to_whole(of_unit) == Some(weight.cast_signed());
         Ok(Some(match (found.per_scan, count) {
             // The event moves nothing, so any valid quantity will do.

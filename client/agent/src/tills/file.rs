@@ -137,7 +137,8 @@ fn read_table(source: &Source, folder: &Folder, path: &Path, visit: VisitRow<'_>
     let is_header = |names: &[String]| source.mapping.for_header(names).is_ok();
     let table = Table::open(path, &folder.format, &is_header, &indicatif::ProgressBar::hidden());
     let (mut table, mut record) = (table.map_err(|error| error.to_string())?, Record::default());
-    let mapping = source.mapping.for_header(table.header())?;
+    let mut mapping = source.mapping.for_header(table.header())?;
+    mapping.is_workbook = table.detected().format == "xlsx";
     while table.next(&mut record).map_err(|error| error.to_string())? {
         // Some tills write the header again each time they append.
         let is_name =

@@ -65,6 +65,8 @@ pub struct TillEvent {
     pub qty_counts: Option<QtyCounts>,
     /// Whether the units of a `WASTE` went back to their supplier.
     pub(super) to_supplier: bool,
+    /// Whether it is dated at a midnight that may stand for its whole day.
+    pub(super) is_at_midnight: bool,
     /// The item's id or code with the leading zeros that `members` lacks.
     pub padded_item: Option<String>,
     pub(super) fields: Fields,

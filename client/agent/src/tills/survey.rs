@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_files::columns::meaning::{Doubt, FileKind, Finding, Survey, SurveyedLine};
+use holdfast_files::columns::meaning::{Doubt, FileKind, Finding, Role, Survey, SurveyedLine};
 use holdfast_files::message::{listed, quoted};
 
 use super::mapping::{Mapping, text_of};
@@ -15,11 +15,14 @@ const MAX_HEADERS: usize = 32;
 #[derive(Default)]
 pub struct ColumnSurvey {
     by_header: Vec<(Vec<String>, Survey)>,
+    /// Whether any event has a time of day other than a workbook's midnight.
+    has_times: bool,
 }
 
 impl ColumnSurvey {
     pub fn add(&mut self, mapping: &Mapping, row: &Row) {
         let Row::Event(event) = row else { return };
+        self.has_times |= !event.is_at_midnight;
         let Some((header, survey)) = self.survey_of(mapping, &event.fields) else { return };
         let cells = Vec::from_iter(
             survey.columns().map(|(column, _)| (column, text_of(&event.fields, &header[column]))),
@@ -54,24 +57,47 @@ impl ColumnSurvey {
 
     /// Describes every column for which a new source waits.
     pub fn choices(&self) -> Option<String> {
-        self.describe(|finding| finding != Finding::UnknownStates)
+        let lacks_times = !self.has_times && !self.by_header.is_empty();
+        let of_times = lacks_times.then(|| {
+            "every row is dated at 00:00, before the day's counts: set time_of_day, such as \"20:00\""
+                .to_owned()
+        });
+        self.describe(|finding| finding != Finding::UnknownStates, of_times)
     }
 
-    /// Describes the states that may or may not be sales. Their rows are booked.
-    pub fn unknown_states(&self) -> Option<String> {
-        self.describe(|finding| finding == Finding::UnknownStates)
+    /// Describes the lesser doubts of the agent of `store`, in spite of which the rows are booked.
+    pub fn warnings(&self, store: &str) -> Option<String> {
+        let mut stores = self.by_header.iter().filter_map(|(_, survey)| Some(survey.filled(Role::Store)?.1));
+        let other = stores.find(|names| names.len() == 1 && has_other_number(names[0], store));
+        let of_store = other.map(|names| {
+            format!(
+                "all rows name the store {}: check the source, or confirm that with only",
+                quoted(names[0])
+            )
+        });
+        self.describe(|finding| finding == Finding::UnknownStates, of_store)
     }
 
-    fn describe(&self, selects: impl Fn(Finding) -> bool) -> Option<String> {
+    fn describe(&self, selects: impl Fn(Finding) -> bool, more: Option<String>) -> Option<String> {
         let mut columns = BTreeSet::new();
         let doubts = self
             .by_header
             .iter()
             .flat_map(|(header, survey)| survey.doubts().into_iter().map(|it| (&header[it.column], it)));
         let doubts = doubts.filter(|(name, doubt)| selects(doubt.finding) && columns.insert(*name));
-        let texts = Vec::from_iter(doubts.filter_map(|(name, doubt)| advice(name, &doubt)));
+        let texts = Vec::from_iter(doubts.filter_map(|(name, doubt)| advice(name, &doubt)).chain(more));
         (!texts.is_empty()).then(|| texts.join("; and "))
     }
+}
+
+/// Whether two names differ only in their numbers, as `S1` and `S2` do. A till may well have a name of its own for the store.
+fn has_other_number(one: &str, other: &str) -> bool {
+    let parts = |name: &str| {
+        let (digits, letters): (String, String) =
+            holdfast_files::columns::key(name).chars().partition(char::is_ascii_digit);
+        Some((letters, digits.parse::<u64>().ok()?))
+    };
+    parts(one).zip(parts(other)).is_some_and(|(one, other)| one.0 == other.0 && one.1 != other.1)
 }
 
 fn advice(name: &str, doubt: &Doubt) -> Option<String> {
@@ -83,7 +109,9 @@ fn advice(name: &str, doubt: &Doubt) -> Option<String> {
         ),
         Finding::States | Finding::UnknownStates => (
             format!("marks rows as {values}"),
-            format!("set columns.type = {column} and give each value SALE, RETURN or SKIP in types"),
+            format!(
+                "select the rows that count with only, or set columns.type = {column} and give each value SALE, RETURN or SKIP in types (a negative row that takes back another is a RETURN)"
+            ),
         ),
         Finding::Units => (
             format!("has units such as {values}"),

@@ -17,7 +17,7 @@ use super::start::Start;
 use super::upgrade::{Unproven, adopt_outbox};
 use crate::app::App;
 use crate::input::Input;
-use crate::sources::{append, check_settings, survey, units};
+use crate::sources::{append, check_settings, units};
 use crate::storage::{RecordedRow, SourceRecord, Standing};
 use crate::tills::config::Source;
 use crate::tills::row::Row;
@@ -149,7 +149,6 @@ impl Staged {
 fn stage(app: &App, source: &Source, record: &SourceRecord, outcome: Outcome) -> Result<Staged, Error> {
     let mut inputs = Vec::new();
     for row in &outcome.rows {
-        survey(app, source, row);
         let input = units::input(app, source, row)?;
         // A quantity that does not fit its item's unit books nothing.
         if let (Row::Event(event), Some(Input::Invalid { .. })) = (row, &input)

@@ -16,6 +16,7 @@ use super::start::Start;
 use super::sweep::{KeySet, NEWEST_ROWS, Pass, Sweep};
 use super::upgrade::list_unproven;
 use crate::app::App;
+use crate::sources::survey;
 use crate::sources::zone::ZoneWatch;
 use crate::storage::SourceRecord;
 use crate::tills::config::{Database, Source};
@@ -223,6 +224,10 @@ impl<'a> Reader<'a> {
         mut rows: Vec<TillRow>,
         rules: Rules,
     ) -> Result<(Vec<TillRow>, Vec<Value>), Error> {
+        // A row whose unused status has changed is no difference.
+        for row in rows.iter().filter(|row| !row.is_before_start) {
+            survey(self.app, self.source, &row.mapped);
+        }
         let compare = move |record: &SourceRecord| {
             let positions = retain_differences(record, rules, &mut rows)?;
             let mut new_times_ms = Vec::new();

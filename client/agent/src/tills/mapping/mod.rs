@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use holdfast_files::TimeReader;
 use holdfast_files::columns::meaning::{FileKind, Role};
 use holdfast_files::columns::{DecimalMark, TillField, is_total_label, variant_id};
-use holdfast_sdk::model::QtyCounts;
+use holdfast_sdk::model::{QtyCounts, Unit};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
@@ -46,6 +46,8 @@ const SUPPLIER_RETURN: &str = "SUPPLIER_RETURN";
 /// A row that is dated this long before `since`, which is ten years, comes from a clock that was reset.
 const RESET_CLOCK_MS: i64 = 3653 * 86_400_000;
 
+const MIDNIGHT: &str = "T00:00:00";
+
 pub struct MappingSettings {
     pub since: Option<String>,
     pub time_zone: Option<String>,
@@ -78,6 +80,9 @@ pub struct Mapping {
     times: TimeReader,
     zone_name: Option<String>,
     has_clock_times: bool,
+    has_time_format: bool,
+    /// Whether the rows are from a workbook, which gives a date the time 00:00.
+    pub is_workbook: bool,
     decimal_mark: Option<DecimalMark>,
     qty_counts: Option<QtyCounts>,
     since: Option<Timestamp>,
@@ -170,6 +175,8 @@ impl Mapping {
             ignore_columns: settings.ignore_columns,
             one_unit_per_line: settings.one_unit_per_line,
             variants: settings.split_variants.then(Vec::new),
+            has_time_format: settings.time_format.is_some(),
+            is_workbook: false,
             times: TimeReader::new(zone, settings.time_format, settings.time_of_day.as_deref())?,
             zone_name: settings.time_zone,
             has_clock_times: settings.time_of_day.is_none(),
@@ -422,15 +429,35 @@ impl Mapping {
         })
     }
 
+    /// A row's time, without the midnight that a spreadsheet adds to a date, and without the day that it adds to a time.
+    fn time_text(&self, fields: &Fields) -> Option<String> {
+        let text = self.text(fields, "occurredAt", " ")?;
+        Some(match self.columns["occurredAt"].len() {
+            _ if self.has_time_format => text,
+            1 if self.is_workbook && !self.has_clock_times => text.replace(MIDNIGHT, ""),
+            2 => text.replace("T00:00:00 ", " ").replace(" 00:00:00 ", " ").replace("1899-12-31T", ""),
+            _ => text,
+        })
+    }
+
+    /// The weight, volume or length in which an event's row states its quantity, if it has a column for that.
+    pub fn stated_measure(&self, event: &TillEvent) -> Option<Unit> {
+        let measure = |name: &String| {
+            let unit = Unit::new(text_of(&event.fields, name)?, DECIMALS).ok().filter(Unit::is_measure)?;
+            (!self.is_ignored(name) && Role::of(name, FileKind::Sales) == Some(Role::Unit)).then_some(unit)
+        };
+        event.fields.keys().find_map(measure)
+    }
+
     /// The time of a row, if it can be read.
     pub fn occurred_ms(&self, fields: &Fields) -> Option<i64> {
-        Some(self.times.read(&self.text(fields, "occurredAt", " ")?).ok()?.0.as_millisecond())
+        Some(self.times.read(&self.time_text(fields)?).ok()?.0.as_millisecond())
     }
 
     fn event(&self, fields: &Fields, id: &str, mut kind: String) -> Result<Row, String> {
         let text = |member| self.text(fields, member, " ");
-        let (occurred_at, repeated_at) =
-            self.times.read(&text("occurredAt").ok_or("the row has no occurredAt")?)?;
+        let time = self.time_text(fields).ok_or("the row has no occurredAt")?;
+        let (occurred_at, repeated_at) = self.times.read(&time)?;
         match self.since.map(|since| since.as_millisecond() - occurred_at.as_millisecond()) {
             Some(RESET_CLOCK_MS..) => {
                 return Err(format!(
@@ -517,6 +544,7 @@ impl Mapping {
             order_reference,
             qty_counts: self.qty_counts.filter(|_| has_code),
             to_supplier: false,
+            is_at_midnight: self.has_clock_times && time.ends_with(MIDNIGHT),
             padded_item: self.item(fields).and_then(|(member, _)| match &self.columns[member][..] {
                 [column] => zero_filled(fields, column).map(str::to_owned),
                 _ => None,

@@ -1,6 +1,8 @@
 //! Columns of a till's export that change what its rows mean.
 
+use holdfast_kit::scenario::requests::put;
 use holdfast_kit::scenario::store::{Store, until};
+use serde_json::json;
 
 use super::exports::{export, preview};
 use super::folders::Sources;
@@ -77,4 +79,36 @@ async fn a_new_source_waits_and_a_running_one_warns_the_centre_and_keeps_selling
     assert_eq!(store.gone("A").await, 4);
     export(&sources, "5.xlsx", "");
     store.until_problem("5.xlsx").await;
+}
+
+#[tokio::test]
+async fn a_rows_measure_is_converted_and_another_stores_number_is_noticed() {
+    let (sources, store) = (Sources::new(), Store::prepare(&[]).await);
+    put(&store.centre, "/catalog/HAM", json!({"unit": {"name": "kg", "decimals": 3}})).await.expect(200);
+    export(
+        &sources,
+        "1.csv",
+        "Date,Time,Store,SKU,Qty,Unit\n2026-12-28T00:00:00,1899-12-31T10:00:00,S2,HAM,1.5,lb\n",
+    );
+    let (_, text) = preview(sources.write(PLAIN).as_ref(), &["--endpoints", &store.link.address]).await;
+    assert!(
+        ["\"qty\":680", "T10:00:00", "name the store \"S2\""].iter().all(|part| text.contains(part)),
+        "{text}"
+    );
+    export(&sources, "1.csv", "Date,SKU,Qty\n2026-12-28T00:00:00,A,1\n");
+    let (code, text) = preview(sources.write(PLAIN).as_ref(), &[]).await;
+    assert!(code == 2 && text.contains("time_of_day"), "{text}");
+}
+
+#[tokio::test]
+async fn a_database_row_that_is_cancelled_in_an_unused_column_warns() {
+    let sources = Sources::new();
+    let till = rusqlite::Connection::open(sources.path("till.db")).unwrap();
+    let sale = "SELECT 1 AS id, datetime('now') AS occurred_at, 'A' AS item_id, 9 AS qty, 'paid' AS status";
+    till.execute_batch(&format!("CREATE TABLE sales AS {sale}")).unwrap();
+    let settings = "sqlite = 'till.db'\nquery = 'SELECT * FROM sales'\nstart_after = 0\ntime_zone = 'UTC'\nreconcile_seconds = 1";
+    let store = Store::open(&["--sources", &sources.write(settings)]).await;
+    store.until_gone("A", 9).await;
+    till.execute_batch("UPDATE sales SET status = 'cancelled'").unwrap();
+    store.until_problem("rows may be booked wrongly").await;
 }
