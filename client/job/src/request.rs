@@ -153,6 +153,10 @@ pub struct StoreImportRequest {
     pub column: Vec<String>,
     /// The time zone of the times that have no offset.
     pub time_zone: Option<String>,
+    /// `day-first` or `month-first`.
+    pub date_order: Option<String>,
+    /// The field separator of a CSV file.
+    pub separator: Option<String>,
     /// The sheet of a workbook.
     pub sheet: Option<String>,
     /// The encoding of a text file.
@@ -178,6 +182,8 @@ pub struct TransferImportRequest {
     pub supplier: Option<String>,
     /// The reference of the lines that have none.
     pub reference: Option<String>,
+    /// Add up the lines of one item in a document.
+    pub sum_duplicates: bool,
     /// Which lines and columns count.
     #[serde(flatten)]
     pub selection: Selection,
@@ -189,6 +195,10 @@ pub struct TransferImportRequest {
     pub column: Vec<String>,
     /// The time zone of the times that have no offset.
     pub time_zone: Option<String>,
+    /// `day-first` or `month-first`.
+    pub date_order: Option<String>,
+    /// The field separator of a CSV file.
+    pub separator: Option<String>,
     /// The sheet of a workbook.
     pub sheet: Option<String>,
     /// The encoding of a text file.

@@ -346,7 +346,7 @@ impl ExportOptions {
                         };
                         lines.put(&ExportedRow {
                             on_hand_in_unit: unit.map(in_unit),
-                            baseline: row_baseline(&epoch, point, &row, None).to_string(),
+                            baseline: row_baseline(&epoch, point, &row, None, unit).to_string(),
                             planned_safety_stock: row.planned_buffer.map(|_| row.safety_stock),
                             row,
                         })?;

@@ -22,18 +22,19 @@ pub fn point_of(head: &SnapshotHead) -> Result<(String, ExportPoint), Error> {
 }
 
 pub async fn print(client: &Client, out: &Output, store: &StoreId) -> CliResult {
-    let mut names = HashMap::new();
+    let mut entries = HashMap::new();
     known_items::for_each(client, Some(store), |entry| {
-        names.extend(entry.name.map(|name| (entry.item_id.to_string(), name)))
+        _ = entries.insert(entry.item_id.to_string(), (entry.name, entry.unit))
     })
     .await?;
     let snapshot = snapshot_retry::open(client, Some(store)).await?;
     let (epoch, point) = point_of(&snapshot.head)?;
     let lines = snapshot.into_rows().map_ok(|row| {
-        let name = names.get(&row.item_id);
+        let (name, unit) = entries.get(&row.item_id).unwrap_or(&(None, None));
+let baseline = row_baseline(&epoch, point, &row, name.as_ref(), unit.as_ref());
         let line = json!({
             "storeId": row.store_id, "itemId": row.item_id, "name": name, "onHand": row.on_hand, "reserved": row.reserved,
-            "sellable": row.sellable, "incoming": row.incoming, "baseline": row_baseline(&epoch, point, &row, name).to_string(),
+            "sellable": row.sellable, "incoming": row.incoming, "baseline": baseline.to_string(),
         });
         to_raw_value(&line).expect("a value is JSON")
     });

@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::agreeing;
 use super::current::CurrentRows;
 use super::row::FileRow;
-use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE};
+use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE, is_of_merge};
 
 /// How far a commit time can be behind the time at which its movement occurred: twice the error of the cluster's clock.
 const CLOCK_SLACK_MS: i64 = 2000;
@@ -140,6 +140,7 @@ async fn read_row(
     // A `COUNTED` movement after `as_of`. Only the movement before it shows whether it is a count or cancels a late fact.
     let mut counted: Option<Movement> = None;
     let (mut reads, mut reversed) = (0, Vec::new());
+    let mut first_merged = 0;
     while let Some(Record::Movement(movement)) = history.try_next().await? {
         if counted.take().is_some_and(|counted| !cancels(&counted, &movement)) {
             return Ok(Since { is_superseded: true, ..Since::default() });
@@ -149,6 +150,10 @@ async fn read_row(
         }
         since.is_idle = false;
         if movement.kind == "CREATED" {
+            // A rename has only carried the balance over.
+            if is_of_merge(&movement) {
+                since.net_change = since.net_change.saturating_sub(first_merged);
+            }
             return Ok(Since { is_created: parse_time(&movement.at)? > as_of, out_of_reach: None, ..since });
         }
         if reads == MAX_LOOKUP_MOVEMENTS {
@@ -163,6 +168,9 @@ async fn read_row(
             continue;
         }
         since.net_change = since.net_change.saturating_add(movement.goods_moved());
+        if is_of_merge(&movement) && movement.kind == "ADJUSTED" {
+            first_merged = movement.goods_moved();
+        }
         if movement.reason.as_deref() == Some(NEGATIVE_BALANCE) && !reversed.contains(&movement.seq) {
             since.negative_balance = since.negative_balance.saturating_add(movement.goods_moved());
         }

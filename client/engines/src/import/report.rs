@@ -20,6 +20,9 @@ use crate::output::tables::{numbers, one_row, table};
 use crate::output::{Output, quantity};
 use crate::runs::stock_change::StockChange;
 
+/// The rejected lines that are printed although the reject file has them.
+const SHOWN_REJECTIONS: usize = 5;
+
 /// A row of the file that the cluster refused.
 pub struct Refused {
     /// The row's position in the file's table.
@@ -225,6 +228,10 @@ impl Report<'_> {
             }
             out.line(&format!("the import would change {}", parts.join(", and ")))?;
             out.line("dry run: nothing was changed")?;
+        } else {
+            for Rejection { line, cause: Cause(reason) } in self.rejections.iter().take(SHOWN_REJECTIONS) {
+                out.note(&format!("line {line} was rejected: {reason}"));
+            }
         }
         if let Some(run) = self.run_id {
             out.line(&format!("run {run}"))?;

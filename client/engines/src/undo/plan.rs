@@ -145,7 +145,8 @@ impl RowUndo {
             (false, true) => RowOutcome::AlreadyUndone,
             (false, false) => RowOutcome::Undone,
         };
-        let (is_created, has_policy) = (creation.is_some(), own.iter().any(|it| it.kind == "POLICY"));
+        let (is_created, has_policy) =
+            (creation.is_some(), own.iter().any(|it| it.kind == "POLICY" && !is_announcement(it)));
         Self {
             row,
             steps,

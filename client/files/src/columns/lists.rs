@@ -28,6 +28,9 @@ pub struct ListArgs {
     /// Time zone of the times that have no offset, such as Europe/Madrid [default: this machine's]
     #[arg(long, value_name = "ZONE", value_parser = TimeZone::get)]
     time_zone: Option<TimeZone>,
+    /// Order of a date such as 03/02/2027 [default: the one that the file's other dates prove]
+    #[arg(long, value_enum, value_name = "ORDER")]
+    date_order: Option<DateOrder>,
     /// Take IDs exactly as written, and write the reject file without protection against spreadsheet formulas
     #[arg(long)]
     pub raw: bool,
@@ -35,6 +38,12 @@ pub struct ListArgs {
     format: FormatArgs,
     #[command(flatten)]
     selection: Selection,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum DateOrder {
+    DayFirst,
+    MonthFirst,
 }
 
 /// One record of a list.
@@ -100,7 +109,10 @@ impl ListArgs {
     ) -> Result<UtcMillis, Message> {
         let zone = self.time_zone.clone().unwrap_or_else(TimeZone::system);
         let (name, text) = (source.header.name(column), source.text(column));
-        let is_day_first = is_day_first
+        let is_day_first = self
+            .date_order
+            .map(|order| order == DateOrder::DayFirst)
+            .or(is_day_first)
             .or_else(|| (possible_dates(text).len() == 1).then(|| proves_order(text) != Some(false)));
         let iso =
             with_iso_date(text, is_day_first).ok_or_else(|| codes::ambiguous_date(name, quoted(text)))?;

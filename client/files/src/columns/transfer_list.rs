@@ -16,8 +16,9 @@ use super::source::{HELD_BACK, Mapping, Source};
 use super::stock::layout::{Layout, UNTRACKED};
 use super::stock::plan::StoreSource;
 use super::words::{
-    BARCODE, BARCODE_ES_PT, CASES, ORDERED, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY, QUANTITY_ES_PT,
-    SHOP, SHOP_ES_PT, SITE, SKU, SKU_ES_PT, SUPPLIER, SUPPLIER_ES_PT,
+    BARCODE, BARCODE_ES_PT, CASES, ORDERED, OUTSTANDING, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY,
+    QUANTITY_ES_PT, REFERENCE, REFERENCE_ES_PT, SETTLED, SHOP, SHOP_ES_PT, SITE, SKU, SKU_ES_PT, SUPPLIER,
+    SUPPLIER_ES_PT,
 };
 use super::{KnownItems, units};
 use crate::FileError;
@@ -26,7 +27,7 @@ use crate::message::{Message, codes, quoted};
 const SOURCE: &str = "fromstoreid fromstore from source sourcestore origin fromlocation origen origem desde \
     tiendaorigen sucursalorigen lojaorigem";
 const DESTINATION: &str = "tostoreid tostore to destination destinationstore tolocation destino hacia \
-    tiendadestino sucursaldestino lojadestino";
+    tiendadestino sucursaldestino lojadestino shipto shiptolocation deliverto entregaren";
 const ITEM: Names = Names {
     field: Field::Item,
     exact: "itemId",
@@ -38,6 +39,7 @@ const ITEM: Names = Names {
         &[BARCODE_ES_PT],
         &[PRODUCT],
         &[PRODUCT_ES_PT],
+        &[REFERENCE, REFERENCE_ES_PT],
     ],
 };
 const QTY: Names = Names {
@@ -117,6 +119,9 @@ pub struct TransferArgs {
     /// Take quantities as the API's whole numbers, such as grams, instead of in each item's unit, such as kilograms
     #[arg(long)]
     whole_numbers: bool,
+    /// Add up the lines of one item in a document, and expect them at the latest of their dates
+    #[arg(long)]
+    pub sum_duplicates: bool,
     /// The options that other lists have too.
     #[command(flatten)]
     pub list: ListArgs,
@@ -155,6 +160,9 @@ struct Columns {
     expected_at: Option<usize>,
     /// The order of day and month that the dates in `expected_at` prove.
     is_day_first: Option<bool>,
+    /// The unread columns that must equal the quantity, and those that must be 0.
+    outstanding: Vec<usize>,
+    settled: Vec<usize>,
     /// Set for Holdfast's own export, which has transfers of every kind.
     export: Option<ExportColumns>,
 }
@@ -200,8 +208,8 @@ pub fn read_transfers(
     let rejected = list.lines.iter().filter(|line| line.stated.is_err());
     let incomplete = HashSet::<String>::from_iter(rejected.map(|line| line.item.clone()));
     list.lines.retain(|line| {
-        let is_held_back =
-            line.stated.as_ref().is_ok_and(|it| it.lot.is_some()) && incomplete.contains(&line.item);
+        let is_held_back = line.stated.as_ref().is_ok_and(|it| it.lot.is_some() || args.sum_duplicates)
+            && incomplete.contains(&line.item);
         if is_held_back {
             *list.skipped.entry(HELD_BACK).or_default() += 1;
         }
@@ -246,7 +254,13 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
     let (item, quantity) = choices.finish(item.zip(quantity))?;
     let dates = TimeColumns { date: expected_at, time: None };
     let is_day_first = expected_at.and_then(|_| proven_order(source, dates).ok()?);
+    let reference = reference.filter(|column| *column != item);
+    let unread = |names: &[&str]| {
+        if header.is_chosen(Quantity) || export().is_some() { Vec::new() } else { header.unclaimed(names) }
+    };
     let found = Columns {
+        outstanding: unread(&[OUTSTANDING, ORDERED]),
+        settled: unread(&[SETTLED]),
         from,
         to,
         item,
@@ -298,6 +312,14 @@ fn parse(
     };
     if units == 0 {
         return Ok(Parsed::Skipped("no units"));
+    }
+    let has_digit = |column: usize, least: char| source.text(column).contains(|c| (least..='9').contains(&c));
+    let differing = columns
+        .outstanding
+        .iter()
+        .find(|&&at| has_digit(at, '0') && source.text(at) != source.text(quantity));
+    if let Some(&column) = differing.or(columns.settled.iter().find(|&&at| has_digit(at, '1'))) {
+        return Err(codes::partly_delivered(quoted(source.header.name(column)), quoted(source.text(column))));
     }
     let id = columns.export.and_then(|export| filled(source, Some(export.id)));
     let line = TransferLine {

@@ -157,11 +157,18 @@ pub const CASES: &str = "cases cartons packs boxes cajas bultos paquetes caixas 
 pub const ORDERED: &str = "ordered qtyordered quantityordered orderedqty orderedquantity orderqty orderquantity shipped \
     qtyshipped quantityshipped shippedqty shippedquantity delivered qtydelivered quantitydelivered deliveredqty \
     deliveredquantity cantidadpedida cantidadenviada cantidadentregada quantidadepedida quantidadeenviada";
+/// The part of an order that is still to come, or that a delivery note brings.
+pub const OUTSTANDING: &str = "outstanding qtyoutstanding quantityoutstanding outstandingqty outstandingquantity openqty \
+    openquantity remaining remainingqty pendiente pendientes cantidadpendiente pendienterecibir servido servidas \
+    cantidadservida entregado enviado pendente quantidadependente";
+/// The part of an order that will not come any more.
+pub const SETTLED: &str = "received qtyreceived quantityreceived receivedqty receivedquantity qtycancelled cancelledqty \
+    recibido recibidas cantidadrecibida recebido quantidaderecebida";
 /// The level at which another system reorders, best first.
 pub const REORDER_LEVELS: [&str; 2] = [
     "reorderlevel reorderpoint reorderthreshold reorderat lowstocklevel lowstockthreshold lowstockamount rop meldebestand \
      puntoreorden puntopedido nivelreorden nivelreposicion nivelstockbajo pontopedido pontoreposicao nivelestoquebaixo",
-    "minstock minimumstock minstocklevel minimumstocklevel mindestbestand stockminimo existenciaminima invminimo \
+    "minstock minimumstock minstocklevel minimumstocklevel mindestbestand stockminimo stockmin existenciaminima invminimo \
      inventariominimo estoqueminimo",
 ];
 pub const SAFETY_STOCK_ES_PT: &str =

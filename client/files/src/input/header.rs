@@ -29,7 +29,7 @@ impl Candidate {
     }
 }
 
-/// Returns the first row that qualifies, or else the first two that do together, or else the first that looks like a table row.
+/// Returns the first row that qualifies, or else the first rows that do together, or else the first that looks like a table row.
 /// `read` yields the rows with content.
 pub fn find(
     mut read: impl FnMut(&mut Record) -> Result<bool, String>,
@@ -48,13 +48,14 @@ pub fn find(
         if candidate.qualifies {
             return Ok(Some(candidate));
         }
+        let together = join_rows(&above, &candidate.names);
         if joined.is_none() {
-            let names = join_rows(&above, &candidate.names).filter(|names| is_header(names));
+            let names = together.clone().filter(|names| is_header(names));
             joined =
                 names.map(|names| Candidate { names, skipped_rows, title: title.clone(), qualifies: true });
         }
-        above.clone_from(&candidate.names);
-        for text in above.iter().filter(|text| !text.is_empty()) {
+        above = together.unwrap_or_else(|| candidate.names.clone());
+        for text in candidate.names.iter().filter(|text| !text.is_empty()) {
             if title.len() + text.len() < MAX_TITLE_BYTES {
                 title.extend([if title.is_empty() { "" } else { " " }, text]);
             }

@@ -26,6 +26,7 @@ pub struct WorkbookReader {
     batch: std::vec::IntoIter<Record>,
     is_done: bool,
     header_width: usize,
+    has_started: bool,
 }
 
 impl WorkbookReader {
@@ -58,8 +59,13 @@ impl WorkbookReader {
             .name("xlsx".to_owned())
             .spawn(parse)
             .map_err(|error| error.to_string())?;
-        let reader =
-            Self { batches, batch: Vec::new().into_iter(), is_done: false, header_width: names.len() };
+        let reader = Self {
+            batches,
+            batch: Vec::new().into_iter(),
+            is_done: false,
+            has_started: false,
+            header_width: names.len(),
+        };
         Ok((reader, names))
     }
 
@@ -78,6 +84,11 @@ impl WorkbookReader {
             }
             let batch = self.batches.recv().map_err(|_| corrupt("the sheet cannot be parsed"))??;
             self.is_done = batch.is_empty();
+            // Cells that all the first rows have are a column without a name, and no sign of a shifted row.
+            if !std::mem::replace(&mut self.has_started, true) && batch.len() > 1 {
+                self.header_width =
+                    self.header_width.max(batch.iter().map(Record::filled_width).min().unwrap_or(0));
+            }
             self.batch = batch.into_iter();
         }
         Ok(false)

@@ -88,12 +88,12 @@ messages! {
     negative(column, value) = "{column} must not be negative, got {value}";
     not_a_flag(column, value) = "{column} must be true or false, got {value}";
     not_a_time(column, value) = "{column} {value} is not a time such as 2026-11-24, 2026-11-24 09:00 or 2026-11-24T09:00:00+01:00";
-    ambiguous_date(column, value) = "the file does not show whether {value} in {column} has the day or the month first; write it like 2026-11-24";
+    ambiguous_date(column, value) = "the file does not show whether {value} in {column} has the day or the month first; pass --date-order";
     not_a_state(column, value) = "{column} {value} is not OPEN, PAUSED or CLOSED; if the column means something else, pass --column tradingState=";
     unit_mismatch(stated, unit, item) = "the quantity is in {stated}, which does not convert to {unit}, the unit of {item}";
     duplicate_row(earlier) = "duplicate of the row on line {earlier}; --sum-duplicates adds such lines up";
     duplicate_store(earlier) = "duplicate of the store on line {earlier}";
-    duplicate_transfer(earlier) = "duplicate of line {earlier}; state an item once for each document and pair of stores";
+    duplicate_transfer(earlier) = "duplicate of line {earlier}; state an item once for each document and pair of stores, or pass --sum-duplicates";
     alias_and_target(second, first, earlier, item) = "{second} and {first} on line {earlier} are one item since a merge, so neither was counted; remove the alias, and state all of the stock under {item}";
     conflicting_settings(earlier) = "the policy or the retired flag differs from that on line {earlier}";
     beyond_limit(limit) = "a quantity must not exceed {limit}";
@@ -103,6 +103,8 @@ messages! {
     created_concurrently() = "another client created the row during the import, and this line's policy, retired flag or negative balance was applied to it; check the row";
     corrupt_baseline(column) = "{column} is not as it was exported; restore it, or clear the cell if you have added the line";
     foreign_baseline() = "the line has the baseline of another item, as after sorting only some columns; export again, or clear the baseline if you have added the line";
+    outdated_export(item) = "{item} has been merged or has got another unit since the export; export again, and repeat the edit";
+    partly_delivered(column, value) = "{column} is {value}, so another quantity may be on its way; name the column of that quantity with --column quantity=HEADER";
     derived_cell_edited(column) = "{column} was edited, but follows from the trade and cannot be set; edit the quantity on hand instead";
     conflicting_edits(first, second) = "{first} and {second} were both edited, and contradict each other; edit only one";
     other_stocktake_store(column, value) = "{column} {value} is not the stocktake's store; select the store's lines with --only, or pass --column store= to ignore that column";

@@ -98,9 +98,19 @@ export const rejections = messages({
     pt: "“{value}” em “{column}” não é uma data. Escreva-a como 2026-11-24 ou 2026-11-24 09:00.",
   },
   ambiguous_date: {
-    en: "“{value}” in “{column}” could have the day or the month first. Write the date like 2026-11-24.",
-    es: "“{value}” en “{column}” podría empezar por el día o por el mes. Escriba la fecha como 2026-11-24.",
-    pt: "“{value}” em “{column}” pode começar pelo dia ou pelo mês. Escreva a data como 2026-11-24.",
+    en: "The file does not show whether “{value}” has the day or the month first. Choose the “Date format”.",
+    es: "El archivo no muestra si “{value}” empieza por el día o por el mes. Elija el “Formato de fechas”.",
+    pt: "O arquivo não mostra se “{value}” começa pelo dia ou pelo mês. Escolha o “Formato das datas”.",
+  },
+  outdated_export: {
+    en: "“{item}” has been merged or has got another unit since the download. Download the file again, and repeat the edit.",
+    es: "“{item}” se unificó o cambió de unidad después de la descarga. Descargue el archivo de nuevo y repita el cambio.",
+    pt: "“{item}” foi unificado ou mudou de unidade depois do download. Baixe o arquivo de novo e repita a alteração.",
+  },
+  partly_delivered: {
+    en: "“{column}” is “{value}”, so another quantity may be on its way. Enter its heading under “Column for: Quantity”.",
+    es: "“{column}” es “{value}”, así que puede venir otra cantidad. Ingrese su encabezado en “Columna de: Cantidad”.",
+    pt: "“{column}” é “{value}”, então outra quantidade pode estar a caminho. Digite o título dela em “Coluna de: Quantidade”.",
   },
   not_a_state: {
     en: "“{value}” in “{column}” is not OPEN, PAUSED or CLOSED. If the column means something else, enter “-” in “Column for: State”.",

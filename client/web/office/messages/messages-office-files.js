@@ -62,6 +62,7 @@ export const text = messages({
   separator: { en: "Separator", es: "Separador", pt: "Separador" },
   tab: { en: "Tab", es: "Tabulación", pt: "Tabulação" },
   decimalMark: { en: "Number format", es: "Formato de números", pt: "Formato dos números" },
+  dateOrder: { en: "Date format", es: "Formato de fechas", pt: "Formato das datas" },
   encoding: { en: "Encoding", es: "Codificación", pt: "Codificação" },
   sheet: { en: "Sheet", es: "Hoja", pt: "Aba" },
   location: { en: "Columns that are stores", es: "Columnas que son tiendas", pt: "Colunas que são lojas" },

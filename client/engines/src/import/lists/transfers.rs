@@ -53,6 +53,7 @@ impl TransferImport {
         let mut known = known_items::fetch(client, None).await?;
         let list = read_transfers(&self.list.file, &self.reading, &mut known)?;
         let (mut report, lines) = ListReport::start(&self.list, out, list, self.reading.list.raw)?;
+        let lines = join_lots(lines, self.reading.sum_duplicates, &mut report)?;
         let lines = check(client, kind, lines, &mut report).await?;
         let bar = out.progress(lines.len() as u64, "import");
         let aliases = known.aliases();
@@ -172,9 +173,10 @@ async fn missing_rows<'a>(
         .await
 }
 
-/// Adds up the lots of each line of a document. Any other repeat is rejected, and then none of its item's lines there is booked.
+/// Adds up the lots of each line of a document. Without `sum_duplicates`, any other repeat is rejected, and that line is not booked.
 fn join_lots(
     lines: Vec<Line<TransferLine>>,
+    sum_duplicates: bool,
     report: &mut ListReport<'_>,
 ) -> Result<Vec<Line<TransferLine>>, Failure> {
     let mut joined: Vec<Line<TransferLine>> = Vec::new();
@@ -192,10 +194,12 @@ fn join_lots(
         };
         let is_part =
             is_new_lot && first.stated.lot.is_some() && first.stated.expected_at == line.stated.expected_at;
-        if let Some(sum) =
-            Quantity::new(first.stated.qty.get() + line.stated.qty.get()).ok().filter(|_| is_part)
+        if let Some(sum) = Quantity::new(first.stated.qty.get() + line.stated.qty.get())
+            .ok()
+            .filter(|_| is_part || sum_duplicates)
         {
             first.stated.qty = sum;
+            first.stated.expected_at = first.stated.expected_at.max(line.stated.expected_at);
         } else {
             incomplete.insert(id);
             report.reject(&line, &codes::duplicate_transfer(first.number))?;
@@ -224,7 +228,7 @@ async fn find_booking(
     Ok(Booking::None)
 }
 
-/// Rejects the lines that repeat another, name an unknown store or make no valid command. Returns the others with their commands.
+/// Rejects the lines that name an unknown store or make no valid command. Returns the others with their commands.
 async fn check(
     client: &Client,
     kind: TransferKind,
@@ -235,7 +239,7 @@ async fn check(
     let stores: Option<BTreeSet<StoreId>> =
         directory.map(|all| all.into_iter().map(|it| it.store_id).collect());
     let mut usable = Vec::new();
-    for line in join_lots(lines, report)? {
+    for line in lines {
         let stated = &line.stated;
         let unknown = stores.as_ref().and_then(|stores| {
             let store = stated.from.iter().chain(&stated.to).find(|store| !stores.contains(store))?;

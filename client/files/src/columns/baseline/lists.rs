@@ -4,11 +4,11 @@ use holdfast_api::{CatalogItem, StoreEntry, time};
 use holdfast_model::{Amount, Quantity, Reason, Seq, UtcMillis};
 use serde::Serialize;
 
-use super::{Baseline, Comparison, ExportPoint, compare, digest};
+use super::{Baseline, Comparison, ExportPoint, as_saved, compare, digest};
 use crate::columns::header::Field;
 use crate::columns::source::Source;
 use crate::columns::{CatalogLine, StatedDetails, StoreLine};
-use crate::message::Message;
+use crate::message::{Message, codes};
 
 /// These lists have no history, so two exports of the same state are equal.
 const NO_POINT: ExportPoint = ExportPoint { at: UtcMillis(0), seq: Seq(0) };
@@ -36,11 +36,11 @@ fn entry_values(line: &CatalogLine) -> Vec<i64> {
     let details = line.details.as_deref().unwrap_or(&none);
     let codes = Vec::from_iter(line.codes.iter().map(|(code, qty)| (code, qty.unwrap_or(Quantity::ONE))));
     vec![
-        hash(line.name.as_ref()),
+        hash(line.name.as_ref().map(|it| as_saved(it.as_str()))),
         hash(Some(codes).filter(|codes| !codes.is_empty())),
         hash(line.tracked.filter(|tracked| !tracked)),
-        hash(details.category.as_ref()),
-        hash(details.supplier.as_ref()),
+        hash(details.category.as_ref().map(|it| as_saved(it.as_str()))),
+        hash(details.supplier.as_ref().map(|it| as_saved(it.as_str()))),
         hash(details.cost),
         hash(line.unit.as_ref()),
         hash(details.attributes.as_ref().filter(|pairs| !pairs.is_empty())),
@@ -80,6 +80,16 @@ pub fn entry_baseline(epoch: &str, entry: &CatalogItem) -> Baseline {
 /// Removes from `line` what is as it was exported, and notes the cells that were emptied. Returns whether it has a baseline.
 pub fn keep_edited_entry(source: &mut Source, line: &mut CatalogLine) -> Result<bool, Message> {
     let Comparison::Own(baseline) = compare(source, ["", line.item.as_str()])? else { return Ok(false) };
+    if source.header.position("mergedinto").is_some_and(|column| !source.text(column).is_empty())
+        && *source.items.target(&line.item) != line.item
+    {
+        *line = CatalogLine::new(line.item.clone());
+        return Ok(true);
+    }
+    // The reader takes nothing else from a line that names a merge.
+    if line.faults.iter().any(|fault| fault.code == "alias_entry") {
+        return Ok(true);
+    }
     let values = entry_values(line);
     let mut details = line.details.take().unwrap_or_default();
     for (index, field) in ENTRY_FIELDS.into_iter().enumerate() {
@@ -105,13 +115,17 @@ pub fn keep_edited_entry(source: &mut Source, line: &mut CatalogLine) -> Result<
         }
     }
     line.details = Some(details).filter(|details| **details != StatedDetails::default());
-    source.baselines.summary.has_edits |= *line != CatalogLine::new(line.item.clone());
+    let is_edited = *line != CatalogLine::new(line.item.clone());
+    if is_edited && *source.items.target(&line.item) != line.item {
+        return Err(codes::outdated_export(&line.item));
+    }
+    source.baselines.summary.has_edits |= is_edited;
     Ok(true)
 }
 
 fn store_values(line: &StoreLine) -> Vec<i64> {
     let state = line.state.map(|state| (state.name(), line.paused_from, line.paused_until));
-    vec![hash(line.name.as_ref()), hash(state)]
+    vec![hash(line.name.as_ref().map(|it| as_saved(it.as_str()))), hash(state)]
 }
 
 /// Builds the baseline of a store, for an export of the cluster with this epoch.

@@ -54,6 +54,12 @@ fn digest(text: &str) -> i64 {
     (xxh3_64(text.as_bytes()) >> 33).cast_signed()
 }
 
+/// The form in which a text is compared. A spreadsheet saves `010` as 10 and `1.10` as 1.1, which is no edit.
+fn as_saved(text: &str) -> String {
+    let number = text.trim().replace(',', ".").parse::<f64>();
+    number.map_or_else(|_| text.to_owned(), |number| number.to_string())
+}
+
 impl Baseline {
     fn new(epoch: &str, point: ExportPoint, [store, item]: [&str; 2], mut values: Vec<i64>) -> Self {
         while values.pop_if(|value| *value == 0).is_some() {}

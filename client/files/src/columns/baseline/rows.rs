@@ -1,10 +1,10 @@
 //! The baseline of a stock row.
 
 use holdfast_api::Row;
-use holdfast_model::ItemName;
+use holdfast_model::{ItemName, Unit};
 
 use super::{Baseline, Comparison, ExportPoint, compare, digest};
-use crate::columns::header::Header;
+use crate::columns::header::{Field, Header};
 use crate::columns::number::scaled;
 use crate::columns::source::Source;
 use crate::columns::{CatalogLine, DecimalMark, Exported, StockRow, units};
@@ -34,9 +34,17 @@ const DERIVED: [&str; 9] = [
 ];
 /// A hash of the item's name, if the file shows it.
 const NAME: usize = COUNTED + DERIVED.len();
+/// The decimals of the item's unit.
+const DECIMALS: usize = NAME + 1;
 
 /// Builds the baseline of a row, for an export of the cluster with this epoch.
-pub fn row_baseline(epoch: &str, point: ExportPoint, row: &Row, name: Option<&ItemName>) -> Baseline {
+pub fn row_baseline(
+    epoch: &str,
+    point: ExportPoint,
+    row: &Row,
+    name: Option<&ItemName>,
+    unit: Option<&Unit>,
+) -> Baseline {
     let signed = u64::cast_signed;
     let values = vec![
         row.on_hand,
@@ -56,6 +64,7 @@ pub fn row_baseline(epoch: &str, point: ExportPoint, row: &Row, name: Option<&It
         signed(row.received),
         signed(row.sold),
         name.map_or(0, name_digest),
+        unit.map_or(0, Unit::decimals).into(),
     ];
     Baseline::new(epoch, point, [&row.store_id, &row.item_id], values)
 }
@@ -140,14 +149,27 @@ pub fn keep_edited_row(
     let minimum = baseline.value(SAFETY_STOCK) - baseline.value(PLANNED_BUFFER);
     let has_plan = source.header.has("plannedsafetystock") && source.header.has("plannedbuffer");
     let settings = &mut row.settings;
+    // An export fills these cells, so an empty one has been cleared.
+    let has = |fields| {
+        source.mapping.columns_of(fields).next().is_some()
+            && source.header.has_spelling("itemId")
+            && source.is_spreadsheet()
+    };
+    settings.safety_stock = settings.safety_stock.or(has(&[Field::SafetyStock]).then_some(0));
+    settings.backorder_limit = settings.backorder_limit.or(has(&[Field::BackorderLimit]).then_some(0));
     settings.safety_stock.take_if(|units| {
         if has_plan { units.cast_signed() == minimum } else { !differs(SAFETY_STOCK, *units) }
     });
     settings.backorder_limit.take_if(|units| !differs(BACKORDER_LIMIT, *units));
     settings.retired.take_if(|retired| !differs(RETIRED, u64::from(*retired)));
-    if columns.has_level {
+    // A column that a person has added to a download is empty wherever nothing is meant.
+    if columns.has_level && (source.header.has_spelling("lowStockAt") || settings.low_stock_at.is_some()) {
         let level = settings.low_stock_at.flatten();
         settings.low_stock_at = differs(LOW_STOCK_AT, level.map_or(0, |level| level + 1)).then_some(level);
+    }
+    let decimals = source.items.unit_of(&row.item).map_or(0, Unit::decimals);
+    if !row.is_blank() && (row.alias.is_some() || differs(DECIMALS, decimals.into())) {
+        return Err(codes::outdated_export(named));
     }
     row.exported = Some(Exported::At { point: baseline.point, counted: baseline.value(COUNTED) });
     source.baselines.summary.has_edits |= !row.is_blank();
@@ -155,7 +177,7 @@ pub fn keep_edited_row(
 }
 
 fn name_digest(name: &ItemName) -> i64 {
-    digest(name.as_str().trim())
+    digest(&super::as_saved(name.as_str().trim()))
 }
 
 /// Removes the name from the catalog's part of a row's line, if it is as it was exported. Returns what is left.

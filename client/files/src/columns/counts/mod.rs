@@ -86,6 +86,8 @@ pub struct CountReader {
     store: StoreId,
     review: Review,
     intent: Intent,
+    /// The first line in a unit that cannot be converted. It refuses the sheet, together with its other choices.
+    unconvertible: Option<Message>,
 }
 
 impl CountReader {
@@ -114,7 +116,14 @@ impl CountReader {
         let mut source = Source::open(path, &args, is_header, bar)?;
         source.items = items;
         let columns = match_columns(&mut source, intent)?;
-        Ok(Self { review: Review::new(&source, FileKind::Counts), source, columns, store, intent })
+        Ok(Self {
+            review: Review::new(&source, FileKind::Counts),
+            source,
+            columns,
+            store,
+            intent,
+            unconvertible: None,
+        })
     }
 
     /// Returns the line number and the outcome of the next record, or `None` at the end of the file.
@@ -127,7 +136,8 @@ impl CountReader {
     )]
     pub fn next(&mut self) -> Result<Option<(u64, CountOutcome)>, FileError> {
         if !self.source.advance()? {
-            let choices = self.review.choices(&mut self.source, self.intent);
+            let mut choices = Vec::from_iter(self.unconvertible.take());
+            choices.extend(self.review.choices(&mut self.source, self.intent));
             return self.source.require(choices).map(|()| None);
         }
         if self.source.refresh_header() {
@@ -157,7 +167,13 @@ impl CountReader {
 
     /// Returns the [identified](Self::identified) goods of the last record, unless they cannot be read or are of another store.
     pub fn named_goods(&mut self) -> Option<CountedGoods> {
-        let goods = self.goods().ok()?;
+        // A sheet may name an item only beside its first place.
+        let is_further_place = self.columns.place.is_some_and(|column| !self.source.text(column).is_empty());
+        let unnamed =
+            self.columns.item.filter(|column| is_further_place && self.source.text(*column).is_empty());
+        let goods = self.goods().ok().or_else(|| {
+            self.source.with_previous(|source| source.item(unnamed?).ok().map(CountedGoods::Item))
+        })?;
         Some(self.identified(goods))
     }
 
@@ -212,7 +228,8 @@ impl CountReader {
         match (self.line(goods, with_unit), unconvertible) {
             (Ok(_), Some(name)) => {
                 let line = self.source.record.line();
-                Err(self.source.failure(codes::counted_in_packs(line, name)))
+                self.unconvertible.get_or_insert_with(|| codes::counted_in_packs(line, name));
+                Ok(CountOutcome::Skipped(NOT_COUNTED))
             }
             (Ok(line), _) => Ok(CountOutcome::Counted(line)),
             (Err(reason), _) => self.unusable(reason),

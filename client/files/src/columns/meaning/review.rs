@@ -21,6 +21,15 @@ pub struct Intent {
     pub assumed_time: Option<UtcMillis>,
 }
 
+/// Two counts of an item that are further apart than this belong to different stocktakes.
+const MAX_STOCKTAKE_DAYS: i32 = 3;
+
+fn are_close(dates: &[String]) -> bool {
+    let [first, second] = dates else { return false };
+    let mut readings = possible_dates(first).into_iter().zip(possible_dates(second));
+    readings.any(|(first, second)| (first - second).get_days().abs() <= MAX_STOCKTAKE_DAYS)
+}
+
 /// The survey of a [`Source`]'s lines.
 pub struct Review {
     kind: FileKind,
@@ -42,7 +51,7 @@ impl Review {
                 mapping.columns.iter().any(|(field, used, _)| *used == column && *field != Field::Name);
             is_used
                 || header.is_ignored(column)
-                || source.filter.has(column)
+                || (source.filter.has(column) && !matches!(role, Role::Lot | Role::Expiry | Role::Date))
                 || source.split_variants.contains(&column)
                 || source.replaced_store == Some(column)
                 || match role {
@@ -100,7 +109,10 @@ impl Review {
 
     /// The states that the record's status cells and flags give it.
     pub fn states<'a>(&'a self, record: &'a Record) -> impl Iterator<Item = LineState> + 'a {
-        self.survey.columns().map(|(column, role)| LineState::of(role, text_of(record, column)))
+        self.survey
+            .columns()
+            .filter(|(_, role)| *role != Role::Lot)
+            .map(|(column, role)| LineState::of(role, text_of(record, column)))
     }
 
     /// Returns the choices that the file needs, and adds the lesser doubts to the warnings of `source`.
@@ -114,7 +126,7 @@ impl Review {
             }
         }
         let has_several_dates = choices.iter().any(|choice| choice.code == "unused_dates");
-        choices.extend(self.earlier_date(source, intent).filter(|_| !has_several_dates));
+        choices.extend(self.earlier_date(source, intent, has_several_dates));
         choices
     }
 
@@ -155,6 +167,9 @@ impl Review {
             Finding::States => {
                 Err(codes::unused_states(column, values, only(doubt.ordinary.first()), ignore))
             }
+            Finding::UnknownStates if self.kind == FileKind::Stock && !intent.sums_duplicates => {
+                Err(codes::unused_states(column, values, only(doubt.ordinary.first()), adds))
+            }
             Finding::UnknownStates => Ok(codes::unknown_states(column, values)),
             Finding::Units => return None,
             Finding::Variants { in_one_store, has_barcodes }
@@ -164,7 +179,9 @@ impl Review {
             }
             // A stocktake may well reach a second shelf of an item on another day.
             Finding::Dates { is_series }
-                if is_series || (self.kind == FileKind::Stock && !intent.sums_duplicates) =>
+                if is_series
+                    || (self.kind == FileKind::Counts && !are_close(&doubt.values))
+                    || (self.kind == FileKind::Stock && !intent.sums_duplicates) =>
             {
                 let latest = self
                     .survey
@@ -179,7 +196,7 @@ impl Review {
     }
 
     /// Refuses quantities that are dated before yesterday, but would be taken as of the assumed time.
-    fn earlier_date(&self, source: &Source, intent: Intent) -> Option<Message> {
+    fn earlier_date(&self, source: &Source, intent: Intent, has_several_dates: bool) -> Option<Message> {
         let today =
             TimeZone::UTC.to_datetime(Timestamp::from_millisecond(intent.assumed_time?.0).ok()?).date();
         let (column, values) = self.survey.filled(Role::Date)?;
@@ -190,7 +207,8 @@ impl Review {
         let dates: Vec<Date> = values.iter().map(latest_reading).collect::<Option<_>>()?;
         let latest = dates.iter().copied().max()?;
         // Various dates in a stock file say when each row was added or has last moved.
-        let dates_all = self.kind == FileKind::Counts || dates.iter().all(|date| *date == latest);
+        let dates_all =
+            has_several_dates || self.kind == FileKind::Counts || dates.iter().all(|date| *date == latest);
         let flag = if self.kind == FileKind::Counts { "--occurred-at TIME" } else { "--as-of TIME" };
         let name = source.header.name(column);
         (dates_all && latest < today - 1.day()).then(|| {

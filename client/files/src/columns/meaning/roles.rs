@@ -21,7 +21,9 @@ const LINE_SUBJECTS: &str = "transaction trans txn line movement document doc re
     ticket receipt invoice order operation transaccion linea movimiento documento operacion venta comprobante transacao \
     linha movimento operacao venda";
 const VOID_FLAGS: &str = "void voided cancelled canceled cancel deleted anulado anulada cancelado cancelada eliminado \
-    estornado storno";
+    estornado storno training trainingmode";
+const VOID_REASONS: &str =
+    "voidreason cancelreason cancellationreason motivoanulacion motivocancelacion motivocancelamento";
 const RETURN_FLAGS: &str = "return refund devolucion devolucao";
 const REFUNDED_FLAGS: &str = "returned refunded devuelto devolvido reembolsado";
 /// These may stand beside the word of a flag, as in `Is void` and `Cancelled at`.
@@ -67,6 +69,8 @@ pub enum Role {
     Status,
     /// It says yes if the line has this state.
     Flag(LineState),
+    /// It is filled only on a cancelled line.
+    VoidReason,
     /// It names the unit of the quantity.
     Unit,
     /// It names a lot, a serial number or a bin, each of which has a part of the row's stock.
@@ -110,9 +114,11 @@ impl Role {
             {
                 Self::Store
             }
+            flag if flag == "training" && !is_sale => return None,
             flag if is_listed(VOID_FLAGS, &flag) => Self::Flag(LineState::Void),
             flag if is_sale && is_listed(RETURN_FLAGS, &flag) => Self::Flag(LineState::Return),
             flag if is_sale && is_listed(REFUNDED_FLAGS, &flag) => Self::Flag(LineState::Refunded),
+            _ if is_sale && is_listed(VOID_REASONS, &whole) => Self::VoidReason,
             _ if has(STATUSES) && !has(OTHER_SUBJECTS) && !has(DATE_WORDS) => Self::Status,
             _ if (has(TYPES) && only(&[TYPES, LINE_SUBJECTS])) || whole == "direction" => Self::Status,
             _ if is_any(&[UNIT, VAGUE_UNIT]) => Self::Unit,

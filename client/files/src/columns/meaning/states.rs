@@ -32,7 +32,7 @@ const WORDS: [(LineState, &str); 9] = [
     (
         LineState::Ordinary,
         "ok normal valid completed complete done closed paid settled posted final finalized finalised approved success \
-         successful fulfilled active available sellable unrestricted good new instock lowstock outofstock counted \
+         successful processed fulfilled active available sellable unrestricted good new instock lowstock outofstock counted \
          completado completada completo pagado pagada cerrado cerrada finalizado finalizada vigente valido valida emitido \
          emitida aprobado activo activa disponible bueno concluido concluida pago paga fechado ativo disponivel",
     ),
@@ -57,12 +57,12 @@ const WORDS: [(LineState, &str); 9] = [
         "damaged damage defective broken faulty quarantine quarantined blocked expired hold onhold qchold qualityhold \
          inspection qualityinspection unsellable unsaleable nonsellable notsellable unfulfillable recalled \
          customerdamaged warehousedamaged danado danada defectuoso averiado caducado caducada vencido vencida cuarentena \
-         bloqueado bloqueada merma danificado avariado quarentena",
+         bloqueado bloqueada merma danificado avariado quarentena roto rota rotura roturas quebrado dmg outofdate rtv",
     ),
     (
         LineState::Absent,
         "intransit transit entransito emtransito transito sold vendido vendida lost stolen scrap scrapped writtenoff disposed \
-         perdido robado",
+         perdido robado encamino acaminho pendientederecibir",
     ),
     (
         LineState::Pending,
@@ -74,7 +74,7 @@ const WORDS: [(LineState, &str); 9] = [
 const YES: &str = "1 10 y yes t true x s si sim v verdadero verdadeiro";
 
 impl LineState {
-    /// Reads a cell of a column with this role. Other roles than a status and a flag say nothing.
+    /// Reads a cell of a column with this role. Only a status, a flag and the name of a bin say anything.
     pub fn of(role: Role, cell: &str) -> Self {
         if cell.is_empty() {
             return Self::Ordinary;
@@ -85,7 +85,12 @@ impl LineState {
                 let is_dated = state == Self::Void && !super::possible_dates(cell).is_empty();
                 if is_yes || is_dated || Self::named(cell) == state { state } else { Self::Ordinary }
             }
-            Role::Status => Self::named(cell),
+            Role::VoidReason
+                if cell != "0" && !crate::columns::ids::is_placeholder(cell) && key(cell) != "none" =>
+            {
+                Self::Void
+            }
+            Role::Status | Role::Lot => Self::named(cell),
             _ => Self::Ordinary,
         }
     }

@@ -40,7 +40,7 @@ pub enum Finding {
     Stores,
     /// Some lines have a state in which they do not count like the others.
     States,
-    /// The lines have several states, and some of their words are not known.
+    /// The lines have several states, and some of their words are not known. Or a bin is named like a state, such as `Damaged`.
     UnknownStates,
     /// Some sales are stated in cases, or one item is sold in several units.
     Units,
@@ -157,7 +157,7 @@ impl Survey {
                 continue;
             }
             column.filled += u64::from(!text.is_empty());
-            if !matches!(column.role, Role::Lot | Role::Expiry) {
+            if !matches!(column.role, Role::Lot | Role::Expiry) || !text.contains(char::is_numeric) {
                 let is_redundant = line.is_return
                     && matches!(LineState::of(column.role, text), LineState::Return | LineState::Refunded);
                 column.note_value(text, !line.is_empty && !is_redundant);
@@ -168,8 +168,7 @@ impl Survey {
                     column.compare(item, text, &line, false);
                 }
                 (Role::Date, FileKind::Stock | FileKind::Counts) => {
-                    let day = text.split([' ', 'T']).next().filter(|_| super::split_date(text).is_some());
-                    column.compare(part, day.unwrap_or(text), &line, true);
+                    column.compare(part, day_of(text), &line, true);
                 }
                 (Role::Status, FileKind::Stock) => column.compare(row, text, &line, true),
                 (Role::Unit, FileKind::Sales) if text.contains(char::is_alphabetic) => {
@@ -212,30 +211,41 @@ impl Survey {
             column: column.position,
             finding,
             values,
-            ordinary: texts(&|value| !self.is_apart(column, value.state)),
+            ordinary: texts(&|value| {
+                !self.is_apart(column, value.state)
+                    && (finding != Finding::UnknownStates || value.state == LineState::Ordinary)
+            }),
             item: column.split.as_ref().map(|(item, ..)| item.clone()).unwrap_or_default(),
         };
         let of_split = || {
             let (_, first, text) = column.split.as_ref()?;
-            let mut values = texts(&|value| value_hash(&value.text) == *first);
+            let mut values = texts(&|value| value_hash(day_of(&value.text)) == *first);
             values.truncate(1);
             values.push(text.clone());
             Some(values)
         };
         match column.role {
             Role::Store => Some(doubt(Finding::Stores, texts(&is_named))).filter(|it| it.values.len() > 1),
-            Role::Status | Role::Flag(_) => {
+            Role::Status | Role::Flag(_) | Role::VoidReason => {
                 let apart = texts(&|value| value.has_goods && self.is_apart(column, value.state));
                 if !apart.is_empty() {
                     return Some(doubt(Finding::States, apart));
                 }
                 let unknown = texts(&|value| value.state == LineState::Unknown);
-                let is_open = self.kind == FileKind::Sales && !unknown.is_empty() && column.values.len() > 1;
+                let is_open = (self.kind == FileKind::Sales || column.splits > 0)
+                    && !unknown.is_empty()
+                    && column.values.len() > 1;
                 is_open.then(|| doubt(Finding::UnknownStates, unknown))
             }
             Role::Unit if self.kind == FileKind::Sales => {
                 let packs = Some(texts(&|it| is_pack(&it.text))).filter(|packs| !packs.is_empty());
                 Some(doubt(Finding::Units, packs.or_else(of_split)?))
+            }
+            Role::Lot if self.kind == FileKind::Stock => {
+                let bins = texts(&|it| {
+                    it.has_goods && matches!(it.state, LineState::Unsellable | LineState::Absent)
+                });
+                (!bins.is_empty()).then(|| doubt(Finding::UnknownStates, bins))
             }
             Role::Variant => {
                 let finding = Finding::Variants {
@@ -269,6 +279,11 @@ impl Survey {
             _ => false,
         }
     }
+}
+
+/// The text without its time of day, if it is a date.
+fn day_of(text: &str) -> &str {
+    text.split([' ', 'T']).next().filter(|_| super::split_date(text).is_some()).unwrap_or(text)
 }
 
 fn value_hash(text: &str) -> u32 {

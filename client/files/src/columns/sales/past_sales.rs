@@ -207,7 +207,10 @@ impl PastSaleReader {
     fn read(&mut self) -> Result<PastSaleOutcome, Message> {
         let (source, columns) = (&mut self.source, &self.columns);
         let states = Vec::from_iter(self.review.states(&source.record));
-        if states.contains(&LineState::Void) {
+        // Some tills void a line by adding its negative, which must be subtracted.
+        let is_reversal = !states.contains(&LineState::Return)
+            && columns.quantity.is_some_and(|column| source.text(column).contains('-'));
+        if states.contains(&LineState::Void) && !is_reversal {
             return Ok(PastSaleOutcome::Skipped("cancelled"));
         }
         let time = self.times.read(&source.record).map_err(codes::invalid_value)?;

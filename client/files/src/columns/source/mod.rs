@@ -87,6 +87,8 @@ pub struct Source {
     pub items: KnownItems,
     pub header: Header,
     pub record: Record,
+    /// The record before it, with which it may form a group.
+    previous: Record,
     pub mapping: Mapping,
     pub id_rules: IdRules,
     pub warnings: Warnings,
@@ -144,6 +146,7 @@ impl Source {
             items: KnownItems::default(),
             header,
             record: Record::default(),
+            previous: Record::default(),
             mapping: Mapping::default(),
             id_rules: IdRules { trusts_text: args.raw, strips_point_zero: false },
             warnings: Warnings::default(),
@@ -177,6 +180,7 @@ impl Source {
 
     /// Moves to the next record that `--only` selects. Returns false at the end of the file.
     pub fn advance(&mut self) -> Result<bool, FileError> {
+        std::mem::swap(&mut self.record, &mut self.previous);
         while self.table.next(&mut self.record)? {
             if self.filter.admit(&self.record) {
                 if let Some(column) = self.baselines.column {
@@ -301,11 +305,38 @@ impl Source {
         }
     }
 
+    /// Runs `read` on the record before the current one, without adding warnings.
+    pub fn with_previous<T>(&mut self, read: impl FnOnce(&mut Self) -> T) -> T {
+        std::mem::swap(&mut self.record, &mut self.previous);
+        let result = self.quietly(read);
+        std::mem::swap(&mut self.record, &mut self.previous);
+        result
+    }
+
+    /// Returns whether the record sums up the lines of the item above it, as `MUG Total` or with `Total` for its lot or place.
+    fn is_subtotal(&self) -> bool {
+        let Some(column) = self.mapping.columns_of(&[Field::Item, Field::Code]).next() else { return false };
+        let (item, above) = (self.text(column), text_of(&self.previous, column));
+        if above.is_empty() {
+            return false;
+        }
+        let mut cells = (0..self.header.width()).map(|at| (self.text(at), text_of(&self.previous, at)));
+        if item == above {
+            return cells.any(|(cell, above)| cell != above && is_total_label(cell));
+        }
+        // A product may be called Colgate Total, but its line is as complete as the others.
+        item.strip_prefix(above).or(item.strip_suffix(above)).is_some_and(|rest| is_total_label(rest.trim()))
+            && cells.any(|(cell, above)| cell.is_empty() && !above.is_empty())
+    }
+
     /// Returns whether the record's IDs are labels such as `Total` and `All`, so that it would be misread as a valid row.
     pub fn has_only_total_labels(&self) -> bool {
         let ids = || self.mapping.id_columns().map(|column| self.text(column));
         let is_total = |text: &str| is_total_label(text) || text.ends_with(" Total");
         let spans_all = |text: &str| is_one_of(&ALL_LABELS, text) || is_placeholder(text);
+        if self.is_subtotal() && self.doubts_labels() {
+            return true;
+        }
         self.doubts_labels()
             && (ids().any(is_total_label) || (ids().any(is_total) && ids().any(spans_all)))
             && ids().all(|text| is_total(text) || spans_all(text))

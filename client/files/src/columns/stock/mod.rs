@@ -146,7 +146,9 @@ impl StockReader {
         let mut reader = Self::open(self.source.path(), &self.args, &ProgressBar::hidden())?;
         reader.baselines().compare_with(epoch, true);
         while let Some(line) = reader.next()? {
-            if line.outcome != StockOutcome::Skipped(NOT_EDITED) {
+            let is_alias =
+                line.catalog.is_some_and(|it| it.faults.iter().any(|fault| fault.code == "alias_entry"));
+            if line.outcome != StockOutcome::Skipped(NOT_EDITED) && !is_alias {
                 return Ok(false);
             }
         }
@@ -245,7 +247,6 @@ impl StockReader {
                 match keep_edited_entry(&mut self.source, line) {
                     Ok(false) => {}
                     Ok(true) => {
-                        line.faults.retain(|fault| fault.code != "alias_entry");
                         if *line == CatalogLine::new(line.item.clone()) {
                             (catalog, outcome) = (None, StockOutcome::Skipped(NOT_EDITED));
                         }
@@ -279,11 +280,19 @@ impl StockReader {
     /// Returns the item that the last result is about, if its ID can be read.
     pub fn named_item(&mut self) -> Option<ItemId> {
         let plan = &self.plan;
-        self.source.quietly(|source| {
+        let read = |source: &mut Source| {
             let column = item_column(source, plan);
             let item = source.item(column).ok()?;
             Some(source.items.target(&item).clone())
-        })
+        };
+        // A report may name an item only beside its first lot.
+        let is_further_lot =
+            self.source.text(plan.item).is_empty() && self.review.lot(&self.source.record).is_some();
+        if is_further_lot && plan.layout == Layout::Plain {
+            self.source.with_previous(read)
+        } else {
+            self.source.quietly(read)
+        }
     }
 
     /// Returns the rows that the last result is about, even if it was skipped or rejected. Those whose IDs cannot be read are missing.

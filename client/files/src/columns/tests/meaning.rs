@@ -80,3 +80,21 @@ fn the_back_office_words_every_message_with_its_own_parameters() {
         }
     }
 }
+
+#[test]
+fn lots_are_not_added_across_unknown_states_or_with_their_subtotal() {
+    check_refused(
+        "SKU,Lote,Estado,Qty\nA,L1,Disponible,5\nA,L2,Retenido,7\n",
+        &["--store=S1"],
+        "Estado=Disponible",
+    );
+    check_refused("SKU,Bin,Qty\nA,Front,5\nA,DAMAGED,7\n", &["--store=S1"], "DAMAGED");
+    for subtotal in ["A Total,,5", "Total A,,5", "A,Total,5"] {
+        check(
+            &format!("SKU,Lot,Qty\nA,L1,5\n{subtotal}\n"),
+            &["--store=S1"],
+            &["S1|A|5", "skipped: total row"],
+        );
+    }
+    check("Item,Qty\nColgate,5\nColgate Total,2\n", &["--store=S1"], &["S1|Colgate|5", "S1|Colgate Total|2"]);
+}

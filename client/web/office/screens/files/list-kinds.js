@@ -6,7 +6,7 @@ import { chainStores } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-files.js";
 import { checkbox, choice, field, input, optional, select, storeInput } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
-import { columnChoices, decimalMarkInput, selectionOptions } from "./upload-options.js";
+import { columnChoices, decimalMarkInput, selectionOptions, separatorInput } from "./upload-options.js";
 
 /**
  * @typedef {object} ListKind
@@ -29,17 +29,33 @@ function readingOptions(names, more = []) {
   const columns = names.map((name) => input(`column-${name}`, { placeholder: text.detect() }));
   const fields = columns.map((control, at) => field(text.columnFor({ field: text[`field_${names[at]}`]() }), control));
   const selection = selectionOptions({ hasItems: names.includes("item") });
+  const separator = separatorInput();
+  const dateOrder = select("date-order", [
+    ["", text.detect()],
+    ["day-first", "31/12/2027"],
+    ["month-first", "12/31/2027"],
+  ]);
   const element = h(
     "details",
     {},
     h("summary", {}, text.readDifferently()),
     hint(text.noColumnHint()),
-    h("div", { class: "o-pair" }, fields, field(text.encoding(), encoding), field(text.sheet(), sheet)),
+    h(
+      "div",
+      { class: "o-pair" },
+      fields,
+      field(text.dateOrder(), dateOrder),
+      field(text.separator(), separator),
+      field(text.encoding(), encoding),
+      field(text.sheet(), sheet),
+    ),
     selection.elements,
     more,
   );
   const read = () => ({
     ...selection.read(),
+    "date-order": dateOrder.value,
+    separator: separator.value,
     sheet: optional(sheet),
     encoding: optional(encoding),
     column: columnChoices(names, columns),
@@ -72,10 +88,10 @@ async function transfers() {
     ["supplier-returns", text.asReturns()],
   ]);
   const [supplier, reference] = ["supplier", "reference"].map((name) => input(name, { placeholder: text.asInFile() }));
-  const [decimalMark, whole] = [decimalMarkInput(), checkbox("whole-numbers")];
+  const [decimalMark, whole, sums] = [decimalMarkInput(), checkbox("whole-numbers"), checkbox("sum-duplicates")];
   const reading = readingOptions(
     ["item", "quantity", "from", "to", "supplier", "reference", "expectedAt"],
-    [field(text.decimalMark(), decimalMark), choice(whole, text.wholeNumbers())],
+    [field(text.decimalMark(), decimalMark), choice(whole, text.wholeNumbers()), choice(sums, text.sumDuplicates())],
   );
   const [fromField, toField] = [field(text.field_from(), from.element), field(text.field_to(), to.element)];
   const supplierField = field(text.field_supplier(), supplier);
@@ -102,6 +118,7 @@ async function transfers() {
       reference: optional(reference),
       "decimal-mark": decimalMark.value,
       "whole-numbers": whole.checked,
+      "sum-duplicates": sums.checked,
     }),
   };
 }

@@ -54,6 +54,15 @@ export const withFieldNames = (message) =>
 export const columnChoices = (names, controls) =>
   controls.flatMap((control, at) => (optional(control) ? [`${names[at]}=${control.value.trim().replace(/^-$/, "")}`] : []));
 
+export const separatorInput = () =>
+  select("separator", [
+    ["", text.detect()],
+    ["comma", ","],
+    ["semicolon", ";"],
+    ["tab", text.tab()],
+    ["pipe", "|"],
+  ]);
+
 export const decimalMarkInput = () =>
   select("decimal-mark", [
     ["", text.detect()],
@@ -94,13 +103,7 @@ export function uploadOptions() {
   /** The time that the page has filled in. Another one is the viewer's statement, which overrides an export's baseline. */
   let savedAt = "";
   const [store, sheet, encoding, currency] = ["store", "sheet", "encoding", "currency"].map((name) => input(name));
-  const separator = select("separator", [
-    ["", text.detect()],
-    ["comma", ","],
-    ["semicolon", ";"],
-    ["tab", text.tab()],
-    ["pipe", "|"],
-  ]);
+  const separator = separatorInput();
   const decimalMark = decimalMarkInput();
   const switches = Object.fromEntries(
     ["physical-count", "zero-absent", "sum-duplicates", "no-catalog", "catalog-only", "whole-numbers", "as-stock", "adopt-units"].map(

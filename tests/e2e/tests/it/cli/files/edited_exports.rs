@@ -110,3 +110,31 @@ async fn exports_of_the_catalog_and_of_the_stores_keep_later_edits() {
     shop.run("store import stores.csv", 0).await;
     assert_fields(&shop.get("/stores/S1").await, json!({"name": "Harbour", "tradingState": "PAUSED"}));
 }
+
+#[tokio::test]
+async fn an_edit_from_before_a_merge_or_a_new_unit_is_rejected() {
+    let (shop, mut sheet) = exported_shop().await;
+    shop.run("catalog merge A --into B --balances add", 0).await;
+    shop.import("Store,SKU,Unit,Qty\nS1,C,kg,7\n", " --adopt-units", 0).await;
+    sheet.set(&["S1", "A"], "onHand", 18);
+    sheet.set(&["S1", "C"], "safetyStock", 2);
+    assert_eq!(codes(&shop.import(&sheet.save(), SET, 1).await["rejections"]), ["outdated_export"; 2]);
+    assert_eq!([shop.on_hand("B").await, shop.on_hand("C").await], [49, 7000]);
+}
+
+#[tokio::test]
+async fn an_emptied_cell_is_an_edit_and_a_lost_zero_is_none() {
+    let shop = Fixture::start().await;
+    shop.import("Store,SKU,Category,Qty,Safety stock,Reorder level\nS1,A,010,20,5,3\n", "", 0).await;
+    let (mut rows, mut catalog) = (Sheet::export(&shop, "rows").await, Sheet::export(&shop, "catalog").await);
+    for column in ["safetyStock", "lowStockAt"] {
+        rows.set(&["S1", "A"], column, "");
+    }
+    catalog.set(&["A"], "name", "Apple");
+    for sheet in [rows, catalog] {
+        shop.import(&sheet.save(), SET, 0).await;
+    }
+    let row = shop.get("/inventory/S1/items/A").await;
+    assert_eq!((&row["safetyStock"], row.get("lowStockAt")), (&json!(0), None));
+    assert_fields(&shop.get("/catalog/A").await, json!({"name": "Apple", "category": "010"}));
+}

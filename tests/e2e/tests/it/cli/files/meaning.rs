@@ -59,10 +59,16 @@ async fn lots_are_added_up_and_an_item_with_a_rejected_line_writes_nothing() {
         shop.http.get("/catalog/YOGURT").await.expect(404);
     }
 
+    shop.import("Store,SKU,Lot,Qty\nS1,YOGURT,L1,5\nS1,,L2,7\n", NIGHTLY, 1).await;
+    assert_eq!(shop.on_hand("YOGURT").await, 30);
+
     let stocktake = text_of(&shop.json("stocktake open S1", 0).await, "stocktakeId");
     shop.write("sheet.csv", "SKU,Place,Counted\nYOGURT,Shelf,4\nYOGURT,Back,2O\nMILK,Shelf,2\n");
     let report = shop.json(&format!("stocktake tally {stocktake} --file sheet.csv"), 1).await;
     assert_fields(&report, json!({"loaded": 1, "rejected": 1, "skipped": 1}));
+    shop.write("months.csv", "Date,SKU,Counted\n2025-11-30,MILK,10\n2025-12-31,MILK,8\n");
+    let (_, error) = shop.run(&format!("stocktake tally {stocktake} --file months.csv"), 2).await;
+    assert!(error.contains("--only 'Date=2025-12-31' --occurred-at"), "{error}");
 }
 
 #[tokio::test]
@@ -148,6 +154,15 @@ async fn a_purchase_order_is_no_stock_and_is_expected_once() {
     let report = shop.json("transfer import note.csv --as deliveries --to S1 --supplier Acme", 1).await;
     assert_eq!(codes(&report["rejections"]), ["counted_in_packs"]);
     assert_eq!(shop.get("/inventory/S1/items/CUP").await["incoming"], 17);
+
+    shop.write(
+        "open.csv",
+        "PO,Referencia,ETA,Qty,Outstanding\n8,CUP,03/02/2099,10,4\n8,CUP,04/02/2099,1,1\n",
+    );
+    let load = "transfer import open.csv --as deliveries --to S1 --date-order day-first --sum-duplicates";
+    assert_eq!(codes(&shop.json(load, 1).await["rejections"]), ["partly_delivered"]);
+    shop.run(&format!("{load} --column quantity=Outstanding"), 0).await;
+    assert_eq!(shop.get("/inventory/S1/items/CUP").await["incoming"], 22);
 }
 
 #[tokio::test]
@@ -158,4 +173,18 @@ async fn a_plan_reads_month_names_states_and_lines_of_one_unit() {
     assert!(shop.run("plan replenishment --sales sales.csv", 2).await.1.contains("--one-unit-per-line"));
     let (_, notes) = shop.run("plan replenishment --sales sales.csv --one-unit-per-line", 0).await;
     assert!(notes.contains("learned from 2 lines") && notes.contains("1 line: cancelled"), "{notes}");
+}
+
+#[tokio::test]
+async fn a_preview_does_not_take_a_rename_for_a_receipt() {
+    let shop = Fixture::start().await;
+    shop.run("sku create S1/OLD 20", 0).await;
+    let flags = format!(" --mode set --as-of {}", minutes_ago(0));
+    shop.run("catalog merge OLD --into NEW", 0).await;
+    for flags in [format!("{flags} --dry-run"), flags] {
+        assert_eq!(
+            shop.import("Store,SKU,Qty\nS1,OLD,15\n", &flags, 0).await["changes"][0]["after"]["onHand"],
+            15
+        );
+    }
 }
