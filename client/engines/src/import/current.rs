@@ -32,6 +32,7 @@ pub struct CurrentRow {
     pub has_moved: bool,
     /// Whether counts have taken back exactly its opening stock, as an undo does.
     pub may_be_vacant: bool,
+    pub has_blocked_units: bool,
 }
 
 impl From<&Row> for CurrentRow {
@@ -41,6 +42,7 @@ impl From<&Row> for CurrentRow {
             counted: row.counted,
             last_seq: row.last_seq,
             has_moved: row.version > 1,
+            has_blocked_units: row.blocked > 0,
             may_be_vacant: row.counted.checked_add_unsigned(row.opening) == Some(0),
         }
     }
@@ -101,6 +103,11 @@ impl CurrentRows {
             unlisted: None,
             unmerged: None,
         }
+    }
+
+    /// The items of the unlisted rows that were kept.
+    pub fn unlisted_items(&self) -> impl Iterator<Item = &ItemId> {
+        self.unlisted.iter().flat_map(|unlisted| unlisted.rows.keys()).map(|(_, item)| item)
     }
 
     /// Removes and returns the rows of the file's stores for which it states no quantity.

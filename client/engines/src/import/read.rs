@@ -35,6 +35,8 @@ pub struct ImportFile {
     pub exported_at: Option<UtcMillis>,
     pub has_quantities: bool,
     pub is_catalog_only: bool,
+    /// Whether `--only` has left out any line.
+    pub is_filtered: bool,
     pub detected: Value,
     pub store_hint: String,
     pub doubtful_stores: Vec<StoreId>,
@@ -129,6 +131,7 @@ impl ImportFile {
             exported_at: baselines.latest.filter(|_| has_quantities).map(|point| point.at),
             has_quantities,
             is_catalog_only: reader.is_catalog_only(),
+            is_filtered: reader.not_selected().1 > 0,
             detected: reader.detected(),
             store_hint: reader.store_hint(),
             doubtful_stores: reader.doubtful_stores(),

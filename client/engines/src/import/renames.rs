@@ -10,6 +10,8 @@ use holdfast_sdk::model::{ItemId, StoreId};
 use super::absent::AbsentRows;
 use super::catalog::CatalogTable;
 use super::current::CurrentRows;
+use super::report::Refused;
+use super::row::FileRow;
 use super::table::StockTable;
 use crate::output::{Output, tables};
 
@@ -29,6 +31,23 @@ pub fn by_barcode<'a>(entries: &'a CatalogTable, known: &'a KnownItems) -> impl 
         let warning = codes::renamed_by_barcode(line, new, old, advice(old.as_str(), new.as_str()));
         Some(Rename { warning, items: Some((old.clone(), new.clone())) })
     })
+}
+
+/// Refuses the new rows whose IDs are those of known items without their leading zeros, which a spreadsheet drops.
+pub fn by_lost_zeros(table: &StockTable, current: &CurrentRows, known: &KnownItems) -> Vec<Refused> {
+    let is_padded = |item: &&ItemId| {
+        item.as_str().starts_with('0') && item.as_str().bytes().all(|byte| byte.is_ascii_digit())
+    };
+    let padded = known.ids().chain(current.unlisted_items()).filter(is_padded);
+    let padded: HashMap<&str, &ItemId> =
+        padded.map(|item| (item.as_str().trim_start_matches('0'), item)).collect();
+    let fault = |(position, row): (usize, &FileRow)| {
+        let twin = padded.get(row.item.as_str())?;
+        let is_new = row.has_quantity && current.get(position).is_none() && !known.contains(&row.item);
+        (is_new && table.position(row.store.as_str(), twin.as_str()).is_none())
+            .then(|| Refused { position, reason: codes::lost_zeros(&row.item, twin).into() })
+    };
+    table.rows.iter().enumerate().filter_map(fault).collect()
 }
 
 /// Returns a warning if a store gains an item while one with stock is absent. It names them only if there is one of each.

@@ -43,6 +43,7 @@ impl Import<'_> {
             renamed.extend(renames::by_absence(table, &current, &absent));
         }
         self.warn(renamed.iter().map(|rename| rename.warning.clone()));
+        self.check_selection(&current, &absent);
         let has_version_9 = model_version::is_reached(client, VERSION_9).await?;
         let has_runs = has_version_9 || model_version::is_reached(client, VERSION_8).await?;
         if options.correction && !has_runs {
@@ -121,7 +122,11 @@ impl Import<'_> {
             .complete_at()
             .map(|_| if options.zero_absent { usize::MAX } else { options.max_listed });
         let mut current = CurrentRows::fetch(client, &self.file.table, &self.file.known, unlisted).await?;
-        let unusable = edits::unusable(&self.file.table.rows, &current, &self.file.known, &self.file.entries);
+        let mut unusable =
+            edits::unusable(&self.file.table.rows, &current, &self.file.known, &self.file.entries);
+        if !options.stock.raw {
+            unusable.extend(renames::by_lost_zeros(&self.file.table, &current, &self.file.known));
+        }
         if !unusable.is_empty() {
             let positions = unusable.iter().map(|refused| refused.position).collect();
             self.reject(unusable)?;
@@ -149,6 +154,19 @@ impl Import<'_> {
         }
         self.warn(warnings);
         Ok(current)
+    }
+
+    /// Warns of the rows whose stock may be in the lines that `--only` has left out.
+    fn check_selection(&mut self, current: &CurrentRows, absent: &AbsentRows) {
+        if !self.file.is_filtered || self.file.complete_at().is_none() {
+            return;
+        }
+        let staying = absent.with_stock().next().filter(|_| !self.options.zero_absent);
+        self.warn(staying.map(|(_, item)| codes::unselected_rows_stay(item)));
+        let mut rows = self.file.table.rows.iter().enumerate();
+        let blocked =
+            rows.find(|(position, _)| current.get(*position).is_some_and(|row| row.has_blocked_units));
+        self.warn(blocked.map(|(_, row)| codes::blocked_rows_selected(&row.item)));
     }
 
     /// Announces the stores that the import creates, and warns of the open stocktakes in the others.

@@ -241,3 +241,12 @@ pub fn variant_id<'a>(item: &'a str, variants: impl Iterator<Item = &'a str>) ->
     let stated = variants.filter(|text| !text.is_empty() && !is_placeholder(text));
     Vec::from_iter([item].into_iter().chain(stated)).join("-")
 }
+
+/// Returns whether `text` labels the total of a report's group or page, as in `Total familia LÁCTEOS`.
+pub fn is_group_total(text: &str) -> bool {
+    const GROUPS: &str = "category department store warehouse supplier familia categoria departamento seccion grupo tienda \
+        sucursal almacen proveedor loja fornecedor";
+    let Some((first, rest)) = text.split_once(' ') else { return false };
+    (is_total_label(first) && rest.split(' ').next().is_some_and(|group| is_listed(GROUPS, &key(group))))
+        || is_one_of(&["suma y sigue", "carried forward"], text)
+}

@@ -48,6 +48,11 @@ impl KnownItems {
         self.items.contains_key(item)
     }
 
+    /// Returns the items that have an entry.
+    pub fn ids(&self) -> impl Iterator<Item = &ItemId> {
+        self.items.keys()
+    }
+
     /// Returns the items whose quantities the catalog states: as components of kits, or as the contents of a case.
     pub fn with_stated_quantities(&self) -> HashSet<&ItemId> {
         let parts = self.items.values().flat_map(|known| &known.components);

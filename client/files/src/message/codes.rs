@@ -105,6 +105,7 @@ messages! {
     foreign_baseline() = "the line has the baseline of another item, as after sorting only some columns; export again, or clear the baseline if you have added the line";
     outdated_export(item) = "{item} has been merged or has got another unit since the export; export again, and repeat the edit";
     partly_delivered(column, value) = "{column} is {value}, so another quantity may be on its way; name the column of that quantity with --column quantity=HEADER";
+    lost_zeros(item, known) = "{item} is new, and looks like {known} without its leading zeros; save the column as text, or pass --raw if it is another item";
     derived_cell_edited(column) = "{column} was edited, but follows from the trade and cannot be set; edit the quantity on hand instead";
     conflicting_edits(first, second) = "{first} and {second} were both edited, and contradict each other; edit only one";
     other_stocktake_store(column, value) = "{column} {value} is not the stocktake's store; select the store's lines with --only, or pass --column store= to ignore that column";
@@ -156,6 +157,8 @@ messages! {
     incoming_units(line) = "line {line} is the first with incoming units; import creates no transfers, so announce any that this cluster lacks (holdfast transfer expect)";
     expired_units(line, item, quantity, unit, date) = "line {line}: {quantity} {unit} of {item} expired on {date}, and are imported as stock; take them off sale with holdfast block create";
     more_expired(count) = "further lots that have expired, and are imported as stock: {count}";
+    reserved_left_out(line) = "line {line} is the first with reserved units, which its available quantity lacks; that quantity is taken as on hand, so units that this cluster reserves too are subtracted twice. Export the quantity on hand instead";
+    safety_stock_unread(column) = "the column {column} is not read beside a quantity, because a safety stock takes units off sale; to read it, pass --column safetyStock=HEADER";
     unbalanced_export(line) = "line {line}: onHand was read, but it is not available plus reserved; if you edited available, pass --column quantity=available";
     level_left_out(line, column, value) = "line {line}: {column} {value} is not a quantity, and was left out, as were all like it";
     unread_settings(columns) = "the columns {columns} were not read, because the file names no store; pass --store";
@@ -181,6 +184,8 @@ messages! {
     baseline_overridden() = "--as-of applies every quantity of this export, and not only the edited ones; omit it to keep the trade since the export";
     other_cluster() = "the export is from another cluster, or from before a restore, so every cell is applied and not only the edited ones";
     export_without_baseline() = "this export has no baseline column, so every quantity is applied, which undoes the trade since the export; export again, or pass its time as --as-of";
+    unselected_rows_stay(item) = "rows without a selected line keep their stock and stay on sale, such as {item}; if the file is complete, pass --zero-absent";
+    blocked_rows_selected(item) = "the selected lines are taken as all that is on hand, and this cluster blocks some of it, as of {item}; if --only has left out those units, they are subtracted twice";
     items_held_back(count, item) = "items that stay as they are in every store, because one of their lines was rejected: {count}, such as {item}";
     units_adopted(count, items, unit, item, scale) = "{items} the file's unit; 1 {unit} of {item} is {scale} in the API and in this report";
     units_converted(count, item, unit) = "items whose stock was converted to the file's unit: {count}, such as {item} to {unit}. An undo keeps that. Their earlier movements stay whole numbers, and programs must now send fractions of the unit";

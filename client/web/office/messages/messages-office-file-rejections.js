@@ -102,6 +102,11 @@ export const rejections = messages({
     es: "El archivo no muestra si “{value}” empieza por el día o por el mes. Elija el “Formato de fechas”.",
     pt: "O arquivo não mostra se “{value}” começa pelo dia ou pelo mês. Escolha o “Formato das datas”.",
   },
+  lost_zeros: {
+    en: "“{item}” is new, and looks like “{known}” without its leading zeros. Save that column as text, or add the new item to the catalog first.",
+    es: "“{item}” es nuevo y parece “{known}” sin sus ceros iniciales. Guarde esa columna como texto, o agregue antes el artículo nuevo al catálogo.",
+    pt: "“{item}” é novo e parece “{known}” sem os zeros à esquerda. Salve essa coluna como texto, ou adicione antes o item novo ao catálogo.",
+  },
   outdated_export: {
     en: "“{item}” has been merged or has got another unit since the download. Download the file again, and repeat the edit.",
     es: "“{item}” se unificó o cambió de unidad después de la descarga. Descargue el archivo de nuevo y repita el cambio.",

@@ -218,6 +218,26 @@ export const warnings = messages({
     es: "No se editó ninguna celda desde la exportación, así que nada cambia. Para aplicar todas, ingrese “baseline” en “Columnas que se ignoran”.",
     pt: "Nenhuma célula foi editada desde a exportação, então nada muda. Para aplicar todas, digite “baseline” em “Colunas a ignorar”.",
   },
+  reserved_left_out: {
+    en: "Line {line} has reserved units, which its available quantity lacks. Units that are reserved here too are subtracted twice. Export the quantity on hand instead.",
+    es: "La línea {line} tiene unidades reservadas, que su cantidad disponible no incluye. Si también están reservadas aquí, se restan dos veces. Exporte la existencia total.",
+    pt: "A linha {line} tem unidades reservadas, que a quantidade disponível não inclui. Se também estão reservadas aqui, são subtraídas duas vezes. Exporte o estoque total.",
+  },
+  safety_stock_unread: {
+    en: "The column “{column}” is not read, because a safety stock takes units off sale. To read it, enter it under “Column for: Safety stock”.",
+    es: "La columna “{column}” no se lee, porque el stock de seguridad retira unidades de la venta. Para leerla, ingrésela en “Columna de: Stock de seguridad”.",
+    pt: "A coluna “{column}” não é lida, porque o estoque de segurança tira unidades de venda. Para lê-la, digite-a em “Coluna de: Estoque de segurança”.",
+  },
+  unselected_rows_stay: {
+    en: "Items without a selected line keep their stock and stay on sale, such as “{item}”. If the file is complete, tick “Set what the file lacks to zero”.",
+    es: "Los artículos sin líneas seleccionadas conservan su stock y siguen en venta, como “{item}”. Si el archivo está completo, marque “Poner en cero lo que falta en el archivo”.",
+    pt: "Os itens sem linhas selecionadas mantêm o estoque e continuam à venda, como “{item}”. Se o arquivo está completo, marque “Zerar o que falta no arquivo”.",
+  },
+  blocked_rows_selected: {
+    en: "Some items have blocked units here, such as “{item}”. If the selected lines leave those units out, they are subtracted twice.",
+    es: "Algunos artículos tienen unidades bloqueadas aquí, como “{item}”. Si las líneas seleccionadas no las incluyen, se restan dos veces.",
+    pt: "Alguns itens têm unidades bloqueadas aqui, como “{item}”. Se as linhas selecionadas não as incluem, elas são subtraídas duas vezes.",
+  },
   catalog_restored: {
     en: "This export of the catalog has no edit, so its values are restored, also where they have been changed since.",
     es: "Esta exportación del catálogo no se editó, así que se restauran sus valores, aunque se hayan modificado después.",

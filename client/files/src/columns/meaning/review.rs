@@ -111,7 +111,7 @@ impl Review {
     pub fn states<'a>(&'a self, record: &'a Record) -> impl Iterator<Item = LineState> + 'a {
         self.survey
             .columns()
-            .filter(|(_, role)| *role != Role::Lot)
+            .filter(|(_, role)| !matches!(role, Role::Lot | Role::Place))
             .map(|(column, role)| LineState::of(role, text_of(record, column)))
     }
 

@@ -3,7 +3,9 @@
 use super::states::LineState;
 use crate::columns::header::{is_listed, key};
 use crate::columns::vocabulary::words;
-use crate::columns::words::{PARTICLES, SHOP, SHOP_ES_PT, SITE, SITE_ES_PT, STORE_NAME, UNIT, VAGUE_UNIT};
+use crate::columns::words::{
+    PARTICLES, PLACE, PLACE_ES_PT, SHOP, SHOP_ES_PT, SITE, SITE_ES_PT, STORE_NAME, UNIT, VAGUE_UNIT,
+};
 
 /// These only say that a column identifies its subject, as in `Branch no.` and `Nombre de tienda`.
 const IDENTIFYING: &str = "id code cod codigo no nr nbr num number numero n name nombre nome key ref";
@@ -31,7 +33,7 @@ const FLAG_WORDS: &str = "is es flag ind indicator line item sale transaction yn
 const LOTS: &str = "lot lote batch serial charge serie imei lotserial";
 const BINS: &str =
     "bin shelf aisle rack pallet estante estanteria pasillo prateleira lagerplatz binlocation shelflocation";
-const EXPIRIES: &str = "expiry expiration expires exp bbd bbe bestbefore useby sellby caducidad vencimiento vence validade \
+const EXPIRIES: &str = "expiry expiration expires exp bbd bbe bestbefore useby sellby caducidad vencimiento vence venc validade \
     mhd";
 const VARIANTS: &str = "size sizes colour color variant variation talla talle tamano tamanho cor variante grosse farbe \
     taille couleur";
@@ -75,6 +77,8 @@ pub enum Role {
     Unit,
     /// It names a lot, a serial number or a bin, each of which has a part of the row's stock.
     Lot,
+    /// It names a place that may be a part of the store or another store, so its lines are not added up unasked.
+    Place,
     /// It dates the end of a lot's shelf life.
     Expiry,
     /// It has a size or a colour.
@@ -123,7 +127,13 @@ impl Role {
             _ if (has(TYPES) && only(&[TYPES, LINE_SUBJECTS])) || whole == "direction" => Self::Status,
             _ if is_any(&[UNIT, VAGUE_UNIT]) => Self::Unit,
             _ if is_listed(LOTS, &subject) || is_listed(BINS, &subject) => Self::Lot,
-            _ if is_listed(EXPIRIES, &undated) || (has(EXPIRIES) && has(LOTS)) => Self::Expiry,
+            _ if is_any(&[PLACE, PLACE_ES_PT]) => Self::Place,
+            _ if is_listed(EXPIRIES, &undated)
+                || is_listed(EXPIRIES, &without("f fec fech dt"))
+                || (has(EXPIRIES) && has(LOTS)) =>
+            {
+                Self::Expiry
+            }
             _ if has(VARIANTS)
                 && only(&[VARIANTS, IDENTIFYING, "item product shoe"])
                 && !has("id key ref") =>

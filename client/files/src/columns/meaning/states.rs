@@ -34,7 +34,7 @@ const WORDS: [(LineState, &str); 9] = [
         "ok normal valid completed complete done closed paid settled posted final finalized finalised approved success \
          successful processed fulfilled active available sellable unrestricted good new instock lowstock outofstock counted \
          completado completada completo pagado pagada cerrado cerrada finalizado finalizada vigente valido valida emitido \
-         emitida aprobado activo activa disponible bueno concluido concluida pago paga fechado ativo disponivel",
+         emitida aprobado activo activa disponible libre bueno concluido concluida pago paga fechado ativo disponivel",
     ),
     (LineState::Outbound, "sale sales venta venda out outbound issue issued stockout salida saida"),
     (
@@ -49,7 +49,7 @@ const WORDS: [(LineState, &str); 9] = [
     ),
     (
         LineState::Return,
-        "return returns refund creditnote devolucion devolucao reembolso notacredito notadecredito retour",
+        "return returns refund creditnote devolucion devolucao reembolso notacredito notadecredito abono retour",
     ),
     (LineState::Refunded, "returned refunded devuelto devuelta devolvido devolvida reembolsado reembolsada"),
     (
@@ -57,7 +57,8 @@ const WORDS: [(LineState, &str); 9] = [
         "damaged damage defective broken faulty quarantine quarantined blocked expired hold onhold qchold qualityhold \
          inspection qualityinspection unsellable unsaleable nonsellable notsellable unfulfillable recalled \
          customerdamaged warehousedamaged danado danada defectuoso averiado caducado caducada vencido vencida cuarentena \
-         bloqueado bloqueada merma danificado avariado quarentena roto rota rotura roturas quebrado dmg outofdate rtv",
+         bloqueado bloqueada merma danificado avariado quarentena roto rota rotura roturas quebrado dmg outofdate rtv \
+         danados mermas retenido controldecalidad",
     ),
     (
         LineState::Absent,
@@ -90,7 +91,7 @@ impl LineState {
             {
                 Self::Void
             }
-            Role::Status | Role::Lot => Self::named(cell),
+            Role::Status | Role::Lot | Role::Place => Self::named(cell),
             _ => Self::Ordinary,
         }
     }

@@ -157,7 +157,9 @@ impl Survey {
                 continue;
             }
             column.filled += u64::from(!text.is_empty());
-            if !matches!(column.role, Role::Lot | Role::Expiry) || !text.contains(char::is_numeric) {
+            if !matches!(column.role, Role::Lot | Role::Place | Role::Expiry)
+                || !text.contains(char::is_numeric)
+            {
                 let is_redundant = line.is_return
                     && matches!(LineState::of(column.role, text), LineState::Return | LineState::Refunded);
                 column.note_value(text, !line.is_empty && !is_redundant);
@@ -241,7 +243,7 @@ impl Survey {
                 let packs = Some(texts(&|it| is_pack(&it.text))).filter(|packs| !packs.is_empty());
                 Some(doubt(Finding::Units, packs.or_else(of_split)?))
             }
-            Role::Lot if self.kind == FileKind::Stock => {
+            Role::Lot | Role::Place if self.kind == FileKind::Stock => {
                 let bins = texts(&|it| {
                     it.has_goods && matches!(it.state, LineState::Unsellable | LineState::Absent)
                 });
@@ -259,7 +261,13 @@ impl Survey {
                 let is_series = rows > 1 && column.splits * 2 >= rows && dates <= self.lines.div_ceil(rows);
                 Some(doubt(Finding::Dates { is_series }, of_split()?))
             }
-            Role::Unit | Role::Lot | Role::Expiry | Role::Document | Role::DueDate | Role::Source => None,
+            Role::Unit
+            | Role::Lot
+            | Role::Place
+            | Role::Expiry
+            | Role::Document
+            | Role::DueDate
+            | Role::Source => None,
         }
     }
 

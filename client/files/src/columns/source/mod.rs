@@ -313,10 +313,13 @@ impl Source {
         result
     }
 
-    /// Returns whether the record sums up the lines of the item above it, as `MUG Total` or with `Total` for its lot or place.
+    /// Returns whether the record sums up a group, or the lines of the item above it: as `MUG Total` or with `Total` for its lot or place.
     fn is_subtotal(&self) -> bool {
         let Some(column) = self.mapping.columns_of(&[Field::Item, Field::Code]).next() else { return false };
         let (item, above) = (self.text(column), text_of(&self.previous, column));
+        if super::ids::is_group_total(item) {
+            return true;
+        }
         if above.is_empty() {
             return false;
         }

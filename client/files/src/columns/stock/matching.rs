@@ -10,8 +10,9 @@ use crate::columns::header::Field;
 use crate::columns::meaning::FileKind;
 use crate::columns::meaning::review::Review;
 use crate::columns::source::{Mapping, Source};
+use crate::columns::words::SAFETY_STOCK_ES_PT;
 use crate::columns::{BASELINE, StockArgs};
-use crate::message::Message;
+use crate::message::{Message, codes, quoted};
 
 /// Plans how to read the file with its current header, and prepares `source` for that.
 pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, FileError> {
@@ -41,6 +42,13 @@ pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, File
     }
     if let Some(doubt) = &plan.catalog.doubt {
         source.warnings.once("catalog columns", || doubt.clone());
+    }
+    let is_decided = source.header.is_chosen(Field::SafetyStock)
+        || source.mapping.columns_of(&[Field::SafetyStock]).next().is_some();
+    if let Some(column) =
+        source.header.position(SAFETY_STOCK_ES_PT).filter(|_| !is_decided && !plan.slots.is_empty())
+    {
+        source.warnings.add(codes::safety_stock_unread(quoted(source.header.name(column))));
     }
     source.has_three_decimals = plan.layout.writes_three_decimals();
     // Every export of rows has these columns, also that of a past time.

@@ -595,7 +595,9 @@ fn warn_of_row(source: &mut Source, plan: &Plan, on_hand: i64) {
     }
     for &Uncarried { column, state, warning } in &plan.uncarried {
         let text = source.text(column);
-        if text.contains(|c: char| matches!(c, '1'..='9')) || is_one_of(&["yes", "y", "true"], text) {
+        if text.contains(|c: char| matches!(c, '1'..='9'))
+            || is_one_of(&["yes", "y", "true", "s", "si", "sí", "sim", "x"], text)
+        {
             source.warnings.once(state, || warning(line));
         }
     }

@@ -13,7 +13,9 @@ use crate::columns::content::Sampler;
 use crate::columns::header::{Choices, Field, Header, STORE_NAMES};
 use crate::columns::units;
 use crate::columns::vocabulary::{Likelihood, is_attribute, likelihood};
-use crate::columns::words::{AVAILABLE, CASES, ON_HAND, PIECES_ES_PT, QUANTITY, SKU, SKU_ES_PT, STOCK};
+use crate::columns::words::{
+    AVAILABLE, AVAILABLE_ES_PT, CASES, ON_HAND, PIECES_ES_PT, QUANTITY, SKU, SKU_ES_PT, STOCK,
+};
 use crate::message::{Message, argument, codes, quoted};
 
 /// The most columns that a hint names with `--location`.
@@ -24,10 +26,26 @@ type LineWarning = fn(u64) -> Message;
 
 /// The states of units that belong to records that an import does not create, each with its names and its warning.
 const UNCARRIED: [(&str, &[&str], LineWarning); 3] = [
-    ("blocked", &["blocked", "unavailable", "damaged", "quarantine", "quarantined"], codes::blocked_units),
+    (
+        "blocked",
+        &[
+            "blocked",
+            "unavailable",
+            "damaged",
+            "quarantine",
+            "quarantined",
+            "bloqueado",
+            "cuarentena",
+            "quarentena",
+        ],
+        codes::blocked_units,
+    ),
     ("committed", &["committed", "allocated"], codes::committed_units),
     ("incoming", &["incoming"], codes::incoming_units),
 ];
+/// The same for the units that an available quantity lacks.
+const RESERVED: (&str, &[&str], LineWarning) =
+    ("reserved", &["reserved", "reservado", "reservadas", "comprometido"], codes::reserved_left_out);
 /// The words that a column's key may have before or after the name of a state.
 const STATE_AFFIXES: [&str; 6] = ["", "qty", "quantity", "units", "stock", "noteditable"];
 
@@ -292,7 +310,7 @@ impl Plan {
             unit,
             settings,
             skips_empty: has_locations && !layout.leaves_untracked_empty(),
-            uncarried: uncarried(header),
+            uncarried: uncarried(header, quantity),
             skip_rules: skip_rules(header, layout),
             replaced_store,
             new_counts,
@@ -417,9 +435,11 @@ fn unread_id_warning(header: &Header, item: usize) -> Option<Message> {
     Some(codes::item_column_preferred(item, rival))
 }
 
-fn uncarried(header: &Header) -> Vec<Uncarried> {
+fn uncarried(header: &Header, quantity: Option<usize>) -> Vec<Uncarried> {
     let mut found = Vec::new();
-    for (state, names, warning) in UNCARRIED {
+    let is_net = quantity
+        .is_some_and(|column| [AVAILABLE, AVAILABLE_ES_PT].iter().any(|keys| header.is_named(column, keys)));
+    for (state, names, warning) in UNCARRIED.into_iter().chain(is_net.then_some(RESERVED)) {
         let is_state = |column: &usize| {
             let key = header.key(*column);
             let mut affixes =

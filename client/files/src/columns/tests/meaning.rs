@@ -84,12 +84,12 @@ fn the_back_office_words_every_message_with_its_own_parameters() {
 #[test]
 fn lots_are_not_added_across_unknown_states_or_with_their_subtotal() {
     check_refused(
-        "SKU,Lote,Estado,Qty\nA,L1,Disponible,5\nA,L2,Retenido,7\n",
+        "SKU,Lote,Estado,Qty\nA,L1,Disponible,5\nA,L2,Pausa,7\n",
         &["--store=S1"],
         "Estado=Disponible",
     );
     check_refused("SKU,Bin,Qty\nA,Front,5\nA,DAMAGED,7\n", &["--store=S1"], "DAMAGED");
-    for subtotal in ["A Total,,5", "Total A,,5", "A,Total,5"] {
+    for subtotal in ["A Total,,5", "Total A,,5", "A,Total,5", "Total familia LÁCTEOS,,5"] {
         check(
             &format!("SKU,Lot,Qty\nA,L1,5\n{subtotal}\n"),
             &["--store=S1"],
@@ -97,4 +97,22 @@ fn lots_are_not_added_across_unknown_states_or_with_their_subtotal() {
         );
     }
     check("Item,Qty\nColgate,5\nColgate Total,2\n", &["--store=S1"], &["S1|Colgate|5", "S1|Colgate Total|2"]);
+}
+
+#[test]
+fn a_spanish_file_says_what_its_quantity_lacks_or_hides() {
+    for (header, cell, warning) in [
+        ("Disponible;Reservado", "4", "subtracted twice"),
+        ("Existencias;Bloqueado", "S", "blocked units"),
+        ("Existencias;F. caducidad", "31/01/2020", "expired"),
+        ("Existencias;Stock de seguridad", "3", "--column safetyStock"),
+    ] {
+        let warnings = check(&format!("Código;{header}\nA;36;{cell}\n"), &["--store=S1"], &["S1|A|36"]);
+        assert!(warnings.contains(warning), "{header}: {warnings}");
+    }
+    check_refused(
+        "Código;Lote;Ubicación;Existencias\nA;L1;Sala;10\nA;L2;Cuarentena;20\n",
+        &["--store=S1"],
+        "Cuarentena",
+    );
 }

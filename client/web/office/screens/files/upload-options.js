@@ -13,7 +13,7 @@ export const NAMED_COLUMNS = /** @type {const} */ ([
   "item",
   "quantity",
   "unit",
-  "lowStockAt",
+  "lowStockAt", "safetyStock",
   "name",
   "barcode",
   "category",

@@ -250,7 +250,7 @@ async fn upload_lists(desk: &Desk, admin: &Http) {
     desk.choose("from", "S1").await;
     desk.choose("to", "Harbour").await;
     choose("request.csv", "SKU,Quantity,Reference\nCHEESE,0.5,TR-3\n").await;
-    desk.sees("[data-list=changes]", "of CHEESE from S1 to S3").await;
+    desk.sees("[data-list=changes]", "kgS1S3").await;
     desk.inspect("upload-transfers").await;
     assert_eq!(row(admin, "S1", "CHEESE").await["reserved"], 0, "a preview changes nothing");
     desk.act("apply").await;

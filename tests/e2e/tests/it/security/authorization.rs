@@ -322,6 +322,22 @@ impl AccessTable<'_> {
                 assert_contains(&route, &json!([{"storeId": "S1"}]), &page["rows"]);
                 "–".to_owned()
             }
+            // And this one, in which the catalog's changes are hidden too.
+            _ if access.path == "/runs/{runId}/changes" => {
+                let run = "RUN-00000000-0000-0000-0000-000000000099";
+                self.http
+                    .post("/admin/newSKU", json!({"storeId": "S2", "itemId": "R", "available": 0}))
+                    .await
+                    .expect(201);
+                let stop = json!({"reason": "recall", "runId": run});
+                holdfast_kit::scenario::requests::put(&self.http, "/catalog/R/stop-sale", stop)
+                    .await
+                    .expect(200);
+                let scoped = self.http.with_key(Some(&callers.for_role(role).only_s1));
+                let page = scoped.get(&format!("/runs/{run}/changes")).await.expect(200).body;
+                assert_eq!((&page["total"], &page["changes"]), (&json!(1), &json!([])));
+                "–".to_owned()
+            }
             _ => self.call(access, Some(&callers.for_role(role).only_s1), 1).await,
         });
         let refused = line[4..].iter().all(|result| ["forbidden", "–"].contains(&result.as_str()));

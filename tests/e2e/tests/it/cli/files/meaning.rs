@@ -188,3 +188,17 @@ async fn a_preview_does_not_take_a_rename_for_a_receipt() {
         );
     }
 }
+
+#[tokio::test]
+async fn a_row_that_a_selection_or_a_spreadsheet_has_lost_is_named() {
+    let shop = Fixture::start().await;
+    shop.import("Store,SKU,Qty\nS1,00101,15\nS1,B,20\n", "", 0).await;
+    shop.run("block create S1/00101=5 --reason damaged", 0).await;
+    let text = "Store,SKU,Status,Qty\nS1,00101,OK,10\nS1,00101,Damaged,5\nS1,B,Damaged,20\n";
+    let report = shop.import(text, &format!("{NIGHTLY} --only Status=OK --dry-run"), 0).await;
+    assert_eq!(codes(&report["warningDetails"]), ["unselected_rows_stay", "blocked_rows_selected"]);
+    let report = shop
+        .import("Store,SKU,Qty\nS1,101,14\nS1,B,20\n", &format!("{NIGHTLY} --zero-absent --yes"), 1)
+        .await;
+    assert_eq!((codes(&report["rejections"]), shop.on_hand("00101").await), (vec!["lost_zeros"], 15));
+}
