@@ -95,9 +95,11 @@ impl Inventory {
         self.kept_row(step, by, to);
         self.book_transfer(step, by, id, from, MovementKind::TransferOut, signed(qty));
         let seq = self.clock.last_seq.0;
+        self.name_incoming_item(step, ix);
+        let last_seq = self.clock.last_seq.0;
         self.change_transfer(ix, |transfer| {
             (transfer.qty, transfer.status, transfer.ended_at) = (qty, TransferStatus::Shipped, None);
-            (transfer.made_seq, transfer.last_seq) = (seq, seq);
+            (transfer.made_seq, transfer.last_seq) = (seq, last_seq);
         });
         self.annotate_incoming(step, ix);
         if reference.is_some() {

@@ -134,10 +134,8 @@ impl Inventory {
         end: TransferStatus,
         change: impl FnOnce(&mut Transfer),
     ) -> Success {
-        // Consumers take the incoming item from the movement, and a merge may have reached only one end of the transfer.
-        let Transfer { id, from, to, .. } = *self.transfers.get(ix);
-        if end == TransferStatus::Cancelled && self.rows.get(from).item != self.rows.get(to).item {
-            self.book_transfer(step, Attribution::default(), id, to, MovementKind::Expected, 0);
+        if end == TransferStatus::Cancelled {
+            self.name_incoming_item(step, ix);
         }
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_transfer(ix, |transfer| {
@@ -151,6 +149,15 @@ impl Inventory {
         self.annotate_incoming(step, ix);
         self.recheck_preorders(step, ix, 0);
         Success::applied(OutcomeRef::Transfer(ix))
+    }
+
+    /// Follows a movement of the source row with one of the destination row if a merge has reached only one of them, because
+    /// consumers take the incoming item from the movement.
+    pub(super) fn name_incoming_item(&mut self, step: &mut Step, ix: TransferSlot) {
+        let Transfer { id, from, to, .. } = *self.transfers.get(ix);
+        if self.rows.get(from).item != self.rows.get(to).item {
+            self.book_transfer(step, Attribution::default(), id, to, MovementKind::Expected, 0);
+        }
     }
 
     pub(crate) fn book_transfer(
