@@ -71,7 +71,7 @@ fn is_old_inexact_replay(request: &Request, first: &Reply, again: &Reply) -> boo
 }
 
 pub(super) fn changes_retention(request: &Request) -> bool {
-    matches!(request.command, Command::Configure { .. } | Command::TrimArchive { .. })
+    matches!(request.command.plain(), Command::Configure { .. } | Command::TrimArchive { .. })
 }
 
 /// The requests that a client may send again. Without a key that is only the last, because a later command may undo an earlier one.
