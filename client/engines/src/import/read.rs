@@ -103,7 +103,8 @@ impl ImportFile {
         found.extend_from_slice(reader.warnings());
         found.extend(restores_catalog.then(codes::catalog_restored));
         found.extend(
-            (edits_only && !baselines.has_edits && rejections.count() == 0).then(codes::nothing_edited),
+            (edits_only && !baselines.has_edits && !options.zero_absent && rejections.count() == 0)
+                .then(codes::nothing_edited),
         );
         found.extend(
             (baselines.is_own && has_quantities && options.as_of.is_some()).then(codes::baseline_overridden),

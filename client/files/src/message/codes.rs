@@ -158,6 +158,8 @@ messages! {
     expired_units(line, item, quantity, unit, date) = "line {line}: {quantity} {unit} of {item} expired on {date}, and are imported as stock; take them off sale with holdfast block create";
     more_expired(count) = "further lots that have expired, and are imported as stock: {count}";
     reserved_left_out(line) = "line {line} is the first with reserved units, which its available quantity lacks; that quantity is taken as on hand, so units that this cluster reserves too are subtracted twice. Export the quantity on hand instead";
+    possible_subtotal(line) = "line {line} was read as stock, but may be the total of the lines next to it; if so, delete it and all like it from the file";
+    count_unread(column, quantity) = "the column {column} looks like a count, but {quantity} was read; load a count sheet with holdfast stocktake tally, or choose with --column quantity=HEADER";
     safety_stock_unread(column) = "the column {column} is not read beside a quantity, because a safety stock takes units off sale; to read it, pass --column safetyStock=HEADER";
     unbalanced_export(line) = "line {line}: onHand was read, but it is not available plus reserved; if you edited available, pass --column quantity=available";
     level_left_out(line, column, value) = "line {line}: {column} {value} is not a quantity, and was left out, as were all like it";

@@ -223,6 +223,16 @@ export const warnings = messages({
     es: "La línea {line} tiene unidades reservadas, que su cantidad disponible no incluye. Si también están reservadas aquí, se restan dos veces. Exporte la existencia total.",
     pt: "A linha {line} tem unidades reservadas, que a quantidade disponível não inclui. Se também estão reservadas aqui, são subtraídas duas vezes. Exporte o estoque total.",
   },
+  possible_subtotal: {
+    en: "Line {line} was read as stock, but may be the total of the lines next to it. If so, delete it and all like it from the file.",
+    es: "La línea {line} se leyó como existencias, pero puede ser el total de las líneas vecinas. Si es así, elimine del archivo esa línea y las similares.",
+    pt: "A linha {line} foi lida como estoque, mas pode ser o total das linhas vizinhas. Nesse caso, exclua do arquivo essa linha e as semelhantes.",
+  },
+  count_unread: {
+    en: "The column “{column}” looks like a count, but “{quantity}” was read. Upload a count sheet to a stocktake.",
+    es: "La columna “{column}” parece un conteo, pero se leyó “{quantity}”. Si es una hoja de conteo, cárguela en un conteo de inventario.",
+    pt: "A coluna “{column}” parece uma contagem, mas foi lida “{quantity}”. Se for uma folha de contagem, envie-a para um inventário.",
+  },
   safety_stock_unread: {
     en: "The column “{column}” is not read, because a safety stock takes units off sale. To read it, enter it under “Column for: Safety stock”.",
     es: "La columna “{column}” no se lee, porque el stock de seguridad retira unidades de la venta. Para leerla, ingrésela en “Columna de: Stock de seguridad”.",

@@ -313,6 +313,11 @@ impl Source {
         result
     }
 
+    /// Returns each cell of the record with the one above it.
+    pub fn cells_and_above(&self) -> impl Iterator<Item = (&str, &str)> {
+        (0..self.header.width()).map(|at| (self.text(at), text_of(&self.previous, at)))
+    }
+
     /// Returns whether the record sums up a group, or the lines of the item above it: as `MUG Total` or with `Total` for its lot or place.
     fn is_subtotal(&self) -> bool {
         let Some(column) = self.mapping.columns_of(&[Field::Item, Field::Code]).next() else { return false };
@@ -323,7 +328,7 @@ impl Source {
         if above.is_empty() {
             return false;
         }
-        let mut cells = (0..self.header.width()).map(|at| (self.text(at), text_of(&self.previous, at)));
+        let mut cells = self.cells_and_above();
         if item == above {
             return cells.any(|(cell, above)| cell != above && is_total_label(cell));
         }
@@ -358,7 +363,7 @@ impl Source {
     }
 
     /// Holdfast's own exports have neither totals nor placeholders.
-    fn doubts_labels(&self) -> bool {
+    pub fn doubts_labels(&self) -> bool {
         !self.id_rules.trusts_text
             && ![Layout::Holdfast, Layout::HoldfastCatalog].map(Layout::name).contains(&self.mapping.layout)
     }

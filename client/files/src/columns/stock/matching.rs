@@ -6,11 +6,11 @@ use super::plan::{Plan, StoreSource};
 use super::sales_log::BALANCES;
 use super::settings::SettingColumns;
 use crate::FileError;
-use crate::columns::header::Field;
+use crate::columns::header::{Field, Header};
 use crate::columns::meaning::FileKind;
 use crate::columns::meaning::review::Review;
 use crate::columns::source::{Mapping, Source};
-use crate::columns::words::SAFETY_STOCK_ES_PT;
+use crate::columns::words::{COUNTED, COUNTED_ES_PT, SAFETY_STOCK_ES_PT};
 use crate::columns::{BASELINE, StockArgs};
 use crate::message::{Message, codes, quoted};
 
@@ -50,6 +50,9 @@ pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, File
     {
         source.warnings.add(codes::safety_stock_unread(quoted(source.header.name(column))));
     }
+    if let Some(warning) = unread_count(&source.header, &plan) {
+        source.warnings.once("unread count", || warning);
+    }
     source.has_three_decimals = plan.layout.writes_three_decimals();
     // Every export of rows has these columns, also that of a past time.
     let has_all = |names: &[&str]| names.iter().all(|name| source.header.has_spelling(name));
@@ -57,6 +60,14 @@ pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, File
         || has_all(&["storeId", "itemId", "reserved", "onHand"])
         || (has_all(&["itemId", BASELINE]) && !plan.slots.is_empty());
     Ok(plan)
+}
+
+/// Warns of a count sheet whose book figure is read.
+fn unread_count(header: &Header, plan: &Plan) -> Option<Message> {
+    let is_guessed = plan.layout == Layout::Plain && !header.is_chosen(Field::Quantity);
+    let read = plan.quantities().next().filter(|_| is_guessed && !header.has_spelling("onHand"))?;
+    let count = header.position(COUNTED).or_else(|| header.position(COUNTED_ES_PT))?;
+    (count != read).then(|| codes::count_unread(quoted(header.name(count)), quoted(header.name(read))))
 }
 
 /// Refuses an order or a delivery note, unless the file's quantity or its levels show that it has balances.

@@ -8,6 +8,7 @@ mod matching;
 pub mod plan;
 pub mod sales_log;
 mod settings;
+mod subtotals;
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -22,6 +23,7 @@ use self::layout::{COMPOSITE, Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED}
 use self::matching::{goods_document, match_columns};
 use self::plan::{Plan, StoreSource, Uncarried};
 use self::sales_log::SalesLogCheck;
+use self::subtotals::Subtotals;
 use super::StatedDetails;
 use super::baseline::{
     BASELINE, BaselineSummary, Baselines, NOT_EDITED, RowColumns, keep_edited_entry, keep_edited_name,
@@ -69,6 +71,8 @@ pub struct StockReader {
     first_units: FirstUnits,
     review: Review,
     expiries: ExpiredLots,
+    /// The sums of each slot since the last total row.
+    subtotals: Vec<Subtotals>,
     edits: RowColumns,
     /// Set for a pipe, which can be judged only once it has been read.
     sales_check: Option<SalesLogCheck>,
@@ -113,6 +117,7 @@ impl StockReader {
         Ok(Self {
             review: Review::new(&source, FileKind::Stock),
             expiries: ExpiredLots::new(&source.header),
+            subtotals: Vec::new(),
             edits: plan.row_columns(&source.header),
             source,
             plan,
@@ -261,6 +266,10 @@ impl StockReader {
             // Whether a shop counts an item's stock does not matter to the catalog.
             if self.is_catalog_only() && catalog.is_some() { StockOutcome::CatalogOnly } else { outcome }
         };
+        if outcome == StockOutcome::Skipped(TOTAL_ROW) {
+            self.subtotals.clear();
+            self.next_slot = usize::MAX;
+        }
         Ok(Some(StockLine { line: self.source.record.line(), outcome, catalog }))
     }
 
@@ -499,7 +508,8 @@ impl StockReader {
 
     fn read_slot(&mut self, slot: usize) -> Result<StockOutcome, Message> {
         let (source, plan) = (&mut self.source, &self.plan);
-        let slot = &plan.slots[slot];
+        self.subtotals.resize_with(plan.slots.len(), Subtotals::default);
+        let (slot, subtotals) = (&plan.slots[slot], &mut self.subtotals[slot]);
         if let Some(label) = slot.quantity.and_then(|column| label_without_stock(source, plan, column)) {
             return Ok(StockOutcome::Skipped(label));
         }
@@ -539,6 +549,11 @@ impl StockReader {
             return Ok(StockOutcome::Skipped(if row.exported.is_some() { NOT_EDITED } else { "no setting" }));
         }
         if let Some((column, on_hand)) = slot.quantity.zip(on_hand).filter(|_| row.exported.is_none()) {
+            let is_report = plan.layout == Layout::Plain && source.doubts_labels();
+            let id_column = item_column(source, plan);
+            if is_report && subtotals.add(source, id_column, row.item.as_str(), on_hand) {
+                return Ok(StockOutcome::Skipped(TOTAL_ROW));
+            }
             warn_of_row(source, plan, on_hand);
             self.expiries.check(source, column, &row);
         }

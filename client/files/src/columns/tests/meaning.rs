@@ -116,3 +116,41 @@ fn a_spanish_file_says_what_its_quantity_lacks_or_hides() {
         "Cuarentena",
     );
 }
+
+#[test]
+fn a_labelled_sum_of_the_lines_above_is_a_subtotal() {
+    const SKIPPED: &str = "skipped: total row";
+    for subtotal in ["A,Jam,Item total", "A,Jam,All lots", "A,Jam,Todos", "A,Total Jam,", "Food Total,,"] {
+        check(
+            &format!(
+                "SKU,Name,Lot,Qty\nA,Jam,L1,10\nA,Jam,L2,5\n{subtotal},15\nB,Mug,L1,3\nSubtotal Kitchen,,,3\n"
+            ),
+            &["--store=S1"],
+            &["S1|A|10", "S1|A|5", SKIPPED, "S1|B|3", SKIPPED],
+        );
+    }
+    check(
+        "Código;Descripción;Talla;Existencias\nC;Camisa;S;4\nC;Camisa;M;8\nC;Total Camisa;;12\n",
+        &["--store=S1", "--split-variants"],
+        &["S1|C-S|4", "S1|C-M|8", SKIPPED],
+    );
+    check("Store,SKU,Qty\nS1,A,2\nAll Saints,A,2\n", &[], &["S1|A|2", "All Saints|A|2"]);
+}
+
+#[test]
+fn a_line_that_may_be_a_subtotal_is_read_with_a_warning() {
+    let warnings =
+        check("Item,Qty\nA,5\nColgate Total,5\n", &["--store=S1"], &["S1|A|5", "S1|Colgate Total|5"]);
+    assert!(warnings.contains("line 3 was read as stock"), "{warnings}");
+    let flags = ["--store=S1", "--split-variants"];
+    let warnings = check("SKU,Size,Qty\nC,,12\nC,S,4\nC,M,8\n", &flags, &["S1|C|12", "S1|C-S|4", "S1|C-M|8"]);
+    assert!(warnings.contains("line 2 was read as stock"), "{warnings}");
+}
+
+#[test]
+fn a_count_beside_the_book_figure_is_pointed_out() {
+    for header in ["SKU,On hand,Counted", "Código,Existencias,Conteo"] {
+        let warnings = check(&format!("{header}\nA,20,17\n"), &["--store=S1"], &["S1|A|20"]);
+        assert!(warnings.contains("stocktake tally"), "{warnings}");
+    }
+}
