@@ -24,7 +24,7 @@ pub fn point_of(head: &SnapshotHead) -> Result<(String, ExportPoint), Error> {
 pub async fn print(client: &Client, out: &Output, store: &StoreId) -> CliResult {
     let mut entries = HashMap::new();
     known_items::for_each(client, Some(store), |entry| {
-        _ = entries.insert(entry.item_id.to_string(), (entry.name, entry.unit))
+        _ = entries.insert(entry.item_id.to_string(), (entry.name, entry.unit));
     })
     .await?;
     let snapshot = snapshot_retry::open(client, Some(store)).await?;
