@@ -37,7 +37,7 @@ pub struct Shared {
     pub view_turn: Arc<tokio::sync::Mutex<()>>,
     pub link: Mutex<LinkStatus>,
     pub sources: Mutex<BTreeMap<String, SourceStatus>>,
-    /// What each source's rows have shown about its unused columns, since the agent started with these settings.
+    /// The survey of each source's unused columns, since the agent started with these settings.
     pub surveys: Mutex<BTreeMap<String, ColumnSurvey>>,
     pub write_back: Mutex<Option<WriteBackStatus>>,
     /// How often write-back has asked the sources to compare their recent rows at once.

@@ -66,7 +66,7 @@ pub struct List<T> {
     pub lines: Vec<ListLine<T>>,
     /// The number of records that were skipped, by a label such as `total row`.
     pub skipped: BTreeMap<&'static str, u64>,
-    /// What the baselines of an export have shown.
+    /// The summary of the export's baselines.
     pub baselines: BaselineSummary,
     /// The format and the use of each column, in one line.
     pub description: String,

@@ -38,7 +38,7 @@ pub struct ExportPoint {
     pub seq: Seq,
 }
 
-/// What a line said when it was exported.
+/// The baseline of a line: its state at the time of the export.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Baseline {
     cluster: i64,
@@ -113,7 +113,7 @@ impl Display for Baseline {
     }
 }
 
-/// What the baselines of a file have shown.
+/// A summary of a file's baselines.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct BaselineSummary {
     /// Whether a line is from an export of this cluster.

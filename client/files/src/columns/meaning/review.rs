@@ -12,7 +12,7 @@ use crate::columns::source::{Source, text_of};
 use crate::input::Record;
 use crate::message::{Message, argument, codes, listed, quoted};
 
-/// What the command does with the lines, as far as it decides which doubts matter.
+/// The command's options that determine which unused columns matter.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Intent {
     /// Whether the person has asked for the lines of one row to be added up.

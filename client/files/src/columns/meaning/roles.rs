@@ -49,7 +49,7 @@ const DUE_DATES: &str = "deliverydate expecteddate expecteddelivery expecteddeli
     eta requireddate arrivaldate fechaentrega fechaprevista dataentrega dataprevista";
 const SOURCES: &str = "from fromstore fromlocation sourcestore tiendaorigen sucursalorigen lojaorigem";
 
-/// What a file's lines state.
+/// The kind of records in a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FileKind {
     /// The balances of another system's books.
