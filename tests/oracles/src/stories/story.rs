@@ -195,6 +195,14 @@ impl Story {
         has_unannounced && has_staff_receipt
     }
 
+    /// Whether a shelf of the destination is counted before a receipt. A count that finds a surplus may have included those goods.
+    pub fn has_count_before_receipt(&self) -> bool {
+        let is_count =
+            |act: &&Act| matches!(act, Act::Count { shelf: (store, _), .. } if *store == DESTINATION.0);
+        let mut later = self.acts.iter().skip_while(|act| !is_count(act));
+        later.any(|act| matches!(act, Act::Move { flow: Flow::Receipt { .. }, .. }))
+    }
+
     pub fn kind_of(&self, act: &Act) -> &'static str {
         match act {
             Act::Place { is_deferred: true, .. } => "deferred order",

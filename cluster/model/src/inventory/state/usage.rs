@@ -111,6 +111,7 @@ impl Inventory {
                 | Class::Deliveries
                 | Class::Reviews
                 | Class::Arrivals
+                | Class::Surpluses
                 | Class::References => (170, 50),
                 Class::RunChanges => (170, 180),
             };

@@ -1,4 +1,5 @@
-//! A row's latest arrivals of goods. `commands::pairing::double_receipts` looks among them for one delivery that was booked twice.
+//! A row's latest arrivals of goods, and what its latest count has found. `commands::pairing::double_receipts` looks among them for one
+//! delivery that was booked twice.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +13,9 @@ pub const SAME_ARRIVAL_MS: u64 = 84 * 60 * 60_000;
 /// How long arrivals are kept. A store may be offline for days, or catch up with its paperwork at the end of the week.
 pub const ARRIVALS_WINDOW_MS: u64 = 2 * SAME_ARRIVAL_MS;
 
+/// How long a surplus is kept if a delivery was due. A forgotten delivery is often received only at month end.
+const OVERDUE_DELIVERY_MS: u64 = 30 * 24 * 60 * 60_000;
+
 /// Two deliveries a day, each booked twice, for four days. Every change compares all pairs.
 const MAX_ARRIVALS: usize = 16;
 
@@ -22,6 +26,8 @@ pub enum Paperwork {
     /// A reference that names no transfer or expected delivery.
     Reference,
     Document,
+    /// A document of which one reporter has received exactly twice the quantity.
+    DoubledDocument,
 }
 
 /// One movement that has received a delivery or a transfer.
@@ -36,23 +42,73 @@ pub struct Arrival {
 }
 
 impl Arrival {
+    pub const fn has_document(&self) -> bool {
+        matches!(self.paperwork, Paperwork::Document | Paperwork::DoubledDocument)
+    }
+
     fn may_duplicate(&self, other: &Self) -> bool {
         // A reporter of both has seen two deliveries.
         let has_common_reporter =
             self.reporters.iter().zip(other.reporters).any(|(own, other)| *own && other);
-        let is_suspect = match (self.paperwork, other.paperwork) {
-            (Paperwork::Document, Paperwork::Document) => false,
+        let is_suspect = match (self.has_document(), other.has_document()) {
+            (true, true) => [self, other].iter().all(|it| it.paperwork == Paperwork::DoubledDocument),
             // One colleague books the goods as unannounced, and another finds their document still open.
-            (Paperwork::Document, _) | (_, Paperwork::Document) => {
+            (true, false) | (false, true) => {
                 let lacks_reference = [self, other].iter().any(|it| it.paperwork == Paperwork::Missing);
                 !has_common_reporter || (lacks_reference && self.qty == other.qty)
             }
-            _ => !has_common_reporter,
+            (false, false) => !has_common_reporter,
         };
         let is_alike = self.qty == other.qty && !has_common_reporter;
         let limit_ms = if is_alike { ARRIVALS_WINDOW_MS } else { SAME_ARRIVAL_MS };
         is_suspect && self.occurred_at_ms.abs_diff(other.occurred_at_ms) <= limit_ms
     }
+}
+
+tagged! {
+    /// The net difference that a row's latest counts have booked, with no receipt between them. A surplus may be goods that were shelved
+    /// before anybody booked their receipt.
+    pub struct Variance {
+        /// The first of these counts, or the latest that has added units.
+        1 => pub seq: Seq,
+        2 => pub occurred_at_ms: i64,
+        /// A shortage is kept too, because a recount or a till's late sales may only take it back.
+        3 => pub qty: i64,
+        /// Whether a delivery was due and had not been received.
+        4 => pub was_delivery_due: bool,
+    }
+}
+
+impl Variance {
+    pub const fn awaits_delivery(&self) -> bool {
+        self.was_delivery_due && self.qty > 0
+    }
+
+    const fn window_ms(&self) -> u64 {
+        if self.awaits_delivery() { OVERDUE_DELIVERY_MS } else { ARRIVALS_WINDOW_MS }
+    }
+
+    /// Theft hides a part of the surplus, and so do boxes that are still unopened. A few stray units do not explain a large delivery.
+    fn may_include(&self, arrival: &Arrival) -> bool {
+        let surplus = u64::try_from(self.qty).unwrap_or(0);
+        let (limit_ms, largest_qty) = if self.awaits_delivery() && arrival.has_document() {
+            (OVERDUE_DELIVERY_MS, surplus.saturating_mul(4))
+        } else if arrival.qty == surplus {
+            (ARRIVALS_WINDOW_MS, surplus)
+        } else {
+            (SAME_ARRIVAL_MS, surplus.saturating_mul(2))
+        };
+        arrival.qty <= largest_qty
+            && arrival.occurred_at_ms > self.occurred_at_ms
+            && arrival.occurred_at_ms.abs_diff(self.occurred_at_ms) <= limit_ms
+    }
+}
+
+/// The earlier booking that may be of the same goods as a receipt.
+#[derive(Clone, Copy)]
+pub enum EarlierBooking<'a> {
+    Receipt(&'a Arrival),
+    Count(&'a Variance),
 }
 
 tagged! {
@@ -64,6 +120,7 @@ tagged! {
         2 => pub noticed_at_ms: Option<i64>,
         /// Whether the notice also stands for arrivals that are no longer listed, so that only a count closes it.
         3 => pub needs_count: bool,
+        4 => pub variance: Option<Variance>,
     }
 }
 
@@ -73,25 +130,55 @@ impl Arrivals {
         self.list.insert(position, arrival);
     }
 
-    /// The pairs that may be one delivery, latest first. A count has corrected those that occurred before it.
-    pub fn duplicates(&self, counted_at_ms: Option<i64>) -> impl Iterator<Item = (Arrival, Arrival)> {
+    pub const fn is_empty(&self) -> bool {
+        self.list.is_empty() && self.variance.is_none()
+    }
+
+    /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived.
+    pub fn continued_by(&self, count: &Variance) -> Option<Variance> {
+        let earlier = self.variance.as_ref()?;
+        let between = earlier.occurred_at_ms.saturating_add(1)..=count.occurred_at_ms;
+        let limit_ms = if earlier.awaits_delivery() { OVERDUE_DELIVERY_MS } else { SAME_ARRIVAL_MS };
+        if count.occurred_at_ms.abs_diff(earlier.occurred_at_ms) > limit_ms
+            || self.list.iter().any(|it| between.contains(&it.occurred_at_ms))
+        {
+            return None;
+        }
+        let dated = if count.qty > 0 { count } else { earlier };
+        Some(Variance {
+            qty: earlier.qty.saturating_add(count.qty),
+            was_delivery_due: count.was_delivery_due,
+            ..*dated
+        })
+    }
+
+    /// The receipts whose goods may have been booked before, latest first. A count has corrected those that occurred before it.
+    pub fn duplicates(
+        &self,
+        counted_at_ms: Option<i64>,
+    ) -> impl Iterator<Item = (EarlierBooking<'_>, &Arrival)> {
         let uncounted =
             self.list.iter().enumerate().rev().filter(move |(_, it)| Some(it.occurred_at_ms) > counted_at_ms);
         uncounted.flat_map(|(position, later)| {
             let earlier = self.list[..position].iter().rev().take(MAX_ARRIVALS);
-            earlier.filter(move |it| it.may_duplicate(later)).map(move |it| (*it, *later))
+            let receipts = earlier.filter(move |it| it.may_duplicate(later)).map(EarlierBooking::Receipt);
+            let count = self.variance.as_ref().filter(|it| it.may_include(later)).map(EarlierBooking::Count);
+            receipts.chain(count).map(move |earlier| (earlier, later))
         })
     }
 
     pub fn forget_oldest(&mut self, counted_at_ms: Option<i64>) {
-        let Some(newest) = self.list.last() else { return };
+        let Some(newest_ms) = self.list.last().map(|it| it.occurred_at_ms) else { return };
         let is_expired =
-            |it: &Arrival| it.occurred_at_ms.abs_diff(newest.occurred_at_ms) > ARRIVALS_WINDOW_MS;
-        let forgotten =
-            self.list.partition_point(is_expired).max(self.list.len().saturating_sub(MAX_ARRIVALS));
-        if forgotten > 0 {
+            |at_ms: i64, window_ms: u64| at_ms < newest_ms && at_ms.abs_diff(newest_ms) > window_ms;
+        let expired = self.list.partition_point(|it| is_expired(it.occurred_at_ms, ARRIVALS_WINDOW_MS));
+        let forgotten = expired.max(self.list.len().saturating_sub(MAX_ARRIVALS));
+        let forgets_variance =
+            self.variance.as_ref().is_some_and(|it| is_expired(it.occurred_at_ms, it.window_ms()));
+        if forgotten > 0 || forgets_variance {
             let before = self.duplicates(counted_at_ms).count();
             self.list.drain(..forgotten);
+            self.variance.take_if(|_| forgets_variance);
             self.needs_count |= self.duplicates(counted_at_ms).count() < before;
         }
         self.list.shrink_to_fit();

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::arrivals::{ARRIVALS_WINDOW_MS, Arrivals};
+use super::arrivals::{ARRIVALS_WINDOW_MS, Arrivals, Variance};
 use super::slots::RowSlot;
 use crate::codec::tagged::tagged;
 use crate::collections::paged::Paged;
@@ -64,12 +64,14 @@ pub enum Class {
     Reviews,
     /// The settings and catalog entries that runs have replaced.
     RunChanges,
-    /// The latest receipts of rows, which somebody may yet book again.
+    /// The latest receipts and count differences of rows, whose goods somebody may yet book again.
     Arrivals,
+    /// The same for rows with a surplus while a delivery was due. They are kept longer.
+    Surpluses,
 }
 
 impl Class {
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::Pending,
         Self::Unannounced,
         Self::Followed,
@@ -86,6 +88,7 @@ impl Class {
         Self::Reviews,
         Self::RunChanges,
         Self::Arrivals,
+        Self::Surpluses,
     ];
 
     /// How long the records are needed.
@@ -111,6 +114,7 @@ impl Class {
             Self::Reviews => "reports that differ",
             Self::RunChanges => "settings and catalog entries that an undo can restore",
             Self::Arrivals => "receipts that are checked for a second booking",
+            Self::Surpluses => "surpluses that may be unreceived deliveries",
             Self::Redated => "counts that a clock correction has moved",
         }
     }
@@ -120,7 +124,9 @@ impl Class {
         match self {
             Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid | Self::Returns => 50_000,
             Self::Catalog | Self::Carts | Self::References | Self::Deliveries | Self::Arrivals => 500_000,
-            Self::Marks | Self::Documents | Self::Runs | Self::Redated | Self::Reviews => 100_000,
+            Self::Marks | Self::Documents | Self::Runs | Self::Redated | Self::Reviews | Self::Surpluses => {
+                100_000
+            }
             Self::RunChanges => crate::MAX_RUN_CHANGES,
         }
     }
@@ -292,7 +298,10 @@ impl Recent {
             Memo::Deliveries(transfers) => (Class::Deliveries, transfers.len()),
             Memo::Reference(..) => (Class::Deliveries, 1),
             Memo::Review(_) => (Class::Reviews, 1),
-            Memo::Arrivals(arrivals) => (Class::Arrivals, arrivals.list.len()),
+            Memo::Arrivals(arrivals) => {
+                let awaits_delivery = arrivals.variance.as_ref().is_some_and(Variance::awaits_delivery);
+                (if awaits_delivery { Class::Surpluses } else { Class::Arrivals }, arrivals.list.len().max(1))
+            }
             Memo::Time(_) => (Class::Documents, 1),
             Memo::Blocked(transfers) => (Class::Documents, transfers.len()),
             Memo::Cart(kits) => (Class::Carts, kits.iter().map(|(_, parts)| parts.len()).sum()),

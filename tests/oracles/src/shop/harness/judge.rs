@@ -301,6 +301,15 @@ impl Judge {
         body["notice"] == "possible_double_receipt" && is_unannounced("earlierSeq") != is_unannounced("seq")
     }
 
+    /// Whether a notice is about a surplus on a shelf whose reports are not all in. A count never finds one once they are.
+    pub(super) fn is_of_unreported_surplus(&self, notice: &DeadLetterView) -> bool {
+        let body: serde_json::Value = serde_json::from_slice(notice.body.as_bytes()).unwrap_or_default();
+        let item = body["itemId"].as_str().and_then(|item| item.parse().ok());
+        let shelf = item.and_then(|item| names::shelf(&notice.store, &item));
+        body["notice"] == "counted_before_receipt"
+            && shelf.is_some_and(|shelf| !self.traffic.shop.is_shelf_reported(shelf))
+    }
+
     /// Checks every document, shelf and account once the day is over.
     pub(super) fn check_closing(&mut self, state: &History<'_>) -> Checked {
         let shop = &self.traffic.shop;

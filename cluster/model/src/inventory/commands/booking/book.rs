@@ -9,10 +9,7 @@ use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::types::replies::detail::MovementExtension;
-use crate::{
-    Cause, MAX_TOTAL, Movement, MovementDetail, MovementKind, ReasonCode, Record, Refusal, Seq,
-    TaggedMovement,
-};
+use crate::{Cause, MAX_TOTAL, Movement, MovementDetail, MovementKind, Record, Refusal, Seq, TaggedMovement};
 
 impl Inventory {
     /// Changes a row as a movement of this kind and quantity does, and appends the movement to the entry's output.
@@ -89,18 +86,15 @@ impl Inventory {
                 ..MovementDetail::default()
             })
         });
-        let arrival_change = match kind {
-            MovementKind::Received | MovementKind::TransferIn | MovementKind::Reversed => {
-                Some(ArrivalChange::Movement { record: step.records.len(), reporter: by.reporter })
-            }
-            MovementKind::Counted if by.code != Some(ReasonCode::AlreadyCounted) => {
-                Some(ArrivalChange::Count)
-            }
-            _ => None,
-        };
-        if let Some(change) = arrival_change
-            && self.rules().filed_reports
+        if matches!(
+            kind,
+            MovementKind::Received
+                | MovementKind::TransferIn
+                | MovementKind::Reversed
+                | MovementKind::Counted
+        ) && self.rules().filed_reports
         {
+            let change = ArrivalChange::Movement { record: step.records.len(), reporter: by.reporter };
             step.arrival_changes.push((ix, change));
         }
         let at = self.clock.now;

@@ -44,20 +44,12 @@ pub struct Step {
     pub(in crate::inventory) arrival_changes: Vec<(RowSlot, ArrivalChange)>,
 }
 
-/// A change that can make two receipts of a row look like one delivery, or end that doubt.
+/// A change that can make two bookings of a row look like one delivery, or end that doubt.
 pub enum ArrivalChange {
-    /// A receipt or a reversal, by its position in [`Step::records`].
-    Movement {
-        record: usize,
-        reporter: Option<Reporter>,
-    },
+    /// A receipt, a count or a reversal, by its position in [`Step::records`].
+    Movement { record: usize, reporter: Option<Reporter> },
     /// Pairing has found that these movements are one delivery, of which each reporter has told its total.
-    Tallied {
-        movements: Vec<Seq>,
-        totals: [u64; 3],
-        paperwork: Paperwork,
-    },
-    Count,
+    Tallied { movements: Vec<Seq>, totals: [u64; 3], paperwork: Paperwork },
 }
 
 /// A movement that changed its row's stock level.

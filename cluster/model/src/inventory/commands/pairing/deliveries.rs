@@ -87,10 +87,9 @@ impl Inventory {
         self.rebook_reports(step, file, Act::Receipt, wanted);
         let transfer = self.transfers.get(ix);
         let movements = file.content.reports.iter().flat_map(|it| &it.booked).map(|it| it.seq).collect();
-        step.arrival_changes.push((
-            transfer.to,
-            ArrivalChange::Tallied { movements, totals, paperwork: Paperwork::Document },
-        ));
+        let is_doubled = totals.iter().any(|&total| total > 0 && total == 2 * expected_units(transfer));
+        let paperwork = if is_doubled { Paperwork::DoubledDocument } else { Paperwork::Document };
+        step.arrival_changes.push((transfer.to, ArrivalChange::Tallied { movements, totals, paperwork }));
         let others =
             || transfer.tagged.reference.iter().flat_map(|it| self.transfers.with_reference(transfer.to, it));
         let may_be_next = tallies.values().any(|tally| tally.apart_ms > NEXT_DELIVERY_MS);

@@ -1,7 +1,7 @@
-//! Tells a person about a delivery that may have been booked twice, because its two reports share no reference. For example, staff
-//! receive it on its document, and the till books it under a number of its own. Both stay booked, because they may be two deliveries.
+//! Tells a person about a delivery that may have been booked twice. For example, staff receive it on its document, and the till books it
+//! under a number of its own. Or it is shelved and counted, and only then received. Both stay booked, because they may be different goods.
 //!
-//! The check reads each command's movements, so it covers every way to book or take back a receipt.
+//! The check reads each command's movements, so it covers every way to book or take back a receipt or a count.
 
 use serde_json::json;
 
@@ -9,12 +9,18 @@ use super::notices::{cause_about, raise};
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{ArrivalChange, Step};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::arrivals::{Arrival, Arrivals, Paperwork};
+use crate::inventory::tables::arrivals::{Arrival, Arrivals, EarlierBooking, Paperwork, Variance};
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::RowSlot;
-use crate::{Cause, DeadLetterId, Movement, MovementKind, ReceiptKind, Record, Reporter, RowKey, notice_id};
+use crate::{
+    Cause, DeadLetterId, Movement, MovementKind, ReceiptKind, Record, Reporter, RowKey, UtcMillis, notice_id,
+};
 
 const POSSIBLE_DOUBLE_RECEIPT: &str = "possible_double_receipt";
+const COUNTED_BEFORE_RECEIPT: &str = "counted_before_receipt";
+
+/// A delivery may come this long before its expected time.
+const EARLY_DELIVERY_MS: i64 = 24 * 60 * 60_000;
 
 impl Inventory {
     /// Follows each command, also within an atomic batch.
@@ -38,23 +44,38 @@ impl Inventory {
             Arrivals::default()
         };
         let mut arrivals = known.clone();
+        let mut is_counted = false;
         for (_, change) in changes {
-            self.change_arrivals(step, row, &mut arrivals, change);
+            match change {
+                ArrivalChange::Movement { record, reporter } => {
+                    let Some(movement) = step.records.get(*record).and_then(Record::movement) else {
+                        continue;
+                    };
+                    is_counted |=
+                        movement.kind == MovementKind::Counted && !movement.is_already_counted_correction();
+                    self.follow_movement(row, &mut arrivals, movement, *reporter);
+                }
+                ArrivalChange::Tallied { movements, totals, paperwork } => {
+                    for arrival in arrivals.list.iter_mut().filter(|it| movements.contains(&it.seq)) {
+                        arrival.reporters = totals.map(|total| total > 0);
+                        arrival.paperwork = *paperwork;
+                    }
+                }
+            }
         }
-        if known.list.is_empty() && arrivals.list.is_empty() && self.letters.len() == 0 {
+        if known.is_empty() && arrivals.is_empty() && !(is_counted && self.letters.len() > 0) {
             return;
         }
 
         let key = self.row_key(row);
         let counted = self.latest_count(row).map(|count| count.utc(self.clock.utc()).0);
         let has_notice = self.letters.find(letter_of(&key).uuid()).is_some();
-        let is_counted = changes.iter().any(|(_, change)| matches!(change, ArrivalChange::Count));
         // A notice outlasts the record of its arrivals.
         arrivals.needs_count = has_notice && !is_counted && (known.needs_count || known.list.is_empty());
         let duplicate = arrivals.duplicates(counted).next();
-        arrivals.noticed_at_ms = duplicate.map(|(_, later)| later.occurred_at_ms);
+        let noticed_at_ms = duplicate.map(|(_, later)| later.occurred_at_ms);
         match duplicate {
-            Some(pair) if arrivals.noticed_at_ms > known.noticed_at_ms => {
+            Some(pair) if noticed_at_ms > known.noticed_at_ms => {
                 self.notify_of_double_receipt(step, &key, pair);
             }
             None if !arrivals.needs_count && (has_notice || known.noticed_at_ms.is_some()) => {
@@ -62,30 +83,47 @@ impl Inventory {
             }
             _ => {}
         }
+        arrivals.noticed_at_ms = noticed_at_ms;
         arrivals.forget_oldest(counted);
         if arrivals != known {
-            self.set_memo(memo, (!arrivals.list.is_empty()).then_some(Memo::Arrivals(arrivals)));
+            self.set_memo(memo, (!arrivals.is_empty()).then_some(Memo::Arrivals(arrivals)));
         }
     }
 
-    fn change_arrivals(&self, step: &Step, row: RowSlot, arrivals: &mut Arrivals, change: &ArrivalChange) {
-        match change {
-            ArrivalChange::Movement { record, reporter } => {
-                let Some(movement) = step.records.get(*record).and_then(Record::movement) else { return };
-                if let Some(reversal) = movement.reversal() {
-                    arrivals.list.retain(|it| it.seq != reversal.of);
-                } else if let Some(arrival) = self.arrival_of(row, movement, *reporter) {
-                    arrivals.insert(arrival);
-                }
+    fn follow_movement(
+        &self,
+        row: RowSlot,
+        arrivals: &mut Arrivals,
+        movement: &Movement,
+        reporter: Option<Reporter>,
+    ) {
+        if movement.is_already_counted_correction() || movement.withdraws_count() {
+            if let Some(variance) = &mut arrivals.variance {
+                variance.qty = variance.qty.saturating_add(movement.qty);
             }
-            ArrivalChange::Tallied { movements, totals, paperwork } => {
-                for arrival in arrivals.list.iter_mut().filter(|it| movements.contains(&it.seq)) {
-                    arrival.reporters = totals.map(|total| total > 0);
-                    arrival.paperwork = *paperwork;
-                }
-            }
-            ArrivalChange::Count => {}
+        } else if movement.kind == MovementKind::Counted {
+            self.follow_count(row, arrivals, movement);
+        } else if let Some(reversal) = movement.reversal() {
+            arrivals.list.retain(|it| it.seq != reversal.of);
+        } else if let Some(arrival) = self.arrival_of(row, movement, reporter) {
+            arrivals.insert(arrival);
         }
+    }
+
+    fn follow_count(&self, row: RowSlot, arrivals: &mut Arrivals, movement: &Movement) {
+        let Some(tagged) = movement.tagged() else { return };
+        let Some(count) = tagged.count.filter(|count| !count.is_superseded) else { return };
+        let occurred_at_ms = count.time.utc(self.clock.utc()).0;
+        let not_due =
+            self.transfers.due_within(row, UtcMillis(occurred_at_ms.saturating_add(EARLY_DELIVERY_MS))..);
+        // A stocktake may be posted after the delivery has been received.
+        let was_delivery_due = self.transfers.incoming(row) > u128::from(not_due)
+            || arrivals.list.iter().any(|it| it.has_document() && it.occurred_at_ms > occurred_at_ms);
+        let found = Variance { seq: movement.seq, occurred_at_ms, qty: movement.qty, was_delivery_due };
+        // Opening stock is no surplus, and one nightly file can change millions of rows.
+        let is_opening = movement.version <= 2 && movement.qty == movement.on_hand();
+        let is_kept = found.qty != 0 && (was_delivery_due || !(is_opening || tagged.book_entry));
+        arrivals.variance = arrivals.continued_by(&found).or(is_kept.then_some(found));
     }
 
     /// A customer's return is no arrival, and neither are the goods that a cancelled transfer gives back.
@@ -112,21 +150,44 @@ impl Inventory {
         })
     }
 
-    fn notify_of_double_receipt(&self, step: &mut Step, row: &RowKey, (earlier, later): (Arrival, Arrival)) {
+    fn notify_of_double_receipt(
+        &self,
+        step: &mut Step,
+        row: &RowKey,
+        (earlier, later): (EarlierBooking<'_>, &Arrival),
+    ) {
         // A chain that books every delivery twice must keep room for the events that could not be booked.
-        if self.letters.len() >= self.config.max_dead_letters / 2 {
+        let has_notice = self.letters.find(letter_of(row).uuid()).is_some();
+        if !has_notice && self.letters.len() >= self.config.max_dead_letters / 2 {
             return;
         }
-        let text = format!(
-            "movements {} and {} received {} and {} without a common reference. If they are one delivery, reverse one or count the item",
-            earlier.seq, later.seq, earlier.qty, later.qty
-        );
-        let body = json!({ "earlierSeq": earlier.seq.0, "seq": later.seq.0 });
-        raise(step, letter_of(row), &row.store, cause_about(POSSIBLE_DOUBLE_RECEIPT, &row.item), body, &text);
+        let (code, earlier_seq, earlier_qty, text) = match earlier {
+            EarlierBooking::Receipt(receipt) => {
+                let is_doubled = receipt.has_document() && later.has_document();
+                let doubt =
+                    if is_doubled { "for a document of half as many" } else { "without a common reference" };
+                let text = format!(
+                    "movements {} and {} received {} and {} {doubt}. If they are one delivery, reverse one or count the item",
+                    receipt.seq, later.seq, receipt.qty, later.qty
+                );
+                (POSSIBLE_DOUBLE_RECEIPT, receipt.seq, receipt.qty, text)
+            }
+            EarlierBooking::Count(surplus) => {
+                let text = format!(
+                    "count {} found {} more than the books, and movement {} then received {}. If the count included those goods, count the item again",
+                    surplus.seq, surplus.qty, later.seq, later.qty
+                );
+                (COUNTED_BEFORE_RECEIPT, surplus.seq, surplus.qty.unsigned_abs(), text)
+            }
+        };
+        // A stored letter would keep its body.
+        step.notices.push(Notice::Close(letter_of(row)));
+        let body = json!({ "earlierSeq": earlier_seq.0, "earlierQty": earlier_qty, "seq": later.seq.0, "qty": later.qty });
+        raise(step, letter_of(row), &row.store, cause_about(code, &row.item), body, &text);
     }
 }
 
-/// A row has one notice, however many of its deliveries are in doubt.
+/// A row has one notice, however many of its deliveries are in doubt, and for whichever cause.
 fn letter_of(row: &RowKey) -> DeadLetterId {
     notice_id(POSSIBLE_DOUBLE_RECEIPT, &[row.store.as_str(), row.item.as_str()].join("\0"))
 }
