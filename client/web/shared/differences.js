@@ -7,6 +7,7 @@
  * @property {number | null} [expected]
  * @property {number | null} [counted]
  * @property {number | null} [variance]
+ * @property {number} [onHand] The stock now, where `expected` is that at the time of the count.
  * @property {{ amountMinor: number, currency?: string } | null} [varianceValue]
  * @property {{ decimals: number } | null} [unit]
  */
@@ -96,4 +97,13 @@ export function zeroesMore(confirmed, current) {
 export function unreceivedSurpluses(lines, inbound) {
   const expected = new Set(inbound.filter(({ inTransit }) => inTransit > 0).map(({ itemId }) => itemId));
   return rankDifferences(lines.filter(({ itemId, variance }) => (variance ?? 0) > 0 && expected.has(itemId)));
+}
+
+/**
+ * The lines with a surplus whose stock has risen since they were tallied. If the tally included that delivery, posting books it again.
+ * @type {<T extends Line>(lines: T[]) => T[]}
+ */
+export function surplusesBeforeReceipts(lines) {
+  const surpluses = lines.filter(({ variance }) => (variance ?? 0) > 0);
+  return rankDifferences(surpluses.filter(({ expected, onHand }) => (onHand ?? 0) > (expected ?? 0)));
 }

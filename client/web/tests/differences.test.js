@@ -6,6 +6,7 @@ import {
   isLargePosting,
   isLikelyTypo,
   rankDifferences,
+  surplusesBeforeReceipts,
   unreceivedSurpluses,
   zeroesMore,
 } from "../shared/differences.js";
@@ -80,4 +81,10 @@ test("only a surplus of goods that are still expected may be an unreceived deliv
   const lines = [line("mug", 0, 10), line("jug", 5, 4), line("cup", 0, 10), line("pot", 0, 10)];
   const inbound = Object.entries({ mug: 10, jug: 10, cup: 0 }).map(([itemId, inTransit]) => ({ itemId, inTransit }));
   assert.deepEqual(unreceivedSurpluses(lines, inbound), [lines[0]]);
+});
+
+test("only a surplus whose stock has risen since its tally may include a later receipt", () => {
+  const lines = [line("mug", 10, 22), line("jug", 10, 9), line("cup", 10, 22), line("pot", 10, 22)];
+  const current = [22, 22, 10, 7].map((onHand, index) => ({ ...lines[index], onHand }));
+  assert.deepEqual(surplusesBeforeReceipts(current), [current[0]]);
 });

@@ -20,6 +20,9 @@ export const text = messages({
   latestIn: { en: "Latest movements in {store}", es: "Últimos movimientos en {store}", pt: "Últimos movimentos em {store}" },
   live: { en: "Live", es: "En vivo", pt: "Ao vivo" },
   notLive: { en: "Not updating", es: "Sin actualizar", pt: "Sem atualizar" },
+  firstReceipt: { en: "First receipt", es: "Primera recepción", pt: "Primeiro recebimento" },
+  countedSurplus: { en: "Surplus in the count", es: "Sobrante en el conteo", pt: "Sobra na contagem" },
+  receivedLater: { en: "Received afterwards", es: "Recibido después", pt: "Recebido depois" },
   allClear: { en: "Nothing needs attention here.", es: "Aquí nada requiere atención.", pt: "Nada requer atenção aqui." },
   letters: { en: "Dead letters", es: "Rechazos y avisos", pt: "Rejeições e avisos" },
   lettersSummary: {

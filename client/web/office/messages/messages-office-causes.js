@@ -62,6 +62,11 @@ export const causes = messages({
     es: "Una entrega puede haberse recibido dos veces",
     pt: "Uma entrega pode ter sido recebida duas vezes",
   },
+  counted_before_receipt: {
+    en: "A delivery may have been counted before it was received",
+    es: "Una entrega puede haberse contado antes de recibirla",
+    pt: "Uma entrega pode ter sido contada antes de ser recebida",
+  },
   sale_before_order: {
     en: "A sale is older than the order with its number",
     es: "Una venta es anterior al pedido con su número",
@@ -316,9 +321,14 @@ export const remedies = messages({
     pt: "Os próximos registros podem ser lançados duas vezes. Descubra qual sistema os repete e peça uma contagem dos itens.",
   },
   possible_double_receipt: {
-    en: "Two receipts without a common number both added stock, for example the till's and a phone's. Count the item, which corrects the stock and closes this notice. To avoid it, enter the delivery's number on the till.",
-    es: "Dos recepciones sin un número en común sumaron existencias, por ejemplo la de la caja y la de un teléfono. Cuente el artículo: eso corrige las existencias y cierra este aviso. Para evitarlo, anote el número de la entrega en la caja.",
-    pt: "Dois recebimentos sem um número em comum somaram estoque, por exemplo o do caixa e o de um celular. Conte o item: isso corrige o estoque e fecha este aviso. Para evitar, informe o número da entrega no caixa.",
+    en: "Two receipts both added stock, for example the till's and a phone's. Count the item, which corrects the stock and closes this notice. To avoid it, enter each delivery on the till once, with its number.",
+    es: "Dos recepciones sumaron existencias, por ejemplo la de la caja y la de un teléfono. Cuente el artículo: eso corrige las existencias y cierra este aviso. Para evitarlo, registre cada entrega en la caja una sola vez, con su número.",
+    pt: "Dois recebimentos somaram estoque, por exemplo o do caixa e o de um celular. Conte o item: isso corrige o estoque e fecha este aviso. Para evitar, registre cada entrega no caixa uma só vez, com o seu número.",
+  },
+  counted_before_receipt: {
+    en: "A count found a surplus, and a delivery was received afterwards. If the count included those goods, the stock has them twice. Count the item again, which corrects the stock and closes this notice. To avoid it, receive goods before you shelve them.",
+    es: "Un conteo encontró un sobrante y después se recibió una entrega. Si el conteo incluía esa mercadería, figura dos veces en el stock. Vuelva a contar el artículo: eso corrige el stock y cierra este aviso. Para evitarlo, reciba la mercadería antes de ponerla en el estante.",
+    pt: "Uma contagem encontrou uma sobra e depois uma entrega foi recebida. Se a contagem incluía essa mercadoria, ela consta duas vezes no estoque. Conte o item de novo: isso corrige o estoque e fecha este aviso. Para evitar, receba a mercadoria antes de colocá-la na prateleira.",
   },
   sale_before_order: {
     en: "It was booked as an ordinary sale. If it was for the order, check the till's clock, and have the sale voided and the order handed over.",

@@ -14,4 +14,9 @@ export const text = messages({
     es: "Artículos con sobrante y una entrega pendiente ({count}): {names}. Si se contó esa mercadería, réstela del conteo, o quedará duplicada al recibirla.",
     pt: "Itens com sobra e uma entrega pendente ({count}): {names}. Se essa mercadoria foi contada, desconte da contagem, ou ela ficará duplicada no recebimento.",
   },
+  receivedSince: {
+    en: "Items with a surplus that have received goods since they were counted ({count}): {names}. If the count included those goods, posting books them twice. Count these items again after you post.",
+    es: "Artículos con sobrante que recibieron mercadería después de contarlos ({count}): {names}. Si el conteo incluía esa mercadería, quedará duplicada. Vuelva a contar estos artículos cuando el inventario esté cerrado.",
+    pt: "Itens com sobra que receberam mercadoria depois da contagem ({count}): {names}. Se a contagem incluía essa mercadoria, ela ficará duplicada. Conte esses itens de novo depois de lançar o inventário.",
+  },
 });

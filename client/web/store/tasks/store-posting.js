@@ -1,7 +1,7 @@
 // @ts-check
 // The end of a stocktake: staff submit it, and a supervisor posts or discards it.
 
-import { headlineLines, isLargePosting, unreceivedSurpluses, zeroesMore } from "../../shared/differences.js";
+import { headlineLines, isLargePosting, surplusesBeforeReceipts, unreceivedSurpluses, zeroesMore } from "../../shared/differences.js";
 import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
 import { parseNumber } from "../../shared/locale.js";
@@ -42,6 +42,16 @@ const namesOf = (lines) => ({
   count: lines.length,
   names: Array.from(lines.slice(0, MAX_NAMED), ({ itemId }) => nameOf(itemId)).join("; ") + (lines.length > MAX_NAMED ? "…" : ""),
 });
+
+/** @param {StocktakeLine[]} lines */
+function deliveryWarnings(lines) {
+  const expected = unreceivedSurpluses(lines, transfers());
+  const received = surplusesBeforeReceipts(lines);
+  return [
+    expected.length > 0 && notice(unreceived.surpluses(namesOf(expected))),
+    received.length > 0 && notice(unreceived.receivedSince(namesOf(received))),
+  ];
+}
 
 /** @param {Stocktake} stocktake */
 function unfinishedText(stocktake) {
@@ -172,7 +182,6 @@ export function postStocktake(stocktake) {
     const [review, { items }] = await Promise.all([readReview(stocktake), readSuperseded, catchUp("stocktakes")]);
     const others = stocktakes().filter((other) => other.status === "OPEN" && other.stocktakeId !== stocktakeId);
     const superseded = items.filter(({ tallies }) => tallies.length > 0);
-    const surpluses = unreceivedSurpluses(review.lines, transfers());
     const zeroing = zeroingField(stocktake, review);
     function question() {
       const [large, { zeroed }] = [largeOf(review.lines), zeroing.read()];
@@ -199,7 +208,7 @@ export function postStocktake(stocktake) {
     const body = [
       review.unfinished && notice(h("strong", {}, review.unfinished)),
       zeroing.summary,
-      surpluses.length > 0 && notice(unreceived.surpluses(namesOf(surpluses))),
+      ...deliveryWarnings(review.lines),
       superseded.length > 0 && notice(text.superseded(namesOf(superseded))),
       others.length > 0 && notice(text.alsoOpen({ names: others.map(stocktakeName).join("; ") })),
       isStreamed() ? h("p", { class: "s-hint" }, text.lateKept()) : notice(text.lateRefused()),
@@ -233,7 +242,7 @@ export function postLateTallies(stocktake) {
     }
     const question = () => (largeOf(lines).length > 0 ? text.makesLarge({ count: largeOf(lines).length }) : null);
     return {
-      body: [...describe(lines), confirmation && confirmation.element],
+      body: [...describe(lines), ...deliveryWarnings(lines), confirmation && confirmation.element],
       question,
       write,
       isCurrent: async () => (await readReview(stocktake)).fingerprint === fingerprint,

@@ -5,7 +5,7 @@ import { badge, emptyState, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { canBeId } from "../../../shared/ids.js";
 import { url } from "../../../shared/navigation.js";
-import { identify, loadItems, nameOf } from "../../data/catalog.js";
+import { amount, identify, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, request } from "../../data/client.js";
 import { bodyOf, oldestLetters, orderNamedIn } from "../../data/letter-bodies.js";
 import { changeText, decimalText, lineQuantity } from "../../data/till-quantities.js";
@@ -32,6 +32,11 @@ const SHOWN_LETTERS = 25;
 /** A group is told from others with its cause by its kind and direction, and by having no item. */
 const CANDIDATE_GROUPS = 10;
 const ORDER_ID = /^O-[\da-f-]{36}$/;
+/** The notices about goods that may be booked twice, with the title of their first booking. */
+const FIRST_BOOKINGS = new Map([
+  ["possible_double_receipt", text.firstReceipt],
+  ["counted_before_receipt", text.countedSurplus],
+]);
 
 /** @param {Group} group */
 export const goodsOf = ({ itemId, code }) => (itemId ? nameOf(itemId) : (code ?? ""));
@@ -138,6 +143,12 @@ function differenceColumns() {
   ];
 }
 
+/** @type {(firstTitle: string, itemId: string) => import("../../parts/table.js").Column<ShownLetter>[]} */
+const bookingColumns = (firstTitle, itemId) => [
+  { title: firstTitle, show: ({ event }) => amount(event.earlierQty, itemId), isNumber: true },
+  { title: text.receivedLater(), show: ({ event }) => amount(event.qty, itemId), isNumber: true },
+];
+
 /** @param {Group} group */
 function explanationOf({ kind, cause, direction }) {
   if (kind !== "NOTICE") return direction === "TO_STORE" ? text.undeliveredExplained() : text.failureExplained();
@@ -172,6 +183,8 @@ export async function letterGroupScreen({ ids: [cause], query }) {
   const itemId = group.itemId ?? "";
   // The columns then say all that the English details do.
   const hasDifferences = cause === UNEXPLAINED_STOCK && shown.every(({ event }) => "difference" in event);
+  const firstBooking = FIRST_BOOKINGS.get(cause)?.();
+  const hasBookings = firstBooking && shown.every(({ event }) => [event.earlierQty, event.qty].every(Number.isSafeInteger));
   const letters = await listCard({
     name: "letters",
     title: group.count > group.letters.length ? text.oldestLetters({ count: group.letters.length }) : text.letters(),
@@ -185,7 +198,7 @@ export async function letterGroupScreen({ ids: [cause], query }) {
     columns: [
       timeColumn(common.when(), (/** @type {ShownLetter} */ letter) => letter.at),
       storeColumn((/** @type {ShownLetter} */ letter) => letter.storeId),
-      cause === "possible_double_receipt" && {
+      FIRST_BOOKINGS.has(cause) && {
         title: common.item(),
         show: ({ storeId }) =>
           h(
@@ -197,10 +210,11 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       },
       shown.some(({ event }) => event.type) && { title: text.event(), show: eventText },
       shown.some((letter) => documentLink(letter, cause)) && { title: common.document(), show: (letter) => documentLink(letter, cause) },
+      ...(hasBookings ? bookingColumns(firstBooking, itemId) : []),
       ...(hasDifferences ? differenceColumns() : []),
       hasDifferences &&
         shown.some(isUnbookable) && { title: common.notes(), show: (letter) => isUnbookable(letter) && tills.notBookable() },
-      !hasDifferences && { title: text.clusterSays(), show: ({ reason }) => detailsOf(reason, cause) },
+      !hasDifferences && !hasBookings && { title: text.clusterSays(), show: ({ reason }) => detailsOf(reason, cause) },
       isNotice &&
         may.administer() && {
           title: common.actions(),

@@ -2,7 +2,15 @@
 // The dialogs that end a stocktake. Each acts only on the stocktake as it was reviewed.
 
 import { badge, userText } from "../../../shared/components.js";
-import { headlineLines, isLargeLine, isLargePosting, isLikelyTypo, unreceivedSurpluses, zeroesMore } from "../../../shared/differences.js";
+import {
+  headlineLines,
+  isLargeLine,
+  isLargePosting,
+  isLikelyTypo,
+  surplusesBeforeReceipts,
+  unreceivedSurpluses,
+  zeroesMore,
+} from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
 import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
 import { loadItems, nameOf } from "../../data/catalog.js";
@@ -87,21 +95,28 @@ function zeroingHint({ category, prefix, scopeItems }) {
 /** @param {Stocktake} stocktake The leader books a long posting in the background. */
 const outcomeOf = ({ status }) => ({ message: status === "POSTING" ? text.postingStarted() : goods.stocktakePosted() });
 
-/** @param {Review} review */
-async function unreceivedWarning({ stocktake, differences }) {
-  const inbound = await readAll(listOf("/transfers", "transfers", { toStoreId: stocktake.storeId, status: "SHIPPED" }), Infinity);
-  const lines = unreceivedSurpluses(differences, inbound);
+/** @type {(message: typeof unreceived.surpluses, lines: Line[]) => Promise<HTMLElement | false>} */
+async function warningAbout(message, lines) {
   await loadHeadlineItems(lines);
   const named = headlineLines(lines).map(({ itemId }) => nameOf(itemId));
   const names = named.join("; ") + (lines.length > named.length ? "…" : "");
-  return lines.length > 0 && banner("warn", unreceived.surpluses({ count: lines.length, names }));
+  return lines.length > 0 && banner("warn", message({ count: lines.length, names }));
+}
+
+/** @type {(stocktake: Stocktake, lines: Line[]) => Promise<(HTMLElement | false)[]>} */
+async function deliveryWarnings({ storeId }, lines) {
+  const inbound = await readAll(listOf("/transfers", "transfers", { toStoreId: storeId, status: "SHIPPED" }), Infinity);
+  return Promise.all([
+    warningAbout(unreceived.surpluses, unreceivedSurpluses(lines, inbound)),
+    warningAbout(unreceived.receivedSince, surplusesBeforeReceipts(lines)),
+  ]);
 }
 
 /** @param {Review} review */
 export async function openPosting(review) {
   const { stocktake, differences, zeroable } = review;
   const withZeroed = [...differences, ...zeroable];
-  const [warning] = await Promise.all([unreceivedWarning(review), ...[differences, withZeroed].map(loadHeadlineItems)]);
+  const [warnings] = await Promise.all([deliveryWarnings(stocktake, differences), ...[differences, withZeroed].map(loadHeadlineItems)]);
   const zero = radio("uncounted", "ZERO");
   const summary = h("div", { "aria-live": "polite" });
   const confirmation = typedConfirmation();
@@ -119,7 +134,7 @@ export async function openPosting(review) {
   );
   show();
   openDialog(goods.postStocktake(), {
-    content: [reviewWarnings(review), warning, zeroable.length > 0 && uncounted, summary, confirmation.element],
+    content: [reviewWarnings(review), warnings, zeroable.length > 0 && uncounted, summary, confirmation.element],
     submit: goods.post(),
     async act(attempt) {
       confirmation.check(questionOf(changed()));
@@ -134,11 +149,12 @@ export async function openPosting(review) {
 export async function openLatePosting(review) {
   const { stocktake } = review;
   const lines = review.differences.filter(({ held }) => held);
-  await loadHeadlineItems(lines);
+  const [warnings] = await Promise.all([deliveryWarnings(stocktake, lines), loadHeadlineItems(lines)]);
+  const explanation = h("p", {}, goods.postLateExplained({ count: stocktake.heldItems ?? 0 }));
   const confirmation = typedConfirmation();
   confirmation.show(questionOf(lines));
   openDialog(goods.postLate(), {
-    content: [h("p", {}, goods.postLateExplained({ count: stocktake.heldItems ?? 0 })), summaryOf(stocktake, lines), confirmation.element],
+    content: [explanation, warnings, summaryOf(stocktake, lines), confirmation.element],
     submit: goods.postLate(),
     async act(attempt) {
       confirmation.check(questionOf(lines));

@@ -25,6 +25,7 @@ async fn head_office_decides_on_held_refunds_disputes_and_merges() {
     cancel_a_changed_delivery(&desk, &admin).await;
     preview_a_merge(&desk, &admin).await;
     count_after_a_double_receipt(&desk, &admin).await;
+    post_a_tally_that_included_a_delivery(&desk, &admin).await;
     heed_warnings_about_an_open_delivery(&desk, &admin).await;
     win_a_dispute(&desk, &admin).await;
 }
@@ -56,6 +57,32 @@ async fn heed_warnings_about_an_open_delivery(desk: &Desk, admin: &Http) {
     desk.open("/stores/S1/items/BOWL").await;
     desk.act("receive").await;
     desk.sees("dialog .o-banner", "REC-8").await;
+}
+
+/// The shelf has 10 vases and 12 from a delivery, which is received only after they have been tallied.
+async fn post_a_tally_that_included_a_delivery(desk: &Desk, admin: &Http) {
+    create(admin, "S3", "VASE", 10).await;
+    let delivery = json!({"itemId": "VASE", "toStoreId": "S3", "qty": 12, "reference": "ALB-90"});
+    let transfer = admin.post("/transfers", delivery).await.expect(201).body["transferId"].take();
+    let id = new_id("ST");
+    admin.post("/stocktakes", json!({"stocktakeId": id, "storeId": "S3"})).await.expect(201);
+    let tallies = json!([{"tallyId": "t", "itemId": "VASE", "qty": 22}]);
+    admin.post(&format!("/stocktakes/{id}/tallies"), tallies).await.expect(200);
+    admin.post(&format!("/transfers/{}/receive", transfer.as_str().unwrap()), json!({})).await.expect(200);
+    desk.open(&format!("/stocktakes/{id}")).await;
+    desk.act("post").await;
+    desk.sees("dialog .o-banner", "since they were counted (1): VASE").await;
+    admin.post(&format!("/stocktakes/{id}/post"), json!({"uncounted": "KEEP"})).await.expect(200);
+
+    desk.open("/attention/letters").await;
+    desk.follow("A delivery may have been counted before it was received").await;
+    desk.sees("[data-list=letters]", "Surplus in the count").await;
+    desk.inspect("counted-before-receipt").await;
+    desk.act("count").await;
+    desk.fill("[name=qty]", "22").await;
+    desk.save("The count was saved").await;
+    desk.sees(".o-problem", "All settled").await;
+    assert_fields(&admin.get("/inventory/S3/items/VASE").await.body, json!({"onHand": 22}));
 }
 
 async fn count_after_a_double_receipt(desk: &Desk, admin: &Http) {
