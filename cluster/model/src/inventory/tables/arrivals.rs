@@ -37,6 +37,8 @@ pub struct Arrival {
     pub occurred_at_ms: i64,
     pub qty: u64,
     pub paperwork: Paperwork,
+    /// A hash that the spellings of its reference share.
+    pub reference: u32,
     /// By [`crate::Reporter`], whether it has reported these goods.
     pub reporters: [bool; 3],
 }
@@ -46,8 +48,15 @@ impl Arrival {
         matches!(self.paperwork, Paperwork::Document | Paperwork::DoubledDocument)
     }
 
+    /// Two lines of one entry have the same time.
+    pub fn repeats(&self, other: &Self) -> bool {
+        self.paperwork == Paperwork::Reference
+            && (self.reference, self.qty) == (other.reference, other.qty)
+            && self.occurred_at_ms != other.occurred_at_ms
+    }
+
     fn may_duplicate(&self, other: &Self) -> bool {
-        // A reporter of both has seen two deliveries.
+        // A reporter of both has seen two deliveries, unless it has entered the same thing again.
         let has_common_reporter =
             self.reporters.iter().zip(other.reporters).any(|(own, other)| *own && other);
         let is_suspect = match (self.has_document(), other.has_document()) {
@@ -57,7 +66,7 @@ impl Arrival {
                 let lacks_reference = [self, other].iter().any(|it| it.paperwork == Paperwork::Missing);
                 !has_common_reporter || (lacks_reference && self.qty == other.qty)
             }
-            (false, false) => !has_common_reporter,
+            (false, false) => !has_common_reporter || self.repeats(other),
         };
         let is_alike = self.qty == other.qty && !has_common_reporter;
         let limit_ms = if is_alike { ARRIVALS_WINDOW_MS } else { SAME_ARRIVAL_MS };
@@ -66,7 +75,7 @@ impl Arrival {
 }
 
 tagged! {
-    /// The net difference that a row's latest counts have booked, with no receipt between them. A surplus may be goods that were shelved
+    /// The net difference that a row's latest counts have booked. A surplus may be goods that were shelved
     /// before anybody booked their receipt.
     pub struct Variance {
         /// The first of these counts, or the latest that has added units.
@@ -120,7 +129,7 @@ tagged! {
         2 => pub noticed_at_ms: Option<i64>,
         /// Whether the notice also stands for arrivals that are no longer listed, so that only a count closes it.
         3 => pub needs_count: bool,
-        4 => pub variance: Option<Variance>,
+        4 => pub variance: Option<Box<Variance>>,
     }
 }
 
@@ -134,13 +143,16 @@ impl Arrivals {
         self.list.is_empty() && self.variance.is_none()
     }
 
-    /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived.
+    /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived. One that
+    /// takes back only a part of it after a receipt leaves the rest for the delivery's other boxes.
     pub fn continued_by(&self, count: &Variance) -> Option<Variance> {
-        let earlier = self.variance.as_ref()?;
+        let earlier = self.variance.as_deref()?;
         let between = earlier.occurred_at_ms.saturating_add(1)..=count.occurred_at_ms;
+        let follows_receipt = self.list.iter().any(|it| between.contains(&it.occurred_at_ms));
+        let leaves_surplus = count.qty < 0 && earlier.qty.saturating_add(count.qty) > 0;
         let limit_ms = if earlier.awaits_delivery() { OVERDUE_DELIVERY_MS } else { SAME_ARRIVAL_MS };
         if count.occurred_at_ms.abs_diff(earlier.occurred_at_ms) > limit_ms
-            || self.list.iter().any(|it| between.contains(&it.occurred_at_ms))
+            || (follows_receipt && !leaves_surplus)
         {
             return None;
         }
@@ -162,7 +174,8 @@ impl Arrivals {
         uncounted.flat_map(|(position, later)| {
             let earlier = self.list[..position].iter().rev().take(MAX_ARRIVALS);
             let receipts = earlier.filter(move |it| it.may_duplicate(later)).map(EarlierBooking::Receipt);
-            let count = self.variance.as_ref().filter(|it| it.may_include(later)).map(EarlierBooking::Count);
+            let count =
+                self.variance.as_deref().filter(|it| it.may_include(later)).map(EarlierBooking::Count);
             receipts.chain(count).map(move |earlier| (earlier, later))
         })
     }

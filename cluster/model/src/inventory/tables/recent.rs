@@ -299,7 +299,7 @@ impl Recent {
             Memo::Reference(..) => (Class::Deliveries, 1),
             Memo::Review(_) => (Class::Reviews, 1),
             Memo::Arrivals(arrivals) => {
-                let awaits_delivery = arrivals.variance.as_ref().is_some_and(Variance::awaits_delivery);
+                let awaits_delivery = arrivals.variance.as_deref().is_some_and(Variance::awaits_delivery);
                 (if awaits_delivery { Class::Surpluses } else { Class::Arrivals }, arrivals.list.len().max(1))
             }
             Memo::Time(_) => (Class::Documents, 1),

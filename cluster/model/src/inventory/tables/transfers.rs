@@ -195,7 +195,7 @@ struct Arrivals {
     slots: BTreeSet<(u32, TransferSlot)>,
 }
 
-fn hash_of(reference: Option<&Reference>) -> u32 {
+pub fn hash_of(reference: Option<&Reference>) -> u32 {
     reference.map_or(0, |reference| xxh3_64(spelling_key(reference.as_str()).as_bytes()) as u32)
 }
 

@@ -12,6 +12,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::arrivals::{Arrival, Arrivals, EarlierBooking, Paperwork, Variance};
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::RowSlot;
+use crate::inventory::tables::transfers::hash_of;
 use crate::{
     Cause, DeadLetterId, Movement, MovementKind, ReceiptKind, Record, Reporter, RowKey, UtcMillis, notice_id,
 };
@@ -123,7 +124,7 @@ impl Inventory {
         // Opening stock is no surplus, and one nightly file can change millions of rows.
         let is_opening = movement.version <= 2 && movement.qty == movement.on_hand();
         let is_kept = found.qty != 0 && (was_delivery_due || !(is_opening || tagged.book_entry));
-        arrivals.variance = arrivals.continued_by(&found).or(is_kept.then_some(found));
+        arrivals.variance = arrivals.continued_by(&found).or(is_kept.then_some(found)).map(Box::new);
     }
 
     /// A customer's return is no arrival, and neither are the goods that a cancelled transfer gives back.
@@ -146,6 +147,7 @@ impl Inventory {
             occurred_at_ms: fact.and_then(|it| it.occurred_at).unwrap_or(movement.at_utc).0,
             qty: movement.qty.unsigned_abs(),
             paperwork,
+            reference: hash_of(movement.reference.as_ref()),
             reporters,
         })
     }
@@ -163,9 +165,13 @@ impl Inventory {
         }
         let (code, earlier_seq, earlier_qty, text) = match earlier {
             EarlierBooking::Receipt(receipt) => {
-                let is_doubled = receipt.has_document() && later.has_document();
-                let doubt =
-                    if is_doubled { "for a document of half as many" } else { "without a common reference" };
+                let doubt = if receipt.has_document() && later.has_document() {
+                    "for a document of half as many"
+                } else if receipt.repeats(later) {
+                    "under the same reference"
+                } else {
+                    "without a common reference"
+                };
                 let text = format!(
                     "movements {} and {} received {} and {} {doubt}. If they are one delivery, reverse one or count the item",
                     receipt.seq, later.seq, receipt.qty, later.qty
