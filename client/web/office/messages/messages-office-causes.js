@@ -321,14 +321,14 @@ export const remedies = messages({
     pt: "Os próximos registros podem ser lançados duas vezes. Descubra qual sistema os repete e peça uma contagem dos itens.",
   },
   possible_double_receipt: {
-    en: "Two receipts both added stock, for example the till's and a phone's. Count the item, which corrects the stock and closes this notice. To avoid it, enter each delivery on the till once, with its number.",
-    es: "Dos recepciones sumaron existencias, por ejemplo la de la caja y la de un teléfono. Cuente el artículo: eso corrige las existencias y cierra este aviso. Para evitarlo, registre cada entrega en la caja una sola vez, con su número.",
-    pt: "Dois recebimentos somaram estoque, por exemplo o do caixa e o de um celular. Conte o item: isso corrige o estoque e fecha este aviso. Para evitar, registre cada entrega no caixa uma só vez, com o seu número.",
+    en: "Two receipts both added stock, for example the till's and a phone's. Count the item, which corrects the stock and closes this notice. To avoid it, enter each delivery with its number, and only once on the till or by hand.",
+    es: "Dos recepciones sumaron existencias, por ejemplo la de la caja y la de un teléfono. Cuente el artículo: eso corrige las existencias y cierra este aviso. Para evitarlo, registre cada entrega con su número, y una sola vez en la caja o a mano.",
+    pt: "Dois recebimentos somaram estoque, por exemplo o do caixa e o de um celular. Conte o item: isso corrige o estoque e fecha este aviso. Para evitar, registre cada entrega com o seu número, e uma só vez no caixa ou à mão.",
   },
   counted_before_receipt: {
-    en: "A count found a surplus, and a delivery was received afterwards. If the count included those goods, the stock has them twice. Count the item again, which corrects the stock and closes this notice. To avoid it, receive goods before you shelve them.",
-    es: "Un conteo encontró un sobrante y después se recibió una entrega. Si el conteo incluía esa mercadería, figura dos veces en el stock. Vuelva a contar el artículo: eso corrige el stock y cierra este aviso. Para evitarlo, reciba la mercadería antes de ponerla en el estante.",
-    pt: "Uma contagem encontrou uma sobra e depois uma entrega foi recebida. Se a contagem incluía essa mercadoria, ela consta duas vezes no estoque. Conte o item de novo: isso corrige o estoque e fecha este aviso. Para evitar, receba a mercadoria antes de colocá-la na prateleira.",
+    en: "A count found a surplus, and a delivery was received afterwards. If the count included those goods, the stock has them twice. Count the item again, which corrects the stock and closes this notice. Reports show that correction as a loss. To avoid it, receive goods before you shelve them.",
+    es: "Un conteo encontró un sobrante y después se recibió una entrega. Si el conteo incluía esa mercadería, figura dos veces en el stock. Vuelva a contar el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida. Para evitarlo, reciba la mercadería antes de ponerla en el estante.",
+    pt: "Uma contagem encontrou uma sobra e depois uma entrega foi recebida. Se a contagem incluía essa mercadoria, ela consta duas vezes no estoque. Conte o item de novo: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda. Para evitar, receba a mercadoria antes de colocá-la na prateleira.",
   },
   sale_before_order: {
     en: "It was booked as an ordinary sale. If it was for the order, check the till's clock, and have the sale voided and the order handed over.",

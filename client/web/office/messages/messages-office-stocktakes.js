@@ -112,6 +112,16 @@ export const text = messages({
     es: "Queda sin contar. Si pone en cero lo que no se contó, también incluye este artículo.",
     pt: "Fica como não contado. Se você zerar os itens não contados, este também será zerado.",
   },
+  bookedTwice: {
+    en: "A notice says that a delivery of this item may be booked twice, so its stock may be too high. Posting a real count corrects it.",
+    es: "Un aviso indica que una entrega de este artículo puede estar registrada dos veces, así que su stock puede ser demasiado alto. Aplicar un conteo real lo corrige.",
+    pt: "Um aviso indica que uma entrega deste item pode estar registrada duas vezes, então o estoque pode estar alto demais. Lançar uma contagem real corrige isso.",
+  },
+  countInstead: {
+    en: "Nothing was saved. Count this item instead.",
+    es: "No se guardó nada. Cuente este artículo en vez de excluirlo.",
+    pt: "Nada foi salvo. Conte este item em vez de desconsiderá-lo.",
+  },
   excluded: { en: "The line was excluded.", es: "Se excluyó la línea.", pt: "A linha foi desconsiderada." },
   enterCounts: { en: "Enter counts", es: "Ingresar conteos", pt: "Informar contagens" },
   entryHint: {

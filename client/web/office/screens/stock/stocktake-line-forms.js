@@ -5,7 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { newUuid } from "../../../shared/ids.js";
 import { dateTime } from "../../../shared/locale.js";
 import { amount, nameOf } from "../../data/catalog.js";
-import { at, write } from "../../data/client.js";
+import { at, find, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as stock } from "../../messages/messages-office-stock.js";
@@ -13,7 +13,7 @@ import { text } from "../../messages/messages-office-stocktakes.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, field, quantityInput, radio } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
-import { facts, hint } from "../../parts/layout.js";
+import { banner, facts, hint } from "../../parts/layout.js";
 import { oncePerAttempt } from "./stock-fields.js";
 import { readLines } from "./stocktake-review.js";
 
@@ -26,6 +26,8 @@ const PLACES = new Map([
   ["SALES_FLOOR", text.salesFloor()],
   ["BACK_ROOM", text.backRoom()],
 ]);
+
+const DOUBLE_BOOKINGS = ["possible_double_receipt", "counted_before_receipt"];
 
 /** @type {(line: Line, tally: Tally, qty: number) => object} */
 const revised = ({ itemId }, { tallyId, revision }, qty) => ({ tallyId, itemId, qty, revision: revision + 1 });
@@ -75,16 +77,26 @@ export function openLineCorrection(stocktake, line) {
 /** @param {Line} line A tally cannot be negative. */
 export const canAcceptBooks = ({ expected }) => typeof expected === "number" && expected >= 0;
 
+/** @type {(storeId: string, itemId: string) => Promise<boolean>} Whether a notice is open that the item's next count closes. */
+async function awaitsCount(storeId, itemId) {
+  const page = await find("/dead-letter-groups", { storeId, itemId, letters: 1 });
+  return (page?.groups ?? []).some((/** @type {{ cause: string }} */ { cause }) => DOUBLE_BOOKINGS.includes(cause));
+}
+
 /**
- * A withdrawn item is uncounted, and would be zeroed with the others. Counting it as expected keeps its stock either way.
- * @type {(stocktake: Stocktake, line: Line) => void}
+ * A withdrawn item is uncounted, and would be zeroed with the others. Counting it as expected keeps its stock either way, but would also
+ * close a notice that doubts this stock.
+ * @type {(stocktake: Stocktake, line: Line) => Promise<void>}
  */
-export function openLineExclusion(stocktake, line) {
+export async function openLineExclusion(stocktake, line) {
   const { itemId } = line;
   const expected = line.expected ?? 0;
-  const accept = radio("exclusion", "accept", canAcceptBooks(line));
+  const isInDoubt = await awaitsCount(stocktake.storeId, itemId);
+  const canAccept = canAcceptBooks(line) && !isInDoubt;
+  const accept = radio("exclusion", "accept", canAccept);
   const tallyId = newUuid();
   function tallies() {
+    if (isInDoubt && line.counted === null) throw new InputError(text.countInstead());
     if (!accept.checked) return withdrawals(line);
     // What is expected of an uncounted item is its stock at the opening.
     if (line.counted === null) return [{ tallyId, itemId, qty: expected, occurredAt: stocktake.openedAt }];
@@ -93,11 +105,11 @@ export function openLineExclusion(stocktake, line) {
   const choices = h(
     "fieldset",
     { "aria-label": text.exclude() },
-    canAcceptBooks(line) && choice(accept, text.acceptBooks(), text.acceptBooksHint({ amount: amount(expected, itemId) })),
+    canAccept && choice(accept, text.acceptBooks(), text.acceptBooksHint({ amount: amount(expected, itemId) })),
     line.counted !== null && choice(radio("exclusion", "withdraw", !accept.checked), text.withdraw(), text.withdrawHint()),
   );
   openDialog(text.excludeItem({ item: nameOf(itemId) }), {
-    content: [lineFacts(line), choices],
+    content: [lineFacts(line), isInDoubt && banner("warn", text.bookedTwice()), choices],
     submit: text.exclude(),
     act: saveIfUnchanged(stocktake, line, tallies, text.excluded()),
   });
