@@ -1,7 +1,7 @@
 //! What only a person can decide: a refund's amount, held refunds, a won dispute, a merge after its preview, and a changed transfer.
 
 use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, new_id, paid_order, put, row};
-use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office};
+use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office, eventually};
 use serde_json::json;
 
 use super::desk::Desk;
@@ -62,17 +62,32 @@ async fn heed_warnings_about_an_open_delivery(desk: &Desk, admin: &Http) {
 /// The shelf has 10 vases and 12 from a delivery, which is received only after they have been tallied.
 async fn post_a_tally_that_included_a_delivery(desk: &Desk, admin: &Http) {
     create(admin, "S3", "VASE", 10).await;
-    let delivery = json!({"itemId": "VASE", "toStoreId": "S3", "qty": 12, "reference": "ALB-90"});
+    let delivery =
+        json!({"itemId": "VASE", "toStoreId": "S3", "qty": 12, "supplier": "Vidrio", "reference": "ALB-90"});
     let transfer = admin.post("/transfers", delivery).await.expect(201).body["transferId"].take();
-    let id = new_id("ST");
-    admin.post("/stocktakes", json!({"stocktakeId": id, "storeId": "S3"})).await.expect(201);
-    let tallies = json!([{"tallyId": "t", "itemId": "VASE", "qty": 22}]);
-    admin.post(&format!("/stocktakes/{id}/tallies"), tallies).await.expect(200);
+    let tally_the_vases = async || {
+        let id = new_id("ST");
+        admin.post("/stocktakes", json!({"stocktakeId": id, "storeId": "S3"})).await.expect(201);
+        let tallies = json!([{"tallyId": "t", "itemId": "VASE", "qty": 22}]);
+        admin.post(&format!("/stocktakes/{id}/tallies"), tallies).await.expect(200);
+        format!("/stocktakes/{id}")
+    };
+    let stocktake = tally_the_vases().await;
     admin.post(&format!("/transfers/{}/receive", transfer.as_str().unwrap()), json!({})).await.expect(200);
-    desk.open(&format!("/stocktakes/{id}")).await;
+    desk.open(&stocktake).await;
     desk.act("post").await;
     desk.sees("dialog .o-banner", "since they were counted (1): VASE").await;
-    admin.post(&format!("/stocktakes/{id}/post"), json!({"uncounted": "KEEP"})).await.expect(200);
+    admin.post(&format!("{stocktake}/post"), json!({"uncounted": "KEEP"})).await;
+    eventually("the stocktake is posted", || async {
+        (admin.get(&stocktake).await.body["status"] == "POSTED").then_some(())
+    })
+    .await;
+
+    // Counting the vases as expected would close the notice, and keep 34.
+    desk.open(&tally_the_vases().await).await;
+    desk.act("exclude-line").await;
+    desk.sees("dialog .o-banner", "may be booked twice").await;
+    assert_eq!(desk.count("dialog [value=accept]").await, 0);
 
     desk.open("/attention/letters").await;
     desk.follow("A delivery may have been counted before it was received").await;
