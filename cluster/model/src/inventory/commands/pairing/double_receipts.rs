@@ -52,8 +52,7 @@ impl Inventory {
                     let Some(movement) = step.records.get(*record).and_then(Record::movement) else {
                         continue;
                     };
-                    is_counted |=
-                        movement.kind == MovementKind::Counted && !movement.is_already_counted_correction();
+                    is_counted |= settles_doubt(movement, &arrivals);
                     self.follow_movement(row, &mut arrivals, movement, *reporter);
                 }
                 ArrivalChange::Tallied { movements, totals, paperwork } => {
@@ -71,8 +70,10 @@ impl Inventory {
         let key = self.row_key(row);
         let counted = self.latest_count(row).map(|count| count.utc(self.clock.utc()).0);
         let has_notice = self.letters.find(letter_of(&key).uuid()).is_some();
-        // A notice outlasts the record of its arrivals.
-        arrivals.needs_count = has_notice && !is_counted && (known.needs_count || known.list.is_empty());
+        // A notice outlasts the record of its arrivals, and a book entry that has not settled it.
+        let is_restated = known.noticed_at_ms.is_some() && known.noticed_at_ms <= counted;
+        arrivals.needs_count =
+            has_notice && !is_counted && (known.needs_count || known.list.is_empty() || is_restated);
         let duplicate = arrivals.duplicates(counted).next();
         let noticed_at_ms = duplicate.map(|(_, later)| later.occurred_at_ms);
         match duplicate {
@@ -191,6 +192,15 @@ impl Inventory {
         let body = json!({ "earlierSeq": earlier_seq.0, "earlierQty": earlier_qty, "seq": later.seq.0, "qty": later.qty });
         raise(step, letter_of(row), &row.store, cause_about(code, &row.item), body, &text);
     }
+}
+
+/// Whether a movement is a look at the shelf. A file may only repeat the doubled books, unless it takes most of the latest receipt back.
+fn settles_doubt(movement: &Movement, arrivals: &Arrivals) -> bool {
+    let takes_back = |it: &Arrival| movement.qty < 0 && movement.qty.unsigned_abs() > it.qty / 2;
+    movement.tagged().is_some_and(|tagged| {
+        tagged.count.is_some_and(|count| !count.is_superseded)
+            && (!tagged.book_entry || arrivals.list.last().is_some_and(takes_back))
+    })
 }
 
 /// A row has one notice, however many of its deliveries are in doubt, and for whichever cause.
