@@ -7,6 +7,7 @@
  * @property {number | null} [expected]
  * @property {number | null} [counted]
  * @property {number | null} [variance]
+ * @property {number} [moved] The net change between its first tally and its last.
  * @property {number} [onHand] The stock now, where `expected` is that at the time of the count.
  * @property {{ amountMinor: number, currency?: string } | null} [varianceValue]
  * @property {{ decimals: number } | null} [unit]
@@ -107,3 +108,10 @@ export function surplusesBeforeReceipts(lines) {
   const surpluses = lines.filter(({ variance }) => (variance ?? 0) > 0);
   return rankDifferences(surpluses.filter(({ expected, onHand }) => (onHand ?? 0) > (expected ?? 0)));
 }
+
+/**
+ * The lines with a shortage whose stock rose between their tallies. The delivery may be in a place that had been tallied already.
+ * @type {<T extends Line>(lines: T[]) => T[]}
+ */
+export const shortagesAfterReceipts = (lines) =>
+  rankDifferences(lines.filter(({ variance, moved }) => (variance ?? 0) < 0 && (moved ?? 0) > 0));

@@ -6,6 +6,7 @@ import {
   isLargePosting,
   isLikelyTypo,
   rankDifferences,
+  shortagesAfterReceipts,
   surplusesBeforeReceipts,
   unreceivedSurpluses,
   zeroesMore,
@@ -87,4 +88,10 @@ test("only a surplus whose stock has risen since its tally may include a later r
   const lines = [line("mug", 10, 22), line("jug", 10, 9), line("cup", 10, 22), line("pot", 10, 22)];
   const current = [22, 22, 10, 7].map((onHand, index) => ({ ...lines[index], onHand }));
   assert.deepEqual(surplusesBeforeReceipts(current), [current[0]]);
+});
+
+test("only a shortage whose stock rose between its tallies may have missed a delivery", () => {
+  const lines = [line("mug", 42, 30), line("jug", 42, 42), line("cup", 42, 30), line("pot", 42, 30)];
+  const current = [12, 12, 0, -2].map((moved, index) => ({ ...lines[index], moved }));
+  assert.deepEqual(shortagesAfterReceipts(current), [current[0]]);
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { separateReceipts } from "../office/screens/goods/transfer-document.js";
+import { addedCorrections, separateReceipts } from "../office/screens/goods/transfer-document.js";
 
 const NOW = "2026-11-10T10:00:00Z";
 const announced = { kind: "EXPECTED", transferId: "T-1" };
@@ -26,4 +26,18 @@ test("returns, other documents' receipts and reversed ones are not", () => {
 test("a received delivery warns of a second receipt until the item is counted", () => {
   assert.deepEqual(suspects("RECEIVED", announced, arrived, receipt("alb-80"), receipt(null, { at: "2026-11-17T10:00:00Z" })), [3]);
   assert.deepEqual(suspects("RECEIVED", announced, arrived, receipt("alb-80"), { kind: "COUNTED" }), []);
+});
+
+test("counts and adjustments that added units while a delivery was expected may be its goods", () => {
+  function added(status, ...movements) {
+    const history = movements.map((movement, index) => ({ seq: index + 1, ...movement })).reverse();
+    return addedCorrections({ lines: [{ transferId: "T-1", status }] }, history).map(({ seq }) => seq);
+  }
+  const count = (qty, more) => ({ kind: "COUNTED", qty, ...more });
+  assert.deepEqual(added("SHIPPED", count(5), announced, count(1), { kind: "ADJUSTED", qty: 12 }), [4, 3]);
+  assert.deepEqual(added("SHIPPED", count(5), receipt(null, { receiptKind: "DELIVERY" }), count(6)), [3]);
+  assert.deepEqual(added("SHIPPED", announced, count(12), count(-12)), []);
+  assert.deepEqual(added("SHIPPED", announced, count(-3), count(3, { alreadyCounted: true })), []);
+  assert.deepEqual(added("SHIPPED", announced, count(12), { kind: "REVERSED", reversesSeq: 2 }), []);
+  assert.deepEqual(added("RECEIVED", announced, count(12), arrived), []);
 });

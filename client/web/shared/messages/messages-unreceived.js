@@ -19,4 +19,19 @@ export const text = messages({
     es: "Artículos con sobrante que recibieron mercadería después de contarlos ({count}): {names}. Si el conteo incluía esa mercadería, quedará duplicada. Vuelva a contar estos artículos cuando el inventario esté cerrado.",
     pt: "Itens com sobra que receberam mercadoria depois da contagem ({count}): {names}. Se a contagem incluía essa mercadoria, ela ficará duplicada. Conte esses itens de novo depois de lançar o inventário.",
   },
+  receivedBetween: {
+    en: "Items with a shortage that received goods while they were counted ({count}): {names}. If those goods went to a place that had been counted already, add them to the count before you post, or they will be booked as a loss.",
+    es: "Artículos con faltante que recibieron mercadería mientras se contaban ({count}): {names}. Si quedó en un lugar ya contado, súmela al conteo antes de continuar, o se registrará como pérdida.",
+    pt: "Itens com falta que receberam mercadoria enquanto eram contados ({count}): {names}. Se ela ficou em um local já contado, some-a à contagem antes de lançar, ou será registrada como perda.",
+  },
+  receiveInstead: {
+    en: "Still expected: {amount}. Do not add those goods with an adjustment: receive them, or they will be booked twice.",
+    es: "Falta recibir: {amount}. No sume esa mercadería con un ajuste: recíbala, o se registrará dos veces.",
+    pt: "Falta receber: {amount}. Não some essa mercadoria com um ajuste: receba-a, ou ela será registrada duas vezes.",
+  },
+  raisedMeanwhile: {
+    en: "A count or an adjustment added units of these items while the delivery was expected. If those were its goods, count the item again after you receive it, or they will be booked twice:",
+    es: "Un conteo o un ajuste sumó unidades de estos artículos mientras se esperaba la entrega. Si era su mercadería, vuelva a contar el artículo después de recibirla, o quedará duplicada:",
+    pt: "Uma contagem ou um ajuste somou unidades destes itens enquanto a entrega era esperada. Se era a mercadoria dela, conte o item de novo depois de recebê-la, ou ela ficará duplicada:",
+  },
 });

@@ -1,7 +1,14 @@
 // @ts-check
 // The end of a stocktake: staff submit it, and a supervisor posts or discards it.
 
-import { headlineLines, isLargePosting, surplusesBeforeReceipts, unreceivedSurpluses, zeroesMore } from "../../shared/differences.js";
+import {
+  headlineLines,
+  isLargePosting,
+  shortagesAfterReceipts,
+  surplusesBeforeReceipts,
+  unreceivedSurpluses,
+  zeroesMore,
+} from "../../shared/differences.js";
 import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
 import { parseNumber } from "../../shared/locale.js";
@@ -47,9 +54,11 @@ const namesOf = (lines) => ({
 function deliveryWarnings(lines) {
   const expected = unreceivedSurpluses(lines, transfers());
   const received = surplusesBeforeReceipts(lines);
+  const missed = shortagesAfterReceipts(lines);
   return [
     expected.length > 0 && notice(unreceived.surpluses(namesOf(expected))),
     received.length > 0 && notice(unreceived.receivedSince(namesOf(received))),
+    missed.length > 0 && notice(unreceived.receivedBetween(namesOf(missed))),
   ];
 }
 

@@ -1,9 +1,10 @@
 // @ts-check
-// Warns of goods that a till or a phone may have received already, without a document's number.
+// Warns of a document's goods that may be in the stock already: received without its number, counted, or added with an adjustment.
 
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
+import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
 import { hasVersion9, sees } from "../../data/viewer.js";
@@ -11,7 +12,7 @@ import { text } from "../../messages/messages-office-documents.js";
 import { InputError, checkbox, choice } from "../../parts/fields.js";
 import { banner } from "../../parts/layout.js";
 import { balanceUrl, link } from "../../parts/links.js";
-import { separateReceipts } from "./transfer-document.js";
+import { addedCorrections, separateReceipts } from "./transfer-document.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Movement} Movement */
 /** @typedef {Pick<import("./transfer-document.js").ItemRow, "itemId" | "lines">} Row */
@@ -21,26 +22,51 @@ const SEARCHED_MOVEMENTS = 200;
 /** It leaves the browser connections for the next screen. */
 const CONCURRENT_READS = 4;
 
-/** @type {(store: string, rows: Row[], signal?: AbortSignal) => Promise<Movement[]>} It takes one request for each item. */
-export async function readSeparateReceipts(store, rows, signal) {
-  const found = [];
+/**
+ * It takes one request for each item.
+ * @type {(store: string, rows: Row[], signal?: AbortSignal) => Promise<{ receipts: Movement[], corrections: Movement[] }>}
+ */
+async function readEarlierBookings(store, rows, signal) {
+  /** @type {Movement[][]} */
+  const [receipts, corrections] = [[], []];
   for (let start = 0; sees(store) && start < rows.length && !signal?.aborted; start += CONCURRENT_READS) {
-    const reads = rows.slice(start, start + CONCURRENT_READS).map(async (row) => {
-      const page = await find(at`/inventory/${store}/items/${row.itemId}/movements`, { limit: SEARCHED_MOVEMENTS });
-      return separateReceipts(row, page?.movements ?? [], { now: Date.now(), matchesAnySpelling: hasVersion9() });
-    });
-    found.push(...(await Promise.all(reads)).flat());
+    const batch = rows.slice(start, start + CONCURRENT_READS);
+    const pages = await Promise.all(
+      batch.map(({ itemId }) => find(at`/inventory/${store}/items/${itemId}/movements`, { limit: SEARCHED_MOVEMENTS })),
+    );
+    for (const [index, row] of batch.entries()) {
+      /** @type {Movement[]} */
+      const history = pages[index]?.movements ?? [];
+      receipts.push(...separateReceipts(row, history, { now: Date.now(), matchesAnySpelling: hasVersion9() }));
+      corrections.push(...addedCorrections(row, history));
+    }
   }
-  return found;
+  return { receipts, corrections };
 }
 
-/** @param {Movement[]} receipts */
-export function separateReceiptsBanner(receipts) {
-  const entries = receipts.map(({ storeId, itemId, qty, at: time, reference, staff, actor }) => {
+/** @param {Movement[]} movements */
+function movementList(movements) {
+  const entries = movements.map(({ storeId, itemId, qty, at: time, reference, staff, actor }) => {
     const details = [amount(qty, itemId), dateTime(time), reference, staff ?? actor].filter(Boolean).join(" · ");
     return h("li", {}, link(balanceUrl(storeId, itemId), nameOf(itemId)), ": ", userText(details));
   });
-  return banner("warn", h("p", {}, text.separateReceipts()), h("ul", {}, entries), h("p", {}, text.separateRemedy()));
+  return h("ul", {}, entries);
+}
+
+/** @param {Movement[]} receipts */
+const separateReceiptsBanner = (receipts) =>
+  banner("warn", h("p", {}, text.separateReceipts()), movementList(receipts), h("p", {}, text.separateRemedy()));
+
+/** @param {Movement[]} corrections */
+const correctionsBanner = (corrections) => banner("warn", h("p", {}, unreceived.raisedMeanwhile()), movementList(corrections));
+
+/** @type {(store: string, rows: Row[], signal?: AbortSignal) => Promise<HTMLElement[]>} */
+export async function earlierBookingWarnings(store, rows, signal) {
+  const { receipts, corrections } = await readEarlierBookings(store, rows, signal);
+  return [
+    ...(receipts.length > 0 ? [separateReceiptsBanner(receipts)] : []),
+    ...(corrections.length > 0 ? [correctionsBanner(corrections)] : []),
+  ];
 }
 
 /** @param {string} store `check` throws until the viewer has confirmed each separate receipt of the arriving items. */
@@ -50,7 +76,7 @@ export function separateReceiptsField(store) {
   let shown = new Set();
   /** @param {Row[]} arriving */
   async function check(arriving) {
-    const receipts = await readSeparateReceipts(store, arriving);
+    const { receipts } = await readEarlierBookings(store, arriving);
     if (receipts.every(({ seq }) => confirmation.checked && shown.has(seq))) return true;
     shown = new Set(receipts.map(({ seq }) => seq));
     confirmation.checked = false;

@@ -144,3 +144,22 @@ export function separateReceipts({ lines }, history, { now, matchesAnySpelling }
     return announcement ? seq > announcement.seq && (isExpected || isNear) : isNear;
   });
 }
+
+/**
+ * The counts and adjustments that have added units of an item while this document was expected. They may have booked its goods already.
+ * @template {import("../../../shared/api-types.d.ts").Movement} M
+ * @param {Pick<ItemRow, "lines">} row
+ * @param {M[]} history The destination's latest movements of the item, newest first.
+ */
+export function addedCorrections({ lines }, history) {
+  if (!lines.some(isOnItsWay)) return [];
+  const announcement = history.findLast(
+    ({ kind, transferId }) => kind === "EXPECTED" && lines.some((line) => line.transferId === transferId),
+  );
+  // A shipment leaves no movement at its destination, so the search then ends at the item's previous delivery or its creation.
+  const start = announcement ?? history.find(({ kind, receiptKind }) => kind === "TRANSFER_IN" || receiptKind === "DELIVERY");
+  const corrections = history.filter(({ seq, kind }) => seq > (start?.seq ?? 0) && (kind === "COUNTED" || kind === "ADJUSTED"));
+  const standing = corrections.filter(({ seq }) => !history.some(({ reversesSeq }) => reversesSeq === seq));
+  const total = standing.reduce((sum, { qty }) => sum + qty, 0);
+  return total > 0 ? standing.filter(({ qty, alreadyCounted }) => qty > 0 && !alreadyCounted) : [];
+}

@@ -20,7 +20,7 @@ import { action, actionLink, banner, card, facts, page } from "../../parts/layou
 import { link, storeLink } from "../../parts/links.js";
 import { itemColumns, quantityColumn } from "../../parts/table.js";
 import { requestActions } from "./request-forms.js";
-import { readSeparateReceipts, separateReceiptsBanner } from "./separate-receipts.js";
+import { earlierBookingWarnings } from "./separate-receipts.js";
 import { dueDateInput, mayAmend } from "./transfer-amendment.js";
 import { closure, commandOn, redated } from "./transfer-commands.js";
 import { dueAt, isOnItsWay, isOpen, isRequested, totalOf } from "./transfer-document.js";
@@ -169,8 +169,8 @@ export async function transferScreen({ ids: [transferId], signal }) {
   const { header, lines, rows } = shipment;
   // A long document is shown before its items' histories have been read.
   const warning = h("div", { class: "o-stack", role: "status" });
-  readSeparateReceipts(header.toStoreId, rows, signal).then(
-    (receipts) => receipts.length > 0 && warning.append(separateReceiptsBanner(receipts)),
+  earlierBookingWarnings(header.toStoreId, rows, signal).then(
+    (banners) => warning.append(...banners),
     (error) => warning.append(banner("bad", failureText(error))),
   );
   const { fromStoreId, toStoreId, reference } = header;

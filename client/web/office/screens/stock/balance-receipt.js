@@ -13,7 +13,7 @@ import { text } from "../../messages/messages-office-stock.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, field, input, optional, quantityInput, radio } from "../../parts/fields.js";
 import { banner } from "../../parts/layout.js";
-import { readSeparateReceipts, separateReceiptsBanner } from "../goods/separate-receipts.js";
+import { earlierBookingWarnings } from "../goods/separate-receipts.js";
 import { openBalanceDialog } from "./balance-dialog.js";
 import { MAX_REFERENCE_LENGTH } from "./stock-fields.js";
 
@@ -42,7 +42,7 @@ function deliveryChoice(control, transfer) {
 export async function openReceipt(opened) {
   const { storeId, itemId } = opened;
   const [expected, requested] = await Promise.all([inbound(opened, "SHIPPED"), hasVersion9() ? inbound(opened, "REQUESTED") : []]);
-  const booked = expected.length > 0 ? await readSeparateReceipts(storeId, [{ itemId, lines: expected }]) : [];
+  const warnings = expected.length > 0 ? await earlierBookingWarnings(storeId, [{ itemId, lines: expected }]) : [];
   const qty = quantityInput(itemId, null, common.quantity());
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
   const referenceField = field(goods.referenceOptional(), reference);
@@ -69,7 +69,7 @@ export async function openReceipt(opened) {
   openBalanceDialog(opened, {
     title: text.receive(),
     content: [
-      booked.length > 0 && separateReceiptsBanner(booked),
+      warnings,
       requested.length > 0 && banner("warn", text.requestNotShipped({ names: requested.map(documentName).join(", ") })),
       expected.length > 0 && [banner("warn", text.alreadyExpected({ amount: amount(opened.incoming, itemId) })), choices],
       field(common.quantity(), qty.element),

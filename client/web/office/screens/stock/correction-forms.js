@@ -72,6 +72,7 @@ export async function openAdjustment(opened) {
     title: text.adjust(),
     content: [
       hint(text.adjustExplained()),
+      opened.incoming > 0 && banner("warn", unreceived.receiveInstead({ amount: amount(opened.incoming, opened.itemId) })),
       field(common.change(), direction),
       field(common.quantity(), qty.element),
       reason.elements,

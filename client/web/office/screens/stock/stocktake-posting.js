@@ -7,6 +7,7 @@ import {
   isLargeLine,
   isLargePosting,
   isLikelyTypo,
+  shortagesAfterReceipts,
   surplusesBeforeReceipts,
   unreceivedSurpluses,
   zeroesMore,
@@ -109,6 +110,7 @@ async function deliveryWarnings({ storeId }, lines) {
   return Promise.all([
     warningAbout(unreceived.surpluses, unreceivedSurpluses(lines, inbound)),
     warningAbout(unreceived.receivedSince, surplusesBeforeReceipts(lines)),
+    warningAbout(unreceived.receivedBetween, shortagesAfterReceipts(lines)),
   ]);
 }
 

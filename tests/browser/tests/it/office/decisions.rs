@@ -57,6 +57,14 @@ async fn heed_warnings_about_an_open_delivery(desk: &Desk, admin: &Http) {
     desk.open("/stores/S1/items/BOWL").await;
     desk.act("receive").await;
     desk.sees("dialog .o-banner", "REC-8").await;
+
+    desk.open("/stores/S1/items/BOWL").await;
+    desk.act("adjust").await;
+    desk.sees("dialog .o-banner", "Do not add those goods").await;
+    admin.post("/inventory/S1/items/BOWL/count", json!({"counted": 11})).await.expect(200);
+    desk.open("/stores/S1/items/BOWL").await;
+    desk.act("receive").await;
+    desk.sees("dialog .o-banner", "while the delivery was expected").await;
 }
 
 /// The shelf has 10 vases and 12 from a delivery, which is received only after they have been tallied.
