@@ -67,6 +67,11 @@ export const causes = messages({
     es: "Una entrega puede haberse contado antes de recibirla",
     pt: "Uma entrega pode ter sido contada antes de ser recebida",
   },
+  adjusted_before_receipt: {
+    en: "An adjustment may have added a delivery before it was received",
+    es: "Un ajuste puede haber sumado una entrega antes de recibirla",
+    pt: "Um ajuste pode ter somado uma entrega antes de ela ser recebida",
+  },
   sale_before_order: {
     en: "A sale is older than the order with its number",
     es: "Una venta es anterior al pedido con su número",
@@ -329,6 +334,11 @@ export const remedies = messages({
     en: "A count found a surplus, and a delivery was received afterwards. If the count included those goods, the stock has them twice. Count the item again, which corrects the stock and closes this notice. Reports show that correction as a loss. To avoid it, receive goods before you shelve them.",
     es: "Un conteo encontró un sobrante y después se recibió una entrega. Si el conteo incluía esa mercadería, figura dos veces en el stock. Vuelva a contar el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida. Para evitarlo, reciba la mercadería antes de ponerla en el estante.",
     pt: "Uma contagem encontrou uma sobra e depois uma entrega foi recebida. Se a contagem incluía essa mercadoria, ela consta duas vezes no estoque. Conte o item de novo: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda. Para evitar, receba a mercadoria antes de colocá-la na prateleira.",
+  },
+  adjusted_before_receipt: {
+    en: "An adjustment added units, and a delivery was received afterwards. If they are the same goods, the stock has them twice. Count the item, which corrects the stock and closes this notice. Reports show that correction as a loss. To avoid it, receive goods instead of adjusting them in.",
+    es: "Un ajuste sumó unidades y después se recibió una entrega. Si es la misma mercadería, figura dos veces en el stock. Cuente el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida. Para evitarlo, reciba la mercadería en vez de sumarla con un ajuste.",
+    pt: "Um ajuste somou unidades e depois uma entrega foi recebida. Se for a mesma mercadoria, ela consta duas vezes no estoque. Conte o item: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda. Para evitar, receba a mercadoria em vez de somá-la com um ajuste.",
   },
   sale_before_order: {
     en: "It was booked as an ordinary sale. If it was for the order, check the till's clock, and have the sale voided and the order handed over.",

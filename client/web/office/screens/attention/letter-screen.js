@@ -17,7 +17,7 @@ import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page } from "../../parts/layout.js";
-import { causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
+import { FIRST_BOOKINGS, causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { balanceUrl, link, loadReferences, orderLink } from "../../parts/links.js";
 import { storeColumn, timeColumn } from "../../parts/table.js";
 import { countAction } from "../stock/stock-actions.js";
@@ -32,11 +32,6 @@ const SHOWN_LETTERS = 25;
 /** A group is told from others with its cause by its kind and direction, and by having no item. */
 const CANDIDATE_GROUPS = 10;
 const ORDER_ID = /^O-[\da-f-]{36}$/;
-/** The notices about goods that may be booked twice, with the title of their first booking. */
-const FIRST_BOOKINGS = new Map([
-  ["possible_double_receipt", text.firstReceipt],
-  ["counted_before_receipt", text.countedSurplus],
-]);
 
 /** @param {Group} group */
 export const goodsOf = ({ itemId, code }) => (itemId ? nameOf(itemId) : (code ?? ""));
@@ -183,6 +178,7 @@ export async function letterGroupScreen({ ids: [cause], query }) {
   const itemId = group.itemId ?? "";
   // The columns then say all that the English details do.
   const hasDifferences = cause === UNEXPLAINED_STOCK && shown.every(({ event }) => "difference" in event);
+  const isSettledByCount = FIRST_BOOKINGS.has(cause);
   const firstBooking = FIRST_BOOKINGS.get(cause)?.();
   const hasBookings = firstBooking && shown.every(({ event }) => [event.earlierQty, event.qty].every(Number.isSafeInteger));
   const letters = await listCard({
@@ -198,7 +194,7 @@ export async function letterGroupScreen({ ids: [cause], query }) {
     columns: [
       timeColumn(common.when(), (/** @type {ShownLetter} */ letter) => letter.at),
       storeColumn((/** @type {ShownLetter} */ letter) => letter.storeId),
-      FIRST_BOOKINGS.has(cause) && {
+      isSettledByCount && {
         title: common.item(),
         show: ({ storeId }) =>
           h(
@@ -240,8 +236,8 @@ export async function letterGroupScreen({ ids: [cause], query }) {
     card(
       text.whatToDo(),
       h("p", {}, remedyOf(cause)),
-      hint(explanationOf(group)),
-      may.administer() ? choices.length > 0 && h("ul", { class: "o-entries" }, choices.map(entry)) : hint(text.needsAdministrator()),
+      !isSettledByCount && hint(explanationOf(group)),
+      may.administer() ? choices.length > 0 && h("ul", { class: "o-entries" }, choices.map(entry)) : !isSettledByCount && hint(text.needsAdministrator()),
     ),
     letters,
   );

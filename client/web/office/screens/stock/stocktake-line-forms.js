@@ -14,6 +14,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, field, quantityInput, radio } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { banner, facts, hint } from "../../parts/layout.js";
+import { FIRST_BOOKINGS } from "../../parts/letter-causes.js";
 import { oncePerAttempt } from "./stock-fields.js";
 import { readLines } from "./stocktake-review.js";
 
@@ -26,8 +27,6 @@ const PLACES = new Map([
   ["SALES_FLOOR", text.salesFloor()],
   ["BACK_ROOM", text.backRoom()],
 ]);
-
-const DOUBLE_BOOKINGS = ["possible_double_receipt", "counted_before_receipt"];
 
 /** @type {(line: Line, tally: Tally, qty: number) => object} */
 const revised = ({ itemId }, { tallyId, revision }, qty) => ({ tallyId, itemId, qty, revision: revision + 1 });
@@ -80,7 +79,7 @@ export const canAcceptBooks = ({ expected }) => typeof expected === "number" && 
 /** @type {(storeId: string, itemId: string) => Promise<boolean>} Whether a notice is open that the item's next count closes. */
 async function awaitsCount(storeId, itemId) {
   const page = await find("/dead-letter-groups", { storeId, itemId, letters: 1 });
-  return (page?.groups ?? []).some((/** @type {{ cause: string }} */ { cause }) => DOUBLE_BOOKINGS.includes(cause));
+  return (page?.groups ?? []).some((/** @type {{ cause: string }} */ { cause }) => FIRST_BOOKINGS.has(cause));
 }
 
 /**

@@ -75,8 +75,8 @@ impl Arrival {
 }
 
 tagged! {
-    /// The net difference that a row's latest counts have booked. A surplus may be goods that were shelved
-    /// before anybody booked their receipt.
+    /// The net difference that a row's latest counts have booked, or the units of an adjustment. A surplus may be goods that
+    /// were shelved before anybody booked their receipt.
     pub struct Variance {
         /// The first of these counts, or the latest that has added units.
         1 => pub seq: Seq,
@@ -89,7 +89,7 @@ tagged! {
 }
 
 impl Variance {
-    pub const fn awaits_delivery(&self) -> bool {
+    const fn awaits_delivery(&self) -> bool {
         self.was_delivery_due && self.qty > 0
     }
 
@@ -118,6 +118,7 @@ impl Variance {
 pub enum EarlierBooking<'a> {
     Receipt(&'a Arrival),
     Count(&'a Variance),
+    Adjustment(&'a Variance),
 }
 
 tagged! {
@@ -130,6 +131,8 @@ tagged! {
         /// Whether the notice also stands for arrivals that are no longer listed, so that only a count closes it.
         3 => pub needs_count: bool,
         4 => pub variance: Option<Box<Variance>>,
+        /// The latest adjustment that has added units, unless a count has followed a receipt since.
+        5 => pub gain: Option<Box<Variance>>,
     }
 }
 
@@ -140,15 +143,23 @@ impl Arrivals {
     }
 
     pub const fn is_empty(&self) -> bool {
-        self.list.is_empty() && self.variance.is_none()
+        self.list.is_empty() && self.variance.is_none() && self.gain.is_none()
+    }
+
+    pub fn awaits_delivery(&self) -> bool {
+        self.variance.iter().chain(&self.gain).any(|it| it.awaits_delivery())
+    }
+
+    /// Whether a receipt occurred after `earlier`, and no later than `at_ms`.
+    pub fn has_receipt_since(&self, earlier: &Variance, at_ms: i64) -> bool {
+        self.list.iter().any(|it| earlier.occurred_at_ms < it.occurred_at_ms && it.occurred_at_ms <= at_ms)
     }
 
     /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived. One that
     /// takes back only a part of it after a receipt leaves the rest for the delivery's other boxes.
     pub fn continued_by(&self, count: &Variance) -> Option<Variance> {
         let earlier = self.variance.as_deref()?;
-        let between = earlier.occurred_at_ms.saturating_add(1)..=count.occurred_at_ms;
-        let follows_receipt = self.list.iter().any(|it| between.contains(&it.occurred_at_ms));
+        let follows_receipt = self.has_receipt_since(earlier, count.occurred_at_ms);
         let leaves_surplus = count.qty < 0 && earlier.qty.saturating_add(count.qty) > 0;
         let limit_ms = if earlier.awaits_delivery() { OVERDUE_DELIVERY_MS } else { SAME_ARRIVAL_MS };
         if count.occurred_at_ms.abs_diff(earlier.occurred_at_ms) > limit_ms
@@ -176,7 +187,9 @@ impl Arrivals {
             let receipts = earlier.filter(move |it| it.may_duplicate(later)).map(EarlierBooking::Receipt);
             let count =
                 self.variance.as_deref().filter(|it| it.may_include(later)).map(EarlierBooking::Count);
-            receipts.chain(count).map(move |earlier| (earlier, later))
+            let gain =
+                self.gain.as_deref().filter(|it| it.may_include(later)).map(EarlierBooking::Adjustment);
+            receipts.chain(count).chain(gain).map(move |earlier| (earlier, later))
         })
     }
 
@@ -186,12 +199,12 @@ impl Arrivals {
             |at_ms: i64, window_ms: u64| at_ms < newest_ms && at_ms.abs_diff(newest_ms) > window_ms;
         let expired = self.list.partition_point(|it| is_expired(it.occurred_at_ms, ARRIVALS_WINDOW_MS));
         let forgotten = expired.max(self.list.len().saturating_sub(MAX_ARRIVALS));
-        let forgets_variance =
-            self.variance.as_ref().is_some_and(|it| is_expired(it.occurred_at_ms, it.window_ms()));
-        if forgotten > 0 || forgets_variance {
+        let is_stale = |it: &Variance| is_expired(it.occurred_at_ms, it.window_ms());
+        if forgotten > 0 || self.variance.iter().chain(&self.gain).any(|it| is_stale(it)) {
             let before = self.duplicates(counted_at_ms).count();
             self.list.drain(..forgotten);
-            self.variance.take_if(|_| forgets_variance);
+            self.variance.take_if(|it| is_stale(it));
+            self.gain.take_if(|it| is_stale(it));
             self.needs_count |= self.duplicates(counted_at_ms).count() < before;
         }
         self.list.shrink_to_fit();

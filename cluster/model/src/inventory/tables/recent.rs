@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::arrivals::{ARRIVALS_WINDOW_MS, Arrivals, Variance};
+use super::arrivals::{ARRIVALS_WINDOW_MS, Arrivals};
 use super::slots::RowSlot;
 use crate::codec::tagged::tagged;
 use crate::collections::paged::Paged;
@@ -299,8 +299,8 @@ impl Recent {
             Memo::Reference(..) => (Class::Deliveries, 1),
             Memo::Review(_) => (Class::Reviews, 1),
             Memo::Arrivals(arrivals) => {
-                let awaits_delivery = arrivals.variance.as_deref().is_some_and(Variance::awaits_delivery);
-                (if awaits_delivery { Class::Surpluses } else { Class::Arrivals }, arrivals.list.len().max(1))
+                let class = if arrivals.awaits_delivery() { Class::Surpluses } else { Class::Arrivals };
+                (class, arrivals.list.len().max(1))
             }
             Memo::Time(_) => (Class::Documents, 1),
             Memo::Blocked(transfers) => (Class::Documents, transfers.len()),

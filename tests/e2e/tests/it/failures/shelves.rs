@@ -392,21 +392,30 @@ async fn run_day(day: Day) -> Shop {
     traffic.shop
 }
 
-/// Every event must be booked. A till's unnumbered delivery beside a transfer of the same item raises a notice, and nothing else may.
+/// Every event must be booked. A notice may only set a till's unnumbered delivery beside a transfer, or found units beside a receipt.
 async fn check_dead_letters(node: &Http) {
     let page = node.get("/dead-letters").await.expect(200).body;
     assert_eq!(page["next"], Value::Null);
     for letter in page["deadLetters"].as_array().unwrap() {
         let text = |field: &str| letter[field].as_str().unwrap();
-        assert_eq!([text("kind"), text("cause")], ["NOTICE", "possible_double_receipt"], "{letter}");
+        assert_eq!(text("kind"), "NOTICE", "{letter}");
         let body: Value =
             serde_json::from_slice(&BASE64_STANDARD.decode(text("bodyBase64")).unwrap()).unwrap();
         let history = format!("/inventory/{}/items/{}/movements?limit=1", text("storeId"), text("itemId"));
-        let mut on_transfers = 0;
+        let mut movements = Vec::new();
         for seq in ["earlierSeq", "seq"].map(|field| body[field].as_u64().unwrap()) {
-            let found = node.get(&format!("{history}&before={}", seq + 1)).await.expect(200).body;
-            on_transfers += usize::from(found["movements"][0]["transferId"].is_string());
+            let mut found = node.get(&format!("{history}&before={}", seq + 1)).await.expect(200).body;
+            movements.push(found["movements"][0].take());
         }
-        assert_eq!(on_transfers, 1, "{letter}");
+        let is_justified = match text("cause") {
+            "possible_double_receipt" => {
+                movements.iter().filter(|it| it["transferId"].is_string()).count() == 1
+            }
+            "adjusted_before_receipt" => {
+                movements[0]["kind"] == "ADJUSTED" && movements[0]["qty"].as_i64() > Some(0)
+            }
+            _ => false,
+        };
+        assert!(is_justified, "{letter}");
     }
 }

@@ -48,6 +48,8 @@ pub struct Step {
 pub enum ArrivalChange {
     /// A receipt, a count or a reversal, by its position in [`Step::records`].
     Movement { record: usize, reporter: Option<Reporter> },
+    /// An adjustment that somebody has entered by hand, and that adds units.
+    Gain { record: usize },
     /// Pairing has found that these movements are one delivery, of which each reporter has told its total.
     Tallied { movements: Vec<Seq>, totals: [u64; 3], paperwork: Paperwork },
 }

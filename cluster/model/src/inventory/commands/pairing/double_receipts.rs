@@ -1,5 +1,6 @@
 //! Tells a person about a delivery that may have been booked twice. For example, staff receive it on its document, and the till books it
-//! under a number of its own. Or it is shelved and counted, and only then received. Both stay booked, because they may be different goods.
+//! under a number of its own. Or it is counted or added with an adjustment, and only then received. Both stay booked, because they may
+//! be different goods.
 //!
 //! The check reads each command's movements, so it covers every way to book or take back a receipt or a count.
 
@@ -19,6 +20,7 @@ use crate::{
 
 const POSSIBLE_DOUBLE_RECEIPT: &str = "possible_double_receipt";
 const COUNTED_BEFORE_RECEIPT: &str = "counted_before_receipt";
+const ADJUSTED_BEFORE_RECEIPT: &str = "adjusted_before_receipt";
 
 /// A delivery may come this long before its expected time.
 const EARLY_DELIVERY_MS: i64 = 24 * 60 * 60_000;
@@ -55,6 +57,16 @@ impl Inventory {
                     is_counted |= settles_doubt(movement, &arrivals);
                     self.follow_movement(row, &mut arrivals, movement, *reporter);
                 }
+                ArrivalChange::Gain { record } => {
+                    // An import adjusts too many rows to remember.
+                    let movement = step.records.get(*record).and_then(Record::movement);
+                    if let Some(movement) =
+                        movement.filter(|it| it.tagged().is_none_or(|it| it.run.is_none()))
+                    {
+                        let gain = self.variance_of(row, &arrivals, movement, occurred_at_ms(movement));
+                        arrivals.gain = Some(Box::new(gain));
+                    }
+                }
                 ArrivalChange::Tallied { movements, totals, paperwork } => {
                     for arrival in arrivals.list.iter_mut().filter(|it| movements.contains(&it.seq)) {
                         arrival.reporters = totals.map(|total| total > 0);
@@ -69,7 +81,9 @@ impl Inventory {
 
         let key = self.row_key(row);
         let counted = self.latest_count(row).map(|count| count.utc(self.clock.utc()).0);
-        let has_notice = self.letters.find(letter_of(&key).uuid()).is_some();
+        let notice = self.letters.find(letter_of(&key).uuid()).map(|ix| self.letters.get(ix));
+        let has_notice = notice.is_some();
+        let noticed_cause = notice.and_then(|it| it.cause.as_deref()).map(|it| it.code.as_str());
         // A notice outlasts the record of its arrivals, and a book entry that has not settled it.
         let is_restated = known.noticed_at_ms.is_some() && known.noticed_at_ms <= counted;
         arrivals.needs_count =
@@ -77,7 +91,10 @@ impl Inventory {
         let duplicate = arrivals.duplicates(counted).next();
         let noticed_at_ms = duplicate.map(|(_, later)| later.occurred_at_ms);
         match duplicate {
-            Some(pair) if noticed_at_ms > known.noticed_at_ms => {
+            Some(pair)
+                if noticed_at_ms > known.noticed_at_ms
+                    || noticed_cause.is_some_and(|it| it != cause_of(pair.0)) =>
+            {
                 self.notify_of_double_receipt(step, &key, pair);
             }
             None if !arrivals.needs_count && (has_notice || known.noticed_at_ms.is_some()) => {
@@ -107,6 +124,7 @@ impl Inventory {
             self.follow_count(row, arrivals, movement);
         } else if let Some(reversal) = movement.reversal() {
             arrivals.list.retain(|it| it.seq != reversal.of);
+            arrivals.gain.take_if(|it| it.seq == reversal.of);
         } else if let Some(arrival) = self.arrival_of(row, movement, reporter) {
             arrivals.insert(arrival);
         }
@@ -115,17 +133,30 @@ impl Inventory {
     fn follow_count(&self, row: RowSlot, arrivals: &mut Arrivals, movement: &Movement) {
         let Some(tagged) = movement.tagged() else { return };
         let Some(count) = tagged.count.filter(|count| !count.is_superseded) else { return };
-        let occurred_at_ms = count.time.utc(self.clock.utc()).0;
+        let found = self.variance_of(row, arrivals, movement, count.time.utc(self.clock.utc()).0);
+        if arrivals.gain.as_deref().is_some_and(|gain| arrivals.has_receipt_since(gain, found.occurred_at_ms))
+        {
+            arrivals.gain = None;
+        }
+        // Opening stock is no surplus, and one nightly file can change millions of rows.
+        let is_opening = movement.version <= 2 && movement.qty == movement.on_hand();
+        let is_kept = found.qty != 0 && (found.was_delivery_due || !(is_opening || tagged.book_entry));
+        arrivals.variance = arrivals.continued_by(&found).or(is_kept.then_some(found)).map(Box::new);
+    }
+
+    fn variance_of(
+        &self,
+        row: RowSlot,
+        arrivals: &Arrivals,
+        movement: &Movement,
+        occurred_at_ms: i64,
+    ) -> Variance {
         let not_due =
             self.transfers.due_within(row, UtcMillis(occurred_at_ms.saturating_add(EARLY_DELIVERY_MS))..);
         // A stocktake may be posted after the delivery has been received.
         let was_delivery_due = self.transfers.incoming(row) > u128::from(not_due)
             || arrivals.list.iter().any(|it| it.has_document() && it.occurred_at_ms > occurred_at_ms);
-        let found = Variance { seq: movement.seq, occurred_at_ms, qty: movement.qty, was_delivery_due };
-        // Opening stock is no surplus, and one nightly file can change millions of rows.
-        let is_opening = movement.version <= 2 && movement.qty == movement.on_hand();
-        let is_kept = found.qty != 0 && (was_delivery_due || !(is_opening || tagged.book_entry));
-        arrivals.variance = arrivals.continued_by(&found).or(is_kept.then_some(found)).map(Box::new);
+        Variance { seq: movement.seq, occurred_at_ms, qty: movement.qty, was_delivery_due }
     }
 
     /// A customer's return is no arrival, and neither are the goods that a cancelled transfer gives back.
@@ -145,7 +176,7 @@ impl Inventory {
         reporters[reporter.unwrap_or(default_reporter) as usize] = true;
         Some(Arrival {
             seq: movement.seq,
-            occurred_at_ms: fact.and_then(|it| it.occurred_at).unwrap_or(movement.at_utc).0,
+            occurred_at_ms: occurred_at_ms(movement),
             qty: movement.qty.unsigned_abs(),
             paperwork,
             reference: hash_of(movement.reference.as_ref()),
@@ -164,7 +195,7 @@ impl Inventory {
         if !has_notice && self.letters.len() >= self.config.max_dead_letters / 2 {
             return;
         }
-        let (code, earlier_seq, earlier_qty, text) = match earlier {
+        let (earlier_seq, earlier_qty, text) = match earlier {
             EarlierBooking::Receipt(receipt) => {
                 let doubt = if receipt.has_document() && later.has_document() {
                     "for a document of half as many"
@@ -177,20 +208,39 @@ impl Inventory {
                     "movements {} and {} received {} and {} {doubt}. If they are one delivery, reverse one or count the item",
                     receipt.seq, later.seq, receipt.qty, later.qty
                 );
-                (POSSIBLE_DOUBLE_RECEIPT, receipt.seq, receipt.qty, text)
+                (receipt.seq, receipt.qty, text)
             }
             EarlierBooking::Count(surplus) => {
                 let text = format!(
                     "count {} found {} more than the books, and movement {} then received {}. If the count included those goods, count the item again",
                     surplus.seq, surplus.qty, later.seq, later.qty
                 );
-                (COUNTED_BEFORE_RECEIPT, surplus.seq, surplus.qty.unsigned_abs(), text)
+                (surplus.seq, surplus.qty.unsigned_abs(), text)
+            }
+            EarlierBooking::Adjustment(gain) => {
+                let text = format!(
+                    "adjustment {} added {}, and movement {} then received {}. If they are the same goods, reverse the adjustment or count the item",
+                    gain.seq, gain.qty, later.seq, later.qty
+                );
+                (gain.seq, gain.qty.unsigned_abs(), text)
             }
         };
         // A stored letter would keep its body.
         step.notices.push(Notice::Close(letter_of(row)));
         let body = json!({ "earlierSeq": earlier_seq.0, "earlierQty": earlier_qty, "seq": later.seq.0, "qty": later.qty });
-        raise(step, letter_of(row), &row.store, cause_about(code, &row.item), body, &text);
+        raise(step, letter_of(row), &row.store, cause_about(cause_of(earlier), &row.item), body, &text);
+    }
+}
+
+fn occurred_at_ms(movement: &Movement) -> i64 {
+    movement.fact().and_then(|it| it.occurred_at).unwrap_or(movement.at_utc).0
+}
+
+const fn cause_of(earlier: EarlierBooking<'_>) -> &'static str {
+    match earlier {
+        EarlierBooking::Receipt(_) => POSSIBLE_DOUBLE_RECEIPT,
+        EarlierBooking::Count(_) => COUNTED_BEFORE_RECEIPT,
+        EarlierBooking::Adjustment(_) => ADJUSTED_BEFORE_RECEIPT,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Creates and adjusts rows.
 
 use crate::inventory::commands::booking::live_row::LiveRow;
-use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
+use crate::inventory::commands::booking::step::{ArrivalChange, Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::MergedLine;
@@ -61,6 +61,9 @@ impl Inventory {
             self.expire_due_on(step, ix.slot(), fits);
         }
         self.check_bookable(ix.slot(), MovementKind::Adjusted, delta)?;
+        if delta > 0 && self.rules().filed_reports {
+            step.arrival_changes.push((ix.slot(), ArrivalChange::Gain { record: step.records.len() }));
+        }
         self.book(step, by, ix, (MovementKind::Adjusted, delta, Cause::Row));
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
