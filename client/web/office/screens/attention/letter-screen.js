@@ -237,7 +237,9 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       text.whatToDo(),
       h("p", {}, remedyOf(cause)),
       !isSettledByCount && hint(explanationOf(group)),
-      may.administer() ? choices.length > 0 && h("ul", { class: "o-entries" }, choices.map(entry)) : !isSettledByCount && hint(text.needsAdministrator()),
+      may.administer()
+        ? choices.length > 0 && h("ul", { class: "o-entries" }, choices.map(entry))
+        : !isSettledByCount && hint(text.needsAdministrator()),
     ),
     letters,
   );

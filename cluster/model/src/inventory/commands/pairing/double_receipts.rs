@@ -124,7 +124,8 @@ impl Inventory {
             self.follow_count(row, arrivals, movement);
         } else if let Some(reversal) = movement.reversal() {
             arrivals.list.retain(|it| it.seq != reversal.of);
-            arrivals.gain.take_if(|it| it.seq == reversal.of);
+            // A later count keeps the units of a reversed adjustment in the books.
+            arrivals.gain.take_if(|it| it.seq == reversal.of && !self.is_counted(row, reversal.occurred_at));
         } else if let Some(arrival) = self.arrival_of(row, movement, reporter) {
             arrivals.insert(arrival);
         }
@@ -219,7 +220,7 @@ impl Inventory {
             }
             EarlierBooking::Adjustment(gain) => {
                 let text = format!(
-                    "adjustment {} added {}, and movement {} then received {}. If they are the same goods, reverse the adjustment or count the item",
+                    "adjustment {} added {}, and movement {} then received {}. If they are the same goods, count the item",
                     gain.seq, gain.qty, later.seq, later.qty
                 );
                 (gain.seq, gain.qty.unsigned_abs(), text)
