@@ -38,6 +38,18 @@ impl Inventory {
         }
     }
 
+    /// The cause of an open notice. It includes what the earlier commands of an atomic batch have raised or closed.
+    pub(crate) fn open_notice<'a>(&'a self, step: &'a Step, id: DeadLetterId) -> Option<&'a LetterCause> {
+        for notice in step.notices.iter().rev() {
+            match notice {
+                Notice::Raise(raised, _, cause) if *raised == id => return Some(cause),
+                Notice::Close(closed) if *closed == id => return None,
+                _ => {}
+            }
+        }
+        self.letters.find(id.uuid()).and_then(|ix| self.letters.get(ix).cause.as_deref())
+    }
+
     #[cold]
     fn store_notices(&mut self, step: &mut Step) {
         for notice in std::mem::take(&mut step.notices) {

@@ -81,9 +81,8 @@ impl Inventory {
 
         let key = self.row_key(row);
         let counted = self.latest_count(row).map(|count| count.utc(self.clock.utc()).0);
-        let notice = self.letters.find(letter_of(&key).uuid()).map(|ix| self.letters.get(ix));
-        let has_notice = notice.is_some();
-        let noticed_cause = notice.and_then(|it| it.cause.as_deref()).map(|it| it.code.as_str());
+        let noticed_cause = self.open_notice(step, letter_of(&key)).map(|it| it.code.as_str());
+        let has_notice = noticed_cause.is_some();
         // A notice outlasts the record of its arrivals, and a book entry that has not settled it.
         let is_restated = known.noticed_at_ms.is_some() && known.noticed_at_ms <= counted;
         arrivals.needs_count =
@@ -192,7 +191,7 @@ impl Inventory {
         (earlier, later): (EarlierBooking<'_>, &Arrival),
     ) {
         // A chain that books every delivery twice must keep room for the events that could not be booked.
-        let has_notice = self.letters.find(letter_of(row).uuid()).is_some();
+        let has_notice = self.open_notice(step, letter_of(row)).is_some();
         if !has_notice && self.letters.len() >= self.config.max_dead_letters / 2 {
             return;
         }
