@@ -243,6 +243,7 @@ impl Driver {
                 self.leader.inventory.dead_letters(None, None, None, 100).items.iter().find(|it| {
                     !self.judge.is_of_unsettled_deposit(it.letter)
                         && !self.judge.is_of_unnumbered_delivery(it)
+                        && !self.judge.is_of_found_goods(it)
                         && !self.judge.is_of_unreported_surplus(it)
                 })
         {

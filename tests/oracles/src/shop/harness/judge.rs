@@ -28,6 +28,8 @@ pub struct Judge {
     pub(super) touched: BTreeSet<u64>,
     /// The movements of deliveries that came without a document or a number.
     unannounced: BTreeSet<u64>,
+    /// The movements by which staff have added goods that they found.
+    finds: BTreeSet<u64>,
     is_open: bool,
 }
 
@@ -43,6 +45,7 @@ impl Judge {
             sent: BTreeMap::new(),
             touched: BTreeSet::new(),
             unannounced: BTreeSet::new(),
+            finds: BTreeSet::new(),
             is_open: false,
         }
     }
@@ -102,6 +105,9 @@ impl Judge {
             self.follow_stock(record).map_err(|why| format!("{why}: {record:?}"))?;
             if let Some(movement) = record.movement().filter(|it| self.is_unannounced(it)) {
                 self.unannounced.insert(movement.seq.0);
+            }
+            if let Some(movement) = record.movement().filter(|it| self.is_find(it)) {
+                self.finds.insert(movement.seq.0);
             }
         }
         self.settle(requests, replies)?;
@@ -293,12 +299,26 @@ impl Judge {
     })
     }
 
+    fn is_find(&self, movement: &Movement) -> bool {
+        let found = (names::shelf(&movement.store, &movement.item), movement.qty.unsigned_abs());
+        let is_alike = |act: &Act| matches!(*act, Act::Move { flow: Flow::Found, shelf, qty } if (Some(shelf), qty) == found);
+        movement.kind == MovementKind::Adjusted
+            && self.traffic.shop.reports.values().any(|it| is_alike(&it.act))
+    }
+
     /// Whether a notice sets a delivery without a number beside an announced one. No report tells those from one delivery.
     pub(super) fn is_of_unnumbered_delivery(&self, notice: &DeadLetterView) -> bool {
         let body: serde_json::Value = serde_json::from_slice(notice.body.as_bytes()).unwrap_or_default();
         let is_unannounced =
             |member: &str| body[member].as_u64().is_some_and(|seq| self.unannounced.contains(&seq));
         body["notice"] == "possible_double_receipt" && is_unannounced("earlierSeq") != is_unannounced("seq")
+    }
+
+    /// Whether a notice sets found goods beside a later delivery. No report tells those from a delivery that was shelved first.
+    pub(super) fn is_of_found_goods(&self, notice: &DeadLetterView) -> bool {
+        let body: serde_json::Value = serde_json::from_slice(notice.body.as_bytes()).unwrap_or_default();
+        body["notice"] == "adjusted_before_receipt"
+            && body["earlierSeq"].as_u64().is_some_and(|seq| self.finds.contains(&seq))
     }
 
     /// Whether a notice is about a surplus on a shelf whose reports are not all in. A count never finds one once they are.
