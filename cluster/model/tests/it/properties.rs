@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 
 use holdfast_model::{
     Applied, ClusterTime, Command, DeadLetterId, Entry, Inventory, LetterStatus, MODEL_VERSION, OrderStatus,
-    OrderView, Page, Record, Reply, RowKey, StoreId, SubscriptionId, VERSION_8, codec, decode_replies,
-    encode_released_replies, encode_replies,
+    OrderView, Page, Record, Reply, RowKey, Setting, StoreId, SubscriptionId, VERSION_8, codec,
+    decode_replies, encode_released_replies, encode_replies,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -85,15 +85,9 @@ fn compare_at(steps: Vec<Step>, version: u32) {
     naive.check(&raise, &real.apply(&raise)).unwrap();
     for mut step in steps {
         step.passes_ms /= 30;
-        // With one reference on all of them, receipts often name a transfer. The naive model does not pair them as version 9 does.
         for draft in &mut step.drafts {
-            if let Draft::New {
-                command: Command::Transfer { reference, .. } | Command::Receive { reference, .. },
-                ..
-            } = draft
-                && version == VERSION_8
-            {
-                *reference = Some(parsed("note 7"));
+            if let Draft::New { command, .. } = draft {
+                adapt(command, version);
             }
         }
         let entry = writer.entry(&step, &real, witness.ledger());
@@ -103,6 +97,21 @@ fn compare_at(steps: Vec<Step>, version: u32) {
         let applied = real.apply(&entry);
         naive.check(&entry, &applied).unwrap();
         witness.look(&real, &entry, &applied);
+    }
+}
+
+/// Adapts a command to what the naive model can predict at `version`.
+fn adapt(command: &mut Command, version: u32) {
+    match command {
+        // With one reference on all of them, receipts often name a transfer. The naive model does not pair them as version 9 does.
+        Command::Transfer { reference, .. } | Command::Receive { reference, .. } if version == VERSION_8 => {
+            *reference = Some(parsed("note 7"));
+        }
+        // Notices take room among the dead letters, and the naive model raises none. Version 8 compares these limits.
+        Command::Configure { changes } if version > VERSION_8 => {
+            changes.retain(|it| !matches!(it.setting, Setting::MaxDeadLetters | Setting::DeadLetterCapBytes));
+        }
+        _ => {}
     }
 }
 
@@ -221,7 +230,7 @@ proptest! {
     #[test]
     fn the_model_matches_the_naive_model_at_the_newest_version(steps in steps(Scale::Small, MAX_STEPS)) {
         compare_at(steps.clone(), VERSION_8);
-compare_at(steps, MODEL_VERSION);
+        compare_at(steps, MODEL_VERSION);
     }
 
     #[test]
