@@ -22,7 +22,7 @@ export const text = messages({
   notLive: { en: "Not updating", es: "Sin actualizar", pt: "Sem atualizar" },
   firstReceipt: { en: "First receipt", es: "Primera recepción", pt: "Primeiro recebimento" },
   countedSurplus: { en: "Surplus in the count", es: "Sobrante en el conteo", pt: "Sobra na contagem" },
-  adjustedIn: { en: "Added by the adjustment", es: "Sumado con el ajuste", pt: "Somado pelo ajuste" },
+  adjustedIn: { en: "Added by adjustments", es: "Sumado con ajustes", pt: "Somado por ajustes" },
   receivedLater: { en: "Received afterwards", es: "Recibido después", pt: "Recebido depois" },
   allClear: { en: "Nothing needs attention here.", es: "Aquí nada requiere atención.", pt: "Nada requer atenção aqui." },
   letters: { en: "Dead letters", es: "Rechazos y avisos", pt: "Rejeições e avisos" },

@@ -77,6 +77,7 @@ impl Arrival {
 tagged! {
     /// The net difference that a row's latest counts have booked, or the units of an adjustment. A surplus may be goods that
     /// were shelved before anybody booked their receipt.
+    #[derive(Copy)]
     pub struct Variance {
         /// The first of these counts, or the latest that has added units.
         1 => pub seq: Seq,
@@ -118,7 +119,8 @@ impl Variance {
 pub enum EarlierBooking<'a> {
     Receipt(&'a Arrival),
     Count(&'a Variance),
-    Adjustment(&'a Variance),
+    /// An adjustment, with the units of those that follow it before the receipt.
+    Adjustment(Variance),
 }
 
 tagged! {
@@ -131,8 +133,8 @@ tagged! {
         /// Whether the notice also stands for arrivals that are no longer listed, so that only a count closes it.
         3 => pub needs_count: bool,
         4 => pub variance: Option<Box<Variance>>,
-        /// The latest adjustment that has added units, unless a count has followed a receipt since.
-        5 => pub gain: Option<Box<Variance>>,
+        /// The adjustments that have added units, in the order in which they occurred.
+        5 => pub gains: Vec<Variance>,
     }
 }
 
@@ -142,17 +144,44 @@ impl Arrivals {
         self.list.insert(position, arrival);
     }
 
+    /// Beyond the limit, the two oldest adjustments count as one.
+    pub fn insert_gain(&mut self, gain: Variance) {
+        let position = self.gains.partition_point(|it| it.occurred_at_ms <= gain.occurred_at_ms);
+        self.gains.insert(position, gain);
+        if self.gains.len() > MAX_ARRIVALS {
+            let oldest = self.gains.remove(0);
+            self.gains[0].qty = self.gains[0].qty.saturating_add(oldest.qty);
+        }
+    }
+
     pub const fn is_empty(&self) -> bool {
-        self.list.is_empty() && self.variance.is_none() && self.gain.is_none()
+        self.list.is_empty() && self.variance.is_none() && self.gains.is_empty()
     }
 
     pub fn awaits_delivery(&self) -> bool {
-        self.variance.iter().chain(&self.gain).any(|it| it.awaits_delivery())
+        self.variance.as_deref().into_iter().chain(&self.gains).any(Variance::awaits_delivery)
     }
 
     /// Whether a receipt occurred after `earlier`, and no later than `at_ms`.
-    pub fn has_receipt_since(&self, earlier: &Variance, at_ms: i64) -> bool {
+    fn has_receipt_since(&self, earlier: &Variance, at_ms: i64) -> bool {
         self.list.iter().any(|it| earlier.occurred_at_ms < it.occurred_at_ms && it.occurred_at_ms <= at_ms)
+    }
+
+    /// Whether a count has followed both an adjustment and a receipt. The adjustment is kept, because the count may be withdrawn.
+    fn is_settled(&self, gain: &Variance, counted_at_ms: Option<i64>) -> bool {
+        counted_at_ms.is_some_and(|at_ms| self.has_receipt_since(gain, at_ms))
+    }
+
+    /// The earliest adjustment that may have added the goods of `arrival`, by itself or with the later ones.
+    fn gain_before(&self, arrival: &Arrival, counted_at_ms: Option<i64>) -> Option<Variance> {
+        let earlier = self.gains.iter().rev().filter(|it| it.occurred_at_ms < arrival.occurred_at_ms);
+        let mut qty = 0_i64;
+        let totals = earlier.take_while(|it| !self.is_settled(it, counted_at_ms)).filter_map(|gain| {
+            qty = qty.saturating_add(gain.qty);
+            let total = Variance { qty, ..*gain };
+            (total.may_include(arrival) || gain.may_include(arrival)).then_some(total)
+        });
+        totals.last()
     }
 
     /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived. One that
@@ -182,13 +211,12 @@ impl Arrivals {
     ) -> impl Iterator<Item = (EarlierBooking<'_>, &Arrival)> {
         let uncounted =
             self.list.iter().enumerate().rev().filter(move |(_, it)| Some(it.occurred_at_ms) > counted_at_ms);
-        uncounted.flat_map(|(position, later)| {
+        uncounted.flat_map(move |(position, later)| {
             let earlier = self.list[..position].iter().rev().take(MAX_ARRIVALS);
             let receipts = earlier.filter(move |it| it.may_duplicate(later)).map(EarlierBooking::Receipt);
             let count =
                 self.variance.as_deref().filter(|it| it.may_include(later)).map(EarlierBooking::Count);
-            let gain =
-                self.gain.as_deref().filter(|it| it.may_include(later)).map(EarlierBooking::Adjustment);
+            let gain = self.gain_before(later, counted_at_ms).map(EarlierBooking::Adjustment);
             receipts.chain(count).chain(gain).map(move |earlier| (earlier, later))
         })
     }
@@ -200,13 +228,17 @@ impl Arrivals {
         let expired = self.list.partition_point(|it| is_expired(it.occurred_at_ms, ARRIVALS_WINDOW_MS));
         let forgotten = expired.max(self.list.len().saturating_sub(MAX_ARRIVALS));
         let is_stale = |it: &Variance| is_expired(it.occurred_at_ms, it.window_ms());
-        if forgotten > 0 || self.variance.iter().chain(&self.gain).any(|it| is_stale(it)) {
+        if forgotten > 0 || self.variance.as_deref().into_iter().chain(&self.gains).any(is_stale) {
             let before = self.duplicates(counted_at_ms).count();
+            // Without its receipt, a settled adjustment would look open again.
+            let settled = self.gains.partition_point(|it| self.is_settled(it, counted_at_ms));
+            self.gains.drain(..settled);
             self.list.drain(..forgotten);
             self.variance.take_if(|it| is_stale(it));
-            self.gain.take_if(|it| is_stale(it));
+            self.gains.retain(|it| !is_stale(it));
             self.needs_count |= self.duplicates(counted_at_ms).count() < before;
         }
         self.list.shrink_to_fit();
+        self.gains.shrink_to_fit();
     }
 }

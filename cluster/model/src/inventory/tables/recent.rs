@@ -300,7 +300,7 @@ impl Recent {
             Memo::Review(_) => (Class::Reviews, 1),
             Memo::Arrivals(arrivals) => {
                 let class = if arrivals.awaits_delivery() { Class::Surpluses } else { Class::Arrivals };
-                (class, arrivals.list.len().max(1))
+                (class, (arrivals.list.len() + arrivals.gains.len()).max(1))
             }
             Memo::Time(_) => (Class::Documents, 1),
             Memo::Blocked(transfers) => (Class::Documents, transfers.len()),

@@ -48,7 +48,7 @@ pub struct Step {
 pub enum ArrivalChange {
     /// A receipt, a count or a reversal, by its position in [`Step::records`].
     Movement { record: usize, reporter: Option<Reporter> },
-    /// An adjustment that somebody has entered by hand, and that adds units.
+    /// An adjustment that adds units, from staff or from a till.
     Gain { record: usize },
     /// Pairing has found that these movements are one delivery, of which each reporter has told its total.
     Tallied { movements: Vec<Seq>, totals: [u64; 3], paperwork: Paperwork },

@@ -1,7 +1,7 @@
 //! Books the goods of a report that no order or transfer takes. A block may still have those that were thrown away.
 
 use super::store_events::{WASTE, plain_movement};
-use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
+use crate::inventory::commands::booking::step::{ArrivalChange, Attribution, RowName, Step};
 use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{MergedLine, part_of};
 use crate::inventory::state::Inventory;
@@ -63,6 +63,10 @@ impl Inventory {
             let (kind, qty, cause) = plain_movement(what, qty.get());
             let row = self.row_or_create(step, by, RowName { store, item });
             if self.check_bookable(row.slot(), kind, qty).is_ok() {
+                if matches!(what, Happening::Adjustment { is_gain: true }) && self.rules().filed_reports {
+                    step.arrival_changes
+                        .push((row.slot(), ArrivalChange::Gain { record: step.records.len() }));
+                }
                 self.book(step, by, row, (kind, qty, cause));
                 if matches!(what, Happening::Adjustment { .. }) {
                     self.tag_last(step, |tagged| tagged.corrects_books = true);

@@ -64,7 +64,7 @@ impl Inventory {
                         movement.filter(|it| it.tagged().is_none_or(|it| it.run.is_none()))
                     {
                         let gain = self.variance_of(row, &arrivals, movement, occurred_at_ms(movement));
-                        arrivals.gain = Some(Box::new(gain));
+                        arrivals.insert_gain(gain);
                     }
                 }
                 ArrivalChange::Tallied { movements, totals, paperwork } => {
@@ -124,7 +124,7 @@ impl Inventory {
         } else if let Some(reversal) = movement.reversal() {
             arrivals.list.retain(|it| it.seq != reversal.of);
             // A later count keeps the units of a reversed adjustment in the books.
-            arrivals.gain.take_if(|it| it.seq == reversal.of && !self.is_counted(row, reversal.occurred_at));
+            arrivals.gains.retain(|it| it.seq != reversal.of || self.is_counted(row, reversal.occurred_at));
         } else if let Some(arrival) = self.arrival_of(row, movement, reporter) {
             arrivals.insert(arrival);
         }
@@ -134,10 +134,6 @@ impl Inventory {
         let Some(tagged) = movement.tagged() else { return };
         let Some(count) = tagged.count.filter(|count| !count.is_superseded) else { return };
         let found = self.variance_of(row, arrivals, movement, count.time.utc(self.clock.utc()).0);
-        if arrivals.gain.as_deref().is_some_and(|gain| arrivals.has_receipt_since(gain, found.occurred_at_ms))
-        {
-            arrivals.gain = None;
-        }
         // Opening stock is no surplus, and one nightly file can change millions of rows.
         let is_opening = movement.version <= 2 && movement.qty == movement.on_hand();
         let is_kept = found.qty != 0 && (found.was_delivery_due || !(is_opening || tagged.book_entry));
@@ -219,7 +215,7 @@ impl Inventory {
             }
             EarlierBooking::Adjustment(gain) => {
                 let text = format!(
-                    "adjustment {} added {}, and movement {} then received {}. If they are the same goods, count the item",
+                    "adjustments from movement {} on added {}, and movement {} then received {}. If they are the same goods, count the item",
                     gain.seq, gain.qty, later.seq, later.qty
                 );
                 (gain.seq, gain.qty.unsigned_abs(), text)
@@ -244,9 +240,9 @@ const fn cause_of(earlier: EarlierBooking<'_>) -> &'static str {
     }
 }
 
-/// Whether a movement is a look at the shelf. A file may only repeat the doubled books, unless it takes most of the latest receipt back.
+/// Whether a movement is a look at the shelf. A file may be as wrong as the books, unless it takes exactly the latest receipt back.
 fn settles_doubt(movement: &Movement, arrivals: &Arrivals) -> bool {
-    let takes_back = |it: &Arrival| movement.qty < 0 && movement.qty.unsigned_abs() > it.qty / 2;
+    let takes_back = |it: &Arrival| movement.qty < 0 && movement.qty.unsigned_abs() == it.qty;
     movement.tagged().is_some_and(|tagged| {
         tagged.count.is_some_and(|count| !count.is_superseded)
             && (!tagged.book_entry || arrivals.list.last().is_some_and(takes_back))
