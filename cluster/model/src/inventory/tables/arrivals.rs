@@ -167,21 +167,40 @@ impl Arrivals {
         self.list.iter().any(|it| earlier.occurred_at_ms < it.occurred_at_ms && it.occurred_at_ms <= at_ms)
     }
 
-    /// Whether a count has followed both an adjustment and a receipt. The adjustment is kept, because the count may be withdrawn.
-    fn is_settled(&self, gain: &Variance, counted_at_ms: Option<i64>) -> bool {
-        counted_at_ms.is_some_and(|at_ms| self.has_receipt_since(gain, at_ms))
+    /// How many of the oldest adjustments a count has settled. It settles one if the receipts in between have covered its units and
+    /// those of the later ones. Otherwise more of its goods may yet be received. They are kept, because the count may be withdrawn.
+    fn settled_gains(&self, counted_at_ms: Option<i64>) -> usize {
+        let is_counted = |at_ms: i64| Some(at_ms) <= counted_at_ms;
+        let is_settled = |position: usize| {
+            let gains = self.gains[position..].iter().filter(|it| is_counted(it.occurred_at_ms));
+            let added: u128 = gains.map(|it| u128::from(it.qty.unsigned_abs())).sum();
+            let since_ms = self.gains[position].occurred_at_ms;
+            let receipts =
+                self.list.iter().filter(|it| it.occurred_at_ms > since_ms && is_counted(it.occurred_at_ms));
+            is_counted(since_ms) && receipts.map(|it| u128::from(it.qty)).sum::<u128>() >= added
+        };
+        (0..self.gains.len()).take_while(|&position| is_settled(position)).count()
     }
 
-    /// The earliest adjustment that may have added the goods of `arrival`, by itself or with the later ones.
-    fn gain_before(&self, arrival: &Arrival, counted_at_ms: Option<i64>) -> Option<Variance> {
-        let earlier = self.gains.iter().rev().filter(|it| it.occurred_at_ms < arrival.occurred_at_ms);
+    /// The earliest of the open `gains` that may have added the goods of `arrival`, by itself or with the later ones.
+    fn gain_before(gains: &[Variance], arrival: &Arrival) -> Option<Variance> {
+        let earlier = gains.iter().rev().filter(|it| it.occurred_at_ms < arrival.occurred_at_ms);
         let mut qty = 0_i64;
-        let totals = earlier.take_while(|it| !self.is_settled(it, counted_at_ms)).filter_map(|gain| {
+        let totals = earlier.filter_map(|gain| {
             qty = qty.saturating_add(gain.qty);
             let total = Variance { qty, ..*gain };
             (total.may_include(arrival) || gain.may_include(arrival)).then_some(total)
         });
         totals.last()
+    }
+
+    /// Whether removing `qty` takes back the latest receipt, and no larger surplus or adjustment came before that.
+    pub fn is_settled_by_removing(&self, qty: u64) -> bool {
+        self.list.last().is_some_and(|latest| {
+            let surplus = self.variance.as_deref().copied().filter(|it| it.may_include(latest));
+            let mut earlier = surplus.into_iter().chain(Self::gain_before(&self.gains, latest));
+            latest.qty == qty && earlier.all(|it| it.qty.unsigned_abs() <= qty)
+        })
     }
 
     /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived. One that
@@ -211,12 +230,13 @@ impl Arrivals {
     ) -> impl Iterator<Item = (EarlierBooking<'_>, &Arrival)> {
         let uncounted =
             self.list.iter().enumerate().rev().filter(move |(_, it)| Some(it.occurred_at_ms) > counted_at_ms);
+        let gains = &self.gains[self.settled_gains(counted_at_ms)..];
         uncounted.flat_map(move |(position, later)| {
             let earlier = self.list[..position].iter().rev().take(MAX_ARRIVALS);
             let receipts = earlier.filter(move |it| it.may_duplicate(later)).map(EarlierBooking::Receipt);
             let count =
                 self.variance.as_deref().filter(|it| it.may_include(later)).map(EarlierBooking::Count);
-            let gain = self.gain_before(later, counted_at_ms).map(EarlierBooking::Adjustment);
+            let gain = Self::gain_before(gains, later).map(EarlierBooking::Adjustment);
             receipts.chain(count).chain(gain).map(move |earlier| (earlier, later))
         })
     }
@@ -231,7 +251,7 @@ impl Arrivals {
         if forgotten > 0 || self.variance.as_deref().into_iter().chain(&self.gains).any(is_stale) {
             let before = self.duplicates(counted_at_ms).count();
             // Without its receipt, a settled adjustment would look open again.
-            let settled = self.gains.partition_point(|it| self.is_settled(it, counted_at_ms));
+            let settled = self.settled_gains(counted_at_ms);
             self.gains.drain(..settled);
             self.list.drain(..forgotten);
             self.variance.take_if(|it| is_stale(it));

@@ -242,10 +242,9 @@ const fn cause_of(earlier: EarlierBooking<'_>) -> &'static str {
 
 /// Whether a movement is a look at the shelf. A file may be as wrong as the books, unless it takes exactly the latest receipt back.
 fn settles_doubt(movement: &Movement, arrivals: &Arrivals) -> bool {
-    let takes_back = |it: &Arrival| movement.qty < 0 && movement.qty.unsigned_abs() == it.qty;
+    let takes_back = || movement.qty < 0 && arrivals.is_settled_by_removing(movement.qty.unsigned_abs());
     movement.tagged().is_some_and(|tagged| {
-        tagged.count.is_some_and(|count| !count.is_superseded)
-            && (!tagged.book_entry || arrivals.list.last().is_some_and(takes_back))
+        tagged.count.is_some_and(|count| !count.is_superseded) && (!tagged.book_entry || takes_back())
     })
 }
 
