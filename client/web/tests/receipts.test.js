@@ -39,5 +39,6 @@ test("counts and adjustments that added units while a delivery was expected may 
   assert.deepEqual(added("SHIPPED", announced, count(12), count(-12)), []);
   assert.deepEqual(added("SHIPPED", announced, count(-3), count(3, { alreadyCounted: true })), []);
   assert.deepEqual(added("SHIPPED", announced, count(12), { kind: "REVERSED", reversesSeq: 2 }), []);
+  assert.deepEqual(added("SHIPPED", count(10, { version: 2, onHand: 10 }), count(3, { version: 3, onHand: 13 })), [2]);
   assert.deepEqual(added("RECEIVED", announced, count(12), arrived), []);
 });

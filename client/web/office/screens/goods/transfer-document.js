@@ -159,7 +159,9 @@ export function addedCorrections({ lines }, history) {
   // A shipment leaves no movement at its destination, so the search then ends at the item's previous delivery or its creation.
   const start = announcement ?? history.find(({ kind, receiptKind }) => kind === "TRANSFER_IN" || receiptKind === "DELIVERY");
   const corrections = history.filter(({ seq, kind }) => seq > (start?.seq ?? 0) && (kind === "COUNTED" || kind === "ADJUSTED"));
-  const standing = corrections.filter(({ seq }) => !history.some(({ reversesSeq }) => reversesSeq === seq));
+  /** @param {M} movement */
+  const isOpeningStock = ({ version, qty, onHand }) => !announcement && version <= 2 && qty === onHand;
+  const standing = corrections.filter((it) => !isOpeningStock(it) && !history.some(({ reversesSeq }) => reversesSeq === it.seq));
   const total = standing.reduce((sum, { qty }) => sum + qty, 0);
   return total > 0 ? standing.filter(({ qty, alreadyCounted }) => qty > 0 && !alreadyCounted) : [];
 }
