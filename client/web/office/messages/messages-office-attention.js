@@ -23,6 +23,8 @@ export const text = messages({
   firstReceipt: { en: "First receipt", es: "Primera recepción", pt: "Primeiro recebimento" },
   countedSurplus: { en: "Surplus in the count", es: "Sobrante en el conteo", pt: "Sobra na contagem" },
   adjustedIn: { en: "Added by adjustments", es: "Sumado con ajustes", pt: "Somado por ajustes" },
+  receivedFirst: { en: "Received", es: "Recibido", pt: "Recebido" },
+  removedByFile: { en: "Removed by the file", es: "Quitado por el archivo", pt: "Retirado pelo arquivo" },
   receivedLater: { en: "Received afterwards", es: "Recibido después", pt: "Recebido depois" },
   allClear: { en: "Nothing needs attention here.", es: "Aquí nada requiere atención.", pt: "Nada requer atenção aqui." },
   letters: { en: "Dead letters", es: "Rechazos y avisos", pt: "Rejeições e avisos" },

@@ -72,6 +72,16 @@ export const causes = messages({
     es: "Un ajuste puede haber sumado una entrega antes de recibirla",
     pt: "Um ajuste pode ter somado uma entrega antes de ela ser recebida",
   },
+  adjusted_after_receipt: {
+    en: "An adjustment may have added a delivery that was already received",
+    es: "Un ajuste puede haber sumado una entrega ya recibida",
+    pt: "Um ajuste pode ter somado uma entrega já recebida",
+  },
+  receipt_removed_by_import: {
+    en: "A stock file may have removed a delivery",
+    es: "Un archivo de stock puede haber quitado una entrega",
+    pt: "Um arquivo de estoque pode ter retirado uma entrega",
+  },
   sale_before_order: {
     en: "A sale is older than the order with its number",
     es: "Una venta es anterior al pedido con su número",
@@ -339,6 +349,16 @@ export const remedies = messages({
     en: "An adjustment added units, and a delivery was received afterwards. If they are the same goods, the stock has them twice. Count the item, which corrects the stock and closes this notice. Reports show that correction as a loss. To avoid it, receive goods instead of adjusting them in.",
     es: "Un ajuste sumó unidades y después se recibió una entrega. Si es la misma mercadería, figura dos veces en el stock. Cuente el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida. Para evitarlo, reciba la mercadería en vez de sumarla con un ajuste.",
     pt: "Um ajuste somou unidades e depois uma entrega foi recebida. Se for a mesma mercadoria, ela consta duas vezes no estoque. Conte o item: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda. Para evitar, receba a mercadoria em vez de somá-la com um ajuste.",
+  },
+  adjusted_after_receipt: {
+    en: "A delivery was received, and an adjustment then added the same quantity. If they are the same goods, the stock has them twice. Count the item, which corrects the stock and closes this notice. Reports show that correction as a loss.",
+    es: "Se recibió una entrega y después un ajuste sumó la misma cantidad. Si es la misma mercadería, figura dos veces en el stock. Cuente el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida.",
+    pt: "Uma entrega foi recebida e depois um ajuste somou a mesma quantidade. Se for a mesma mercadoria, ela consta duas vezes no estoque. Conte o item: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda.",
+  },
+  receipt_removed_by_import: {
+    en: "A delivery was received, and a stock file then removed the same quantity. The system that made the file may not have the delivery yet. Enter it there, and count the item. A later file that has the delivery also closes this notice.",
+    es: "Se recibió una entrega y después un archivo de stock quitó la misma cantidad. Puede que el sistema que generó el archivo aún no tenga la entrega. Regístrela allí y cuente el artículo. Un archivo posterior que incluya la entrega también cierra este aviso.",
+    pt: "Uma entrega foi recebida e depois um arquivo de estoque retirou a mesma quantidade. O sistema que gerou o arquivo talvez ainda não tenha a entrega. Registre-a nele e conte o item. Um arquivo posterior que inclua a entrega também fecha este aviso.",
   },
   sale_before_order: {
     en: "It was booked as an ordinary sale. If it was for the order, check the till's clock, and have the sale voided and the order handed over.",

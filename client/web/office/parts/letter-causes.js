@@ -6,11 +6,13 @@ import { h } from "../../shared/elements.js";
 import { text } from "../messages/messages-office-attention.js";
 import { causes, remedies } from "../messages/messages-office-causes.js";
 
-/** The notices about goods that may be booked twice, with the title of their first booking. A count of the item closes them. */
-export const FIRST_BOOKINGS = new Map([
-  ["possible_double_receipt", text.firstReceipt],
-  ["counted_before_receipt", text.countedSurplus],
-  ["adjusted_before_receipt", text.adjustedIn],
+/** The notices about two bookings that may be of the same goods, with the title of each. A count of the item closes them. */
+export const BOOKING_TITLES = new Map([
+  ["possible_double_receipt", { first: text.firstReceipt, second: text.receivedLater }],
+  ["counted_before_receipt", { first: text.countedSurplus, second: text.receivedLater }],
+  ["adjusted_before_receipt", { first: text.adjustedIn, second: text.receivedLater }],
+  ["adjusted_after_receipt", { first: text.receivedFirst, second: text.adjustedIn }],
+  ["receipt_removed_by_import", { first: text.receivedFirst, second: text.removedByFile }],
 ]);
 
 /** @type {(cause: string) => cause is keyof typeof causes} Any sender can store a letter with a cause of its own. */

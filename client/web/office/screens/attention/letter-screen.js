@@ -17,7 +17,7 @@ import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page } from "../../parts/layout.js";
-import { FIRST_BOOKINGS, causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
+import { BOOKING_TITLES, causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { balanceUrl, link, loadReferences, orderLink } from "../../parts/links.js";
 import { storeColumn, timeColumn } from "../../parts/table.js";
 import { countAction } from "../stock/stock-actions.js";
@@ -138,10 +138,10 @@ function differenceColumns() {
   ];
 }
 
-/** @type {(firstTitle: string, itemId: string) => import("../../parts/table.js").Column<ShownLetter>[]} */
-const bookingColumns = (firstTitle, itemId) => [
-  { title: firstTitle, show: ({ event }) => amount(event.earlierQty, itemId), isNumber: true },
-  { title: text.receivedLater(), show: ({ event }) => amount(event.qty, itemId), isNumber: true },
+/** @type {(titles: Record<"first" | "second", () => string>, itemId: string) => import("../../parts/table.js").Column<ShownLetter>[]} */
+const bookingColumns = ({ first, second }, itemId) => [
+  { title: first(), show: ({ event }) => amount(event.earlierQty, itemId), isNumber: true },
+  { title: second(), show: ({ event }) => amount(event.qty, itemId), isNumber: true },
 ];
 
 /** @param {Group} group */
@@ -178,9 +178,9 @@ export async function letterGroupScreen({ ids: [cause], query }) {
   const itemId = group.itemId ?? "";
   // The columns then say all that the English details do.
   const hasDifferences = cause === UNEXPLAINED_STOCK && shown.every(({ event }) => "difference" in event);
-  const isSettledByCount = FIRST_BOOKINGS.has(cause);
-  const firstBooking = FIRST_BOOKINGS.get(cause)?.();
-  const hasBookings = firstBooking && shown.every(({ event }) => [event.earlierQty, event.qty].every(Number.isSafeInteger));
+  const isSettledByCount = BOOKING_TITLES.has(cause);
+  const titles = BOOKING_TITLES.get(cause);
+  const hasBookings = titles && shown.every(({ event }) => [event.earlierQty, event.qty].every(Number.isSafeInteger));
   const letters = await listCard({
     name: "letters",
     title: group.count > group.letters.length ? text.oldestLetters({ count: group.letters.length }) : text.letters(),
@@ -206,7 +206,7 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       },
       shown.some(({ event }) => event.type) && { title: text.event(), show: eventText },
       shown.some((letter) => documentLink(letter, cause)) && { title: common.document(), show: (letter) => documentLink(letter, cause) },
-      ...(hasBookings ? bookingColumns(firstBooking, itemId) : []),
+      ...(hasBookings ? bookingColumns(titles, itemId) : []),
       ...(hasDifferences ? differenceColumns() : []),
       hasDifferences &&
         shown.some(isUnbookable) && { title: common.notes(), show: (letter) => isUnbookable(letter) && tills.notBookable() },

@@ -14,7 +14,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, field, quantityInput, radio } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { banner, facts, hint } from "../../parts/layout.js";
-import { FIRST_BOOKINGS } from "../../parts/letter-causes.js";
+import { BOOKING_TITLES } from "../../parts/letter-causes.js";
 import { oncePerAttempt } from "./stock-fields.js";
 import { readLines } from "./stocktake-review.js";
 
@@ -79,7 +79,7 @@ export const canAcceptBooks = ({ expected }) => typeof expected === "number" && 
 /** @type {(storeId: string, itemId: string) => Promise<boolean>} Whether a notice is open that the item's next count closes. */
 async function awaitsCount(storeId, itemId) {
   const page = await find("/dead-letter-groups", { storeId, itemId, letters: 1 });
-  return (page?.groups ?? []).some((/** @type {{ cause: string }} */ { cause }) => FIRST_BOOKINGS.has(cause));
+  return (page?.groups ?? []).some((/** @type {{ cause: string }} */ { cause }) => BOOKING_TITLES.has(cause));
 }
 
 /**

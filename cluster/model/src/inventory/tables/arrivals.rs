@@ -3,8 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::Seq;
 use crate::codec::tagged::tagged;
+use crate::{Reporter, Seq};
 
 /// Receipts within this time of each other may be of the same lorry, and older ones stay on their delivery. It spans a weekend, and
 /// its end falls between the deliveries of two mornings.
@@ -39,7 +39,7 @@ pub struct Arrival {
     pub paperwork: Paperwork,
     /// A hash that the spellings of its reference share.
     pub reference: u32,
-    /// By [`crate::Reporter`], whether it has reported these goods.
+    /// By [`Reporter`], whether it has reported these goods.
     pub reporters: [bool; 3],
 }
 
@@ -98,6 +98,11 @@ impl Variance {
         if self.awaits_delivery() { OVERDUE_DELIVERY_MS } else { ARRIVALS_WINDOW_MS }
     }
 
+    fn follows(&self, arrival: &Arrival, limit_ms: u64) -> bool {
+        arrival.occurred_at_ms < self.occurred_at_ms
+            && self.occurred_at_ms.abs_diff(arrival.occurred_at_ms) <= limit_ms
+    }
+
     /// Theft hides a part of the surplus, and so do boxes that are still unopened. A few stray units do not explain a large delivery.
     fn may_include(&self, arrival: &Arrival) -> bool {
         let surplus = u64::try_from(self.qty).unwrap_or(0);
@@ -114,13 +119,17 @@ impl Variance {
     }
 }
 
-/// The earlier booking that may be of the same goods as a receipt.
+/// The other booking that may be of the same goods as a receipt.
 #[derive(Clone, Copy)]
-pub enum EarlierBooking<'a> {
+pub enum OtherBooking<'a> {
     Receipt(&'a Arrival),
     Count(&'a Variance),
     /// An adjustment, with the units of those that follow it before the receipt.
     Adjustment(Variance),
+    /// An adjustment that has added the same quantity after the receipt.
+    LaterAdjustment(&'a Variance),
+    /// An import's book entry that has removed the same quantity after the receipt.
+    Import(&'a Variance),
 }
 
 tagged! {
@@ -203,6 +212,18 @@ impl Arrivals {
         })
     }
 
+    /// The first of the receipts that a book entry has removed. A file that is made from the till's stock lacks those of other reporters.
+    pub fn removed_by(&self, entry: &Variance) -> Option<&Arrival> {
+        let is_missing =
+            |it: &&Arrival| !it.reporters[Reporter::Till as usize] && entry.follows(it, SAME_ARRIVAL_MS);
+        first_of_total(self.list.iter().filter(is_missing), entry.qty.checked_neg()?)
+    }
+
+    /// Whether `qty` is that of one receipt, or of several in a row.
+    pub fn has_receipts_of(&self, qty: i64) -> bool {
+        (1..=self.list.len()).any(|end| first_of_total(self.list[..end].iter(), qty).is_some())
+    }
+
     /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived. One that
     /// takes back only a part of it after a receipt leaves the rest for the delivery's other boxes.
     pub fn continued_by(&self, count: &Variance) -> Option<Variance> {
@@ -216,8 +237,11 @@ impl Arrivals {
             return None;
         }
         let dated = if count.qty > 0 { count } else { earlier };
+        // The receipt is then accounted for, so that a further count which agrees keeps the rest.
+        let occurred_at_ms = if follows_receipt { count.occurred_at_ms } else { dated.occurred_at_ms };
         Some(Variance {
             qty: earlier.qty.saturating_add(count.qty),
+            occurred_at_ms,
             was_delivery_due: count.was_delivery_due,
             ..*dated
         })
@@ -227,17 +251,21 @@ impl Arrivals {
     pub fn duplicates(
         &self,
         counted_at_ms: Option<i64>,
-    ) -> impl Iterator<Item = (EarlierBooking<'_>, &Arrival)> {
+    ) -> impl Iterator<Item = (OtherBooking<'_>, &Arrival)> {
         let uncounted =
             self.list.iter().enumerate().rev().filter(move |(_, it)| Some(it.occurred_at_ms) > counted_at_ms);
         let gains = &self.gains[self.settled_gains(counted_at_ms)..];
         uncounted.flat_map(move |(position, later)| {
             let earlier = self.list[..position].iter().rev().take(MAX_ARRIVALS);
-            let receipts = earlier.filter(move |it| it.may_duplicate(later)).map(EarlierBooking::Receipt);
-            let count =
-                self.variance.as_deref().filter(|it| it.may_include(later)).map(EarlierBooking::Count);
-            let gain = Self::gain_before(gains, later).map(EarlierBooking::Adjustment);
-            receipts.chain(count).chain(gain).map(move |earlier| (earlier, later))
+            let receipts = earlier.filter(move |it| it.may_duplicate(later)).map(OtherBooking::Receipt);
+            let count = self.variance.as_deref().filter(|it| it.may_include(later)).map(OtherBooking::Count);
+            let gain = Self::gain_before(gains, later).map(OtherBooking::Adjustment);
+            let repeated = self
+                .gains
+                .iter()
+                .find(|it| it.qty.unsigned_abs() == later.qty && it.follows(later, SAME_ARRIVAL_MS));
+            let others = receipts.chain(count).chain(gain).chain(repeated.map(OtherBooking::LaterAdjustment));
+            others.map(move |other| (other, later))
         })
     }
 
@@ -261,4 +289,16 @@ impl Arrivals {
         self.list.shrink_to_fit();
         self.gains.shrink_to_fit();
     }
+}
+
+/// The first of the latest `receipts` that add up to `qty`.
+fn first_of_total<'a>(
+    receipts: impl DoubleEndedIterator<Item = &'a Arrival>,
+    qty: i64,
+) -> Option<&'a Arrival> {
+    let mut total = 0_i128;
+    receipts.rev().find(|it| {
+        total += i128::from(it.qty);
+        total == i128::from(qty)
+    })
 }

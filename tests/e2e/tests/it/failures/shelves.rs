@@ -414,6 +414,9 @@ async fn check_dead_letters(node: &Http) {
             "adjusted_before_receipt" => {
                 movements[0]["kind"] == "ADJUSTED" && movements[0]["qty"].as_i64() > Some(0)
             }
+            "adjusted_after_receipt" => {
+                movements[1]["kind"] == "ADJUSTED" && movements[1]["qty"] == movements[0]["qty"]
+            }
             _ => false,
         };
         assert!(is_justified, "{letter}");

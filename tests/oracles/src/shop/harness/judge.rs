@@ -314,11 +314,12 @@ impl Judge {
         body["notice"] == "possible_double_receipt" && is_unannounced("earlierSeq") != is_unannounced("seq")
     }
 
-    /// Whether a notice sets found goods beside a later delivery. No report tells those from a delivery that was shelved first.
+    /// Whether a notice sets found goods beside a delivery. No report tells those from a delivery that was also adjusted in.
     pub(super) fn is_of_found_goods(&self, notice: &DeadLetterView) -> bool {
         let body: serde_json::Value = serde_json::from_slice(notice.body.as_bytes()).unwrap_or_default();
-        body["notice"] == "adjusted_before_receipt"
-            && body["earlierSeq"].as_u64().is_some_and(|seq| self.finds.contains(&seq))
+        let is_find = |member: &str| body[member].as_u64().is_some_and(|seq| self.finds.contains(&seq));
+        (body["notice"] == "adjusted_before_receipt" && is_find("earlierSeq"))
+            || (body["notice"] == "adjusted_after_receipt" && is_find("seq"))
     }
 
     /// Whether a notice is about a surplus on a shelf whose reports are not all in. A count never finds one once they are.

@@ -1,6 +1,6 @@
 //! Tells a person about a delivery that may have been booked twice. For example, staff receive it on its document, and the till books it
 //! under a number of its own. Or it is counted or added with an adjustment, and only then received. Both stay booked, because they may
-//! be different goods.
+//! be different goods. It also tells of a receipt that an import has removed.
 //!
 //! The check reads each command's movements, so it covers every way to book or take back a receipt or a count.
 
@@ -10,7 +10,7 @@ use super::notices::{cause_about, raise};
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{ArrivalChange, Step};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::arrivals::{Arrival, Arrivals, EarlierBooking, Paperwork, Variance};
+use crate::inventory::tables::arrivals::{Arrival, Arrivals, OtherBooking, Paperwork, Variance};
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::transfers::hash_of;
@@ -21,6 +21,8 @@ use crate::{
 const POSSIBLE_DOUBLE_RECEIPT: &str = "possible_double_receipt";
 const COUNTED_BEFORE_RECEIPT: &str = "counted_before_receipt";
 const ADJUSTED_BEFORE_RECEIPT: &str = "adjusted_before_receipt";
+const ADJUSTED_AFTER_RECEIPT: &str = "adjusted_after_receipt";
+const RECEIPT_REMOVED_BY_IMPORT: &str = "receipt_removed_by_import";
 
 /// A delivery may come this long before its expected time.
 const EARLY_DELIVERY_MS: i64 = 24 * 60 * 60_000;
@@ -48,6 +50,7 @@ impl Inventory {
         };
         let mut arrivals = known.clone();
         let mut is_counted = false;
+        let mut restated = None;
         for (_, change) in changes {
             match change {
                 ArrivalChange::Movement { record, reporter } => {
@@ -55,6 +58,9 @@ impl Inventory {
                         continue;
                     };
                     is_counted |= settles_doubt(movement, &arrivals);
+                    if !arrivals.list.is_empty() {
+                        restated = self.restatement(movement).or(restated);
+                    }
                     self.follow_movement(row, &mut arrivals, movement, *reporter);
                 }
                 ArrivalChange::Gain { record } => {
@@ -83,6 +89,9 @@ impl Inventory {
         let counted = self.latest_count(row).map(|count| count.utc(self.clock.utc()).0);
         let noticed_cause = self.open_notice(step, letter_of(&key)).map(|it| it.code.as_str());
         let has_notice = noticed_cause.is_some();
+        // A later file has the receipt, or the import is undone.
+        is_counted |= noticed_cause == Some(RECEIPT_REMOVED_BY_IMPORT)
+            && restated.is_some_and(|it| arrivals.has_receipts_of(it.qty));
         // A notice outlasts the record of its arrivals, and a book entry that has not settled it.
         let is_restated = known.noticed_at_ms.is_some() && known.noticed_at_ms <= counted;
         arrivals.needs_count =
@@ -94,18 +103,38 @@ impl Inventory {
                 if noticed_at_ms > known.noticed_at_ms
                     || noticed_cause.is_some_and(|it| it != cause_of(pair.0)) =>
             {
-                self.notify_of_double_receipt(step, &key, pair);
+                self.notify_of_receipt(step, &key, pair);
             }
             None if !arrivals.needs_count && (has_notice || known.noticed_at_ms.is_some()) => {
                 step.notices.push(Notice::Close(letter_of(&key)));
             }
             _ => {}
         }
+        // After a notice, even a deleted one, the file may only have corrected a doubled receipt.
+        if !has_notice
+            && known.noticed_at_ms.or(noticed_at_ms).is_none()
+            && let Some(entry) = &restated
+            && let Some(receipt) = arrivals.removed_by(entry)
+        {
+            self.notify_of_receipt(step, &key, (OtherBooking::Import(entry), receipt));
+            arrivals.needs_count = true;
+        }
         arrivals.noticed_at_ms = noticed_at_ms;
         arrivals.forget_oldest(counted);
         if arrivals != known {
             self.set_memo(memo, (!arrivals.is_empty()).then_some(Memo::Arrivals(arrivals)));
         }
+    }
+
+    /// What an import's book entry has changed, or what withdrawing a count has added.
+    fn restatement(&self, movement: &Movement) -> Option<Variance> {
+        let occurred_at_ms = if movement.withdraws_count() && movement.qty > 0 {
+            movement.at_utc.0
+        } else {
+            let count = movement.tagged().filter(|it| it.book_entry)?.count.filter(|it| !it.is_superseded)?;
+            count.time.utc(self.clock.utc()).0
+        };
+        Some(Variance { seq: movement.seq, occurred_at_ms, qty: movement.qty, was_delivery_due: false })
     }
 
     fn follow_movement(
@@ -180,51 +209,70 @@ impl Inventory {
         })
     }
 
-    fn notify_of_double_receipt(
+    fn notify_of_receipt(
         &self,
         step: &mut Step,
         row: &RowKey,
-        (earlier, later): (EarlierBooking<'_>, &Arrival),
+        (other, receipt): (OtherBooking<'_>, &Arrival),
     ) {
         // A chain that books every delivery twice must keep room for the events that could not be booked.
         let has_notice = self.open_notice(step, letter_of(row)).is_some();
         if !has_notice && self.letters.len() >= self.config.max_dead_letters / 2 {
             return;
         }
-        let (earlier_seq, earlier_qty, text) = match earlier {
-            EarlierBooking::Receipt(receipt) => {
-                let doubt = if receipt.has_document() && later.has_document() {
+        let (other_seq, other_qty, text) = match other {
+            OtherBooking::Receipt(earlier) => {
+                let doubt = if earlier.has_document() && receipt.has_document() {
                     "for a document of half as many"
-                } else if receipt.repeats(later) {
+                } else if earlier.repeats(receipt) {
                     "under the same reference"
                 } else {
                     "without a common reference"
                 };
                 let text = format!(
                     "movements {} and {} received {} and {} {doubt}. If they are one delivery, reverse one or count the item",
-                    receipt.seq, later.seq, receipt.qty, later.qty
+                    earlier.seq, receipt.seq, earlier.qty, receipt.qty
                 );
-                (receipt.seq, receipt.qty, text)
+                (earlier.seq, earlier.qty, text)
             }
-            EarlierBooking::Count(surplus) => {
+            OtherBooking::Count(surplus) => {
                 let text = format!(
                     "count {} found {} more than the books, and movement {} then received {}. If the count included those goods, count the item again",
-                    surplus.seq, surplus.qty, later.seq, later.qty
+                    surplus.seq, surplus.qty, receipt.seq, receipt.qty
                 );
                 (surplus.seq, surplus.qty.unsigned_abs(), text)
             }
-            EarlierBooking::Adjustment(gain) => {
+            OtherBooking::Adjustment(gain) => {
                 let text = format!(
                     "adjustments from movement {} on added {}, and movement {} then received {}. If they are the same goods, count the item",
-                    gain.seq, gain.qty, later.seq, later.qty
+                    gain.seq, gain.qty, receipt.seq, receipt.qty
                 );
                 (gain.seq, gain.qty.unsigned_abs(), text)
+            }
+            OtherBooking::LaterAdjustment(gain) => {
+                let text = format!(
+                    "movement {} received {}, and adjustment {} then added as many. If they are the same goods, count the item",
+                    receipt.seq, receipt.qty, gain.seq
+                );
+                (gain.seq, receipt.qty, text)
+            }
+            OtherBooking::Import(entry) => {
+                let qty = entry.qty.unsigned_abs();
+                let text = format!(
+                    "receipts from movement {} on added {qty}, and an import removed as many in movement {}. If the file lacked those goods, count the item",
+                    receipt.seq, entry.seq
+                );
+                (entry.seq, qty, text)
             }
         };
         // A stored letter would keep its body.
         step.notices.push(Notice::Close(letter_of(row)));
-        let body = json!({ "earlierSeq": earlier_seq.0, "earlierQty": earlier_qty, "seq": later.seq.0, "qty": later.qty });
-        raise(step, letter_of(row), &row.store, cause_about(cause_of(earlier), &row.item), body, &text);
+        let body = if matches!(other, OtherBooking::LaterAdjustment(_) | OtherBooking::Import(_)) {
+            json!({ "earlierSeq": receipt.seq.0, "earlierQty": other_qty, "seq": other_seq.0, "qty": other_qty })
+        } else {
+            json!({ "earlierSeq": other_seq.0, "earlierQty": other_qty, "seq": receipt.seq.0, "qty": receipt.qty })
+        };
+        raise(step, letter_of(row), &row.store, cause_about(cause_of(other), &row.item), body, &text);
     }
 }
 
@@ -232,11 +280,13 @@ fn occurred_at_ms(movement: &Movement) -> i64 {
     movement.fact().and_then(|it| it.occurred_at).unwrap_or(movement.at_utc).0
 }
 
-const fn cause_of(earlier: EarlierBooking<'_>) -> &'static str {
-    match earlier {
-        EarlierBooking::Receipt(_) => POSSIBLE_DOUBLE_RECEIPT,
-        EarlierBooking::Count(_) => COUNTED_BEFORE_RECEIPT,
-        EarlierBooking::Adjustment(_) => ADJUSTED_BEFORE_RECEIPT,
+const fn cause_of(other: OtherBooking<'_>) -> &'static str {
+    match other {
+        OtherBooking::Receipt(_) => POSSIBLE_DOUBLE_RECEIPT,
+        OtherBooking::Count(_) => COUNTED_BEFORE_RECEIPT,
+        OtherBooking::Adjustment(_) => ADJUSTED_BEFORE_RECEIPT,
+        OtherBooking::LaterAdjustment(_) => ADJUSTED_AFTER_RECEIPT,
+        OtherBooking::Import(_) => RECEIPT_REMOVED_BY_IMPORT,
     }
 }
 
