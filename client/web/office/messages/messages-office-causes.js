@@ -351,14 +351,14 @@ export const remedies = messages({
     pt: "Um ajuste somou unidades e depois uma entrega foi recebida. Se for a mesma mercadoria, ela consta duas vezes no estoque. Conte o item: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda. Para evitar, receba a mercadoria em vez de somá-la com um ajuste.",
   },
   adjusted_after_receipt: {
-    en: "A delivery was received, and an adjustment then added the same quantity. If they are the same goods, the stock has them twice. Count the item, which corrects the stock and closes this notice. Reports show that correction as a loss.",
-    es: "Se recibió una entrega y después un ajuste sumó la misma cantidad. Si es la misma mercadería, figura dos veces en el stock. Cuente el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida.",
-    pt: "Uma entrega foi recebida e depois um ajuste somou a mesma quantidade. Se for a mesma mercadoria, ela consta duas vezes no estoque. Conte o item: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda.",
+    en: "A delivery was received, and adjustments then added units. If they are the same goods, the stock has them twice. Count the item, which corrects the stock and closes this notice. Reports show that correction as a loss.",
+    es: "Se recibió una entrega y después se sumaron unidades con ajustes. Si es la misma mercadería, figura dos veces en el stock. Cuente el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida.",
+    pt: "Uma entrega foi recebida e depois ajustes somaram unidades. Se for a mesma mercadoria, ela consta duas vezes no estoque. Conte o item: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda.",
   },
   receipt_removed_by_import: {
-    en: "A delivery was received, and a stock file then removed the same quantity. The system that made the file may not have the delivery yet. Enter it there, and count the item. A later file that has the delivery also closes this notice.",
-    es: "Se recibió una entrega y después un archivo de stock quitó la misma cantidad. Puede que el sistema que generó el archivo aún no tenga la entrega. Regístrela allí y cuente el artículo. Un archivo posterior que incluya la entrega también cierra este aviso.",
-    pt: "Uma entrega foi recebida e depois um arquivo de estoque retirou a mesma quantidade. O sistema que gerou o arquivo talvez ainda não tenha a entrega. Registre-a nele e conte o item. Um arquivo posterior que inclua a entrega também fecha este aviso.",
+    en: "A delivery was received, and a stock file then lowered the stock by about as much or more. The system that made the file may not have the delivery yet. Enter it there, and count the item. A later file that brings all those units back also closes this notice.",
+    es: "Se recibió una entrega y después un archivo de stock quitó una cantidad parecida o mayor. Puede que el sistema que generó el archivo aún no tenga la entrega. Regístrela allí y cuente el artículo. Un archivo posterior que devuelva todas esas unidades también cierra este aviso.",
+    pt: "Uma entrega foi recebida e depois um arquivo de estoque retirou uma quantidade parecida ou maior. O sistema que gerou o arquivo talvez ainda não tenha a entrega. Registre-a nele e conte o item. Um arquivo posterior que devolva todas essas unidades também fecha este aviso.",
   },
   sale_before_order: {
     en: "It was booked as an ordinary sale. If it was for the order, check the till's clock, and have the sale voided and the order handed over.",

@@ -3,8 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::Seq;
 use crate::codec::tagged::tagged;
-use crate::{Reporter, Seq};
 
 /// Receipts within this time of each other may be of the same lorry, and older ones stay on their delivery. It spans a weekend, and
 /// its end falls between the deliveries of two mornings.
@@ -39,7 +39,7 @@ pub struct Arrival {
     pub paperwork: Paperwork,
     /// A hash that the spellings of its reference share.
     pub reference: u32,
-    /// By [`Reporter`], whether it has reported these goods.
+    /// By [`crate::Reporter`], whether it has reported these goods.
     pub reporters: [bool; 3],
 }
 
@@ -98,9 +98,9 @@ impl Variance {
         if self.awaits_delivery() { OVERDUE_DELIVERY_MS } else { ARRIVALS_WINDOW_MS }
     }
 
-    fn follows(&self, arrival: &Arrival, limit_ms: u64) -> bool {
+    const fn follows(&self, arrival: &Arrival) -> bool {
         arrival.occurred_at_ms < self.occurred_at_ms
-            && self.occurred_at_ms.abs_diff(arrival.occurred_at_ms) <= limit_ms
+            && self.occurred_at_ms.abs_diff(arrival.occurred_at_ms) <= SAME_ARRIVAL_MS
     }
 
     /// Theft hides a part of the surplus, and so do boxes that are still unopened. A few stray units do not explain a large delivery.
@@ -126,9 +126,9 @@ pub enum OtherBooking<'a> {
     Count(&'a Variance),
     /// An adjustment, with the units of those that follow it before the receipt.
     Adjustment(Variance),
-    /// An adjustment that has added the same quantity after the receipt.
-    LaterAdjustment(&'a Variance),
-    /// An import's book entry that has removed the same quantity after the receipt.
+    /// The first adjustment after the receipt, with the units of the later ones.
+    LaterAdjustment(Variance),
+    /// An import's book entry that has removed units after the receipt.
     Import(&'a Variance),
 }
 
@@ -144,6 +144,8 @@ tagged! {
         4 => pub variance: Option<Box<Variance>>,
         /// The adjustments that have added units, in the order in which they occurred.
         5 => pub gains: Vec<Variance>,
+        /// While a notice says that an import has removed a receipt, the net units that imports have removed.
+        6 => pub removed_qty: u32,
     }
 }
 
@@ -212,16 +214,24 @@ impl Arrivals {
         })
     }
 
-    /// The first of the receipts that a book entry has removed. A file that is made from the till's stock lacks those of other reporters.
-    pub fn removed_by(&self, entry: &Variance) -> Option<&Arrival> {
-        let is_missing =
-            |it: &&Arrival| !it.reporters[Reporter::Till as usize] && entry.follows(it, SAME_ARRIVAL_MS);
-        first_of_total(self.list.iter().filter(is_missing), entry.qty.checked_neg()?)
+    /// The first adjustment after `arrival` with the units of the later ones, if they may have added its goods again.
+    fn gain_after(&self, arrival: &Arrival) -> Option<Variance> {
+        let later = self.gains.iter().copied().filter(|it| it.follows(arrival));
+        let total =
+            later.reduce(|first, next| Variance { qty: first.qty.saturating_add(next.qty), ..first })?;
+        (arrival.qty <= total.qty.unsigned_abs().saturating_mul(2)).then_some(total)
     }
 
-    /// Whether `qty` is that of one receipt, or of several in a row.
-    pub fn has_receipts_of(&self, qty: i64) -> bool {
-        (1..=self.list.len()).any(|end| first_of_total(self.list[..end].iter(), qty).is_some())
+    /// The latest receipt that a book entry may have removed. The file may also differ by some sales or a write-off.
+    pub fn removed_by(&self, entry: &Variance) -> Option<&Arrival> {
+        let removed = u64::try_from(entry.qty.checked_neg()?).ok()?;
+        self.list.iter().rev().find(|it| entry.follows(it) && removed >= it.qty - it.qty / 4)
+    }
+
+    /// Follows a change of the books by an import, or by the undoing of one.
+    pub fn restate(&mut self, qty: i64) {
+        let removed = i64::from(self.removed_qty).saturating_sub(qty).max(0);
+        self.removed_qty = u32::try_from(removed).unwrap_or(u32::MAX);
     }
 
     /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived. One that
@@ -260,10 +270,7 @@ impl Arrivals {
             let receipts = earlier.filter(move |it| it.may_duplicate(later)).map(OtherBooking::Receipt);
             let count = self.variance.as_deref().filter(|it| it.may_include(later)).map(OtherBooking::Count);
             let gain = Self::gain_before(gains, later).map(OtherBooking::Adjustment);
-            let repeated = self
-                .gains
-                .iter()
-                .find(|it| it.qty.unsigned_abs() == later.qty && it.follows(later, SAME_ARRIVAL_MS));
+            let repeated = self.gain_after(later);
             let others = receipts.chain(count).chain(gain).chain(repeated.map(OtherBooking::LaterAdjustment));
             others.map(move |other| (other, later))
         })
@@ -289,16 +296,4 @@ impl Arrivals {
         self.list.shrink_to_fit();
         self.gains.shrink_to_fit();
     }
-}
-
-/// The first of the latest `receipts` that add up to `qty`.
-fn first_of_total<'a>(
-    receipts: impl DoubleEndedIterator<Item = &'a Arrival>,
-    qty: i64,
-) -> Option<&'a Arrival> {
-    let mut total = 0_i128;
-    receipts.rev().find(|it| {
-        total += i128::from(it.qty);
-        total == i128::from(qty)
-    })
 }

@@ -415,7 +415,7 @@ async fn check_dead_letters(node: &Http) {
                 movements[0]["kind"] == "ADJUSTED" && movements[0]["qty"].as_i64() > Some(0)
             }
             "adjusted_after_receipt" => {
-                movements[1]["kind"] == "ADJUSTED" && movements[1]["qty"] == movements[0]["qty"]
+                movements[1]["kind"] == "ADJUSTED" && movements[1]["qty"].as_i64() > Some(0)
             }
             _ => false,
         };

@@ -89,9 +89,13 @@ impl Inventory {
         let counted = self.latest_count(row).map(|count| count.utc(self.clock.utc()).0);
         let noticed_cause = self.open_notice(step, letter_of(&key)).map(|it| it.code.as_str());
         let has_notice = noticed_cause.is_some();
-        // A later file has the receipt, or the import is undone.
-        is_counted |= noticed_cause == Some(RECEIPT_REMOVED_BY_IMPORT)
-            && restated.is_some_and(|it| arrivals.has_receipts_of(it.qty));
+        if noticed_cause != Some(RECEIPT_REMOVED_BY_IMPORT) {
+            arrivals.removed_qty = 0;
+        } else if let Some(entry) = restated {
+            // Only files that bring all the units back settle it, or the undoing of the import.
+            arrivals.restate(entry.qty);
+            is_counted = known.removed_qty > 0 && arrivals.removed_qty == 0;
+        }
         // A notice outlasts the record of its arrivals, and a book entry that has not settled it.
         let is_restated = known.noticed_at_ms.is_some() && known.noticed_at_ms <= counted;
         arrivals.needs_count =
@@ -118,6 +122,7 @@ impl Inventory {
         {
             self.notify_of_receipt(step, &key, (OtherBooking::Import(entry), receipt));
             arrivals.needs_count = true;
+            arrivals.restate(entry.qty);
         }
         arrivals.noticed_at_ms = noticed_at_ms;
         arrivals.forget_oldest(counted);
@@ -251,16 +256,16 @@ impl Inventory {
             }
             OtherBooking::LaterAdjustment(gain) => {
                 let text = format!(
-                    "movement {} received {}, and adjustment {} then added as many. If they are the same goods, count the item",
-                    receipt.seq, receipt.qty, gain.seq
+                    "movement {} received {}, and adjustments from movement {} on then added {}. If they are the same goods, count the item",
+                    receipt.seq, receipt.qty, gain.seq, gain.qty
                 );
-                (gain.seq, receipt.qty, text)
+                (gain.seq, gain.qty.unsigned_abs(), text)
             }
             OtherBooking::Import(entry) => {
                 let qty = entry.qty.unsigned_abs();
                 let text = format!(
-                    "receipts from movement {} on added {qty}, and an import removed as many in movement {}. If the file lacked those goods, count the item",
-                    receipt.seq, entry.seq
+                    "movement {} received {}, and an import then removed {qty} in movement {}. If the file lacked those goods, count the item",
+                    receipt.seq, receipt.qty, entry.seq
                 );
                 (entry.seq, qty, text)
             }
@@ -268,7 +273,7 @@ impl Inventory {
         // A stored letter would keep its body.
         step.notices.push(Notice::Close(letter_of(row)));
         let body = if matches!(other, OtherBooking::LaterAdjustment(_) | OtherBooking::Import(_)) {
-            json!({ "earlierSeq": receipt.seq.0, "earlierQty": other_qty, "seq": other_seq.0, "qty": other_qty })
+            json!({ "earlierSeq": receipt.seq.0, "earlierQty": receipt.qty, "seq": other_seq.0, "qty": other_qty })
         } else {
             json!({ "earlierSeq": other_seq.0, "earlierQty": other_qty, "seq": receipt.seq.0, "qty": receipt.qty })
         };
