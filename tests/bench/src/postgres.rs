@@ -204,8 +204,8 @@ impl Postgres {
         command.args(options);
         command.args(["-n", "-M", "prepared", "-j", "2"]);
         // Each backend first prepares and compiles its statements. An extra second reduces the weight of that startup cost.
-        // The duration includes the handshakes, which can take two seconds for 64 clients.
-        command.args(["-c", &clients.to_string(), "-T", &(self.seconds + 1).max(3).to_string()]);
+        // The duration includes the handshakes, which can take three seconds for 64 clients.
+        command.args(["-c", &clients.to_string(), "-T", &(self.seconds + 1).max(5).to_string()]);
         command.arg("-f").arg(self.dir.join(format!("{script}.sql")));
         let result = pgbench(command.into()).await?.checked("pgbench")?;
         self.acknowledged += if script == "read" { 0 } else { result.ok };
