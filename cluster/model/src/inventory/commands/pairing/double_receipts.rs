@@ -131,7 +131,7 @@ impl Inventory {
         }
     }
 
-    /// What an import's book entry has changed, or what withdrawing a count has added.
+    /// The stock delta of an import's book entry, or the positive delta of a withdrawn count.
     fn restatement(&self, movement: &Movement) -> Option<Variance> {
         let occurred_at_ms = if movement.withdraws_count() && movement.qty > 0 {
             movement.at_utc.0
