@@ -81,6 +81,22 @@ export const text = messages({
     es: "La tienda sigue esperando lo que está en camino.",
     pt: "A loja continua esperando o que está a caminho.",
   },
+  addedRecently: {
+    en: "These units were added in the last few days and are in the stock already. Do not add the same goods again:",
+    es: "Estas unidades se sumaron en los últimos días y ya están en el stock. No vuelva a sumar la misma mercadería:",
+    pt: "Estas unidades foram somadas nos últimos dias e já estão no estoque. Não some a mesma mercadoria de novo:",
+  },
+  furtherGoods: { en: "These are further goods", es: "Es mercadería adicional", pt: "É mercadoria adicional" },
+  sameAsRecent: {
+    en: "Nothing was saved: the same quantity ({amount}) was added recently. Close this if those are the same goods, or confirm that these are further goods.",
+    es: "No se guardó nada: hace poco se sumó la misma cantidad ({amount}). Cierre si es la misma mercadería, o confirme que es adicional.",
+    pt: "Nada foi salvo: a mesma quantidade ({amount}) foi somada há pouco. Feche se for a mesma mercadoria, ou confirme que é adicional.",
+  },
+  countNeeded: {
+    en: "This stock may be wrong until the item is counted:",
+    es: "Este stock puede estar mal hasta que se cuente el artículo:",
+    pt: "Este estoque pode estar errado até que o item seja contado:",
+  },
   chooseDelivery: {
     en: "Choose the delivery that these goods belong to, or none.",
     es: "Elija de qué entrega es esta mercadería, o ninguna.",

@@ -4,6 +4,7 @@
 import { userText } from "../../shared/components.js";
 import { h } from "../../shared/elements.js";
 import { tail } from "../../shared/ids.js";
+import { url } from "../../shared/navigation.js";
 import { entryOf, nameOf } from "../data/catalog.js";
 import { PAGE_SIZE, at, find } from "../data/client.js";
 import { storeName } from "../data/stores.js";
@@ -22,6 +23,10 @@ export const itemUrl = (item) => at`/items/${item}`;
 
 /** @type {(store: string, item: string) => string} */
 export const balanceUrl = (store, item) => at`/stores/${store}/items/${item}`;
+
+/** @type {(group: import("../../shared/api-types.d.ts").DeadLetterGroup, store: string) => string} */
+export const letterGroupUrl = ({ cause, kind, direction, itemId, code }, store) =>
+  url(at`/attention/letters/${cause}`, { kind, direction, item: itemId, code, store });
 
 /** @type {(item: string, store?: string) => HTMLElement} With a store, it leads to the item's balance there. */
 export const itemLink = (item, store) =>

@@ -149,6 +149,16 @@ export const text = messages({
     es: "Hay un envío anunciado con {qty} de este artículo. Si es este, cancele y recíbalo allí, o seguirá pendiente.",
     pt: "Há uma remessa anunciada com {qty} deste item. Se for esta, cancele e receba por lá, ou ela continuará pendente.",
   },
+  repeatsRecent: {
+    en: "Added recently, and in the stock already: {entries}. Yours are added as further goods.",
+    es: "Sumado hace poco, y ya en el stock: {entries}. Lo suyo se suma como mercadería adicional.",
+    pt: "Somado há pouco, e já no estoque: {entries}. O seu é somado como mercadoria adicional.",
+  },
+  repeatsUnsent: {
+    en: "This device has added {qty} already, which it has not sent yet. Yours are added as further goods.",
+    es: "Este dispositivo ya sumó {qty}, que aún no envió. Lo suyo se suma como mercadería adicional.",
+    pt: "Este dispositivo já somou {qty}, que ainda não enviou. O seu é somado como mercadoria adicional.",
+  },
   addsItem: { en: "This adds the item to the store.", es: "Esto agrega el artículo a la tienda.", pt: "Isto adiciona o item à loja." },
   sameGoods: {
     en: "The same goods: my number includes them",

@@ -18,6 +18,7 @@ import { text } from "../messages/messages-receipts.js";
 import { button, itemName, notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, isLarge, quantityField, stockPreview, textField } from "./store-fields.js";
+import { repeatQuestion } from "./store-repeats.js";
 import { othersText, sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
 import { newBlock } from "./store-tasks.js";
@@ -297,6 +298,10 @@ export function receiveUnannounced(itemId, scanned, reference) {
         hasOwnIds: !isNew,
       };
     }
+    async function question() {
+      const size = qty.read() >= LARGE_DELIVERY * 10 ** decimalsOf(itemId) && preview.question();
+      return [await repeatQuestion(itemId, qty.read()), size].filter(Boolean).join(" ") || null;
+    }
     return {
       body: [
         stopWarning(itemId),
@@ -308,7 +313,7 @@ export function receiveUnannounced(itemId, scanned, reference) {
         preview.element,
       ],
       onInput: preview.update,
-      question: () => (qty.read() >= LARGE_DELIVERY * 10 ** decimalsOf(itemId) ? preview.question() : null),
+      question,
       write,
     };
   }

@@ -18,7 +18,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page } from "../../parts/layout.js";
 import { BOOKING_TITLES, causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
-import { balanceUrl, link, loadReferences, orderLink } from "../../parts/links.js";
+import { balanceUrl, letterGroupUrl, link, loadReferences, orderLink } from "../../parts/links.js";
 import { storeColumn, timeColumn } from "../../parts/table.js";
 import { countAction } from "../stock/stock-actions.js";
 import { effectOfDeleting, groupActions, openDismiss } from "./letter-forms.js";
@@ -35,10 +35,6 @@ const ORDER_ID = /^O-[\da-f-]{36}$/;
 
 /** @param {Group} group */
 export const goodsOf = ({ itemId, code }) => (itemId ? nameOf(itemId) : (code ?? ""));
-
-/** @type {(group: Group, store: string) => string} */
-const groupUrl = ({ cause, kind, direction, itemId, code }, store) =>
-  url(at`/attention/letters/${cause}`, { kind, direction, item: itemId, code, store });
 
 /** @param {Group} group */
 const kindBadge = ({ kind, direction }) =>
@@ -58,7 +54,7 @@ export const letterGroupList = (storeId) => ({
     {
       title: text.cause(),
       value: (/** @type {Group} */ { cause }) => causeLabel(cause),
-      show: (/** @type {Group} */ group) => link(groupUrl(group, storeId), causeLabel(group.cause)),
+      show: (/** @type {Group} */ group) => link(letterGroupUrl(group, storeId), causeLabel(group.cause)),
     },
     { title: text.itemOrBarcode(), value: goodsOf },
     { title: common.status(), show: kindBadge },

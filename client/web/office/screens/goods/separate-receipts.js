@@ -5,6 +5,7 @@ import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
+import { SEARCHED_MOVEMENTS } from "../../../shared/recent-gains.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
 import { hasVersion9, sees } from "../../data/viewer.js";
@@ -17,10 +18,12 @@ import { addedCorrections, separateReceipts } from "./transfer-document.js";
 /** @typedef {import("../../../shared/api-types.d.ts").Movement} Movement */
 /** @typedef {Pick<import("./transfer-document.js").ItemRow, "itemId" | "lines">} Row */
 
-/** Several days of an item that sells well. */
-const SEARCHED_MOVEMENTS = 200;
 /** It leaves the browser connections for the next screen. */
 const CONCURRENT_READS = 4;
+
+/** @type {(store: string, item: string) => Promise<Movement[]>} The latest movements, newest first. */
+export const readHistory = async (store, item) =>
+  (await find(at`/inventory/${store}/items/${item}/movements`, { limit: SEARCHED_MOVEMENTS }))?.movements ?? [];
 
 /**
  * It takes one request for each item.
@@ -31,12 +34,9 @@ async function readEarlierBookings(store, rows, signal) {
   const [receipts, corrections] = [[], []];
   for (let start = 0; sees(store) && start < rows.length && !signal?.aborted; start += CONCURRENT_READS) {
     const batch = rows.slice(start, start + CONCURRENT_READS);
-    const pages = await Promise.all(
-      batch.map(({ itemId }) => find(at`/inventory/${store}/items/${itemId}/movements`, { limit: SEARCHED_MOVEMENTS })),
-    );
+    const histories = await Promise.all(batch.map(({ itemId }) => readHistory(store, itemId)));
     for (const [index, row] of batch.entries()) {
-      /** @type {Movement[]} */
-      const history = pages[index]?.movements ?? [];
+      const history = histories[index];
       receipts.push(...separateReceipts(row, history, { now: Date.now(), matchesAnySpelling: hasVersion9() }));
       corrections.push(...addedCorrections(row, history));
     }
@@ -45,7 +45,7 @@ async function readEarlierBookings(store, rows, signal) {
 }
 
 /** @param {Movement[]} movements */
-function movementList(movements) {
+export function movementList(movements) {
   const entries = movements.map(({ storeId, itemId, qty, at: time, reference, staff, actor }) => {
     const details = [amount(qty, itemId), dateTime(time), reference, staff ?? actor].filter(Boolean).join(" · ");
     return h("li", {}, link(balanceUrl(storeId, itemId), nameOf(itemId)), ": ", userText(details));

@@ -2,6 +2,7 @@
 // The cluster stores a transfer or a delivery as lines. Those with one reference, sender and destination are a document.
 
 import { derivedUuid } from "../../../shared/ids.js";
+import { SAME_ARRIVAL_MS } from "../../../shared/recent-gains.js";
 
 /**
  * @typedef {import("../../../shared/api-types.d.ts").Transfer} Transfer
@@ -114,9 +115,6 @@ export function relation(entered, stored) {
   if (one === other) return "same";
   return one.includes(other) || other.includes(one) ? "similar" : "otherSender";
 }
-
-/** Two reports of one arrival are at most this far apart, as in the cluster's own pairing. */
-const SAME_ARRIVAL_MS = 3.5 * 86_400_000;
 
 /**
  * The receipts of an item that may be of this document's goods, although the cluster has matched them with no document: any since it

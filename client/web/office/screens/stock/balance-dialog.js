@@ -39,6 +39,9 @@ const ROW_POLL_MS = 3000;
 /** @type {(row: { storeId: string, itemId: string }) => Promise<Row>} */
 export const readRow = ({ storeId, itemId }) => request(at`/inventory/${storeId}/items/${itemId}`);
 
+/** @type {(row: Row) => Promise<string>} The computer's own clock may be wrong. */
+export const clusterTime = async ({ storeId }) => (await request(at`/stores/${storeId}`)).cluster.now;
+
 /** @type {(row: Row, effect: Effect) => Row} */
 function withEffect(row, effect) {
   const next = { ...row, ...effect };

@@ -15,6 +15,7 @@ import { InputError, choice, field, input, optional, quantityInput, radio } from
 import { banner } from "../../parts/layout.js";
 import { earlierBookingWarnings } from "../goods/separate-receipts.js";
 import { openBalanceDialog } from "./balance-dialog.js";
+import { recentGainsField } from "./recent-gains-field.js";
 import { MAX_REFERENCE_LENGTH } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
@@ -41,7 +42,11 @@ function deliveryChoice(control, transfer) {
 /** @param {Row} opened */
 export async function openReceipt(opened) {
   const { storeId, itemId } = opened;
-  const [expected, requested] = await Promise.all([inbound(opened, "SHIPPED"), hasVersion9() ? inbound(opened, "REQUESTED") : []]);
+  const [expected, requested, recent] = await Promise.all([
+    inbound(opened, "SHIPPED"),
+    hasVersion9() ? inbound(opened, "REQUESTED") : [],
+    recentGainsField(opened),
+  ]);
   const warnings = expected.length > 0 ? await earlierBookingWarnings(storeId, [{ itemId, lines: expected }]) : [];
   const qty = quantityInput(itemId, null, common.quantity());
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
@@ -59,26 +64,28 @@ export async function openReceipt(opened) {
 
   function command() {
     const transfer = chosen();
+    if (!transfer && !separate.checked) throw new InputError(text.chooseDelivery(), options[0]);
+    recent.check(qty.read());
     if (transfer) {
       const { transferId, inTransit } = transfer;
       return { op: "receiveTransfer", transferId, qty: qty.read(), ifOpenQty: inTransit, allowExcess: qty.read() > inTransit };
     }
-    if (!separate.checked) throw new InputError(text.chooseDelivery(), options[0]);
     return { op: "receive", storeId, itemId, qty: qty.read(), kind: "DELIVERY", reference: optional(reference) };
   }
   openBalanceDialog(opened, {
     title: text.receive(),
     content: [
-      warnings,
+      warnings.length > 0 ? warnings : recent.warning,
       requested.length > 0 && banner("warn", text.requestNotShipped({ names: requested.map(documentName).join(", ") })),
       expected.length > 0 && [banner("warn", text.alreadyExpected({ amount: amount(opened.incoming, itemId) })), choices],
       field(common.quantity(), qty.element),
       referenceField,
+      recent.question,
     ],
     effect: ({ onHand, blocked }) => ({ onHand: onHand + qty.read(), blocked: chosen()?.fromBlockId ? blocked + qty.read() : blocked }),
     command,
     announced: () => chosen()?.inTransit ?? 0,
-    guarded: ["received", "incoming", "counted"],
+    guarded: ["received", "incoming", "counted", "adjusted"],
     done: text.received(),
   });
 }

@@ -11,14 +11,12 @@ import { text } from "../../messages/messages-office-stock.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, optional, quantityInput, select } from "../../parts/fields.js";
 import { banner, hint } from "../../parts/layout.js";
-import { openBalanceDialog } from "./balance-dialog.js";
+import { clusterTime, openBalanceDialog } from "./balance-dialog.js";
+import { recentGainsField } from "./recent-gains-field.js";
 import { MAX_REFERENCE_LENGTH, reasonField } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Hold} Hold */
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
-
-/** @type {(row: Row) => Promise<string>} The computer's own clock may be wrong. */
-const clusterTime = async ({ storeId }) => (await request(at`/stores/${storeId}`)).cluster.now;
 
 /** @type {(qty: ReturnType<typeof quantityInput>, row: Row) => number} */
 function readUnblocked(qty, { itemId, onHand, blocked }) {
@@ -58,7 +56,7 @@ export async function openCount(opened) {
 
 /** @param {Row} opened */
 export async function openAdjustment(opened) {
-  const time = await clusterTime(opened);
+  const [time, recent] = await Promise.all([clusterTime(opened), recentGainsField(opened)]);
   const direction = select("direction", [
     ["add", text.addUnits()],
     ["remove", text.removeUnits()],
@@ -73,14 +71,19 @@ export async function openAdjustment(opened) {
     content: [
       hint(text.adjustExplained()),
       opened.incoming > 0 && banner("warn", unreceived.receiveInstead({ amount: amount(opened.incoming, opened.itemId) })),
+      recent.warning,
       field(common.change(), direction),
       field(common.quantity(), qty.element),
       reason.elements,
       field(goods.referenceOptional(), reference),
+      recent.question,
     ],
     effect: (row) => ({ onHand: row.onHand + delta(row) }),
-    command: (row) => ({ ...adjustment(row, delta(row), time), reason: reason.read(), reference: optional(reference) }),
-    guarded: ["counted", "adjusted"],
+    command(row) {
+      recent.check(delta(row));
+      return { ...adjustment(row, delta(row), time), reason: reason.read(), reference: optional(reference) };
+    },
+    guarded: ["counted", "adjusted", "received"],
     isCorrection: true,
     done: text.adjusted(),
   });

@@ -5,7 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { newUuid } from "../../../shared/ids.js";
 import { dateTime } from "../../../shared/locale.js";
 import { amount, nameOf } from "../../data/catalog.js";
-import { at, find, write } from "../../data/client.js";
+import { at, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as stock } from "../../messages/messages-office-stock.js";
@@ -14,7 +14,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, field, quantityInput, radio } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { banner, facts, hint } from "../../parts/layout.js";
-import { BOOKING_TITLES } from "../../parts/letter-causes.js";
+import { noticesAwaitingCount } from "./booking-notices.js";
 import { oncePerAttempt } from "./stock-fields.js";
 import { readLines } from "./stocktake-review.js";
 
@@ -76,12 +76,6 @@ export function openLineCorrection(stocktake, line) {
 /** @param {Line} line A tally cannot be negative. */
 export const canAcceptBooks = ({ expected }) => typeof expected === "number" && expected >= 0;
 
-/** @type {(storeId: string, itemId: string) => Promise<boolean>} Whether a notice is open that the item's next count closes. */
-async function awaitsCount(storeId, itemId) {
-  const page = await find("/dead-letter-groups", { storeId, itemId, letters: 1 });
-  return (page?.groups ?? []).some((/** @type {{ cause: string }} */ { cause }) => BOOKING_TITLES.has(cause));
-}
-
 /**
  * A withdrawn item is uncounted, and would be zeroed with the others. Counting it as expected keeps its stock either way, but would also
  * close a notice that doubts this stock.
@@ -90,7 +84,7 @@ async function awaitsCount(storeId, itemId) {
 export async function openLineExclusion(stocktake, line) {
   const { itemId } = line;
   const expected = line.expected ?? 0;
-  const isInDoubt = await awaitsCount(stocktake.storeId, itemId);
+  const isInDoubt = (await noticesAwaitingCount(stocktake.storeId, itemId)).length > 0;
   const canAccept = canAcceptBooks(line) && !isInDoubt;
   const accept = radio("exclusion", "accept", canAccept);
   const tallyId = newUuid();

@@ -104,6 +104,20 @@ async fn each_scanned_case_of_a_delivery_is_received_once() {
 }
 
 #[tokio::test]
+async fn an_unannounced_delivery_that_repeats_a_quantity_needs_a_second_tap() {
+    let Some((_cluster, admin, phone)) = start().await else { return };
+    admin.post(&format!("{}/receive", TEA.row()), json!({"qty": 6, "reporter": "STAFF"})).await.expect(200);
+    phone.open(TEA).await;
+    phone.act("delivery").await;
+    phone.enter("[name=qty]", "6").await;
+    phone.submit().await;
+    phone.shows("dialog .said", "in the stock already: 6").await;
+    assert_eq!(TEA.on_hand(&admin).await, 26);
+    phone.save("Saved: received 6").await;
+    assert_eq!(TEA.on_hand(&admin).await, 32);
+}
+
+#[tokio::test]
 async fn two_suppliers_deliveries_with_one_number_are_separate() {
     let Some((_cluster, admin, phone)) = start().await else { return };
     announce(&admin, "DN-1", &[(COLA, 5)]).await;
