@@ -86,11 +86,16 @@ export const text = messages({
     es: "Estas unidades se sumaron en los últimos días y ya están en el stock. No vuelva a sumar la misma mercadería:",
     pt: "Estas unidades foram somadas nos últimos dias e já estão no estoque. Não some a mesma mercadoria de novo:",
   },
-  furtherGoods: { en: "These are further goods", es: "Es mercadería adicional", pt: "É mercadoria adicional" },
+  removedRecently: {
+    en: "These units were written off or found missing recently, and have left the stock already. Do not remove the same ones again:",
+    es: "Estas unidades se dieron de baja o faltaron hace poco, y ya salieron del stock. No vuelva a quitar las mismas:",
+    pt: "Estas unidades foram baixadas ou faltaram há pouco, e já saíram do estoque. Não retire as mesmas de novo:",
+  },
+  furtherUnits: { en: "These are further units", es: "Son otras unidades", pt: "São outras unidades" },
   sameAsRecent: {
-    en: "Nothing was saved: the same quantity ({amount}) was added recently. Close this if those are the same goods, or confirm that these are further goods.",
-    es: "No se guardó nada: hace poco se sumó la misma cantidad ({amount}). Cierre si es la misma mercadería, o confirme que es adicional.",
-    pt: "Nada foi salvo: a mesma quantidade ({amount}) foi somada há pouco. Feche se for a mesma mercadoria, ou confirme que é adicional.",
+    en: "Nothing was saved: the same quantity ({amount}) was booked recently. Close this if those are the same units, or confirm that these are further ones.",
+    es: "No se guardó nada: hace poco se registró la misma cantidad ({amount}). Cierre si son las mismas unidades, o confirme que son otras.",
+    pt: "Nada foi salvo: a mesma quantidade ({amount}) foi registrada há pouco. Feche se forem as mesmas unidades, ou confirme que são outras.",
   },
   countNeeded: {
     en: "This stock may be wrong until the item is counted:",

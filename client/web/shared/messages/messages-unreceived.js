@@ -1,5 +1,5 @@
 // @ts-check
-// Warnings about goods that are counted before their delivery is received. Both the store view and the back office show them.
+// Warnings about counts that may book a delivery or a write-off twice. Both the store view and the back office show them.
 
 import { messages } from "../locale.js";
 
@@ -23,6 +23,16 @@ export const text = messages({
     en: "Items with a shortage that received goods while they were counted ({count}): {names}. If those goods went to a place that had been counted already, add them to the count before you post, or they will be booked as a loss.",
     es: "Artículos con faltante que recibieron mercadería mientras se contaban ({count}): {names}. Si quedó en un lugar ya contado, súmela al conteo antes de continuar, o se registrará como pérdida.",
     pt: "Itens com falta que receberam mercadoria enquanto eram contados ({count}): {names}. Se ela ficou em um local já contado, some-a à contagem antes de lançar, ou será registrada como perda.",
+  },
+  correctedSince: {
+    en: "Items that were written off or adjusted after they were counted ({count}): {names}. If that was to explain their difference, posting books it twice. Count these items on their own pages first, and posting will leave them alone.",
+    es: "Artículos dados de baja o ajustados después de contarlos ({count}): {names}. Si fue para explicar su diferencia, quedará registrada dos veces. Cuente antes cada uno desde su propia página, y el inventario no los cambiará.",
+    pt: "Itens baixados ou ajustados depois da contagem ({count}): {names}. Se foi para explicar a diferença, ela será registrada duas vezes. Conte antes cada um na sua própria página, e o inventário não os mudará.",
+  },
+  correctionsUnchecked: {
+    en: "Not all movements since the count could be checked. A difference that somebody has written off or adjusted meanwhile would be booked twice.",
+    es: "No se pudieron revisar todos los movimientos desde el conteo. Una diferencia que alguien ya dio de baja o ajustó quedaría registrada dos veces.",
+    pt: "Não foi possível verificar todos os movimentos desde a contagem. Uma diferença que alguém já baixou ou ajustou seria registrada duas vezes.",
   },
   receiveInstead: {
     en: "Still expected: {amount}. Do not add those goods with an adjustment: receive them, or they will be booked twice.",

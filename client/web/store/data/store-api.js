@@ -41,7 +41,7 @@ import { request } from "./store-connection.js";
  * @typedef {{ tallyId: string, qty: number, place?: string, occurredAt: string, revision: number, by?: string, withdrawn?: boolean }} Tally
  * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number,
  *   result?: string, varianceValue?: { amountMinor: number },
- *   onHand?: number, held?: boolean, tallies: Tally[] }} StocktakeLine
+ *   onHand?: number, countedAt?: string, held?: boolean, tallies: Tally[] }} StocktakeLine
  * @typedef {{ cursor: string, resume: string, now: string, loading?: boolean, totalRows?: number, current?: boolean,
  *   catalogDigest?: string, requestsChanged?: boolean, storeChanged?: boolean,
  *   scaleLabels?: import("../scan/store-labels.js").ScaleLabel[],

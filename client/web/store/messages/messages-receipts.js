@@ -149,10 +149,15 @@ export const text = messages({
     es: "Hay un envío anunciado con {qty} de este artículo. Si es este, cancele y recíbalo allí, o seguirá pendiente.",
     pt: "Há uma remessa anunciada com {qty} deste item. Se for esta, cancele e receba por lá, ou ela continuará pendente.",
   },
-  repeatsRecent: {
+  repeatsGain: {
     en: "Added recently, and in the stock already: {entries}. Yours are added as further goods.",
     es: "Sumado hace poco, y ya en el stock: {entries}. Lo suyo se suma como mercadería adicional.",
     pt: "Somado há pouco, e já no estoque: {entries}. O seu é somado como mercadoria adicional.",
+  },
+  repeatsLoss: {
+    en: "Written off or found missing recently: {entries}. Yours are removed as further units.",
+    es: "Dado de baja o faltante hace poco: {entries}. Las suyas se quitan como otras unidades.",
+    pt: "Baixado ou em falta há pouco: {entries}. As suas são retiradas como outras unidades.",
   },
   repeatsUnsent: {
     en: "This device has added {qty} already, which it has not sent yet. Yours are added as further goods.",

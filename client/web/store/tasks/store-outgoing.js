@@ -13,6 +13,7 @@ import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { destinationField } from "./store-destination.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
+import { repeatedLossQuestion } from "./store-repeats.js";
 import { openSheet } from "./store-sheet.js";
 import { blockWithout, blockedUnitsField, onHandAfter, supplierReturnFields } from "./store-tasks.js";
 
@@ -30,8 +31,8 @@ const SHIPMENT_REFUSALS = {
 export const beyondAvailable = ({ available, itemId }, qty) =>
   qty > available ? text.beyondAvailable({ goods: units(Math.max(0, available), itemId), qty: amount(qty, itemId) }) : null;
 
-/** @type {(row: Row, scanned?: number) => void} */
-export function recordWaste(row, scanned) {
+/** @type {(row: Row, callerName: string | null, scanned?: number) => void} */
+export function recordWaste(row, callerName, scanned) {
   const { storeId, itemId } = row;
   function form() {
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
@@ -50,10 +51,11 @@ export function recordWaste(row, scanned) {
       summary: text.wasted({ goods: units(qty.read(), itemId) }),
       items: [itemId],
     });
+    const repeated = repeatedLossQuestion(itemId, callerName);
     return {
       body: [row.blocked > 0 && notice(text.useWriteOff()), qty.element, reason.element, preview.element],
       onInput: preview.update,
-      question: () => preview.question() ?? beyondAvailable(row, qty.read()),
+      question: () => [repeated(qty.read()), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") || null,
       write,
       saved: onHandAfter,
     };

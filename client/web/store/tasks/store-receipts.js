@@ -18,7 +18,7 @@ import { text } from "../messages/messages-receipts.js";
 import { button, itemName, notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, isLarge, quantityField, stockPreview, textField } from "./store-fields.js";
-import { repeatQuestion } from "./store-repeats.js";
+import { repeatedGainQuestion } from "./store-repeats.js";
 import { othersText, sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
 import { newBlock } from "./store-tasks.js";
@@ -298,9 +298,10 @@ export function receiveUnannounced(itemId, scanned, reference) {
         hasOwnIds: !isNew,
       };
     }
-    async function question() {
+    const repeated = repeatedGainQuestion(itemId);
+    function question() {
       const size = qty.read() >= LARGE_DELIVERY * 10 ** decimalsOf(itemId) && preview.question();
-      return [await repeatQuestion(itemId, qty.read()), size].filter(Boolean).join(" ") || null;
+      return [repeated(qty.read()), size].filter(Boolean).join(" ") || null;
     }
     return {
       body: [

@@ -1,31 +1,61 @@
 // @ts-check
-// Asks before an unannounced delivery adds the quantity that was added shortly before, because it may be the same goods.
+// Asks before a delivery or a write-off books the quantity that was booked shortly before, because it may be the same goods.
 
 import { dateTime } from "../../shared/locale.js";
-import { SEARCHED_MOVEMENTS, recentGains, repeatsGains } from "../../shared/recent-gains.js";
+import { SEARCHED_MOVEMENTS, recentChanges, repeatsChanges } from "../../shared/recent-changes.js";
 import { recentMovements } from "../data/store-activity.js";
 import { amount } from "../data/store-amounts.js";
 import { listHistory } from "../data/store-api.js";
 import { nodeTimeMs } from "../data/store-clock.js";
-import { connectionChange, isOnline } from "../data/store-connection.js";
+import { isOnline } from "../data/store-connection.js";
 import { copy } from "../data/store-copy.js";
+import { staffName } from "../data/store-staff.js";
 import { onHandWithUnsent } from "../data/store-unsent.js";
 import { text } from "../messages/messages-receipts.js";
 
-/** @param {string} item Without a connection, only the store's latest movements are known. */
-async function knownHistory(item) {
-  const read = () => listHistory(copy.store, item, SEARCHED_MOVEMENTS).catch(() => null);
-  const listing = isOnline() ? await Promise.race([read(), connectionChange().then(() => null)]) : null;
-  return listing?.items ?? (recentMovements() ?? []).filter(({ itemId }) => itemId === item);
+/** @typedef {import("../data/store-api.js").Movement} Movement */
+
+/**
+ * Reads the item's history while its sheet is open. Saving never waits for it, and without it only the store's latest movements are known.
+ * @type {(item: string) => () => Movement[]}
+ */
+function followHistory(item) {
+  /** @type {Movement[]} */
+  let read = [];
+  if (isOnline())
+    listHistory(copy.store, item, SEARCHED_MOVEMENTS).then(
+      ({ items }) => (read = items),
+      () => {},
+    );
+  return () => [...(recentMovements() ?? []).filter(({ itemId, seq }) => itemId === item && seq > (read[0]?.seq ?? 0)), ...read];
 }
 
-/** @type {(item: string, qty: number) => Promise<string | null>} */
-export async function repeatQuestion(item, qty) {
-  if (onHandWithUnsent(item) - (copy.rows.get(item)?.onHand ?? 0) === qty) return text.repeatsUnsent({ qty: amount(qty, item) });
-  const gains = recentGains(await knownHistory(item), nodeTimeMs());
-  if (!repeatsGains(gains, qty)) return null;
-  const entries = gains.map(({ qty: added, at, staff, actor }) =>
-    [amount(added, item), dateTime(at), staff ?? actor].filter(Boolean).join(" · "),
-  );
-  return text.repeatsRecent({ entries: entries.join("; ") });
+/** @param {Movement[]} changes */
+const entriesOf = (changes) =>
+  changes
+    .map(({ itemId, qty, at, staff, actor }) => [amount(Math.abs(qty), itemId), dateTime(at), staff ?? actor].filter(Boolean).join(" · "))
+    .join("; ");
+
+/** @type {(item: string) => (qty: number) => string | null} */
+export function repeatedGainQuestion(item) {
+  const history = followHistory(item);
+  return (qty) => {
+    if (onHandWithUnsent(item) - (copy.rows.get(item)?.onHand ?? 0) === qty) return text.repeatsUnsent({ qty: amount(qty, item) });
+    const gains = recentChanges(history(), nodeTimeMs(), 1);
+    return repeatsChanges(gains, qty) ? text.repeatsGain({ entries: entriesOf(gains) }) : null;
+  };
+}
+
+/**
+ * Staff often throw away one unit after another, so their own write-offs raise no question.
+ * @type {(item: string, callerName: string | null) => (qty: number) => string | null}
+ */
+export function repeatedLossQuestion(item, callerName) {
+  const history = followHistory(item);
+  /** @param {Movement} movement */
+  const isOwn = ({ kind, actor, staff }) => kind !== "COUNTED" && (actor ?? null) === callerName && (staff ?? "") === staffName();
+  return (qty) => {
+    const losses = recentChanges(history(), nodeTimeMs(), -1).filter((loss) => !isOwn(loss));
+    return repeatsChanges(losses, qty) ? text.repeatsLoss({ entries: entriesOf(losses) }) : null;
+  };
 }

@@ -5,7 +5,7 @@ import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
-import { SEARCHED_MOVEMENTS } from "../../../shared/recent-gains.js";
+import { SEARCHED_MOVEMENTS } from "../../../shared/recent-changes.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
 import { hasVersion9, sees } from "../../data/viewer.js";

@@ -2,7 +2,7 @@
 // The cluster stores a transfer or a delivery as lines. Those with one reference, sender and destination are a document.
 
 import { derivedUuid } from "../../../shared/ids.js";
-import { SAME_ARRIVAL_MS } from "../../../shared/recent-gains.js";
+import { SAME_ARRIVAL_MS } from "../../../shared/recent-changes.js";
 
 /**
  * @typedef {import("../../../shared/api-types.d.ts").Transfer} Transfer

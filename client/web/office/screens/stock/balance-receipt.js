@@ -15,7 +15,7 @@ import { InputError, choice, field, input, optional, quantityInput, radio } from
 import { banner } from "../../parts/layout.js";
 import { earlierBookingWarnings } from "../goods/separate-receipts.js";
 import { openBalanceDialog } from "./balance-dialog.js";
-import { recentGainsField } from "./recent-gains-field.js";
+import { repeatField } from "./repeat-field.js";
 import { MAX_REFERENCE_LENGTH } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
@@ -45,7 +45,7 @@ export async function openReceipt(opened) {
   const [expected, requested, recent] = await Promise.all([
     inbound(opened, "SHIPPED"),
     hasVersion9() ? inbound(opened, "REQUESTED") : [],
-    recentGainsField(opened),
+    repeatField(opened),
   ]);
   const warnings = expected.length > 0 ? await earlierBookingWarnings(storeId, [{ itemId, lines: expected }]) : [];
   const qty = quantityInput(itemId, null, common.quantity());
@@ -75,7 +75,7 @@ export async function openReceipt(opened) {
   openBalanceDialog(opened, {
     title: text.receive(),
     content: [
-      warnings.length > 0 ? warnings : recent.warning,
+      warnings.length > 0 ? warnings : recent.gains,
       requested.length > 0 && banner("warn", text.requestNotShipped({ names: requested.map(documentName).join(", ") })),
       expected.length > 0 && [banner("warn", text.alreadyExpected({ amount: amount(opened.incoming, itemId) })), choices],
       field(common.quantity(), qty.element),

@@ -1,6 +1,7 @@
 // @ts-check
 // Counts, adjusts, writes off and blocks the units of one balance, with the reasons that the store view records.
 
+import { h } from "../../../shared/elements.js";
 import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
 import { REASONS, wasteReason } from "../../../shared/store-reasons.js";
 import { amount } from "../../data/catalog.js";
@@ -12,7 +13,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, optional, quantityInput, select } from "../../parts/fields.js";
 import { banner, hint } from "../../parts/layout.js";
 import { clusterTime, openBalanceDialog } from "./balance-dialog.js";
-import { recentGainsField } from "./recent-gains-field.js";
+import { repeatField } from "./repeat-field.js";
 import { MAX_REFERENCE_LENGTH, reasonField } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Hold} Hold */
@@ -56,11 +57,17 @@ export async function openCount(opened) {
 
 /** @param {Row} opened */
 export async function openAdjustment(opened) {
-  const [time, recent] = await Promise.all([clusterTime(opened), recentGainsField(opened)]);
+  const [time, recent] = await Promise.all([clusterTime(opened), repeatField(opened)]);
   const direction = select("direction", [
     ["add", text.addUnits()],
     ["remove", text.removeUnits()],
   ]);
+  const earlier = h("div", { hidden: !recent.gains }, recent.gains);
+  direction.addEventListener("change", () => {
+    const warning = direction.value === "add" ? recent.gains : recent.losses;
+    earlier.replaceChildren(warning || "");
+    earlier.hidden = !warning;
+  });
   const qty = quantityInput(opened.itemId, null, common.quantity());
   const reason = reasonField([REASONS.MISTAKE]);
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
@@ -71,8 +78,8 @@ export async function openAdjustment(opened) {
     content: [
       hint(text.adjustExplained()),
       opened.incoming > 0 && banner("warn", unreceived.receiveInstead({ amount: amount(opened.incoming, opened.itemId) })),
-      recent.warning,
       field(common.change(), direction),
+      earlier,
       field(common.quantity(), qty.element),
       reason.elements,
       field(goods.referenceOptional(), reference),
@@ -91,7 +98,7 @@ export async function openAdjustment(opened) {
 
 /** @param {Row} opened */
 export async function openWriteOff(opened) {
-  const time = await clusterTime(opened);
+  const [time, recent] = await Promise.all([clusterTime(opened), repeatField(opened)]);
   const qty = quantityInput(opened.itemId, null, common.quantity());
   const reason = reasonField([REASONS.DAMAGED, REASONS.OUT_OF_DATE, REASONS.STORE_USE]);
   openBalanceDialog(opened, {
@@ -99,11 +106,16 @@ export async function openWriteOff(opened) {
     content: [
       hint(text.writeOffExplained()),
       opened.blocked > 0 && banner("warn", text.writeOffTheBlock()),
+      recent.losses,
       field(common.quantity(), qty.element),
       reason.elements,
+      recent.question,
     ],
     effect: (row) => ({ onHand: row.onHand - readUnblocked(qty, row) }),
-    command: (row) => ({ ...adjustment(row, -qty.read(), time), reason: wasteReason(reason.read()) }),
+    command(row) {
+      recent.check(-qty.read());
+      return { ...adjustment(row, -qty.read(), time), reason: wasteReason(reason.read()) };
+    },
     guarded: ["counted", "adjusted", "blocked"],
     isCorrection: true,
     isDangerous: true,
@@ -138,20 +150,29 @@ export const heldUnits = ({ lines }, { storeId, itemId }) =>
 /** @type {(opened: Row, holdId: string, op: "releaseBlock" | "writeOff") => Promise<void>} A write-off keeps the block's reason. */
 export async function openBlockEnding(opened, holdId, op) {
   const { storeId, itemId } = opened;
-  const held = heldUnits(await request(at`/holds/${holdId}`), opened);
-  if (held === 0) throw staleError();
   const isLoss = op === "writeOff";
+  const [hold, recent] = await Promise.all([request(at`/holds/${holdId}`), isLoss ? repeatField(opened) : null]);
+  const held = heldUnits(hold, opened);
+  if (held === 0) throw staleError();
   const qty = quantityInput(itemId, held, common.quantity());
   openBalanceDialog(opened, {
     title: isLoss ? text.writeOff() : text.release(),
-    content: [hint(isLoss ? text.writeOffExplained() : text.releaseExplained()), field(common.quantity(), qty.element)],
+    content: [
+      hint(isLoss ? text.writeOffExplained() : text.releaseExplained()),
+      recent?.losses,
+      field(common.quantity(), qty.element),
+      recent?.question,
+    ],
     effect({ onHand, blocked }) {
       const units = qty.read();
       if (units > held) throw new InputError(goods.moreThanBlocked({ amount: amount(held, itemId) }), qty.control);
       if (isLoss && units > onHand) throw new InputError(text.blockExceedsStock({ amount: amount(onHand, itemId) }), qty.control);
       return { blocked: blocked - units, onHand: isLoss ? onHand - units : onHand };
     },
-    command: () => ({ op, holdId, lines: [{ storeId, itemId, qty: qty.read() }], ifOpenQty: held }),
+    command() {
+      recent?.check(-qty.read());
+      return { op, holdId, lines: [{ storeId, itemId, qty: qty.read() }], ifOpenQty: held };
+    },
     guarded: ["blocked"],
     isCorrection: isLoss,
     isDangerous: isLoss,

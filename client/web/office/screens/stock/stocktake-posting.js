@@ -14,8 +14,9 @@ import {
 } from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
 import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
+import { correctedSinceCount } from "../../../shared/recent-changes.js";
 import { loadItems, nameOf } from "../../data/catalog.js";
-import { at, ifVersionOf, write } from "../../data/client.js";
+import { at, find, ifVersionOf, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
@@ -105,9 +106,14 @@ async function warningAbout(message, lines) {
 }
 
 /** @type {(stocktake: Stocktake, lines: Line[]) => Promise<(HTMLElement | false)[]>} */
-async function deliveryWarnings({ storeId }, lines) {
-  const inbound = await readAll(listOf("/transfers", "transfers", { toStoreId: storeId, status: "SHIPPED" }), Infinity);
+async function doubleBookingWarnings({ storeId }, lines) {
+  const [inbound, corrected] = await Promise.all([
+    readAll(listOf("/transfers", "transfers", { toStoreId: storeId, status: "SHIPPED" }), Infinity),
+    correctedSinceCount(lines, (before, limit) => find("/movements", { storeId, before, limit })),
+  ]);
   return Promise.all([
+    warningAbout(unreceived.correctedSince, corrected.lines),
+    !corrected.isComplete && banner("warn", unreceived.correctionsUnchecked()),
     warningAbout(unreceived.surpluses, unreceivedSurpluses(lines, inbound)),
     warningAbout(unreceived.receivedSince, surplusesBeforeReceipts(lines)),
     warningAbout(unreceived.receivedBetween, shortagesAfterReceipts(lines)),
@@ -118,7 +124,10 @@ async function deliveryWarnings({ storeId }, lines) {
 export async function openPosting(review) {
   const { stocktake, differences, zeroable } = review;
   const withZeroed = [...differences, ...zeroable];
-  const [warnings] = await Promise.all([deliveryWarnings(stocktake, differences), ...[differences, withZeroed].map(loadHeadlineItems)]);
+  const [warnings] = await Promise.all([
+    doubleBookingWarnings(stocktake, differences),
+    ...[differences, withZeroed].map(loadHeadlineItems),
+  ]);
   const zero = radio("uncounted", "ZERO");
   const summary = h("div", { "aria-live": "polite" });
   const confirmation = typedConfirmation();
@@ -151,7 +160,7 @@ export async function openPosting(review) {
 export async function openLatePosting(review) {
   const { stocktake } = review;
   const lines = review.differences.filter(({ held }) => held);
-  const [warnings] = await Promise.all([deliveryWarnings(stocktake, lines), loadHeadlineItems(lines)]);
+  const [warnings] = await Promise.all([doubleBookingWarnings(stocktake, lines), loadHeadlineItems(lines)]);
   const explanation = h("p", {}, goods.postLateExplained({ count: stocktake.heldItems ?? 0 }));
   const confirmation = typedConfirmation();
   confirmation.show(questionOf(lines));

@@ -25,7 +25,6 @@ async fn head_office_decides_on_held_refunds_disputes_and_merges() {
     cancel_a_changed_delivery(&desk, &admin).await;
     preview_a_merge(&desk, &admin).await;
     count_after_a_double_receipt(&desk, &admin).await;
-    confirm_a_repeated_quantity(&desk, &admin).await;
     post_a_tally_that_included_a_delivery(&desk, &admin).await;
     heed_warnings_about_an_open_delivery(&desk, &admin).await;
     win_a_dispute(&desk, &admin).await;
@@ -107,27 +106,6 @@ async fn post_a_tally_that_included_a_delivery(desk: &Desk, admin: &Http) {
     desk.save("The count was saved").await;
     desk.sees(".o-problem", "All settled").await;
     assert_fields(&admin.get("/inventory/S3/items/VASE").await.body, json!({"onHand": 22}));
-}
-
-/// A colleague has received 12 plates without a reference, and 12 further ones arrive.
-async fn confirm_a_repeated_quantity(desk: &Desk, admin: &Http) {
-    create(admin, "S1", "PLATE", 20).await;
-    admin
-        .post("/inventory/S1/items/PLATE/receive", json!({"qty": 12, "reporter": "STAFF"}))
-        .await
-        .expect(200);
-    for action in ["adjust", "receive"] {
-        desk.open("/stores/S1/items/PLATE").await;
-        desk.act(action).await;
-        desk.sees("dialog .o-banner", "in the stock already").await;
-        desk.fill("[name=qty]", "12").await;
-        desk.click(SUBMIT, "").await;
-        desk.sees("[role=alert]", "the same quantity (12)").await;
-        assert_eq!(row(admin, "S1", "PLATE").await["onHand"], 32);
-    }
-    desk.inspect("repeated-receipt").await;
-    desk.click("[name=other-goods]", "").await;
-    desk.save("On hand: 44").await;
 }
 
 async fn count_after_a_double_receipt(desk: &Desk, admin: &Http) {

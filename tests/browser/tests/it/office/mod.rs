@@ -7,6 +7,7 @@ mod goods;
 mod mistakes;
 mod new_chain;
 mod nginx;
+mod repeats;
 mod sample;
 mod sign_in;
 mod twelve_jobs;

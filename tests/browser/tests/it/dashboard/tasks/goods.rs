@@ -104,7 +104,7 @@ async fn each_scanned_case_of_a_delivery_is_received_once() {
 }
 
 #[tokio::test]
-async fn an_unannounced_delivery_that_repeats_a_quantity_needs_a_second_tap() {
+async fn a_delivery_or_waste_that_repeats_a_colleagues_quantity_needs_a_second_tap() {
     let Some((_cluster, admin, phone)) = start().await else { return };
     admin.post(&format!("{}/receive", TEA.row()), json!({"qty": 6, "reporter": "STAFF"})).await.expect(200);
     phone.open(TEA).await;
@@ -115,6 +115,13 @@ async fn an_unannounced_delivery_that_repeats_a_quantity_needs_a_second_tap() {
     assert_eq!(TEA.on_hand(&admin).await, 26);
     phone.save("Saved: received 6").await;
     assert_eq!(TEA.on_hand(&admin).await, 32);
+
+    admin.post(&format!("{}/count", TEA.row()), json!({"counted": 31})).await.expect(200);
+    phone.shows(".s-movements", "Counted").await;
+    phone.act("waste").await;
+    phone.submit().await;
+    phone.shows("dialog .said", "found missing recently: 1").await;
+    assert_eq!(TEA.on_hand(&admin).await, 31);
 }
 
 #[tokio::test]

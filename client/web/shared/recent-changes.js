@@ -1,0 +1,96 @@
+// @ts-check
+// Finds the movements that may have booked a gain or a loss already which somebody is about to book.
+
+/**
+ * @typedef {{ seq: number, at: string, occurredAt?: string | null, kind: string, itemId: string, qty: number, onHand: number,
+ *   version: number, orderId?: string | null, receiptKind?: string | null, reversesSeq?: number | null, alreadyCounted?: boolean,
+ *   bookEntry?: boolean }} Movement What both pages know of one.
+ */
+
+/** Two reports of one arrival are at most this far apart, as in the cluster's own pairing. */
+export const SAME_ARRIVAL_MS = 3.5 * 86_400_000;
+/** Fresh goods are written off every day, often in the same quantity. */
+const SAME_WRITE_OFF_MS = 12 * 3_600_000;
+/** Several days of an item that sells well. */
+export const SEARCHED_MOVEMENTS = 200;
+/** They fit a dialog, and few quantities equal a sum of them by chance. */
+const LATEST_CHANGES = 5;
+/** A posting searches this many movements of its store. */
+export const SEARCHED_STORE_MOVEMENTS = 20_000;
+/** The ledger is read in pages of this size, and most postings need only one. */
+const LEDGER_PAGE_SIZE = 1000;
+
+/** @type {(movement: Movement) => number} The units that it added or removed by hand. Sales and returns are none. */
+function changeOf({ kind, qty, orderId, receiptKind, alreadyCounted, version, onHand }) {
+  if (alreadyCounted) return 0;
+  if (kind === "RECEIVED" || kind === "TRANSFER_IN") return orderId || receiptKind === "RETURN" ? 0 : Math.max(0, qty);
+  if (kind === "WRITTEN_OFF") return -qty;
+  const isOpeningStock = version <= 2 && qty === onHand;
+  return (kind === "COUNTED" || kind === "ADJUSTED") && !isOpeningStock ? qty : 0;
+}
+
+/** @type {<M extends Movement>(movements: M[]) => M[]} */
+function withoutReversed(movements) {
+  const reversed = new Set(movements.map(({ reversesSeq }) => reversesSeq));
+  return movements.filter(({ seq }) => !reversed.has(seq));
+}
+
+/** @param {Movement} movement */
+const windowOf = (movement) => (changeOf(movement) < 0 && movement.kind !== "COUNTED" ? SAME_WRITE_OFF_MS : SAME_ARRIVAL_MS);
+
+/**
+ * The latest gains or losses. A later count hides none: it only confirms that they are booked. A file's losses are mostly sales.
+ * @template {Movement} M
+ * @param {M[]} history The row's latest movements, newest first.
+ * @param {number} now
+ * @param {number} sign Positive for gains, and negative for losses.
+ */
+export const recentChanges = (history, now, sign) =>
+  withoutReversed(history)
+    .filter((it) => changeOf(it) * sign > 0 && !(sign < 0 && it.bookEntry) && now - Date.parse(it.at) <= windowOf(it))
+    .slice(0, LATEST_CHANGES);
+
+/**
+ * Whether `units` equal one change, or several in a row, as a delivery in parts does.
+ * @type {(changes: Pick<Movement, "qty">[], units: number) => boolean}
+ */
+export const repeatsChanges = (changes, units) =>
+  changes.some((_, start) => {
+    let total = 0;
+    return changes.slice(start).some(({ qty }) => (total += Math.abs(qty)) === units);
+  });
+
+/**
+ * The lines of a stocktake whose difference somebody may have booked by hand since their count. Posting would book it again.
+ * @template {{ itemId: string, variance?: number | null, countedAt?: string | null, result?: string | null }} L
+ * @param {L[]} lines
+ * @param {(before: number, limit: number) => Promise<{ movements: Movement[], next?: number | null } | null>} readPage Reads the
+ *   store's ledger backwards.
+ * @returns {Promise<{ lines: L[], isComplete: boolean }>}
+ */
+export async function correctedSinceCount(lines, readPage) {
+  const posted = lines.filter(({ result }) => result !== "SUPERSEDED" && result !== "FAILED");
+  const counted = new Map(posted.flatMap((line) => (line.countedAt ? [[line.itemId, { line, time: Date.parse(line.countedAt) }]] : [])));
+  const earliest = [...counted.values()].reduce((least, { time }) => Math.min(least, time), Infinity);
+  /** @type {Movement[]} */
+  const movements = [];
+  let before = Number.MAX_SAFE_INTEGER;
+  let isComplete = counted.size === 0;
+  for (let searched = 0; !isComplete && searched < SEARCHED_STORE_MOVEMENTS; searched += LEDGER_PAGE_SIZE) {
+    const page = await readPage(before, LEDGER_PAGE_SIZE);
+    if (!page) break;
+    movements.push(...page.movements);
+    before = page.next ?? 0;
+    isComplete = before === 0 || page.movements.some(({ at }) => Date.parse(at) < earliest);
+  }
+  /** @type {Set<L>} */
+  const found = new Set();
+  for (const movement of withoutReversed(movements)) {
+    const count = counted.get(movement.itemId);
+    // A receipt has a warning of its own, and a later count supersedes the line.
+    if (!count || (movement.kind !== "ADJUSTED" && movement.kind !== "WRITTEN_OFF")) continue;
+    const isLater = Date.parse(movement.occurredAt ?? movement.at) >= count.time;
+    if (isLater && changeOf(movement) * (count.line.variance ?? 0) > 0) found.add(count.line);
+  }
+  return { lines: [...found], isComplete };
+}

@@ -1,0 +1,81 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { correctedSinceCount, recentChanges, repeatsChanges } from "../shared/recent-changes.js";
+
+const NOW = "2026-11-10T10:00:00Z";
+
+const historyOf = (movements) => movements.map((movement, index) => ({ at: NOW, seq: index + 1, version: 9, ...movement })).reverse();
+/** The quantities of the changes, newest first. */
+const changesOf = (sign, movements) => recentChanges(historyOf(movements), Date.parse(NOW), sign).map(({ qty }) => qty);
+const gainsOf = (...movements) => changesOf(1, movements);
+const moved = (kind, qty, more) => ({ kind, qty, ...more });
+
+test("receipts, and counts and adjustments that added units, are gains", () => {
+  assert.deepEqual(gainsOf(moved("RECEIVED", 1), moved("TRANSFER_IN", 2), moved("ADJUSTED", 3), moved("COUNTED", 4)), [4, 3, 2, 1]);
+  assert.deepEqual(gainsOf(moved("RECEIVED", 12), moved("COUNTED", 0)), [12]);
+});
+
+test("opening stock, losses, returns, announcements and reversed or old receipts are not", () => {
+  const others = [
+    moved("COUNTED", 20, { version: 2, onHand: 20 }),
+    moved("RECEIVED", 12),
+    moved("REVERSED", -12, { reversesSeq: 2 }),
+    moved("ADJUSTED", -3),
+    moved("RECEIVED", 1, { receiptKind: "RETURN" }),
+    moved("EXPECTED", 12),
+    moved("RECEIVED", 12, { at: "2026-11-06T21:00:00Z" }),
+  ];
+  assert.deepEqual(gainsOf(...others), []);
+});
+
+test("a quantity repeats one gain or several in a row", () => {
+  const gains = [4, 8, 30].map((qty) => ({ qty }));
+  assert.deepEqual(
+    [4, 8, 12, 30, 34, 5, -4].filter((qty) => repeatsChanges(gains, qty)),
+    [4, 8, 12, 30],
+  );
+});
+
+test("a shortage stays a recent loss for longer than a write-off", () => {
+  const at = "2026-11-09T10:00:00Z";
+  const movements = [
+    moved("ADJUSTED", -1, { at }),
+    moved("COUNTED", -2, { at }),
+    moved("ADJUSTED", -3),
+    moved("WRITTEN_OFF", 4),
+    moved("SOLD", 5),
+    moved("COUNTED", -6, { bookEntry: true }),
+  ];
+  assert.deepEqual(changesOf(-1, movements), [4, -3, -2]);
+});
+
+test("a correction after a count, in the direction of its difference, may have booked that difference", async () => {
+  const countedAt = "2026-11-10T09:00:00Z";
+  const variances = { waste: -3, block: -3, found: 2, opposite: 2, sold: -3, earlier: -3, undone: -3 };
+  const lines = Object.entries(variances).map(([itemId, variance]) => ({ itemId, variance, countedAt }));
+  const movements = historyOf([
+    moved("ADJUSTED", -3, { itemId: "undone" }),
+    moved("REVERSED", 3, { itemId: "undone", reversesSeq: 1 }),
+    moved("ADJUSTED", -3, { itemId: "earlier", occurredAt: "2026-11-10T08:00:00Z" }),
+    moved("SOLD", 3, { itemId: "sold" }),
+    moved("ADJUSTED", -2, { itemId: "opposite" }),
+    moved("ADJUSTED", 2, { itemId: "found" }),
+    moved("WRITTEN_OFF", 1, { itemId: "block" }),
+    moved("ADJUSTED", -3, { itemId: "waste" }),
+  ]);
+  assert.deepEqual(await correctedSinceCount(lines, async () => ({ movements, next: null })), {
+    lines: lines.slice(0, 3),
+    isComplete: true,
+  });
+});
+
+test("the search ends at the earliest count, or says that it did not get there", async () => {
+  async function search(at) {
+    let pages = 0;
+    const readPage = async () => ({ movements: [moved("SOLD", 1, { at })], next: ++pages });
+    const { isComplete } = await correctedSinceCount([{ itemId: "mug", variance: -1, countedAt: NOW }], readPage);
+    return [pages, isComplete];
+  }
+  assert.deepEqual(await search("2026-11-10T09:00:00Z"), [1, true]);
+  assert.deepEqual(await search("2026-11-10T11:00:00Z"), [20, false]);
+});

@@ -1,0 +1,80 @@
+//! A gain or a loss that somebody has booked already is not booked again without a question.
+
+use holdfast_kit::scenario::requests::{create, new_id, row};
+use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office, eventually};
+use serde_json::json;
+
+use super::desk::Desk;
+
+const SUBMIT: &str = ".o-form [type=submit]";
+
+#[tokio::test]
+async fn the_back_office_asks_before_it_books_a_change_again() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let admin = cluster.leader_http().await;
+    let office = Office::start(&cluster, &[]).await;
+    create(&admin, "S1", "PLATE", 20).await;
+    let Some(desk) = Desk::start(&office.url("")).await else { return };
+    desk.open("/").await;
+    desk.sign_in(ADMIN_KEY).await;
+    confirm_repeated_quantities(&desk, &admin).await;
+    post_a_shortage_that_was_written_off(&desk, &admin).await;
+}
+
+/// A colleague has received 12 plates without a reference, and written off 3.
+async fn confirm_repeated_quantities(desk: &Desk, admin: &Http) {
+    admin
+        .post("/inventory/S1/items/PLATE/receive", json!({"qty": 12, "reporter": "STAFF"}))
+        .await
+        .expect(200);
+    admin
+        .post("/inventory/S1/items/PLATE/adjust", json!({"delta": -3, "reason": "waste: Damaged"}))
+        .await
+        .expect(200);
+    for (action, qty, warning) in [
+        ("write-off", "3", "have left the stock already"),
+        ("adjust", "12", "in the stock already"),
+        ("receive", "12", "in the stock already"),
+    ] {
+        desk.open("/stores/S1/items/PLATE").await;
+        desk.act(action).await;
+        desk.sees("dialog .o-banner", warning).await;
+        desk.fill("[name=qty]", qty).await;
+        desk.click(SUBMIT, "").await;
+        desk.sees("[role=alert]", &format!("the same quantity ({qty})")).await;
+        assert_eq!(row(admin, "S1", "PLATE").await["onHand"], 29);
+    }
+    desk.inspect("repeated-receipt").await;
+    desk.click("[name=other-goods]", "").await;
+    desk.save("On hand: 41").await;
+}
+
+/// The books have 30 bottles and the shelf 27. The missing ones are written off after the tally.
+async fn post_a_shortage_that_was_written_off(desk: &Desk, admin: &Http) {
+    create(admin, "S2", "WINE", 30).await;
+    let id = new_id("ST");
+    let stocktake = format!("/stocktakes/{id}");
+    admin.post("/stocktakes", json!({"stocktakeId": id, "storeId": "S2"})).await.expect(201);
+    let tallies = json!([{"tallyId": "t", "itemId": "WINE", "qty": 27}]);
+    admin.post(&format!("{stocktake}/tallies"), tallies).await.expect(200);
+    admin
+        .post("/inventory/S2/items/WINE/adjust", json!({"delta": -3, "reason": "waste: Damaged"}))
+        .await
+        .expect(200);
+    desk.open(&stocktake).await;
+    desk.act("post").await;
+    desk.sees("dialog .o-banner", "written off or adjusted after they were counted (1): WINE").await;
+
+    // The warning's remedy.
+    admin.post("/inventory/S2/items/WINE/count", json!({"counted": 27})).await.expect(200);
+    desk.open(&stocktake).await;
+    desk.act("post").await;
+    desk.sees("dialog .o-banner", "will not be posted").await;
+    assert_eq!(desk.count("dialog .o-banner").await, 1);
+    desk.click(SUBMIT, "").await;
+    eventually("the stocktake is posted", || async {
+        (admin.get(&stocktake).await.body["status"] == "POSTED").then_some(())
+    })
+    .await;
+    assert_eq!(row(admin, "S2", "WINE").await["onHand"], 27);
+}
