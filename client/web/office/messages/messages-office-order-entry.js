@@ -117,6 +117,12 @@ export const text = messages({
     es: "El de su proveedor o recibo, para reembolsos. Nunca un número de tarjeta.",
     pt: "O do provedor ou do recibo, para reembolsos. Nunca um número de cartão.",
   },
+  furtherPayment: { en: "This is a further payment", es: "Es otro pago", pt: "É outro pagamento" },
+  amountRepeated: {
+    en: "Nothing was saved: the order already has a payment of {amount}. Close this if it is the same one, or confirm that it is a further payment.",
+    es: "No se guardó nada: el pedido ya tiene un pago de {amount}. Cierre si es el mismo, o confirme que es otro pago.",
+    pt: "Nada foi salvo: o pedido já tem um pagamento de {amount}. Feche se for o mesmo, ou confirme que é outro pagamento.",
+  },
   receiptRepeated: {
     en: "The order already has a payment with this id.",
     es: "El pedido ya tiene un pago con este ID.",

@@ -50,9 +50,15 @@ export function paymentFields(earlier) {
 /** @param {Order} order */
 export function openPayment(order) {
   const payment = paymentFields(order.payments);
+  const confirmation = checkbox("further-payment");
+  const question = Object.assign(choice(confirmation, entryText.furtherPayment()), { hidden: true });
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const body = payment.read(attempt);
+    // A deposit that is recorded twice would be refunded twice.
+    question.hidden = !refundablePayments(order).some(({ amountMinor }) => amountMinor === body.amountMinor);
+    if (!question.hidden && !confirmation.checked)
+      throw new InputError(entryText.amountRepeated({ amount: money(body) ?? "" }), confirmation);
     const { payments } = await changeOrder(order, attempt, "payment", body);
     const isOwedBack = payments.some(({ paymentId, status }) => paymentId === body.paymentId && status === "REFUND_DUE");
     return { message: (isOwedBack ? entryText.paymentOwedBack : entryText.paymentRecorded)({ amount: money(body) ?? "" }) };
@@ -62,6 +68,7 @@ export function openPayment(order) {
     hint(entryText.paymentExplained()),
     deposits.length > 0 && h("p", {}, entryText.paidSoFar({ amount: deposits.join(" + ") })),
     payment.elements,
+    question,
   ];
   openDialog(entryText.paymentOf({ name: orderName(order) }), { content, submit: entryText.recordPayment(), act });
 }

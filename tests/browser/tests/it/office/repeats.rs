@@ -1,6 +1,6 @@
-//! A gain or a loss that somebody has booked already is not booked again without a question.
+//! A gain, a loss or a payment that somebody has booked already is not booked again without a question.
 
-use holdfast_kit::scenario::requests::{create, new_id, row};
+use holdfast_kit::scenario::requests::{create, deferred, line, new_id, row};
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office, eventually};
 use serde_json::json;
 
@@ -19,6 +19,24 @@ async fn the_back_office_asks_before_it_books_a_change_again() {
     desk.sign_in(ADMIN_KEY).await;
     confirm_repeated_quantities(&desk, &admin).await;
     post_a_shortage_that_was_written_off(&desk, &admin).await;
+    confirm_a_repeated_deposit(&desk, &admin).await;
+}
+
+async fn confirm_a_repeated_deposit(desk: &Desk, admin: &Http) {
+    let placed = admin.post("/orders", deferred(&[line("S1", "PLATE", 2)])).await.expect(201).body;
+    let order = format!("/orders/{}", placed["orderId"].as_str().unwrap());
+    let deposit = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "amountMinor": 5000, "currency": "EUR", "partial": true});
+    admin.post(&format!("{order}/payment"), deposit).await.expect(200);
+    let payments = async || admin.get(&order).await.body["payments"].as_array().unwrap().len();
+    desk.open(&order).await;
+    desk.act("record-payment").await;
+    desk.fill("[name=amount]", "50").await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "already has a payment of 50.00 EUR").await;
+    assert_eq!(payments().await, 1);
+    desk.click("[name=further-payment]", "").await;
+    desk.save("50.00 EUR").await;
+    assert_eq!(payments().await, 2);
 }
 
 /// A colleague has received 12 plates without a reference, and written off 3.
