@@ -88,7 +88,7 @@ async fn post_a_shortage_that_was_written_off(desk: &Desk, admin: &Http) {
     desk.open(&stocktake).await;
     desk.act("post").await;
     desk.sees("dialog .o-banner", "will not be posted").await;
-    assert_eq!(desk.count("dialog .o-banner").await, 1);
+    assert_eq!(desk.count("dialog .o-banner:not([hidden] *)").await, 1);
     desk.click(SUBMIT, "").await;
     eventually("the stocktake is posted", || async {
         (admin.get(&stocktake).await.body["status"] == "POSTED").then_some(())
