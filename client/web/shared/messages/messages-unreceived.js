@@ -1,5 +1,5 @@
 // @ts-check
-// Warnings about counts that may book a delivery or a write-off twice. Both the store view and the back office show them.
+// Warnings about a delivery or a write-off that may be booked twice. Both the store view and the back office show them.
 
 import { messages } from "../locale.js";
 
@@ -33,6 +33,16 @@ export const text = messages({
     en: "Not all movements since the count could be checked. A difference that somebody has written off or adjusted meanwhile would be booked twice.",
     es: "No se pudieron revisar todos los movimientos desde el conteo. Una diferencia que alguien ya dio de baja o ajustó quedaría registrada dos veces.",
     pt: "Não foi possível verificar todos os movimentos desde a contagem. Uma diferença que alguém já baixou ou ajustou seria registrada duas vezes.",
+  },
+  alsoOnOtherDelivery: {
+    en: "These goods may also be on another delivery, such as their order or plan ({count}):",
+    es: "Esta mercadería puede figurar también en otra entrega, como su pedido o su plan ({count}):",
+    pt: "Esta mercadoria pode constar também em outra entrega, como o pedido ou o plano ({count}):",
+  },
+  receiveOnlyOne: {
+    en: "If they are the same goods, receive only one delivery and close the other, or they will be booked twice.",
+    es: "Si es la misma mercadería, reciba solo una entrega y cierre la otra, o se registrará dos veces.",
+    pt: "Se for a mesma mercadoria, receba só uma entrega e feche a outra, ou ela será registrada duas vezes.",
   },
   receiveInstead: {
     en: "Still expected: {amount}. Do not add those goods with an adjustment: receive them, or they will be booked twice.",

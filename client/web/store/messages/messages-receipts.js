@@ -154,6 +154,11 @@ export const text = messages({
     es: "Sumado hace poco, y ya en el stock: {entries}. Lo suyo se suma como mercadería adicional.",
     pt: "Somado há pouco, e já no estoque: {entries}. O seu é somado como mercadoria adicional.",
   },
+  receivedOnOtherDelivery: {
+    en: "Received already on another delivery: {references}. Yours are added as further goods.",
+    es: "Ya se recibió en otra entrega: {references}. Lo suyo se suma como mercadería adicional.",
+    pt: "Já foi recebido em outra entrega: {references}. O seu é somado como mercadoria adicional.",
+  },
   repeatsLoss: {
     en: "Written off or found missing recently: {entries}. Yours are removed as further units.",
     es: "Dado de baja o faltante hace poco: {entries}. Las suyas se quitan como otras unidades.",

@@ -17,6 +17,7 @@ import { batch, byStaff, conditions, dated, randomId, unchanged } from "../data/
 import { text } from "../messages/messages-receipts.js";
 import { button, itemName, notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
+import { duplicateWarning } from "./store-duplicates.js";
 import { InvalidInput, checkboxField, isLarge, quantityField, stockPreview, textField } from "./store-fields.js";
 import { repeatedGainQuestion } from "./store-repeats.js";
 import { othersText, sameGoodsField } from "./store-same-goods.js";
@@ -153,6 +154,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
     const damaged = damagedField(itemId);
     const close = checkboxField("close", text.closeRest());
     const excessNote = notice();
+    const duplicates = duplicateWarning(lines);
     const excess = () => Math.max(0, (qty.peek() ?? expected) - same.peek()) - unitsInTransit(latest(lines));
     function onInput() {
       all.textContent = text.allExpected(some(expected + same.peek()));
@@ -190,12 +192,14 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
         const change = text.changedMeanwhile({ ...some(unitsInTransit(latest(lines))), goods });
         return mayPair ? `${change} ${text.exceptReported()}` : change;
       }
-      return excess() > 0 && isLarge(expected, excess(), itemId) ? text.largeExcess({ ...some(expected), goods }) : null;
+      const size = excess() > 0 && isLarge(expected, excess(), itemId) && text.largeExcess({ ...some(expected), goods });
+      return [qty.read() > 0 && duplicates.question(), size].filter(Boolean).join(" ") || null;
     }
     const blocked = lines.filter(({ fromBlockId }) => fromBlockId).length;
     const blockedNote = blocked > 0 && notice(blocked === lines.length ? text.arriveBlocked() : text.someArriveBlocked());
     const body = [
       stopWarning(itemId),
+      duplicates.element,
       blockedNote,
       same.element,
       qty.element,
@@ -224,6 +228,7 @@ export function endDelivery(reference, lines, ending) {
     );
     const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
     const total = () => text.total({ count: chosen().length, units: totalAmount(chosen(), (line) => line.inTransit) });
+    const duplicates = isReceived ? duplicateWarning(lines) : null;
     const [totalText, list] = [h("strong"), h("ul", { class: "s-lines" })];
     function onInput() {
       totalText.textContent = total();
@@ -249,13 +254,14 @@ export function endDelivery(reference, lines, ending) {
         {},
         around((sum) => (isReceived ? text.confirmArrived : text.confirmMissing)({ total: sum }), totalText),
       ),
+      duplicates?.element,
       isReceived && lines.some(({ fromBlockId }) => fromBlockId) && notice(text.someArriveBlocked()),
       ...[...new Set(lines.map(({ itemId }) => itemId))].map((item) => isReceived && stopWarning(item)),
       list,
       ...short.filter(othersOnly).map((line) => notice(othersText([line]))),
       short.length > 0 && rest.element,
     ];
-    return { body, onInput, write, isCurrent: async () => !haveChanged(lines) && areCurrent(lines) };
+    return { body, onInput, question: duplicates?.question, write, isCurrent: async () => !haveChanged(lines) && areCurrent(lines) };
   }
   const title = isReceived ? text.receiveAll() : text.recordMissing();
   openSheet({ title, subject: text.delivery({ reference, sender: sender(lines[0]) }), submit: title, isDestructive: !isReceived, form });

@@ -1,5 +1,6 @@
 // @ts-check
-// Warns of a document's goods that may be in the stock already: received without its number, counted, or added with an adjustment.
+// Warns of a document's goods that may be in the stock already: received without its number or on another delivery, counted,
+// or added with an adjustment.
 
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
@@ -13,7 +14,8 @@ import { text } from "../../messages/messages-office-documents.js";
 import { InputError, checkbox, choice } from "../../parts/fields.js";
 import { banner } from "../../parts/layout.js";
 import { balanceUrl, link } from "../../parts/links.js";
-import { addedCorrections, separateReceipts } from "./transfer-document.js";
+import { duplicatesBanner, readDuplicates } from "./duplicate-warning.js";
+import { addedCorrections, isOnItsWay, separateReceipts } from "./transfer-document.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Movement} Movement */
 /** @typedef {Pick<import("./transfer-document.js").ItemRow, "itemId" | "lines">} Row */
@@ -27,9 +29,14 @@ export const readHistory = async (store, item) =>
 
 /**
  * It takes one request for each item.
- * @type {(store: string, rows: Row[], signal?: AbortSignal) => Promise<{ receipts: Movement[], corrections: Movement[] }>}
+ * @type {(store: string, rows: Row[], signal?: AbortSignal) => Promise<{ receipts: Movement[], corrections: Movement[],
+ *   duplicates: import("./transfer-document.js").Transfer[] }>}
  */
 async function readEarlierBookings(store, rows, signal) {
+  const duplicates = await readDuplicates(
+    store,
+    rows.flatMap(({ lines }) => lines.filter(isOnItsWay)),
+  );
   /** @type {Movement[][]} */
   const [receipts, corrections] = [[], []];
   for (let start = 0; sees(store) && start < rows.length && !signal?.aborted; start += CONCURRENT_READS) {
@@ -41,7 +48,7 @@ async function readEarlierBookings(store, rows, signal) {
       corrections.push(...addedCorrections(row, history));
     }
   }
-  return { receipts, corrections };
+  return { receipts, corrections, duplicates };
 }
 
 /** @param {Movement[]} movements */
@@ -62,8 +69,9 @@ const correctionsBanner = (corrections) => banner("warn", h("p", {}, unreceived.
 
 /** @type {(store: string, rows: Row[], signal?: AbortSignal) => Promise<HTMLElement[]>} */
 export async function earlierBookingWarnings(store, rows, signal) {
-  const { receipts, corrections } = await readEarlierBookings(store, rows, signal);
+  const { receipts, corrections, duplicates } = await readEarlierBookings(store, rows, signal);
   return [
+    ...(duplicates.length > 0 ? [await duplicatesBanner(duplicates)] : []),
     ...(receipts.length > 0 ? [separateReceiptsBanner(receipts)] : []),
     ...(corrections.length > 0 ? [correctionsBanner(corrections)] : []),
   ];
@@ -76,11 +84,17 @@ export function separateReceiptsField(store) {
   let shown = new Set();
   /** @param {Row[]} arriving */
   async function check(arriving) {
-    const { receipts } = await readEarlierBookings(store, arriving);
-    if (receipts.every(({ seq }) => confirmation.checked && shown.has(seq))) return true;
-    shown = new Set(receipts.map(({ seq }) => seq));
+    const { receipts, duplicates } = await readEarlierBookings(store, arriving);
+    const received = duplicates.filter((line) => line.received > 0);
+    const found = [...receipts.map(({ seq }) => seq), ...received.map(({ transferId }) => transferId)];
+    if (found.every((id) => confirmation.checked && shown.has(id))) return true;
+    shown = new Set(found);
     confirmation.checked = false;
-    element.replaceChildren(separateReceiptsBanner(receipts), choice(confirmation, text.otherGoods()));
+    element.replaceChildren(
+      ...(received.length > 0 ? [await duplicatesBanner(received)] : []),
+      ...(receipts.length > 0 ? [separateReceiptsBanner(receipts)] : []),
+      choice(confirmation, text.otherGoods()),
+    );
     throw new InputError(text.separateUnconfirmed(), confirmation);
   }
   return { element, check };

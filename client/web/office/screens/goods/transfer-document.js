@@ -3,6 +3,7 @@
 
 import { derivedUuid } from "../../../shared/ids.js";
 import { SAME_ARRIVAL_MS } from "../../../shared/recent-changes.js";
+import { mayBeOneSupplier, spellingKey } from "../../../shared/spelling.js";
 
 /**
  * @typedef {import("../../../shared/api-types.d.ts").Transfer} Transfer
@@ -18,18 +19,6 @@ import { SAME_ARRIVAL_MS } from "../../../shared/recent-changes.js";
  *
  * @typedef {{ header: Header, lines: Transfer[], rows: ItemRow[] }} TransferDocument
  */
-
-/**
- * What different spellings of a number or a name share. It is the model's `spelling_key`, and also ignores accents.
- * @param {string | null | undefined} text
- */
-export const spellingKey = (text) =>
-  (text ?? "")
-    .normalize("NFKD")
-    .toLowerCase()
-    .replace(/[\u0300-\u036f]/g, "")
-    .replace(/(\d)[\s\p{P}]+(?=\d)|[\s\p{P}]/gu, (_, digit) => (digit ? `${digit}-` : ""))
-    .replace(/(?<!\d)0+(?=\d)/g, "");
 
 /** @param {Transfer} line A line without a reference stands alone. */
 export const documentKey = ({ transferId, reference, fromStoreId, toStoreId, supplier }) =>
@@ -110,10 +99,8 @@ export function relation(entered, stored) {
   if (entered.toStoreId !== stored.toStoreId || !stored.reference) return null;
   if (spellingKey(entered.reference) !== spellingKey(stored.reference)) return null;
   if (entered.fromStoreId !== stored.fromStoreId) return "otherSender";
-  const one = spellingKey(entered.supplier);
-  const other = spellingKey(stored.supplier);
-  if (one === other) return "same";
-  return one.includes(other) || other.includes(one) ? "similar" : "otherSender";
+  if (spellingKey(entered.supplier) === spellingKey(stored.supplier)) return "same";
+  return mayBeOneSupplier(entered.supplier, stored.supplier) ? "similar" : "otherSender";
 }
 
 /**

@@ -3,12 +3,13 @@
 // to that document.
 
 import { h } from "../../../shared/elements.js";
+import { mayBeOneSupplier, spellingKey } from "../../../shared/spelling.js";
 import { listOf } from "../../data/sources.js";
 import { hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { InputError, checkbox, choice } from "../../parts/fields.js";
 import { actionLink, banner } from "../../parts/layout.js";
-import { documentsOf, isCancelled, isOnItsWay, relation, spellingKey } from "./transfer-document.js";
+import { documentsOf, isCancelled, isOnItsWay, relation } from "./transfer-document.js";
 import { numberOf, senderOf, statusOf } from "./transfer-labels.js";
 import { distinct, documentUrl, linesWithReference, listLines, readRevisions } from "./transfer-records.js";
 
@@ -46,9 +47,9 @@ async function findDocuments(header, itemId) {
     hasVersion9() && itemId ? search({ itemId }) : [],
   ]);
   const lines = distinct([...revisions, ...lists.flat()]).filter((line) => !isCancelled(line) && relation(header, line));
-  const supplier = spellingKey(header.supplier);
-  const isAlike = (/** @type {string} */ other) => supplier && other && (supplier.includes(other) || other.includes(supplier));
-  const open = lists[0].filter((line) => isOnItsWay(line) && isAlike(spellingKey(line.supplier)));
+  const open = lists[0].filter(
+    (line) => isOnItsWay(line) && header.supplier && line.supplier && mayBeOneSupplier(header.supplier, line.supplier),
+  );
   return { revision: revisions.length, documents: documentsOf(lines), open: documentsOf(open) };
 }
 

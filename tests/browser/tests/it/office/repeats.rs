@@ -20,6 +20,45 @@ async fn the_back_office_asks_before_it_books_a_change_again() {
     confirm_repeated_quantities(&desk, &admin).await;
     post_a_shortage_that_was_written_off(&desk, &admin).await;
     confirm_a_repeated_deposit(&desk, &admin).await;
+    receive_a_plan_and_its_delivery_note(&desk, &admin).await;
+}
+
+/// Six bottles of oil are planned, and the supplier confirms them under a number of its own.
+async fn receive_a_plan_and_its_delivery_note(desk: &Desk, admin: &Http) {
+    create(admin, "S1", "OIL", 15).await;
+    let plan =
+        json!({"toStoreId": "S1", "itemId": "OIL", "qty": 6, "supplier": "Olivar", "reference": "PLAN-4"});
+    let plan = admin.post("/transfers", plan).await.expect(201).body;
+    let plan = format!("/transfers/{}", plan["transferId"].as_str().unwrap());
+
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("note.csv");
+    std::fs::write(&file, "SKU,Quantity,Reference,Supplier\nOIL,6,ALB-92,Olivar SL\n").unwrap();
+    desk.open("/upload/transfers").await;
+    desk.choose("as", "Deliveries").await;
+    desk.choose("to", "S1").await;
+    desk.fill("[name=file]", file.to_str().unwrap()).await;
+    desk.sees(".o-banner", "PLAN-4: OIL · 6 · S1").await;
+    desk.act("apply").await;
+    desk.sees(".o-banner", "The file was applied").await;
+
+    desk.open(&plan).await;
+    desk.sees(".o-banner", "ALB-92: OIL · 6").await;
+    desk.follow("ALB-92").await;
+    desk.sees(".o-banner", "PLAN-4: OIL · 6").await;
+    desk.follow("Receive").await;
+    desk.save("1 line was received").await;
+
+    desk.open(&plan).await;
+    desk.follow("Receive").await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "Nothing was saved").await;
+    desk.sees(".o-banner", "ALB-92: OIL · 6 · S1 · Received").await;
+    desk.inspect("duplicate-delivery").await;
+    assert_eq!(row(admin, "S1", "OIL").await["onHand"], 21);
+    desk.click("[name=other-goods]", "").await;
+    desk.save("1 line was received").await;
+    assert_eq!(row(admin, "S1", "OIL").await["onHand"], 27);
 }
 
 async fn confirm_a_repeated_deposit(desk: &Desk, admin: &Http) {

@@ -104,6 +104,26 @@ async fn each_scanned_case_of_a_delivery_is_received_once() {
 }
 
 #[tokio::test]
+async fn goods_that_were_received_on_another_delivery_need_a_second_tap() {
+    let Some((_cluster, admin, phone)) = start().await else { return };
+    announce(&admin, "PO-7", &[(COLA, 24), (TEA, 10)]).await;
+    announce(&admin, "DN-1", &[(COLA, 24), (TEA, 9)]).await;
+    phone.has_stored("DN-1").await;
+    phone.scan("DN-1").await;
+    phone.act("receive-all").await;
+    phone.shows("dialog", "(2): PO-7").await;
+    phone.save("DN-1").await;
+    assert_eq!(shelves(&phone, &admin).await, [44, 29, 20]);
+
+    phone.scan("PO-7").await;
+    phone.act("receive-all").await;
+    phone.shows("dialog", "(2): DN-1").await;
+    phone.submit().await;
+    phone.shows("dialog .said", "Received already on another delivery: DN-1").await;
+    assert_eq!([COLA.on_hand(&admin).await, TEA.on_hand(&admin).await], [44, 29]);
+}
+
+#[tokio::test]
 async fn a_delivery_or_waste_that_repeats_a_colleagues_quantity_needs_a_second_tap() {
     let Some((_cluster, admin, phone)) = start().await else { return };
     admin.post(&format!("{}/receive", TEA.row()), json!({"qty": 6, "reporter": "STAFF"})).await.expect(200);
