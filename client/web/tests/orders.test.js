@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { awaitsPayment, priceOfOpenUnits, refundRefusal, restMinor, unpricedRefunds } from "../office/screens/orders/order-accounts.js";
+import {
+  awaitsPayment,
+  priceOfOpenUnits,
+  refundRefusal,
+  refundedUnits,
+  restMinor,
+  unpricedRefunds,
+} from "../office/screens/orders/order-accounts.js";
 import { personalDataIn } from "../office/screens/orders/personal-data.js";
 
 const euros = (amountMinor) => ({ amountMinor, currency: "EUR" });
@@ -64,4 +71,10 @@ test("an id is told from a name", () => {
   for (const name of ["Ana", "María José", "García, Ana 2"]) assert.equal(personalDataIn(name, { isId: true }), "NAME", name);
   for (const id of ["C-1042", "1042", "auth0|123", "cus_9s6XKzkN", "TEL-270102-0451"])
     assert.equal(personalDataIn(id, { isId: true }), null, id);
+});
+
+test("a refund is for the units that were cancelled or returned with it, or for none", () => {
+  const [cancelled, returned] = [[{ itemId: "MUG", qty: 1 }], [{ itemId: "TEA", qty: 2 }]];
+  const unitsOf = (refundId, lines) => refundedUnits(order({ returns: [{ returnId: "return", lines: returned }] }), { refundId, lines });
+  assert.deepEqual([unitsOf("cancellation", cancelled), unitsOf("return", []), unitsOf("goodwill", [])], [cancelled, returned, []]);
 });

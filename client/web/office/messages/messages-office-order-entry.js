@@ -118,10 +118,16 @@ export const text = messages({
     pt: "O do provedor ou do recibo, para reembolsos. Nunca um número de cartão.",
   },
   furtherPayment: { en: "This is a further payment", es: "Es otro pago", pt: "É outro pagamento" },
-  amountRepeated: {
+  paymentRepeated: {
     en: "Nothing was saved: the order already has a payment of {amount}. Close this if it is the same one, or confirm that it is a further payment.",
     es: "No se guardó nada: el pedido ya tiene un pago de {amount}. Cierre si es el mismo, o confirme que es otro pago.",
     pt: "Nada foi salvo: o pedido já tem um pagamento de {amount}. Feche se for o mesmo, ou confirme que é outro pagamento.",
+  },
+  furtherRefund: { en: "This is a further refund", es: "Es otro reembolso", pt: "É outro reembolso" },
+  refundRepeated: {
+    en: "Nothing was saved: the order already has a refund of {amount}. Do not enter the same one again, or confirm that this is a further refund.",
+    es: "No se guardó nada: el pedido ya tiene un reembolso de {amount}. No vuelva a ingresar el mismo, o confirme que es otro reembolso.",
+    pt: "Nada foi salvo: o pedido já tem um reembolso de {amount}. Não digite o mesmo de novo, ou confirme que é outro reembolso.",
   },
   receiptRepeated: {
     en: "The order already has a payment with this id.",

@@ -171,9 +171,9 @@ export const text = messages({
     pt: "“{text}” pode ser lido de duas formas. Escreva sem separador de milhar e com o separador decimal desta página.",
   },
   badAmount: {
-    en: "Enter an amount above zero, such as {example}.",
-    es: "Ingrese un importe mayor que cero, como {example}.",
-    pt: "Digite um valor maior que zero, como {example}.",
+    en: "Enter an amount above zero, such as {example}, without a thousands separator.",
+    es: "Ingrese un importe mayor que cero, como {example}, sin separador de miles.",
+    pt: "Digite um valor maior que zero, como {example}, sem separador de milhares.",
   },
   addItem: { en: "Add an item", es: "Agregar un artículo", pt: "Adicionar um item" },
   uploadFile: { en: "Upload a stock file", es: "Cargar un archivo de stock", pt: "Enviar um arquivo de estoque" },

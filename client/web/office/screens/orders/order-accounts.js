@@ -2,6 +2,7 @@
 // What an order's payments can still give back, as the cluster works it out.
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
+/** @typedef {import("../../../shared/api-types.d.ts").Refund} Refund */
 
 /** @param {Order} order */
 export const refundablePayments = ({ payments }) => payments.filter(({ status, chargedBack }) => status === "ACCEPTED" && !chargedBack);
@@ -37,6 +38,9 @@ export const isRefundable = (order) => refundablePayments(order).some(({ currenc
 /** @param {Order} order Each may take all the rest of its payment, so the cluster promises no amount from that payment. */
 export const unpricedRefunds = (order) =>
   standingRefunds(order, refundablePayments(order).filter(hasAmount)).filter((refund) => !hasAmount(refund));
+
+/** @type {(order: Order, refund: Refund) => Refund["lines"]} The back office gives a return and its refund the same id. */
+export const refundedUnits = ({ returns }, { refundId, lines }) => returns?.find(({ returnId }) => returnId === refundId)?.lines ?? lines;
 
 /**
  * What the open units cost, if that is certain: no money is kept for goods that have left, or that were cancelled for nothing.

@@ -11,8 +11,9 @@ import { text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, checkbox, choice, field, input, optional, quantityInput, select } from "../../parts/fields.js";
 import { money, moneyInput } from "../../parts/money.js";
-import { currenciesOf, restMinor } from "./order-accounts.js";
+import { currenciesOf, refundedUnits, restMinor } from "./order-accounts.js";
 import { personalDataIn } from "./personal-data.js";
+import { repeatedAmountField } from "./repeated-amount.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {Order["lines"][number]} OrderLine */
@@ -116,7 +117,9 @@ export function refundFields(order) {
   const currency = currencyInput(currenciesOf(order));
   const refund = moneyInput(false);
   const waived = checkbox("no-refund");
-  const priced = h("fieldset", {}, field(currency.label, refund.control, leftToRefund(order)), currency.element);
+  // A refund for other units may well have the same amount.
+  const repeated = repeatedAmountField("refund", order.refunds?.filter((earlier) => refundedUnits(order, earlier).length === 0) ?? []);
+  const priced = h("fieldset", {}, field(currency.label, refund.control, leftToRefund(order)), currency.element, repeated.element);
   waived.addEventListener("change", () => showFields(priced, !waived.checked));
   let suggestion = "";
   return {
@@ -132,7 +135,9 @@ export function refundFields(order) {
       if (waived.checked) return null;
       const amountMinor = refund.read(currency.read());
       if (amountMinor === undefined) throw new InputError(text.amountNeeded(), refund.control);
-      return { amountMinor, currency: currency.read() };
+      const entered = { amountMinor, currency: currency.read() };
+      repeated.check(entered);
+      return entered;
     },
   };
 }

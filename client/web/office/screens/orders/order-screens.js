@@ -25,7 +25,7 @@ import { labelOf } from "../../parts/movement-list.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 import { openCancel } from "./cancel-form.js";
 import { heldRefundsCard } from "./held-refunds.js";
-import { awaitsPayment, isRefundable } from "./order-accounts.js";
+import { awaitsPayment, isRefundable, refundedUnits } from "./order-accounts.js";
 import { handOverLabel, openHandOver, openMove, openReturn, returnableLines } from "./order-forms.js";
 import { repeatedReferenceBanner } from "./order-reference.js";
 import { badgesOf, isChangeable, linesOf, mayChangeWhole, storeLinks, storesOf } from "./order-status.js";
@@ -62,7 +62,9 @@ function moneyCard(order) {
     ...order.payments.map((payment) =>
       row(payment.partial ? text.deposit() : text.payment(), payment, payment.chargedBack ? "CHARGED_BACK" : payment.status),
     ),
-    ...[...(order.refunds ?? []), ...(order.withdrawnRefunds ?? [])].map((refund) => row(text.refund(), refund, refund.status)),
+    ...[...(order.refunds ?? []), ...(order.withdrawnRefunds ?? [])].map((refund) =>
+      row(text.refund(), { ...refund, lines: refundedUnits(order, refund) }, refund.status),
+    ),
   ];
   return card(text.money(), rows.length > 0 ? h("ul", { class: "o-entries", "data-list": "money" }, rows) : hint(text.noPayments()));
 }

@@ -12,6 +12,7 @@ import { money, moneyInput } from "../../parts/money.js";
 import { refundablePayments } from "./order-accounts.js";
 import { currencyInput, permanentField } from "./order-fields.js";
 import { changeOrder } from "./order-writes.js";
+import { repeatedAmountField } from "./repeated-amount.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../parts/forms.js").Attempt} Attempt */
@@ -50,15 +51,11 @@ export function paymentFields(earlier) {
 /** @param {Order} order */
 export function openPayment(order) {
   const payment = paymentFields(order.payments);
-  const confirmation = checkbox("further-payment");
-  const question = Object.assign(choice(confirmation, entryText.furtherPayment()), { hidden: true });
+  const repeated = repeatedAmountField("payment", refundablePayments(order));
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const body = payment.read(attempt);
-    // A deposit that is recorded twice would be refunded twice.
-    question.hidden = !refundablePayments(order).some(({ amountMinor }) => amountMinor === body.amountMinor);
-    if (!question.hidden && !confirmation.checked)
-      throw new InputError(entryText.amountRepeated({ amount: money(body) ?? "" }), confirmation);
+    repeated.check(body);
     const { payments } = await changeOrder(order, attempt, "payment", body);
     const isOwedBack = payments.some(({ paymentId, status }) => paymentId === body.paymentId && status === "REFUND_DUE");
     return { message: (isOwedBack ? entryText.paymentOwedBack : entryText.paymentRecorded)({ amount: money(body) ?? "" }) };
@@ -68,7 +65,7 @@ export function openPayment(order) {
     hint(entryText.paymentExplained()),
     deposits.length > 0 && h("p", {}, entryText.paidSoFar({ amount: deposits.join(" + ") })),
     payment.elements,
-    question,
+    repeated.element,
   ];
   openDialog(entryText.paymentOf({ name: orderName(order) }), { content, submit: entryText.recordPayment(), act });
 }

@@ -16,6 +16,7 @@ import { currenciesOf, unpricedRefunds } from "./order-accounts.js";
 import { currencyInput, leftToRefund, reasonField } from "./order-fields.js";
 import { mayChangeWhole } from "./order-status.js";
 import { changeOrder } from "./order-writes.js";
+import { repeatedAmountField } from "./repeated-amount.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../parts/forms.js").Attempt} Attempt */
@@ -39,10 +40,12 @@ export function openRefund(order) {
   const refund = moneyInput(true);
   const currency = currencyInput(currenciesOf(order));
   const reason = reasonField();
+  const repeated = repeatedAmountField("refund", order.refunds ?? []);
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const priced = { amountMinor: refund.read(currency.read()), currency: currency.read() };
     if (priced.amountMinor === undefined) throw new InputError(entryText.enterAmount(), refund.control);
+    repeated.check(priced);
     await changeOrder(order, attempt, "refunds", { ...priced, refundId: `office-${attempt.uuid()}`, reason: reason.read() });
     return { message: text.refundRequested({ amount: money(priced) ?? "" }) };
   }
@@ -53,6 +56,7 @@ export function openRefund(order) {
     field(currency.label, refund.control, leftToRefund(order)),
     currency.element,
     reason.element,
+    repeated.element,
   ];
   openDialog(text.refundOrder({ name: orderName(order) }), { content, submit: text.refundAction(), act });
 }

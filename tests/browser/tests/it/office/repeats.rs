@@ -1,4 +1,4 @@
-//! A gain, a loss or a payment that somebody has booked already is not booked again without a question.
+//! A gain, a loss, a payment or a refund that somebody has booked already is not booked again without a question.
 
 use holdfast_kit::scenario::requests::{create, deferred, line, new_id, row};
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office, eventually};
@@ -19,7 +19,7 @@ async fn the_back_office_asks_before_it_books_a_change_again() {
     desk.sign_in(ADMIN_KEY).await;
     confirm_repeated_quantities(&desk, &admin).await;
     post_a_shortage_that_was_written_off(&desk, &admin).await;
-    confirm_a_repeated_deposit(&desk, &admin).await;
+    confirm_a_repeated_deposit_and_refund(&desk, &admin).await;
     receive_a_plan_and_its_delivery_note(&desk, &admin).await;
 }
 
@@ -61,7 +61,7 @@ async fn receive_a_plan_and_its_delivery_note(desk: &Desk, admin: &Http) {
     assert_eq!(row(admin, "S1", "OIL").await["onHand"], 27);
 }
 
-async fn confirm_a_repeated_deposit(desk: &Desk, admin: &Http) {
+async fn confirm_a_repeated_deposit_and_refund(desk: &Desk, admin: &Http) {
     let placed = admin.post("/orders", deferred(&[line("S1", "PLATE", 2)])).await.expect(201).body;
     let order = format!("/orders/{}", placed["orderId"].as_str().unwrap());
     let deposit = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "amountMinor": 5000, "currency": "EUR", "partial": true});
@@ -76,6 +76,21 @@ async fn confirm_a_repeated_deposit(desk: &Desk, admin: &Http) {
     desk.click("[name=further-payment]", "").await;
     desk.save("50.00 EUR").await;
     assert_eq!(payments().await, 2);
+
+    let refund = json!({"refundId": "r1", "amountMinor": 3000, "currency": "EUR"});
+    admin.post(&format!("{order}/refunds"), refund).await.expect(200);
+    let refunds = async || admin.get(&order).await.body["refunds"].as_array().unwrap().len();
+    for action in ["cancel", "refund"] {
+        desk.open(&order).await;
+        desk.act(action).await;
+        desk.fill("[name=amount]", "30").await;
+        desk.click(SUBMIT, "").await;
+        desk.sees("[role=alert]", "already has a refund of 30.00 EUR").await;
+        assert_eq!(refunds().await, 1);
+    }
+    desk.click("[name=further-refund]", "").await;
+    desk.save("30.00 EUR is now due").await;
+    assert_eq!(refunds().await, 2);
 }
 
 /// A colleague has received 12 plates without a reference, and written off 3.
