@@ -61,17 +61,20 @@ export const repeatsChanges = (changes, units) =>
   });
 
 /**
- * The lines of a stocktake whose difference somebody may have booked by hand since their count. Posting would book it again.
- * @template {{ itemId: string, variance?: number | null, countedAt?: string | null, result?: string | null }} L
+ * Compares a stocktake's lines with what was booked by hand while it was open. Posting may book the difference of a `repeating` line again,
+ * and may take back a change that an `undoing` line was counted before but entered after.
+ * @template {{ itemId: string, variance?: number | null, moved?: number, countedAt?: string | null, result?: string | null }} L
+ * @param {{ openedAt: string }} stocktake
  * @param {L[]} lines
  * @param {(before: number, limit: number) => Promise<{ movements: Movement[], next?: number | null } | null>} readPage Reads the
  *   store's ledger backwards.
- * @returns {Promise<{ lines: L[], isComplete: boolean }>}
+ * @returns {Promise<{ repeating: L[], undoing: L[], isComplete: boolean }>}
  */
-export async function correctedSinceCount(lines, readPage) {
+export async function changesDuringStocktake({ openedAt }, lines, readPage) {
+  const opening = Date.parse(openedAt);
   const posted = lines.filter(({ result }) => result !== "SUPERSEDED" && result !== "FAILED");
   const counted = new Map(posted.flatMap((line) => (line.countedAt ? [[line.itemId, { line, time: Date.parse(line.countedAt) }]] : [])));
-  const earliest = [...counted.values()].reduce((least, { time }) => Math.min(least, time), Infinity);
+  const earliest = [...counted.values()].reduce((least, { time }) => Math.min(least, time), opening);
   /** @type {Movement[]} */
   const movements = [];
   let before = Number.MAX_SAFE_INTEGER;
@@ -83,14 +86,19 @@ export async function correctedSinceCount(lines, readPage) {
     before = page.next ?? 0;
     isComplete = before === 0 || page.movements.some(({ at }) => Date.parse(at) < earliest);
   }
-  /** @type {Set<L>} */
-  const found = new Set();
+  /** @type {Set<L>[]} */
+  const [repeating, undoing] = [new Set(), new Set()];
   for (const movement of withoutReversed(movements)) {
     const count = counted.get(movement.itemId);
-    // A receipt has a warning of its own, and a later count supersedes the line.
-    if (!count || (movement.kind !== "ADJUSTED" && movement.kind !== "WRITTEN_OFF")) continue;
-    const isLater = Date.parse(movement.occurredAt ?? movement.at) >= count.time;
-    if (isLater && changeOf(movement) * (count.line.variance ?? 0) > 0) found.add(count.line);
+    // A later count supersedes the line.
+    if (!count || movement.kind === "COUNTED") continue;
+    const [change, variance] = [changeOf(movement), count.line.variance ?? 0];
+    const time = Date.parse(movement.occurredAt ?? movement.at);
+    // A receipt after the count, or between its tallies, has a warning of its own.
+    const isCorrection = movement.kind === "ADJUSTED" || movement.kind === "WRITTEN_OFF";
+    const mayBeUndone = (isCorrection || !count.line.moved) && change * variance < 0 && Math.abs(change) <= Math.abs(variance);
+    if (time >= count.time && isCorrection && change * variance > 0) repeating.add(count.line);
+    if (time < count.time && time >= opening && mayBeUndone) undoing.add(count.line);
   }
-  return { lines: [...found], isComplete };
+  return { repeating: [...repeating], undoing: [...undoing], isComplete };
 }

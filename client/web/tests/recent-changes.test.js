@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { correctedSinceCount, recentChanges, repeatsChanges } from "../shared/recent-changes.js";
+import { changesDuringStocktake, recentChanges, repeatsChanges } from "../shared/recent-changes.js";
 
 const NOW = "2026-11-10T10:00:00Z";
 
@@ -63,17 +63,33 @@ test("a correction after a count, in the direction of its difference, may have b
     moved("WRITTEN_OFF", 1, { itemId: "block" }),
     moved("ADJUSTED", -3, { itemId: "waste" }),
   ]);
-  assert.deepEqual(await correctedSinceCount(lines, async () => ({ movements, next: null })), {
-    lines: lines.slice(0, 3),
+  assert.deepEqual(await changesDuringStocktake({ openedAt: countedAt }, lines, async () => ({ movements, next: null })), {
+    repeating: lines.slice(0, 3),
+    undoing: [],
     isComplete: true,
   });
+});
+
+test("a count that is entered after a change may have been made before it, if its difference takes that change back", async () => {
+  const variances = { broken: 1, delivered: -12, shortage: -1, smaller: -2, sold: 1, earlier: 1 };
+  const lines = Object.entries(variances).map(([itemId, variance]) => ({ itemId, variance, countedAt: "2026-11-10T11:00:00Z" }));
+  const movements = historyOf([
+    moved("ADJUSTED", -1, { itemId: "earlier", at: "2026-11-10T08:00:00Z" }),
+    moved("SOLD", 1, { itemId: "sold" }),
+    moved("RECEIVED", 12, { itemId: "smaller" }),
+    moved("ADJUSTED", -1, { itemId: "shortage" }),
+    moved("RECEIVED", 12, { itemId: "delivered" }),
+    moved("ADJUSTED", -1, { itemId: "broken" }),
+  ]);
+  const changes = await changesDuringStocktake({ openedAt: "2026-11-10T09:00:00Z" }, lines, async () => ({ movements, next: null }));
+  assert.deepEqual(changes, { repeating: [], undoing: lines.slice(0, 2), isComplete: true });
 });
 
 test("the search ends at the earliest count, or says that it did not get there", async () => {
   async function search(at) {
     let pages = 0;
     const readPage = async () => ({ movements: [moved("SOLD", 1, { at })], next: ++pages });
-    const { isComplete } = await correctedSinceCount([{ itemId: "mug", variance: -1, countedAt: NOW }], readPage);
+    const { isComplete } = await changesDuringStocktake({ openedAt: NOW }, [{ itemId: "mug", variance: -1, countedAt: NOW }], readPage);
     return [pages, isComplete];
   }
   assert.deepEqual(await search("2026-11-10T09:00:00Z"), [1, true]);

@@ -13,7 +13,7 @@ import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
 import { parseNumber } from "../../shared/locale.js";
 import { text as unreceived } from "../../shared/messages/messages-unreceived.js";
-import { correctedSinceCount } from "../../shared/recent-changes.js";
+import { changesDuringStocktake } from "../../shared/recent-changes.js";
 import { amount, totalAmount, unitOf, unitsOf } from "../data/store-amounts.js";
 import { listStocktakeLines, recover, stocktakePath } from "../data/store-api.js";
 import { nameOf } from "../data/store-catalog.js";
@@ -51,9 +51,9 @@ const namesOf = (lines) => ({
   names: Array.from(lines.slice(0, MAX_NAMED), ({ itemId }) => nameOf(itemId)).join("; ") + (lines.length > MAX_NAMED ? "…" : ""),
 });
 
-/** @param {StocktakeLine[]} lines */
-async function doubleBookingWarnings(lines) {
-  const corrected = await correctedSinceCount(lines, (before, limit) =>
+/** @type {(stocktake: Stocktake, lines: StocktakeLine[]) => Promise<(HTMLElement | false)[]>} */
+async function doubleBookingWarnings(stocktake, lines) {
+  const { repeating, undoing, isComplete } = await changesDuringStocktake(stocktake, lines, (before, limit) =>
     request(`/movements?${new URLSearchParams({ storeId: copy.store, before: String(before), limit: String(limit) })}`).catch(
       recover([400, 410], null),
     ),
@@ -62,8 +62,9 @@ async function doubleBookingWarnings(lines) {
   const received = surplusesBeforeReceipts(lines);
   const missed = shortagesAfterReceipts(lines);
   return [
-    corrected.lines.length > 0 && notice(unreceived.correctedSince(namesOf(corrected.lines))),
-    !corrected.isComplete && notice(unreceived.correctionsUnchecked()),
+    repeating.length > 0 && notice(unreceived.correctedSince(namesOf(repeating))),
+    undoing.length > 0 && notice(unreceived.changedBeforeEntry(namesOf(undoing))),
+    !isComplete && notice(unreceived.correctionsUnchecked()),
     expected.length > 0 && notice(unreceived.surpluses(namesOf(expected))),
     received.length > 0 && notice(unreceived.receivedSince(namesOf(received))),
     missed.length > 0 && notice(unreceived.receivedBetween(namesOf(missed))),
@@ -225,7 +226,7 @@ export function postStocktake(stocktake) {
     const body = [
       review.unfinished && notice(h("strong", {}, review.unfinished)),
       zeroing.summary,
-      ...(await doubleBookingWarnings(review.lines)),
+      ...(await doubleBookingWarnings(stocktake, review.lines)),
       superseded.length > 0 && notice(text.superseded(namesOf(superseded))),
       others.length > 0 && notice(text.alsoOpen({ names: others.map(stocktakeName).join("; ") })),
       isStreamed() ? h("p", { class: "s-hint" }, text.lateKept()) : notice(text.lateRefused()),
@@ -259,7 +260,7 @@ export function postLateTallies(stocktake) {
     }
     const question = () => (largeOf(lines).length > 0 ? text.makesLarge({ count: largeOf(lines).length }) : null);
     return {
-      body: [...describe(lines), ...(await doubleBookingWarnings(lines)), confirmation && confirmation.element],
+      body: [...describe(lines), ...(await doubleBookingWarnings(stocktake, lines)), confirmation && confirmation.element],
       question,
       write,
       isCurrent: async () => (await readReview(stocktake)).fingerprint === fingerprint,

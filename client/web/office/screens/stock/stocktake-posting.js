@@ -14,7 +14,7 @@ import {
 } from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
 import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
-import { correctedSinceCount } from "../../../shared/recent-changes.js";
+import { changesDuringStocktake } from "../../../shared/recent-changes.js";
 import { loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, ifVersionOf, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
@@ -106,14 +106,16 @@ async function warningAbout(message, lines) {
 }
 
 /** @type {(stocktake: Stocktake, lines: Line[]) => Promise<(HTMLElement | false)[]>} */
-async function doubleBookingWarnings({ storeId }, lines) {
-  const [inbound, corrected] = await Promise.all([
+async function doubleBookingWarnings(stocktake, lines) {
+  const { storeId } = stocktake;
+  const [inbound, changes] = await Promise.all([
     readAll(listOf("/transfers", "transfers", { toStoreId: storeId, status: "SHIPPED" }), Infinity),
-    correctedSinceCount(lines, (before, limit) => find("/movements", { storeId, before, limit })),
+    changesDuringStocktake(stocktake, lines, (before, limit) => find("/movements", { storeId, before, limit })),
   ]);
   return Promise.all([
-    warningAbout(unreceived.correctedSince, corrected.lines),
-    !corrected.isComplete && banner("warn", unreceived.correctionsUnchecked()),
+    warningAbout(unreceived.correctedSince, changes.repeating),
+    warningAbout(unreceived.changedBeforeEntry, changes.undoing),
+    !changes.isComplete && banner("warn", unreceived.correctionsUnchecked()),
     warningAbout(unreceived.surpluses, unreceivedSurpluses(lines, inbound)),
     warningAbout(unreceived.receivedSince, surplusesBeforeReceipts(lines)),
     warningAbout(unreceived.receivedBetween, shortagesAfterReceipts(lines)),
