@@ -43,6 +43,23 @@ export const unpricedRefunds = (order) =>
 export const refundedUnits = ({ returns }, { refundId, lines }) => returns?.find(({ returnId }) => returnId === refundId)?.lines ?? lines;
 
 /**
+ * The refunds as they were requested. If several payments share one, each further share follows in the ledger, under a generated id.
+ * @param {Order} order
+ */
+export function requestedRefunds(order) {
+  /** @type {Refund[][]} */
+  const requests = [];
+  for (const refund of order.refunds ?? []) {
+    const shares = requests.at(-1) ?? [];
+    const isGenerated = refund.refundId.startsWith(order.orderId.replace("O-", "R-"));
+    const follows = shares.at(-1)?.seq === refund.seq - 1 && shares.every(({ paymentId }) => paymentId !== refund.paymentId);
+    if (isGenerated && follows) shares.push(refund);
+    else requests.push([refund]);
+  }
+  return requests.map((shares) => ({ amountMinor: totalMinor(shares), isForUnits: refundedUnits(order, shares[0]).length > 0 }));
+}
+
+/**
  * What the open units cost, if that is certain: no money is kept for goods that have left, or that were cancelled for nothing.
  * @type {(order: Order) => { amountMinor: number, currency: string } | null}
  */

@@ -11,7 +11,7 @@ import { text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, checkbox, choice, field, input, optional, quantityInput, select } from "../../parts/fields.js";
 import { money, moneyInput } from "../../parts/money.js";
-import { currenciesOf, refundedUnits, restMinor } from "./order-accounts.js";
+import { currenciesOf, requestedRefunds, restMinor } from "./order-accounts.js";
 import { personalDataIn } from "./personal-data.js";
 import { repeatedAmountField } from "./repeated-amount.js";
 
@@ -118,7 +118,10 @@ export function refundFields(order) {
   const refund = moneyInput(false);
   const waived = checkbox("no-refund");
   // A refund for other units may well have the same amount.
-  const repeated = repeatedAmountField("refund", order.refunds?.filter((earlier) => refundedUnits(order, earlier).length === 0) ?? []);
+  const repeated = repeatedAmountField(
+    "refund",
+    requestedRefunds(order).filter(({ isForUnits }) => !isForUnits),
+  );
   const priced = h("fieldset", {}, field(currency.label, refund.control, leftToRefund(order)), currency.element, repeated.element);
   waived.addEventListener("change", () => showFields(priced, !waived.checked));
   let suggestion = "";

@@ -12,7 +12,7 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { banner, hint } from "../../parts/layout.js";
 import { orderName } from "../../parts/links.js";
 import { money, moneyInput } from "../../parts/money.js";
-import { currenciesOf, unpricedRefunds } from "./order-accounts.js";
+import { currenciesOf, requestedRefunds, unpricedRefunds } from "./order-accounts.js";
 import { currencyInput, leftToRefund, reasonField } from "./order-fields.js";
 import { mayChangeWhole } from "./order-status.js";
 import { changeOrder } from "./order-writes.js";
@@ -40,7 +40,7 @@ export function openRefund(order) {
   const refund = moneyInput(true);
   const currency = currencyInput(currenciesOf(order));
   const reason = reasonField();
-  const repeated = repeatedAmountField("refund", order.refunds ?? []);
+  const repeated = repeatedAmountField("refund", requestedRefunds(order));
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const priced = { amountMinor: refund.read(currency.read()), currency: currency.read() };

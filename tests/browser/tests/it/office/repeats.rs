@@ -77,20 +77,23 @@ async fn confirm_a_repeated_deposit_and_refund(desk: &Desk, admin: &Http) {
     desk.save("50.00 EUR").await;
     assert_eq!(payments().await, 2);
 
-    let refund = json!({"refundId": "r1", "amountMinor": 3000, "currency": "EUR"});
-    admin.post(&format!("{order}/refunds"), refund).await.expect(200);
+    // The two payments share the second refund.
+    for (id, amount) in [("r1", 4000), ("r2", 2000)] {
+        let refund = json!({"refundId": id, "amountMinor": amount, "currency": "EUR"});
+        admin.post(&format!("{order}/refunds"), refund).await.expect(200);
+    }
     let refunds = async || admin.get(&order).await.body["refunds"].as_array().unwrap().len();
     for action in ["cancel", "refund"] {
         desk.open(&order).await;
         desk.act(action).await;
-        desk.fill("[name=amount]", "30").await;
+        desk.fill("[name=amount]", "20").await;
         desk.click(SUBMIT, "").await;
-        desk.sees("[role=alert]", "already has a refund of 30.00 EUR").await;
-        assert_eq!(refunds().await, 1);
+        desk.sees("[role=alert]", "already has a refund of 20.00 EUR").await;
+        assert_eq!(refunds().await, 3);
     }
     desk.click("[name=further-refund]", "").await;
-    desk.save("30.00 EUR is now due").await;
-    assert_eq!(refunds().await, 2);
+    desk.save("20.00 EUR is now due").await;
+    assert_eq!(refunds().await, 4);
 }
 
 /// A colleague has received 12 plates without a reference, and written off 3.
