@@ -50,6 +50,13 @@ export const recentChanges = (history, now, sign) =>
     .filter((it) => changeOf(it) * sign > 0 && !(sign < 0 && it.bookEntry) && now - Date.parse(it.at) <= windowOf(it))
     .slice(0, LATEST_CHANGES);
 
+/** @type {<M extends Movement>(history: M[], now: number) => M[]} The latest customers' returns, with or without an order. */
+export const recentReturns = (history, now) =>
+  withoutReversed(history)
+    .filter(({ kind, orderId, receiptKind }) => kind === "RECEIVED" && (orderId || receiptKind === "RETURN"))
+    .filter(({ at }) => now - Date.parse(at) <= SAME_ARRIVAL_MS)
+    .slice(0, LATEST_CHANGES);
+
 /**
  * Whether `units` equal one change, or several in a row, as a delivery in parts does.
  * @type {(changes: Pick<Movement, "qty">[], units: number) => boolean}

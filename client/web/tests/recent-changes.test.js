@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { changesDuringStocktake, recentChanges, repeatsChanges } from "../shared/recent-changes.js";
+import { changesDuringStocktake, recentChanges, recentReturns, repeatsChanges } from "../shared/recent-changes.js";
 
 const NOW = "2026-11-10T10:00:00Z";
 
@@ -47,6 +47,21 @@ test("a shortage stays a recent loss for longer than a write-off", () => {
     moved("COUNTED", -6, { bookEntry: true }),
   ];
   assert.deepEqual(changesOf(-1, movements), [4, -3, -2]);
+});
+
+test("recent returns are those of orders and those without one, unless they were reversed", () => {
+  const history = historyOf([
+    moved("RECEIVED", 1, { receiptKind: "RETURN" }),
+    moved("REVERSED", -1, { reversesSeq: 1 }),
+    moved("RECEIVED", 2, { receiptKind: "RETURN", at: "2026-11-06T10:00:00Z" }),
+    moved("RECEIVED", 3, { receiptKind: "DELIVERY" }),
+    moved("RECEIVED", 4, { receiptKind: "RETURN" }),
+    moved("RECEIVED", 5, { orderId: "O-1" }),
+  ]);
+  assert.deepEqual(
+    recentReturns(history, Date.parse(NOW)).map(({ qty }) => qty),
+    [5, 4],
+  );
 });
 
 test("a correction after a count, in the direction of its difference, may have booked that difference", async () => {

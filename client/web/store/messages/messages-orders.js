@@ -262,9 +262,9 @@ export const text = messages({
   takeBack: { en: "Take back", es: "Aceptar devolución", pt: "Aceitar devolução" },
   returned: { en: "Units returned", es: "Unidades devueltas", pt: "Unidades devolvidas" },
   orderNumber: {
-    en: "Order number, if it was a web order (scan or type)",
-    es: "Número de pedido, si fue una compra web (escanee o escriba)",
-    pt: "Número do pedido, se foi compra online (escaneie ou digite)",
+    en: "Order number, if it was a web or phone order (scan or type)",
+    es: "Número de pedido, si fue un pedido web o telefónico (escanee o escriba)",
+    pt: "Número do pedido, se foi online ou por telefone (escaneie ou digite)",
   },
   receiptNumber: { en: "Receipt number (optional)", es: "Número de ticket (opcional)", pt: "Número do cupom (opcional)" },
   tookBack: { en: "took back {goods}", es: "devolución de {goods}", pt: "devolução de {goods}" },

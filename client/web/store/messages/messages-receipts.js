@@ -159,6 +159,11 @@ export const text = messages({
     es: "Ya se recibió en otra entrega: {references}. Lo suyo se suma como mercadería adicional.",
     pt: "Já foi recebido em outra entrega: {references}. O seu é somado como mercadoria adicional.",
   },
+  repeatsReturn: {
+    en: "Taken back recently, and in the stock already: {entries}. Save only if yours are other units.",
+    es: "Devuelto hace poco, y ya en el stock: {entries}. Guarde solo si las suyas son otras unidades.",
+    pt: "Devolvido há pouco, e já no estoque: {entries}. Salve só se as suas forem outras unidades.",
+  },
   repeatsLoss: {
     en: "Written off or found missing recently: {entries}. Yours are removed as further units.",
     es: "Dado de baja o faltante hace poco: {entries}. Las suyas se quitan como otras unidades.",

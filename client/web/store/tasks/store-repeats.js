@@ -1,8 +1,8 @@
 // @ts-check
-// Asks before a delivery or a write-off books the quantity that was booked shortly before, because it may be the same goods.
+// Asks before a delivery, a return or a write-off books the quantity that was booked shortly before, because it may be the same goods.
 
 import { dateTime } from "../../shared/locale.js";
-import { SEARCHED_MOVEMENTS, recentChanges, repeatsChanges } from "../../shared/recent-changes.js";
+import { SEARCHED_MOVEMENTS, recentChanges, recentReturns, repeatsChanges } from "../../shared/recent-changes.js";
 import { recentMovements } from "../data/store-activity.js";
 import { amount } from "../data/store-amounts.js";
 import { listHistory } from "../data/store-api.js";
@@ -33,7 +33,9 @@ function followHistory(item) {
 /** @param {Movement[]} changes */
 const entriesOf = (changes) =>
   changes
-    .map(({ itemId, qty, at, staff, actor }) => [amount(Math.abs(qty), itemId), dateTime(at), staff ?? actor].filter(Boolean).join(" · "))
+    .map(({ itemId, qty, at, reference, staff, actor }) =>
+      [amount(Math.abs(qty), itemId), dateTime(at), reference, staff ?? actor].filter(Boolean).join(" · "),
+    )
     .join("; ");
 
 /** @type {(item: string) => (qty: number) => string | null} */
@@ -43,6 +45,15 @@ export function repeatedGainQuestion(item) {
     if (onHandWithUnsent(item) - (copy.rows.get(item)?.onHand ?? 0) === qty) return text.repeatsUnsent({ qty: amount(qty, item) });
     const gains = recentChanges(history(), nodeTimeMs(), 1);
     return repeatsChanges(gains, qty) ? text.repeatsGain({ entries: entriesOf(gains) }) : null;
+  };
+}
+
+/** @type {(item: string) => (qty: number) => string | null} */
+export function repeatedReturnQuestion(item) {
+  const history = followHistory(item);
+  return (qty) => {
+    const returns = recentReturns(history(), nodeTimeMs());
+    return repeatsChanges(returns, qty) ? text.repeatsReturn({ entries: entriesOf(returns) }) : null;
   };
 }
 

@@ -13,6 +13,7 @@ import { notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
 import { damagedField, readDamage } from "./store-receipts.js";
+import { repeatedReturnQuestion } from "./store-repeats.js";
 import { openSheet } from "./store-sheet.js";
 
 /** @type {(itemId: string, scanned?: number) => void} */
@@ -58,7 +59,9 @@ export function takeBack(itemId, scanned) {
       receipt.element,
       preview.element,
     ];
-    return { body, onInput: preview.update, question: preview.question, onCode, write };
+    const repeated = repeatedReturnQuestion(itemId);
+    const question = () => [repeated(qty.read()), preview.question()].filter(Boolean).join(" ") || null;
+    return { body, onInput: preview.update, question, onCode, write };
   }
   openSheet({ title: text.returnTitle(), subject: nameOf(itemId), submit: text.takeBack(), form });
 }

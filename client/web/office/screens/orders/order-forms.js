@@ -5,6 +5,7 @@ import { newUuid } from "../../../shared/ids.js";
 import { amount, nameOf, unitOf } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
 import { isStopped } from "../../data/off-sale.js";
+import { checkOnce } from "../../data/precondition.js";
 import { allStores, storeName } from "../../data/stores.js";
 import { hasVersion8, hasVersion9, seesChain } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
@@ -19,6 +20,7 @@ import { awaitsPayment, isRefundable, unpricedRefunds } from "./order-accounts.j
 import { openUnitsText, reasonField, refundFields, requestLine, unitFields } from "./order-fields.js";
 import { isShipped, mayChangeWhole, openLines } from "./order-status.js";
 import { changeOrder, changeOrderInSteps } from "./order-writes.js";
+import { repeatedReturnField } from "./repeated-return.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../parts/forms.js").Attempt} Attempt */
@@ -143,12 +145,14 @@ export async function openReturn(order) {
   const obstacle = refundObstacle(order);
   const refund = obstacle ? null : refundFields(order);
   const reason = reasonField();
+  const repeated = repeatedReturnField(order);
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const id = `office-${attempt.uuid()}`;
     const lines = units.read().map(requestLine);
-    const priced = refund?.read();
     const toStoreId = (await store.read()) || undefined;
+    await checkOnce(attempt, () => repeated.check(units.read(), toStoreId));
+    const priced = refund?.read();
     const after = await changeOrderInSteps(order, attempt, [
       { op: "returnOrder", returnId: id, lines, toStoreId, blocked: blocked.checked, reason: reason.read(), ...asStaff() },
       ...(priced ? [{ op: "requestRefund", refundId: id, ...priced, reason: reason.read() }] : []),
@@ -164,6 +168,7 @@ export async function openReturn(order) {
     choice(blocked, entryText.notSellable(), entryText.notSellableHint()),
     refund?.elements ?? banner("warn", obstacle),
     reason.element,
+    repeated.element,
   ];
   openDialog(entryText.returnOf({ name: orderName(order) }), { content, submit: entryText.takeReturn(), act });
 }

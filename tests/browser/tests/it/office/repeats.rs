@@ -1,6 +1,6 @@
 //! A gain, a loss, a payment or a refund that somebody has booked already is not booked again without a question.
 
-use holdfast_kit::scenario::requests::{create, deferred, line, new_id, row};
+use holdfast_kit::scenario::requests::{create, deferred, line, new_id, paid_order, row};
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office, eventually};
 use serde_json::json;
 
@@ -21,6 +21,28 @@ async fn the_back_office_asks_before_it_books_a_change_again() {
     post_a_shortage_that_was_written_off(&desk, &admin).await;
     confirm_a_repeated_deposit_and_refund(&desk, &admin).await;
     receive_a_plan_and_its_delivery_note(&desk, &admin).await;
+    record_a_return_that_the_store_took_back(&desk, &admin).await;
+}
+
+/// A customer brings back one of three pans, and the store books it without the order's number.
+async fn record_a_return_that_the_store_took_back(desk: &Desk, admin: &Http) {
+    create(admin, "S1", "PAN", 5).await;
+    let order = paid_order(admin, json!({"lines": [line("S1", "PAN", 3)]})).await;
+    admin.post("/inventory/S1/items/PAN/receive", json!({"qty": 1, "kind": "RETURN"})).await.expect(200);
+    // The second round has another quantity, so only the order's own return raises its question.
+    for (qty, before, after) in [("1", 3, 4), ("2", 4, 6)] {
+        desk.open(&order).await;
+        desk.act("take-return").await;
+        desk.fill("dialog [name=qty]", qty).await;
+        desk.click("[name=no-refund]", "").await;
+        desk.click(SUBMIT, "").await;
+        desk.sees("dialog .o-banner", "taken back already, and are in the stock: PAN").await;
+        assert_eq!(row(admin, "S1", "PAN").await["onHand"], before);
+        desk.inspect("repeated-return").await;
+        desk.click("[name=other-goods]", "").await;
+        desk.save("The return was recorded").await;
+        assert_eq!(row(admin, "S1", "PAN").await["onHand"], after);
+    }
 }
 
 /// Six bottles of oil are planned, and the supplier confirms them under a number of its own.

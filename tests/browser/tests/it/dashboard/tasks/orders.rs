@@ -161,6 +161,12 @@ async fn a_return_that_the_shop_also_records_is_booked_once() {
         reconnect(&phone).await;
         assert_eq!(item.on_hand(&admin).await, 19);
     }
+
+    // A second report of staff would be added, so the phone asks.
+    phone.act("return").await;
+    phone.submit().await;
+    phone.shows("dialog .said", "Taken back recently, and in the stock already: 1").await;
+    assert_eq!(TEA.on_hand(&admin).await, 19);
     assert_eq!(notices(&admin).await, 0);
     cluster.audit().await;
 }
