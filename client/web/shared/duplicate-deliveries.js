@@ -1,5 +1,6 @@
 // @ts-check
 // Finds goods that may be announced twice: under the number of their purchase order or plan, and under that of the supplier's note.
+// A transfer is announced twice if both head office and the sending store enter it.
 
 import { mayBeOneSupplier, spellingKey } from "./spelling.js";
 
@@ -50,8 +51,7 @@ export function possibleDuplicates(lines, open, latest) {
   /** @type {(line: Line, other: Line) => boolean} */
   const mayDuplicate = (line, other) =>
     line.itemId === other.itemId &&
-    !line.fromStoreId &&
-    !other.fromStoreId &&
+    (line.fromStoreId ? line.fromStoreId === other.fromStoreId && line.qty === other.qty : !other.fromStoreId) &&
     mayBeOneSupplier(line.supplier, other.supplier) &&
     seriesOf(line) !== seriesOf(other) &&
     overlaps(line, other);

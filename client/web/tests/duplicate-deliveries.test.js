@@ -23,6 +23,15 @@ test("the next number of a series, another supplier or item, and a transfer are 
   assert.ok(!isDuplicate(PLAN, { ...NOTE, fromStoreId: "MAD" }));
 });
 
+test("a transfer may repeat another from the same store with the same quantity", () => {
+  const sent = { ...NOTE, supplier: undefined, fromStoreId: "MAD", reference: undefined };
+  const entered = { ...sent, transferId: "office", reference: "TR-3" };
+  assert.deepEqual(
+    [{}, { qty: 5 }, { fromStoreId: "BIO" }].map((change) => isDuplicate({ ...entered, ...change }, sent)),
+    [true, false, false],
+  );
+});
+
 test("a received line counts if it is newer, or has the same quantity and is at most two weeks older", () => {
   assert.ok(isDuplicate({ ...RECEIVED, qty: 4, received: 4, createdAt: onDay(21) }));
   assert.ok(isDuplicate({ ...RECEIVED, createdAt: onDay(10) }));

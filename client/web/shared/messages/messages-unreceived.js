@@ -40,14 +40,14 @@ export const text = messages({
     pt: "Não foi possível verificar todos os movimentos desde a contagem. Uma diferença que alguém já baixou ou ajustou seria registrada duas vezes.",
   },
   alsoOnOtherDelivery: {
-    en: "These goods may also be on another delivery, such as their order or plan ({count}):",
-    es: "Esta mercadería puede figurar también en otra entrega, como su pedido o su plan ({count}):",
-    pt: "Esta mercadoria pode constar também em outra entrega, como o pedido ou o plano ({count}):",
+    en: "These goods may also be on another document, such as their order or plan ({count}):",
+    es: "Esta mercadería puede figurar también en otro documento, como su pedido o su plan ({count}):",
+    pt: "Esta mercadoria pode constar também em outro documento, como o pedido ou o plano ({count}):",
   },
   receiveOnlyOne: {
-    en: "If they are the same goods, receive only one delivery and close the other, or they will be booked twice.",
-    es: "Si es la misma mercadería, reciba solo una entrega y cierre la otra, o se registrará dos veces.",
-    pt: "Se for a mesma mercadoria, receba só uma entrega e feche a outra, ou ela será registrada duas vezes.",
+    en: "If they are the same goods, receive only one document and have the other cancelled, or they will be booked twice.",
+    es: "Si es la misma mercadería, reciba un solo documento y haga cancelar el otro, o se registrará dos veces.",
+    pt: "Se for a mesma mercadoria, receba um só documento e peça o cancelamento do outro, ou ela será registrada duas vezes.",
   },
   receiveInstead: {
     en: "Still expected: {amount}. Do not add those goods with an adjustment: receive them, or they will be booked twice.",

@@ -1,5 +1,5 @@
 // @ts-check
-// Warns of goods that are also on another delivery from their supplier, and asks first if that one has been received.
+// Warns of goods that are also on another delivery from their sender, and asks first if that one has been received.
 
 import { duplicatesQuery, possibleDuplicates } from "../../shared/duplicate-deliveries.js";
 import { tail } from "../../shared/ids.js";
@@ -29,7 +29,7 @@ export function duplicateWarning(lines) {
     element.textContent = element.hidden ? "" : `${explanation} ${referencesOf(duplicates)}. ${unreceived.receiveOnlyOne()}`;
   }
   show([]);
-  if (isOnline() && hasStoreRecords() && !lines[0].fromStoreId)
+  if (isOnline() && hasStoreRecords())
     request(`/transfers?${new URLSearchParams(duplicatesQuery(copy.store, lines))}`).then(
       (page) => show(page.transfers),
       () => {},

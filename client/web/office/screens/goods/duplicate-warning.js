@@ -1,5 +1,5 @@
 // @ts-check
-// Warns of goods that are also on another delivery from their supplier, and leads to that document.
+// Warns of goods that are also on another document from their sender, and leads to that document.
 
 import { userText } from "../../../shared/components.js";
 import { duplicatesQuery, possibleDuplicates } from "../../../shared/duplicate-deliveries.js";
@@ -9,7 +9,7 @@ import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { request } from "../../data/client.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion9 } from "../../data/viewer.js";
+import { hasVersion9, sees } from "../../data/viewer.js";
 import { banner } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
 import { numberOf, statusOf } from "./transfer-labels.js";
@@ -24,13 +24,12 @@ const MAX_PREVIEWED_STORES = 20;
 
 /** @type {(toStoreId: string, lines: Line[]) => Promise<Transfer[]>} */
 export async function readDuplicates(toStoreId, lines) {
-  const delivered = lines.filter(({ fromStoreId }) => !fromStoreId);
-  if (delivered.length === 0) return [];
+  if (lines.length === 0 || !sees(toStoreId)) return [];
   const [open, latest] = await Promise.all([
     readAll(listOf("/transfers", "transfers", { toStoreId, status: "SHIPPED", withReference: true }), Infinity),
-    hasVersion9() ? request("/transfers", duplicatesQuery(toStoreId, delivered)) : { transfers: [] },
+    hasVersion9() ? request("/transfers", duplicatesQuery(toStoreId, lines)) : { transfers: [] },
   ]);
-  return possibleDuplicates(delivered, open, latest.transfers);
+  return possibleDuplicates(lines, open, latest.transfers);
 }
 
 /** @param {Transfer[]} duplicates Those that are in the stock already come first. */
