@@ -4,7 +4,7 @@
 /**
  * @typedef {{ seq: number, at: string, occurredAt?: string | null, kind: string, itemId: string, qty: number, onHand: number,
  *   version: number, orderId?: string | null, receiptKind?: string | null, reversesSeq?: number | null, alreadyCounted?: boolean,
- *   bookEntry?: boolean }} Movement What both pages know of one.
+ *   bookEntry?: boolean, reasonCode?: string | null }} Movement What both pages know of one.
  */
 
 /** Two reports of one arrival are at most this far apart, as in the cluster's own pairing. */
@@ -36,7 +36,10 @@ function withoutReversed(movements) {
 }
 
 /** @param {Movement} movement */
-const windowOf = (movement) => (changeOf(movement) < 0 && movement.kind !== "COUNTED" ? SAME_WRITE_OFF_MS : SAME_ARRIVAL_MS);
+function windowOf(movement) {
+  const isWriteOff = changeOf(movement) < 0 && movement.kind !== "COUNTED" && movement.reasonCode !== "SUPPLIER_RETURN";
+  return isWriteOff ? SAME_WRITE_OFF_MS : SAME_ARRIVAL_MS;
+}
 
 /**
  * The latest gains or losses. A later count hides none: it only confirms that they are booked. A file's losses are mostly sales.

@@ -87,11 +87,16 @@ export const text = messages({
     pt: "Estas unidades foram somadas nos últimos dias e já estão no estoque. Não some a mesma mercadoria de novo:",
   },
   removedRecently: {
-    en: "These units were written off or found missing recently, and have left the stock already. Do not remove the same ones again:",
-    es: "Estas unidades se dieron de baja o faltaron hace poco, y ya salieron del stock. No vuelva a quitar las mismas:",
-    pt: "Estas unidades foram baixadas ou faltaram há pouco, e já saíram do estoque. Não retire as mesmas de novo:",
+    en: "These units were written off, sent back or found missing recently, and have left the stock already. Do not remove the same ones again:",
+    es: "Estas unidades se dieron de baja, se devolvieron al proveedor o faltaron hace poco, y ya salieron del stock. No vuelva a quitar las mismas:",
+    pt: "Estas unidades foram baixadas, devolvidas ao fornecedor ou faltaram há pouco, e já saíram do estoque. Não retire as mesmas de novo:",
   },
   furtherUnits: { en: "These are further units", es: "Son otras unidades", pt: "São outras unidades" },
+  linesRepeatLosses: {
+    en: "Nothing was saved. Leave out the units that have left the stock already, or confirm that these are further ones.",
+    es: "No se guardó nada. Omita las unidades que ya salieron del stock, o confirme que son otras.",
+    pt: "Nada foi salvo. Deixe de fora as unidades que já saíram do estoque, ou confirme que são outras.",
+  },
   sameAsRecent: {
     en: "Nothing was saved: the same quantity ({amount}) was booked recently. Close this if those are the same units, or confirm that these are further ones.",
     es: "No se guardó nada: hace poco se registró la misma cantidad ({amount}). Cierre si son las mismas unidades, o confirme que son otras.",

@@ -165,9 +165,9 @@ export const text = messages({
     pt: "Devolvido há pouco, e já no estoque: {entries}. Salve só se as suas forem outras unidades.",
   },
   repeatsLoss: {
-    en: "Written off or found missing recently: {entries}. Yours are removed as further units.",
-    es: "Dado de baja o faltante hace poco: {entries}. Las suyas se quitan como otras unidades.",
-    pt: "Baixado ou em falta há pouco: {entries}. As suas são retiradas como outras unidades.",
+    en: "Written off, sent back or found missing recently: {entries}. Yours are removed as further units.",
+    es: "Dado de baja, devuelto al proveedor o faltante hace poco: {entries}. Las suyas se quitan como otras unidades.",
+    pt: "Baixado, devolvido ao fornecedor ou em falta há pouco: {entries}. As suas são retiradas como outras unidades.",
   },
   repeatsUnsent: {
     en: "This device has added {qty} already, which it has not sent yet. Yours are added as further goods.",

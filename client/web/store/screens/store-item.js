@@ -140,7 +140,7 @@ function tasks({ caller, route }, row) {
     task(text.waste(), "waste", () => recordWaste(row, caller.name, qty)),
     task(text.sendAway(), "transfer", () => sendGoods(row, qty)),
     task(text.block(), "block", () => blockGoods(row, qty)),
-    task(text.returnToSupplier(), "to-supplier", () => returnToSupplier(row, qty)),
+    task(text.returnToSupplier(), "to-supplier", () => returnToSupplier(row, caller.name, qty)),
   );
 }
 

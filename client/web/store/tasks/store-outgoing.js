@@ -63,8 +63,8 @@ export function recordWaste(row, callerName, scanned) {
   openSheet({ title: text.wasteTitle(), subject: nameOf(itemId), submit: text.saveWaste(), isDestructive: true, form });
 }
 
-/** @type {(row: Row, scanned?: number) => void} */
-export function returnToSupplier(row, scanned) {
+/** @type {(row: Row, callerName: string | null, scanned?: number) => void} */
+export function returnToSupplier(row, callerName, scanned) {
   const { storeId, itemId } = row;
   function form() {
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
@@ -75,6 +75,7 @@ export function returnToSupplier(row, scanned) {
       summary: text.returnedToSupplier({ goods: units(qty.read(), itemId) }),
       items: [itemId],
     });
+    const repeated = repeatedLossQuestion(itemId, callerName);
     return {
       body: [
         h("p", {}, text.supplierIntro()),
@@ -84,7 +85,7 @@ export function returnToSupplier(row, scanned) {
         preview.element,
       ],
       onInput: preview.update,
-      question: () => preview.question() ?? beyondAvailable(row, qty.read()),
+      question: () => [repeated(qty.read()), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") || null,
       write,
       saved: onHandAfter,
     };

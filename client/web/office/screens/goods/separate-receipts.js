@@ -28,7 +28,17 @@ export const readHistory = async (store, item) =>
   (await find(at`/inventory/${store}/items/${item}/movements`, { limit: SEARCHED_MOVEMENTS }))?.movements ?? [];
 
 /**
- * It takes one request for each item.
+ * It takes one request for each item, and ends early if `signal` aborts.
+ * @type {(store: string, items: { itemId: string }[], signal?: AbortSignal) => Promise<Movement[][]>}
+ */
+export async function readHistories(store, items, signal) {
+  const histories = [];
+  for (let start = 0; sees(store) && start < items.length && !signal?.aborted; start += CONCURRENT_READS)
+    histories.push(...(await Promise.all(items.slice(start, start + CONCURRENT_READS).map(({ itemId }) => readHistory(store, itemId)))));
+  return histories;
+}
+
+/**
  * @type {(store: string, rows: Row[], signal?: AbortSignal) => Promise<{ receipts: Movement[], corrections: Movement[],
  *   duplicates: import("./transfer-document.js").Transfer[] }>}
  */
@@ -37,17 +47,10 @@ async function readEarlierBookings(store, rows, signal) {
     store,
     rows.flatMap(({ lines }) => lines.filter(isOnItsWay)),
   );
-  /** @type {Movement[][]} */
-  const [receipts, corrections] = [[], []];
-  for (let start = 0; sees(store) && start < rows.length && !signal?.aborted; start += CONCURRENT_READS) {
-    const batch = rows.slice(start, start + CONCURRENT_READS);
-    const histories = await Promise.all(batch.map(({ itemId }) => readHistory(store, itemId)));
-    for (const [index, row] of batch.entries()) {
-      const history = histories[index];
-      receipts.push(...separateReceipts(row, history, { now: Date.now(), matchesAnySpelling: hasVersion9() }));
-      corrections.push(...addedCorrections(row, history));
-    }
-  }
+  const histories = await readHistories(store, rows, signal);
+  const cluster = { now: Date.now(), matchesAnySpelling: hasVersion9() };
+  const receipts = histories.flatMap((history, index) => separateReceipts(rows[index], history, cluster));
+  const corrections = histories.flatMap((history, index) => addedCorrections(rows[index], history));
   return { receipts, corrections, duplicates };
 }
 

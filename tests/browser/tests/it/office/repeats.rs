@@ -22,6 +22,20 @@ async fn the_back_office_asks_before_it_books_a_change_again() {
     confirm_a_repeated_deposit_and_refund(&desk, &admin).await;
     receive_a_plan_and_its_delivery_note(&desk, &admin).await;
     record_a_return_that_the_store_took_back(&desk, &admin).await;
+    send_back_what_the_store_has_sent_back(&desk, &admin).await;
+}
+
+async fn send_back_what_the_store_has_sent_back(desk: &Desk, admin: &Http) {
+    create(admin, "S1", "JUG", 9).await;
+    let sent = json!({"delta": -1, "toSupplier": true, "reason": "Faulty"});
+    admin.post("/inventory/S1/items/JUG/adjust", sent).await.expect(200);
+    desk.open("/transfers/return?store=S1&item=JUG").await;
+    desk.click(SUBMIT, "").await;
+    desk.sees(".o-banner", "have left the stock already").await;
+    assert_eq!(row(admin, "S1", "JUG").await["onHand"], 8);
+    desk.click("[name=other-goods]", "").await;
+    desk.save("A return of 1 line").await;
+    assert_eq!(row(admin, "S1", "JUG").await["onHand"], 7);
 }
 
 /// A customer brings back one of three pans, and the store books it without the order's number.
