@@ -67,7 +67,7 @@ pub struct FinalStore {
     pub store: String,
     /// One row per till.
     pub rows: Vec<FinalRow>,
-    /// The event ID in each of the store's dead letters.
+    /// The event ID in each of the store's dead letters, or the whole body if it has none.
     pub dead_letters: Vec<String>,
     /// The number of past silences that the cluster lists.
     pub silences: usize,
