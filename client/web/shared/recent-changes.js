@@ -1,10 +1,12 @@
 // @ts-check
 // Finds the movements that may have booked a gain or a loss already which somebody is about to book.
 
+import { REASONS } from "./store-reasons.js";
+
 /**
  * @typedef {{ seq: number, at: string, occurredAt?: string | null, kind: string, itemId: string, qty: number, onHand: number,
  *   version: number, orderId?: string | null, receiptKind?: string | null, reversesSeq?: number | null, alreadyCounted?: boolean,
- *   bookEntry?: boolean, reasonCode?: string | null }} Movement What both pages know of one.
+ *   bookEntry?: boolean, reason?: string | null, reasonCode?: string | null, reserved?: number }} Movement What both pages know of one.
  */
 
 /** Two reports of one arrival are at most this far apart, as in the cluster's own pairing. */
@@ -61,6 +63,22 @@ export const recentReturns = (history, now) =>
     .slice(0, LATEST_CHANGES);
 
 /**
+ * The recent counts that may have been made after goods moved, although that move is only now being entered. Such a count has booked it
+ * already. A picker's count is of goods that are still there.
+ * @template {Movement} M
+ * @param {M[]} history
+ * @param {number} now
+ * @param {number} delta Negative for goods that leave. A larger shortage includes them only if they were reserved then.
+ */
+export const countsIncluding = (history, now, delta) =>
+  withoutReversed(history).filter((it) => {
+    if (it.kind !== "COUNTED" || it.bookEntry || it.reason === REASONS.SHORT_PICK || now - Date.parse(it.at) > SAME_ARRIVAL_MS)
+      return false;
+    const share = delta === 0 ? 0 : changeOf(it) / delta;
+    return share === 1 || (share > 1 && (it.reserved ?? 0) >= -delta);
+  });
+
+/**
  * Whether `units` equal one change, or several in a row, as a delivery in parts does.
  * @type {(changes: Pick<Movement, "qty">[], units: number) => boolean}
  */
@@ -72,13 +90,14 @@ export const repeatsChanges = (changes, units) =>
 
 /**
  * Compares a stocktake's lines with what was booked by hand while it was open. Posting may book the difference of a `repeating` line again,
- * and may take back a change that an `undoing` line was counted before but entered after.
+ * and may take back a change that an `undoing` line was counted before but entered after. The shortage of a `departed` line may be
+ * goods that had left before their hand-over or shipment was entered.
  * @template {{ itemId: string, variance?: number | null, moved?: number, countedAt?: string | null, result?: string | null }} L
  * @param {{ openedAt: string }} stocktake
  * @param {L[]} lines
  * @param {(before: number, limit: number) => Promise<{ movements: Movement[], next?: number | null } | null>} readPage Reads the
  *   store's ledger backwards.
- * @returns {Promise<{ repeating: L[], undoing: L[], isComplete: boolean }>}
+ * @returns {Promise<{ repeating: L[], undoing: L[], departed: L[], isComplete: boolean }>}
  */
 export async function changesDuringStocktake({ openedAt }, lines, readPage) {
   const opening = Date.parse(openedAt);
@@ -97,7 +116,7 @@ export async function changesDuringStocktake({ openedAt }, lines, readPage) {
     isComplete = before === 0 || page.movements.some(({ at }) => Date.parse(at) < earliest);
   }
   /** @type {Set<L>[]} */
-  const [repeating, undoing] = [new Set(), new Set()];
+  const [repeating, undoing, departed] = [new Set(), new Set(), new Set()];
   for (const movement of withoutReversed(movements)) {
     const count = counted.get(movement.itemId);
     // A later count supersedes the line.
@@ -108,7 +127,9 @@ export async function changesDuringStocktake({ openedAt }, lines, readPage) {
     const isCorrection = movement.kind === "ADJUSTED" || movement.kind === "WRITTEN_OFF";
     const mayBeUndone = (isCorrection || !count.line.moved) && change * variance < 0 && Math.abs(change) <= Math.abs(variance);
     if (time >= count.time && isCorrection && change * variance > 0) repeating.add(count.line);
+    const hasLeft = movement.kind === "TRANSFER_OUT" || (movement.kind === "CONFIRMED" && Boolean(movement.orderId));
+    if (time >= count.time && hasLeft && movement.qty <= -variance) departed.add(count.line);
     if (time < count.time && time >= opening && mayBeUndone) undoing.add(count.line);
   }
-  return { repeating: [...repeating], undoing: [...undoing], isComplete };
+  return { repeating: [...repeating], undoing: [...undoing], departed: [...departed], isComplete };
 }

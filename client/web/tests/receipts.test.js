@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import "./support/language.js";
 import { addedCorrections, separateReceipts } from "../office/screens/goods/transfer-document.js";
 
 const NOW = "2026-11-10T10:00:00Z";

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { changesDuringStocktake, recentChanges, recentReturns, repeatsChanges } from "../shared/recent-changes.js";
+import "./support/language.js";
+import { REASONS } from "../shared/store-reasons.js";
+import { changesDuringStocktake, countsIncluding, recentChanges, recentReturns, repeatsChanges } from "../shared/recent-changes.js";
 
 const NOW = "2026-11-10T10:00:00Z";
 
@@ -81,6 +83,7 @@ test("a correction after a count, in the direction of its difference, may have b
   assert.deepEqual(await changesDuringStocktake({ openedAt: countedAt }, lines, async () => ({ movements, next: null })), {
     repeating: lines.slice(0, 3),
     undoing: [],
+    departed: [],
     isComplete: true,
   });
 });
@@ -97,7 +100,33 @@ test("a count that is entered after a change may have been made before it, if it
     moved("ADJUSTED", -1, { itemId: "broken" }),
   ]);
   const changes = await changesDuringStocktake({ openedAt: "2026-11-10T09:00:00Z" }, lines, async () => ({ movements, next: null }));
-  assert.deepEqual(changes, { repeating: [], undoing: lines.slice(0, 2), isComplete: true });
+  assert.deepEqual(changes, { repeating: [], undoing: lines.slice(0, 2), departed: [], isComplete: true });
+});
+
+test("a shortage may be goods whose hand-over or shipment was entered after the count", async () => {
+  const variances = { order: -2, transfer: -5, smaller: -1, surplus: 2 };
+  const lines = Object.entries(variances).map(([itemId, variance]) => ({ itemId, variance, countedAt: NOW }));
+  const leaving = ({ itemId }) => moved(itemId === "transfer" ? "TRANSFER_OUT" : "CONFIRMED", 2, { itemId, orderId: "O-1" });
+  const { departed } = await changesDuringStocktake({ openedAt: NOW }, lines, async () => ({
+    movements: historyOf(lines.map(leaving)),
+    next: null,
+  }));
+  assert.deepEqual(new Set(departed), new Set(lines.slice(0, 2)));
+});
+
+test("a count may include goods that moved before it: a surplus a return, and a shortage what was reserved or is equal", () => {
+  const includes = (delta, qty, more) => countsIncluding(historyOf([moved("COUNTED", qty, more)]), Date.parse(NOW), delta).length > 0;
+  assert.deepEqual([includes(2, 2), includes(2, 3), includes(-2, -2), includes(-2, -3, { reserved: 2 })], [true, true, true, true]);
+  for (const [delta, qty, more] of [
+    [2, 1],
+    [-2, 2],
+    [0, 2],
+    [-2, -3, { reserved: 1 }],
+    [-2, -2, { bookEntry: true }],
+    [-2, -2, { reason: REASONS.SHORT_PICK }],
+    [-2, -2, { at: "2026-11-06T10:00:00Z" }],
+  ])
+    assert.ok(!includes(delta, qty, more), JSON.stringify([delta, qty, more]));
 });
 
 test("the search ends at the earliest count, or says that it did not get there", async () => {

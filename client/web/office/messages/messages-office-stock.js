@@ -12,9 +12,9 @@ export const text = messages({
     pt: "Informe tudo o que havia na loja ao abrir esta janela, incluindo o depósito. As vendas posteriores são descontadas.",
   },
   includeReserved: {
-    en: "Include what is reserved or blocked: {amount}.",
-    es: "Incluya lo reservado o bloqueado: {amount}.",
-    pt: "Inclua o que está reservado ou bloqueado: {amount}.",
+    en: "Include what is reserved or blocked: {amount}. If some of it has left, record its hand-over or shipment before you count.",
+    es: "Incluya lo reservado o bloqueado: {amount}. Si una parte ya salió, registre su entrega o envío antes de contar.",
+    pt: "Inclua o que está reservado ou bloqueado: {amount}. Se uma parte já saiu, registre a entrega ou o envio antes de contar.",
   },
   counted: { en: "The count was saved.", es: "Se guardó el conteo.", pt: "A contagem foi salva." },
   adjust: { en: "Adjust", es: "Ajustar", pt: "Ajustar" },
@@ -96,6 +96,12 @@ export const text = messages({
     en: "Nothing was saved. Leave out the units that have left the stock already, or confirm that these are further ones.",
     es: "No se guardó nada. Omita las unidades que ya salieron del stock, o confirme que son otras.",
     pt: "Nada foi salvo. Deixe de fora as unidades que já saíram do estoque, ou confirme que são outras.",
+  },
+  countChecked: { en: "I will count again if necessary", es: "Volveré a contar si hace falta", pt: "Vou contar de novo se for preciso" },
+  countUnchecked: {
+    en: "Nothing was saved. Read the warning about a recent count, and confirm it.",
+    es: "No se guardó nada. Lea el aviso sobre un conteo reciente, y confírmelo.",
+    pt: "Nada foi salvo. Leia o aviso sobre uma contagem recente, e confirme-o.",
   },
   sameAsRecent: {
     en: "Nothing was saved: the same quantity ({amount}) was booked recently. Close this if those are the same units, or confirm that these are further ones.",

@@ -29,6 +29,21 @@ export const text = messages({
     es: "Artículos dados de baja o ajustados después de contarlos ({count}): {names}. Si fue para explicar su diferencia, quedará registrada dos veces. Cuente antes cada uno desde su propia página, y el inventario no los cambiará.",
     pt: "Itens baixados ou ajustados depois da contagem ({count}): {names}. Se foi para explicar a diferença, ela será registrada duas vezes. Conte antes cada um na sua própria página, e o inventário não os mudará.",
   },
+  departedSince: {
+    en: "Items with a shortage that were handed over or shipped after they were counted ({count}): {names}. If those goods had left or were set aside before the count, posting removes them twice. Count these items on their own pages first, and posting will leave them alone.",
+    es: "Artículos con faltante que se entregaron o enviaron después de contarlos ({count}): {names}. Si esa mercadería ya había salido o estaba apartada al contar, se restará dos veces. Cuente antes cada uno desde su propia página, y el inventario no los cambiará.",
+    pt: "Itens com falta que foram entregues ou enviados depois da contagem ({count}): {names}. Se essa mercadoria já tinha saído ou estava separada na contagem, será retirada duas vezes. Conte antes cada um na sua própria página, e o inventário não os mudará.",
+  },
+  countMayInclude: {
+    en: "A recent count may have booked these goods already:",
+    es: "Es posible que un conteo reciente ya haya registrado esta mercadería:",
+    pt: "Uma contagem recente pode já ter registrado esta mercadoria:",
+  },
+  countAgain: {
+    en: "If they moved before that count, count the item again after you save, or they stay booked twice.",
+    es: "Si se movió antes de ese conteo, vuelva a contar el artículo después de guardar, o quedará registrada dos veces.",
+    pt: "Se ela se moveu antes dessa contagem, conte o item de novo depois de salvar, ou ficará registrada duas vezes.",
+  },
   changedBeforeEntry: {
     en: "Items that were written off, adjusted or received while this stocktake was open ({count}): {names}. If they were counted before that and entered after it, posting undoes it. Count these items on their own pages first, and posting will leave them alone.",
     es: "Artículos dados de baja, ajustados o recibidos con este inventario abierto ({count}): {names}. Si se contaron antes y el conteo se ingresó después, ese cambio quedará anulado. Cuente antes cada uno desde su propia página, y el inventario no los cambiará.",

@@ -13,7 +13,7 @@ import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { destinationField } from "./store-destination.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
-import { repeatedLossQuestion } from "./store-repeats.js";
+import { countedDepartureQuestion, repeatedLossQuestion } from "./store-repeats.js";
 import { openSheet } from "./store-sheet.js";
 import { blockWithout, blockedUnitsField, onHandAfter, supplierReturnFields } from "./store-tasks.js";
 
@@ -119,8 +119,10 @@ export function sendGoods(row, scanned) {
       refusals: SHIPMENT_REFUSALS,
       hasOwnIds: true,
     });
+    const counted = countedDepartureQuestion([itemId]);
     const question = async () =>
-      [await to.question(), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") || null;
+      [await to.question(), counted(() => qty.read()), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") ||
+      null;
     return {
       body: [qty.element, to.element, reference.element, preview.element],
       onInput: preview.update,

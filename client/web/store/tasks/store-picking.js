@@ -22,6 +22,7 @@ import { text } from "../messages/messages-orders.js";
 import { itemName, notice, userText } from "../store-dom.js";
 import { orderWarnings, stopText, stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview } from "./store-fields.js";
+import { countedDepartureQuestion } from "./store-repeats.js";
 import { sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
 import { countCommand } from "./store-tasks.js";
@@ -287,6 +288,7 @@ export function handOver(seen) {
       isPacked: isPicked,
     };
   }
+  const counted = countedDepartureQuestion(items);
   const form = () => ({
     body: [
       ...orderWarnings(openLines(order, copy.store).map(({ itemId }) => itemId)),
@@ -303,6 +305,7 @@ export function handOver(seen) {
         ),
       ...[...questions.values()].map(({ element }) => element),
     ],
+    question: () => counted((item) => parts.find(({ line }) => line.itemId === item)?.qty ?? 0),
     write,
     isCurrent: () =>
       hasOpenUnits(

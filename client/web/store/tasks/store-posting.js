@@ -53,7 +53,7 @@ const namesOf = (lines) => ({
 
 /** @type {(stocktake: Stocktake, lines: StocktakeLine[]) => Promise<(HTMLElement | false)[]>} */
 async function doubleBookingWarnings(stocktake, lines) {
-  const { repeating, undoing, isComplete } = await changesDuringStocktake(stocktake, lines, (before, limit) =>
+  const { repeating, undoing, departed, isComplete } = await changesDuringStocktake(stocktake, lines, (before, limit) =>
     request(`/movements?${new URLSearchParams({ storeId: copy.store, before: String(before), limit: String(limit) })}`).catch(
       recover([400, 410], null),
     ),
@@ -64,6 +64,7 @@ async function doubleBookingWarnings(stocktake, lines) {
   return [
     repeating.length > 0 && notice(unreceived.correctedSince(namesOf(repeating))),
     undoing.length > 0 && notice(unreceived.changedBeforeEntry(namesOf(undoing))),
+    departed.length > 0 && notice(unreceived.departedSince(namesOf(departed))),
     !isComplete && notice(unreceived.correctionsUnchecked()),
     expected.length > 0 && notice(unreceived.surpluses(namesOf(expected))),
     received.length > 0 && notice(unreceived.receivedSince(namesOf(received))),

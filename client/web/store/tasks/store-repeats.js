@@ -1,11 +1,13 @@
 // @ts-check
-// Asks before a delivery, a return or a write-off books the quantity that was booked shortly before, because it may be the same goods.
+// Asks before a task books the quantity that a colleague or a count booked shortly before, because it may be the same goods.
 
 import { dateTime } from "../../shared/locale.js";
-import { SEARCHED_MOVEMENTS, recentChanges, recentReturns, repeatsChanges } from "../../shared/recent-changes.js";
+import { text as unreceived } from "../../shared/messages/messages-unreceived.js";
+import { SEARCHED_MOVEMENTS, countsIncluding, recentChanges, recentReturns, repeatsChanges } from "../../shared/recent-changes.js";
 import { recentMovements } from "../data/store-activity.js";
 import { amount } from "../data/store-amounts.js";
 import { listHistory } from "../data/store-api.js";
+import { nameOf } from "../data/store-catalog.js";
 import { nodeTimeMs } from "../data/store-clock.js";
 import { isOnline } from "../data/store-connection.js";
 import { copy } from "../data/store-copy.js";
@@ -15,14 +17,17 @@ import { text } from "../messages/messages-receipts.js";
 
 /** @typedef {import("../data/store-api.js").Movement} Movement */
 
+/** A sheet reads the histories of this many of its items. */
+const MAX_HISTORIES = 20;
+
 /**
  * Reads the item's history while its sheet is open. Saving never waits for it, and without it only the store's latest movements are known.
- * @type {(item: string) => () => Movement[]}
+ * @type {(item: string, isRead?: boolean) => () => Movement[]}
  */
-function followHistory(item) {
+function followHistory(item, isRead = true) {
   /** @type {Movement[]} */
   let read = [];
-  if (isOnline())
+  if (isRead && isOnline())
     listHistory(copy.store, item, SEARCHED_MOVEMENTS).then(
       ({ items }) => (read = items),
       () => {},
@@ -48,12 +53,25 @@ export function repeatedGainQuestion(item) {
   };
 }
 
+/** @param {Movement[]} counts */
+function countsQuestion(counts) {
+  const entries = counts.map((count) => `${nameOf(count.itemId)} · ${entriesOf([count])}`).join("; ");
+  return counts.length > 0 ? `${unreceived.countMayInclude()} ${entries}. ${unreceived.countAgain()}` : null;
+}
+
+/** @type {(items: string[]) => (qtyOf: (item: string) => number) => string | null} For a hand-over or a shipment. */
+export function countedDepartureQuestion(items) {
+  const histories = items.map((item, index) => followHistory(item, index < MAX_HISTORIES));
+  return (qtyOf) => countsQuestion(items.flatMap((item, index) => countsIncluding(histories[index](), nodeTimeMs(), -qtyOf(item))));
+}
+
 /** @type {(item: string) => (qty: number) => string | null} */
 export function repeatedReturnQuestion(item) {
   const history = followHistory(item);
   return (qty) => {
     const returns = recentReturns(history(), nodeTimeMs());
-    return repeatsChanges(returns, qty) ? text.repeatsReturn({ entries: entriesOf(returns) }) : null;
+    if (repeatsChanges(returns, qty)) return text.repeatsReturn({ entries: entriesOf(returns) });
+    return countsQuestion(countsIncluding(history(), nodeTimeMs(), qty));
   };
 }
 

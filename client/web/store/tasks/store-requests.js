@@ -14,6 +14,7 @@ import { text } from "../messages/messages-requests.js";
 import { itemName, notice } from "../store-dom.js";
 import { stopBadge } from "../store-warnings.js";
 import { InvalidInput, checkboxField } from "./store-fields.js";
+import { countedDepartureQuestion } from "./store-repeats.js";
 import { openSheet } from "./store-sheet.js";
 
 /**
@@ -115,6 +116,7 @@ export function shipRequest(lines) {
       return h("li", {}, h("b", { class: "s-qty" }, progress), itemName(itemId), stopBadge(itemId));
     }
     const doubts = () => byItem(lines).flatMap((same) => doubtAbout(same[0].itemId, qtyOf(same), requestedOf(same)) ?? []);
+    const counted = countedDepartureQuestion(byItem(lines).map(([{ itemId }]) => itemId));
     return {
       body: [
         h("p", {}, isPicked ? null : `${text.nothingScanned()} `, text.leavesNow()),
@@ -123,7 +125,8 @@ export function shipRequest(lines) {
         lines.some((line) => qtyOf([line]) === 0) && keep.element,
       ],
       onInput: () => (rest.hidden = parts().every(({ line, qty }) => qty >= line.qty)),
-      question: () => doubts().join(" ") || null,
+      question: () =>
+        [...doubts(), counted((item) => qtyOf(lines.filter(({ itemId }) => itemId === item)))].filter(Boolean).join(" ") || null,
       write: () => shipment(lines, parts()),
     };
   }

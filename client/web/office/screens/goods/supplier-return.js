@@ -13,7 +13,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, optional, quantityInput, storeInput } from "../../parts/fields.js";
 import { openDialog, writeForm } from "../../parts/forms.js";
 import { card, hint, page } from "../../parts/layout.js";
-import { repeatedLossesField } from "../stock/repeat-field.js";
+import { repeatedLossesField } from "../stock/history-questions.js";
 import { lineEditor, referenceInput } from "./transfer-lines.js";
 
 /** An adjustment needs a reason. The cluster begins that of every return with this phrase. */
@@ -46,7 +46,7 @@ export async function supplierReturnScreen({ query }) {
   /** @param {import("../../parts/forms.js").Attempt} attempt */
   async function act({ key }) {
     const [storeId, wanted] = [await store.read(), lines.read()];
-    await checkOnce({ key }, () => repeated.check(storeId, wanted));
+    await checkOnce({ key }, () => repeated.check(wanted.map((line) => ({ ...line, storeId }))));
     const shared = { op: "adjust", storeId, toSupplier: true, reason: optional(reason) ?? DEFAULT_REASON, reference: optional(reference) };
     const commands = wanted.map(({ itemId, qty }) => ({ ...shared, itemId, delta: -qty }));
     await write(key, "POST", "/batch", { atomic: true, commands }).catch((error) => Promise.reject(withItemNames(error, wanted)));
@@ -89,7 +89,7 @@ export function openBlockReturn({ holdId, reason }, line) {
     async act({ key }) {
       if (qty.read() > line.qty) throw new InputError(text.moreThanBlocked({ amount: amount(line.qty, line.itemId) }), qty.control);
       const lines = [{ ...line, qty: qty.read() }];
-      await checkOnce({ key }, () => repeated.check(line.storeId, lines));
+      await checkOnce({ key }, () => repeated.check(lines));
       const command = { op: "writeOff", holdId, lines, ifOpenQty: line.qty, toSupplier: true, reason, reference: optional(reference) };
       await write(key, "POST", "/batch", { atomic: true, commands: [command] });
       return { message: text.returnBooked({ count: 1 }) };

@@ -16,6 +16,7 @@ import { openDialog } from "../../parts/forms.js";
 import { banner, hint } from "../../parts/layout.js";
 import { orderName } from "../../parts/links.js";
 import { money } from "../../parts/money.js";
+import { countedGoodsField } from "../stock/history-questions.js";
 import { awaitsPayment, isRefundable, unpricedRefunds } from "./order-accounts.js";
 import { openUnitsText, reasonField, refundFields, requestLine, unitFields } from "./order-fields.js";
 import { isShipped, mayChangeWhole, openLines } from "./order-status.js";
@@ -98,8 +99,10 @@ export function openHandOver(order) {
       note: handOverNote(line),
     })),
   );
+  const counted = countedGoodsField(-1);
   /** @param {Attempt} attempt */
   async function act(attempt) {
+    await checkOnce(attempt, () => counted.check(units.read().map(requestLine)));
     const lines = units.read().map(({ line, qty }) => requestLine({ line, qty: qty + reportedOnlyByOthers(line) }));
     await changeOrder(order, attempt, "fulfillments", { fulfillmentId: `office-${attempt.uuid()}`, lines, ...asStaff() });
     return { message: isShipped(order) ? entryText.shipmentRecorded() : entryText.handOverRecorded() };
@@ -109,6 +112,7 @@ export function openHandOver(order) {
     hint(entryText.handOverExplained()),
     units.element,
     openLines(order).some(({ itemId }) => unitOf(itemId)) && hint(entryText.weighInStoreView()),
+    counted.element,
   ];
   openDialog(`${handOverLabel(order)}: ${orderName(order)}`, { content, submit: handOverLabel(order), act });
 }
@@ -146,12 +150,14 @@ export async function openReturn(order) {
   const refund = obstacle ? null : refundFields(order);
   const reason = reasonField();
   const repeated = repeatedReturnField(order);
+  const counted = countedGoodsField(1);
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const id = `office-${attempt.uuid()}`;
     const lines = units.read().map(requestLine);
     const toStoreId = (await store.read()) || undefined;
-    await checkOnce(attempt, () => repeated.check(units.read(), toStoreId));
+    const arriving = lines.map((line) => ({ ...line, storeId: toStoreId ?? line.storeId }));
+    await checkOnce(attempt, async () => (await repeated.check(units.read(), toStoreId)) && counted.check(arriving));
     const priced = refund?.read();
     const after = await changeOrderInSteps(order, attempt, [
       { op: "returnOrder", returnId: id, lines, toStoreId, blocked: blocked.checked, reason: reason.read(), ...asStaff() },
@@ -169,6 +175,7 @@ export async function openReturn(order) {
     refund?.elements ?? banner("warn", obstacle),
     reason.element,
     repeated.element,
+    counted.element,
   ];
   openDialog(entryText.returnOf({ name: orderName(order) }), { content, submit: entryText.takeReturn(), act });
 }

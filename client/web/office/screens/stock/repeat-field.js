@@ -7,14 +7,14 @@ import { amount } from "../../data/catalog.js";
 import { text } from "../../messages/messages-office-stock.js";
 import { InputError, checkbox, choice } from "../../parts/fields.js";
 import { banner } from "../../parts/layout.js";
-import { movementList, readHistories, readHistory } from "../goods/separate-receipts.js";
+import { movementList, readHistory } from "../goods/separate-receipts.js";
 import { clusterTime } from "./balance-dialog.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
 /** @typedef {import("../../../shared/api-types.d.ts").Movement} Movement */
 
 /** @type {(explanation: string, changes: Movement[]) => HTMLElement} */
-const changesBanner = (explanation, changes) =>
+export const changesBanner = (explanation, changes) =>
   banner("warn", h("p", {}, explanation), movementList(changes.map((change) => ({ ...change, qty: Math.abs(change.qty) }))));
 
 /** @param {Row} row `check` throws until the viewer has confirmed a change that repeats a recent one. */
@@ -36,23 +36,4 @@ export async function repeatField(row) {
       throw new InputError(text.sameAsRecent({ amount: amount(Math.abs(delta), row.itemId) }), confirmation);
   }
   return { gains: warning(1), losses: warning(-1), question, check };
-}
-
-/** For a form that removes several items. `check` throws until the viewer has confirmed each line that repeats a recent loss. */
-export function repeatedLossesField() {
-  const element = h("div", { class: "o-stack" });
-  const confirmation = checkbox("other-goods");
-  let shown = new Set();
-
-  /** @type {(store: string, lines: { itemId: string, qty: number }[]) => Promise<boolean>} */
-  async function check(store, lines) {
-    const losses = (await readHistories(store, lines)).map((history) => recentChanges(history, Date.now(), -1));
-    const repeated = losses.filter((changes, index) => repeatsChanges(changes, lines[index].qty)).flat();
-    if (repeated.every(({ seq }) => confirmation.checked && shown.has(seq))) return true;
-    shown = new Set(repeated.map(({ seq }) => seq));
-    confirmation.checked = false;
-    element.replaceChildren(changesBanner(text.removedRecently(), repeated), choice(confirmation, text.furtherUnits()));
-    throw new InputError(text.linesRepeatLosses(), confirmation);
-  }
-  return { element, check };
 }

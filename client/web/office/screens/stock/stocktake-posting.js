@@ -115,6 +115,7 @@ async function doubleBookingWarnings(stocktake, lines) {
   return Promise.all([
     warningAbout(unreceived.correctedSince, changes.repeating),
     warningAbout(unreceived.changedBeforeEntry, changes.undoing),
+    warningAbout(unreceived.departedSince, changes.departed),
     !changes.isComplete && banner("warn", unreceived.correctionsUnchecked()),
     warningAbout(unreceived.surpluses, unreceivedSurpluses(lines, inbound)),
     warningAbout(unreceived.receivedSince, surplusesBeforeReceipts(lines)),

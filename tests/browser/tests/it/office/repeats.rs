@@ -23,6 +23,30 @@ async fn the_back_office_asks_before_it_books_a_change_again() {
     receive_a_plan_and_its_delivery_note(&desk, &admin).await;
     record_a_return_that_the_store_took_back(&desk, &admin).await;
     send_back_what_the_store_has_sent_back(&desk, &admin).await;
+    enter_paperwork_after_a_count(&desk, &admin).await;
+}
+
+/// A customer takes 5 of 36 mugs and later brings them back. Each time, the shelf is counted before the order is changed.
+async fn enter_paperwork_after_a_count(desk: &Desk, admin: &Http) {
+    create(admin, "S1", "MUG", 36).await;
+    let order = paid_order(admin, deferred(&[line("S1", "MUG", 5)])).await;
+    for (action, shelf, doubled) in [("hand-over", 31, 26), ("take-return", 36, 41)] {
+        let count = || admin.post("/inventory/S1/items/MUG/count", json!({"counted": shelf}));
+        count().await.expect(200);
+        desk.open(&order).await;
+        desk.act(action).await;
+        desk.fill("dialog [name=qty]", "5").await;
+        desk.click(SUBMIT, "").await;
+        desk.sees("dialog .o-banner", "A recent count may have booked these goods").await;
+        assert_eq!(row(admin, "S1", "MUG").await["onHand"], shelf);
+        desk.click("[name=count-checked]", "").await;
+        if action == "take-return" {
+            desk.click("[name=no-refund]", "").await;
+        }
+        desk.save("was recorded").await;
+        assert_eq!(row(admin, "S1", "MUG").await["onHand"], doubled);
+        count().await.expect(200);
+    }
 }
 
 async fn send_back_what_the_store_has_sent_back(desk: &Desk, admin: &Http) {
