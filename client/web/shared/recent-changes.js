@@ -70,10 +70,9 @@ export const recentReturns = (history, now) =>
  * @param {number} now
  * @param {number} delta Negative for goods that leave. A larger shortage includes them only if they were reserved then.
  */
-export const countsIncluding = (history, now, delta) =>
+export const countsIncluding = (history, now, delta, maxAgeMs = SAME_ARRIVAL_MS) =>
   withoutReversed(history).filter((it) => {
-    if (it.kind !== "COUNTED" || it.bookEntry || it.reason === REASONS.SHORT_PICK || now - Date.parse(it.at) > SAME_ARRIVAL_MS)
-      return false;
+    if (it.kind !== "COUNTED" || it.bookEntry || it.reason === REASONS.SHORT_PICK || now - Date.parse(it.at) > maxAgeMs) return false;
     const share = delta === 0 ? 0 : changeOf(it) / delta;
     return share === 1 || (share > 1 && (it.reserved ?? 0) >= -delta);
   });

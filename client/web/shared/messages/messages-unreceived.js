@@ -40,9 +40,9 @@ export const text = messages({
     pt: "Uma contagem recente pode já ter registrado esta mercadoria:",
   },
   countAgain: {
-    en: "If they moved before that count, count the item again after you save, or they stay booked twice.",
-    es: "Si se movió antes de ese conteo, vuelva a contar el artículo después de guardar, o quedará registrada dos veces.",
-    pt: "Se ela se moveu antes dessa contagem, conte o item de novo depois de salvar, ou ficará registrada duas vezes.",
+    en: "If so, count the item again after you save, or they stay booked twice.",
+    es: "Si es así, vuelva a contar el artículo después de guardar, o quedará registrada dos veces.",
+    pt: "Se for o caso, conte o item de novo depois de salvar, ou ficará registrada duas vezes.",
   },
   changedBeforeEntry: {
     en: "Items that were written off, adjusted or received while this stocktake was open ({count}): {names}. If they were counted before that and entered after it, posting undoes it. Count these items on their own pages first, and posting will leave them alone.",

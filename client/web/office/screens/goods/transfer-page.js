@@ -8,6 +8,7 @@ import { url } from "../../../shared/navigation.js";
 import { reportedText } from "../../../shared/reporters.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { failureText } from "../../data/failures.js";
+import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
 import { may, sees } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
@@ -19,6 +20,7 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { action, actionLink, banner, card, facts, page } from "../../parts/layout.js";
 import { link, storeLink } from "../../parts/links.js";
 import { itemColumns, quantityColumn } from "../../parts/table.js";
+import { keptGoodsField } from "../stock/history-questions.js";
 import { requestActions } from "./request-forms.js";
 import { earlierBookingWarnings } from "./separate-receipts.js";
 import { dueDateInput, mayAmend } from "./transfer-amendment.js";
@@ -35,19 +37,24 @@ import { documentUrl, documentWriter, readDocument } from "./transfer-records.js
  * A button that ends lines after a confirmation.
  * @param {TransferDocument} shipment
  * @param {{ name: string, label: string, explanation: string, commands: import("./transfer-commands.js").Command[], items?: string[],
- *   message: string }} ending
+ *   message: string, kept?: { storeId: string, itemId: string, qty: number }[] }} ending `kept` goes back into the sender's stock.
  */
-function endingAction(shipment, { name, label, explanation, commands, items, message }) {
+function endingAction(shipment, { name, label, explanation, commands, items, message, kept = [] }) {
   const save = documentWriter(shipment);
-  return dialogAction(name, label, () =>
+  return dialogAction(name, label, () => {
+    const counted = keptGoodsField(shipment.lines);
     openDialog(label, {
-      content: [h("p", {}, explanation)],
+      content: [h("p", {}, explanation), counted.element],
       submit: label,
       dismiss: text.goBack(),
       isDangerous: true,
-      act: (attempt) => save(attempt, commands, items).then(() => ({ message })),
-    }),
-  );
+      async act(attempt) {
+        await checkOnce(attempt, () => counted.check(kept));
+        await save(attempt, commands, items);
+        return { message };
+      },
+    });
+  });
 }
 
 /** @param {TransferDocument} shipment */
@@ -60,6 +67,7 @@ function cancelAction(shipment) {
     explanation: fromStoreId ? text.cancelTransferExplained({ store: storeName(fromStoreId) }) : goods.cancelDelivery(),
     commands: shipment.lines.filter(isOpen).map((line) => commandOn("cancelTransfer", line)),
     message: text.linesCancelled({ count }),
+    kept: fromStoreId ? shipment.rows.map(({ itemId, inTransit }) => ({ storeId: fromStoreId, itemId, qty: inTransit })) : [],
   });
 }
 

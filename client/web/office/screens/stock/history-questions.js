@@ -27,7 +27,7 @@ function historyQuestion(find, { name, warning, label, refusal }) {
     /** @type {Movement[]} */
     const found = [];
     for (const store of new Set(lines.map(({ storeId }) => storeId))) {
-      const ofStore = lines.filter(({ storeId, qty }) => storeId === store && qty > 0);
+      const ofStore = lines.filter(({ storeId, qty }) => storeId === store && qty !== 0);
       found.push(...(await readHistories(store, ofStore)).flatMap((history, index) => find(history, ofStore[index].qty)));
     }
     if (found.every(({ seq }) => confirmation.checked && shown.has(seq))) return true;
@@ -54,11 +54,31 @@ export function repeatedLossesField() {
   });
 }
 
-/** @param {number} sign Negative for a hand-over or a shipment, and positive for a return. */
-export const countedGoodsField = (sign) =>
-  historyQuestion((history, qty) => countsIncluding(history, Date.now(), sign * qty), {
+/** @param {(history: Movement[], qty: number) => Movement[]} find */
+const countQuestion = (find) =>
+  historyQuestion(find, {
     name: "count-checked",
     warning: (found) => banner("warn", h("p", {}, unreceived.countMayInclude()), movementList(found), h("p", {}, unreceived.countAgain())),
     label: text.countChecked(),
     refusal: text.countUnchecked(),
+  });
+
+/** @param {number} sign Negative for a hand-over or a shipment, and positive for a return. */
+export const countedGoodsField = (sign) => countQuestion((history, qty) => countsIncluding(history, Date.now(), sign * qty));
+
+/**
+ * For a change to a shipped transfer. A line's `qty` is what goes back into the sender's stock, which any count since the shipment may
+ * have found there. It is negative for further goods.
+ * @param {{ transferId: string }[]} shipped
+ */
+export const keptGoodsField = (shipped) =>
+  countQuestion((history, qty) => {
+    if (qty < 0) return countsIncluding(history, Date.now(), qty);
+    const shipmentSeq = history.findLast(({ transferId }) => shipped.some((line) => line.transferId === transferId))?.seq ?? 0;
+    return countsIncluding(
+      history.filter(({ seq }) => seq > shipmentSeq),
+      Date.now(),
+      qty,
+      Infinity,
+    );
   });

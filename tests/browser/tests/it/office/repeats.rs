@@ -24,6 +24,22 @@ async fn the_back_office_asks_before_it_books_a_change_again() {
     record_a_return_that_the_store_took_back(&desk, &admin).await;
     send_back_what_the_store_has_sent_back(&desk, &admin).await;
     enter_paperwork_after_a_count(&desk, &admin).await;
+    cancel_a_transfer_whose_goods_were_counted(&desk, &admin).await;
+}
+
+async fn cancel_a_transfer_whose_goods_were_counted(desk: &Desk, admin: &Http) {
+    create(admin, "S1", "BOWL", 15).await;
+    let sent = json!({"fromStoreId": "S1", "toStoreId": "S2", "itemId": "BOWL", "qty": 3});
+    let sent = admin.post("/transfers", sent).await.expect(201).body;
+    admin.post("/inventory/S1/items/BOWL/count", json!({"counted": 15})).await.expect(200);
+    desk.open(&format!("/transfers/{}", sent["transferId"].as_str().unwrap())).await;
+    desk.act("cancel").await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("dialog .o-banner", "A recent count may have booked these goods").await;
+    assert_eq!(row(admin, "S1", "BOWL").await["onHand"], 15);
+    desk.click("[name=count-checked]", "").await;
+    desk.save("cancelled").await;
+    assert_eq!(row(admin, "S1", "BOWL").await["onHand"], 18);
 }
 
 /// A customer takes 5 of 36 mugs and later brings them back. Each time, the shelf is counted before the order is changed.
