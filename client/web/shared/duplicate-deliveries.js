@@ -51,7 +51,7 @@ export function possibleDuplicates(lines, open, latest) {
   /** @type {(line: Line, other: Line) => boolean} */
   const mayDuplicate = (line, other) =>
     line.itemId === other.itemId &&
-    (line.fromStoreId ? line.fromStoreId === other.fromStoreId && line.qty === other.qty : !other.fromStoreId) &&
+    (line.fromStoreId ?? "") === (other.fromStoreId ?? "") &&
     mayBeOneSupplier(line.supplier, other.supplier) &&
     seriesOf(line) !== seriesOf(other) &&
     overlaps(line, other);

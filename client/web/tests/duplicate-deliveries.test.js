@@ -23,12 +23,12 @@ test("the next number of a series, another supplier or item, and a transfer are 
   assert.ok(!isDuplicate(PLAN, { ...NOTE, fromStoreId: "MAD" }));
 });
 
-test("a transfer may repeat another from the same store with the same quantity", () => {
+test("a transfer may repeat another from the same store, whatever its quantity", () => {
   const sent = { ...NOTE, supplier: undefined, fromStoreId: "MAD", reference: undefined };
   const entered = { ...sent, transferId: "office", reference: "TR-3" };
   assert.deepEqual(
     [{}, { qty: 5 }, { fromStoreId: "BIO" }].map((change) => isDuplicate({ ...entered, ...change }, sent)),
-    [true, false, false],
+    [true, true, false],
   );
 });
 

@@ -32,7 +32,7 @@ import { request } from "./store-connection.js";
  *   available: number, reserved: number, committed?: number, blocked?: number, preordered?: number, actor?: string, reason?: string,
  *   reference?: string, orderId?: string, transferId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
  *   alreadyCounted?: boolean, holdId?: string, reasonCode?: string, bookEntry?: boolean, superseded?: boolean, staff?: string,
- *   eventId?: string, version: number }} Movement
+ *   eventId?: string, version: number, incoming?: { transferId: string, toStoreId: string, qty: number } }} Movement
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
  *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number, submitted?: boolean, heldItems?: number,

@@ -164,6 +164,16 @@ export const text = messages({
     es: "Devuelto hace poco, y ya en el stock: {entries}. Guarde solo si las suyas son otras unidades.",
     pt: "Devolvido há pouco, e já no estoque: {entries}. Salve só se as suas forem outras unidades.",
   },
+  repeatsRequest: {
+    en: "That store has an open request for {qty}. If these are its goods, cancel and ship the request instead.",
+    es: "Esa tienda tiene una solicitud pendiente de {qty}. Si es esta mercadería, cancele y envíela desde la solicitud.",
+    pt: "Essa loja tem uma solicitação pendente de {qty}. Se for esta mercadoria, cancele e envie pela solicitação.",
+  },
+  repeatsShipment: {
+    en: "Sent to that store recently, and out of the stock already: {entries}. Save only if yours are other units.",
+    es: "Enviado hace poco a esa tienda, y ya fuera del stock: {entries}. Guarde solo si las suyas son otras unidades.",
+    pt: "Enviado há pouco a essa loja, e já fora do estoque: {entries}. Salve só se as suas forem outras unidades.",
+  },
   repeatsLoss: {
     en: "Written off, sent back or found missing recently: {entries}. Yours are removed as further units.",
     es: "Dado de baja, devuelto al proveedor o faltante hace poco: {entries}. Las suyas se quitan como otras unidades.",

@@ -138,7 +138,7 @@ function tasks({ caller, route }, row) {
     button(text.countShelf(), () => countShelf(row, qty), { "data-action": "count" }),
     arrivals(route),
     task(text.waste(), "waste", () => recordWaste(row, caller.name, qty)),
-    task(text.sendAway(), "transfer", () => sendGoods(row, qty)),
+    task(text.sendAway(), "transfer", () => sendGoods(row, caller.name, qty)),
     task(text.block(), "block", () => blockGoods(row, qty)),
     task(text.returnToSupplier(), "to-supplier", () => returnToSupplier(row, caller.name, qty)),
   );

@@ -13,7 +13,7 @@ import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { destinationField } from "./store-destination.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
-import { countedDepartureQuestion, repeatedLossQuestion } from "./store-repeats.js";
+import { repeatedLossQuestion, repeatedShipmentQuestion } from "./store-repeats.js";
 import { openSheet } from "./store-sheet.js";
 import { blockWithout, blockedUnitsField, onHandAfter, supplierReturnFields } from "./store-tasks.js";
 
@@ -104,8 +104,8 @@ const transferCommand = (itemId, qty, toStoreId) => ({
   ...dated(),
 });
 
-/** @type {(row: Row, scanned?: number) => void} */
-export function sendGoods(row, scanned) {
+/** @type {(row: Row, callerName: string | null, scanned?: number) => void} */
+export function sendGoods(row, callerName, scanned) {
   const { itemId } = row;
   function form() {
     const to = destinationField();
@@ -119,10 +119,11 @@ export function sendGoods(row, scanned) {
       refusals: SHIPMENT_REFUSALS,
       hasOwnIds: true,
     });
-    const counted = countedDepartureQuestion([itemId]);
+    const repeated = repeatedShipmentQuestion(itemId, callerName);
     const question = async () =>
-      [await to.question(), counted(() => qty.read()), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") ||
-      null;
+      [await to.question(), repeated(qty.read(), to.read()), preview.question() ?? beyondAvailable(row, qty.read())]
+        .filter(Boolean)
+        .join(" ") || null;
     return {
       body: [qty.element, to.element, reference.element, preview.element],
       onInput: preview.update,

@@ -3,7 +3,14 @@
 
 import { dateTime } from "../../shared/locale.js";
 import { text as unreceived } from "../../shared/messages/messages-unreceived.js";
-import { SEARCHED_MOVEMENTS, countsIncluding, recentChanges, recentReturns, repeatsChanges } from "../../shared/recent-changes.js";
+import {
+  SAME_ARRIVAL_MS,
+  SEARCHED_MOVEMENTS,
+  countsIncluding,
+  recentChanges,
+  recentReturns,
+  repeatsChanges,
+} from "../../shared/recent-changes.js";
 import { recentMovements } from "../data/store-activity.js";
 import { amount } from "../data/store-amounts.js";
 import { listHistory } from "../data/store-api.js";
@@ -11,6 +18,7 @@ import { nameOf } from "../data/store-catalog.js";
 import { nodeTimeMs } from "../data/store-clock.js";
 import { isOnline } from "../data/store-connection.js";
 import { copy } from "../data/store-copy.js";
+import { requests } from "../data/store-records.js";
 import { staffName } from "../data/store-staff.js";
 import { onHandWithUnsent } from "../data/store-unsent.js";
 import { text } from "../messages/messages-receipts.js";
@@ -34,6 +42,9 @@ function followHistory(item, isRead = true) {
     );
   return () => [...(recentMovements() ?? []).filter(({ itemId, seq }) => itemId === item && seq > (read[0]?.seq ?? 0)), ...read];
 }
+
+/** @type {(movement: Movement, callerName: string | null) => boolean} */
+const isOwn = ({ kind, actor, staff }, callerName) => kind !== "COUNTED" && (actor ?? null) === callerName && (staff ?? "") === staffName();
 
 /** @param {Movement[]} changes */
 const entriesOf = (changes) =>
@@ -81,10 +92,25 @@ export function repeatedReturnQuestion(item) {
  */
 export function repeatedLossQuestion(item, callerName) {
   const history = followHistory(item);
-  /** @param {Movement} movement */
-  const isOwn = ({ kind, actor, staff }) => kind !== "COUNTED" && (actor ?? null) === callerName && (staff ?? "") === staffName();
   return (qty) => {
-    const losses = recentChanges(history(), nodeTimeMs(), -1).filter((loss) => !isOwn(loss));
+    const losses = recentChanges(history(), nodeTimeMs(), -1).filter((loss) => !isOwn(loss, callerName));
     return repeatsChanges(losses, qty) ? text.repeatsLoss({ entries: entriesOf(losses) }) : null;
+  };
+}
+
+/**
+ * Head office may have requested or entered the same shipment, and staff often send another quantity than it states.
+ * @type {(item: string, callerName: string | null) => (qty: number, toStoreId: string) => string | null}
+ */
+export function repeatedShipmentQuestion(item, callerName) {
+  const history = followHistory(item);
+  return (qty, toStoreId) => {
+    const requested = requests().find((line) => line.itemId === item && line.toStoreId === toStoreId);
+    if (requested) return text.repeatsRequest({ qty: amount(requested.qty, item) });
+    const shipments = history()
+      .filter((it) => it.kind === "TRANSFER_OUT" && it.incoming?.toStoreId === toStoreId && !isOwn(it, callerName))
+      .filter(({ at }) => nodeTimeMs() - Date.parse(at) <= SAME_ARRIVAL_MS);
+    if (shipments.length > 0) return text.repeatsShipment({ entries: entriesOf(shipments) });
+    return countsQuestion(countsIncluding(history(), nodeTimeMs(), -qty));
   };
 }

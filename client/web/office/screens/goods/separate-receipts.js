@@ -15,7 +15,7 @@ import { InputError, checkbox, choice } from "../../parts/fields.js";
 import { banner } from "../../parts/layout.js";
 import { balanceUrl, link } from "../../parts/links.js";
 import { duplicatesBanner, readDuplicates } from "./duplicate-warning.js";
-import { addedCorrections, isOnItsWay, separateReceipts } from "./transfer-document.js";
+import { addedCorrections, isOpen, separateReceipts } from "./transfer-document.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Movement} Movement */
 /** @typedef {Pick<import("./transfer-document.js").ItemRow, "itemId" | "lines">} Row */
@@ -45,7 +45,7 @@ export async function readHistories(store, items, signal) {
 async function readEarlierBookings(store, rows, signal) {
   const duplicates = await readDuplicates(
     store,
-    rows.flatMap(({ lines }) => lines.filter(isOnItsWay)),
+    rows.flatMap(({ lines }) => lines.filter(isOpen)),
   );
   const histories = await readHistories(store, rows, signal);
   const cluster = { now: Date.now(), matchesAnySpelling: hasVersion9() };

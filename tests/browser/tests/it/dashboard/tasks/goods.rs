@@ -124,6 +124,28 @@ async fn goods_that_were_received_on_another_delivery_need_a_second_tap() {
 }
 
 #[tokio::test]
+async fn a_shipment_that_head_office_has_requested_or_entered_needs_a_second_tap() {
+    let Some((_cluster, admin, phone)) = start().await else { return };
+    apply(&admin, [json!({"op": "createSku", "storeId": "York", "itemId": OATS.id(), "available": 0})]).await;
+    for (item, is_requested, question, on_hand) in [
+        (COLA, false, "Sent to that store recently, and out of the stock already: 6", 14),
+        (TEA, true, "open request for 6", 20),
+    ] {
+        let entered = json!({"fromStoreId": STORE, "toStoreId": "York", "itemId": item.id(), "qty": 6, "requested": is_requested, "reference": item.id()});
+        admin.post("/transfers", entered).await.expect(201);
+        phone.open(item).await;
+        phone.shows("#store-screen", "14").await;
+        phone.act("transfer").await;
+        phone.tap("#sheet-stores [data-key=York]").await;
+        phone.submit().await;
+        phone.shows("dialog .said", question).await;
+        assert_eq!(item.on_hand(&admin).await, on_hand);
+        phone.tap(".s-sheet-end .s-secondary").await;
+        phone.browser.until("the sheet has closed", "!document.querySelector('dialog')").await;
+    }
+}
+
+#[tokio::test]
 async fn a_delivery_or_waste_that_repeats_a_colleagues_quantity_needs_a_second_tap() {
     let Some((_cluster, admin, phone)) = start().await else { return };
     admin.post(&format!("{}/receive", TEA.row()), json!({"qty": 6, "reporter": "STAFF"})).await.expect(200);
