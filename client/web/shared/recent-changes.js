@@ -21,6 +21,7 @@ const LATEST_CHANGES = 5;
 export const SEARCHED_STORE_MOVEMENTS = 20_000;
 /** The ledger is read in pages of this size, and most postings need only one. */
 const LEDGER_PAGE_SIZE = 1000;
+const PICKERS_REASONS = [REASONS.SHORT_PICK, REASONS.PICK_CHECK];
 
 /** @type {(movement: Movement) => number} The units that it added or removed by hand. Sales and returns are none. */
 function changeOf({ kind, qty, orderId, receiptKind, alreadyCounted, version, onHand }) {
@@ -72,7 +73,8 @@ export const recentReturns = (history, now) =>
  */
 export const countsIncluding = (history, now, delta, maxAgeMs = SAME_ARRIVAL_MS) =>
   withoutReversed(history).filter((it) => {
-    if (it.kind !== "COUNTED" || it.bookEntry || it.reason === REASONS.SHORT_PICK || now - Date.parse(it.at) > maxAgeMs) return false;
+    if (it.kind !== "COUNTED" || it.bookEntry || PICKERS_REASONS.includes(it.reason ?? "") || now - Date.parse(it.at) > maxAgeMs)
+      return false;
     const share = delta === 0 ? 0 : changeOf(it) / delta;
     return share === 1 || (share > 1 && (it.reserved ?? 0) >= -delta);
   });

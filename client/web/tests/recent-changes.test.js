@@ -124,6 +124,7 @@ test("a count may include goods that moved before it: a surplus a return, and a 
     [-2, -3, { reserved: 1 }],
     [-2, -2, { bookEntry: true }],
     [-2, -2, { reason: REASONS.SHORT_PICK }],
+    [-2, -2, { reason: REASONS.PICK_CHECK }],
     [-2, -2, { at: "2026-11-06T10:00:00Z" }],
   ])
     assert.ok(!includes(delta, qty, more), JSON.stringify([delta, qty, more]));

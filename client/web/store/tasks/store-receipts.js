@@ -199,8 +199,8 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
     const blockedNote = blocked > 0 && notice(blocked === lines.length ? text.arriveBlocked() : text.someArriveBlocked());
     const body = [
       stopWarning(itemId),
-      duplicates.element,
       blockedNote,
+      duplicates.element,
       same.element,
       qty.element,
       scanned !== undefined && all,
