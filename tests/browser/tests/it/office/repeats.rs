@@ -29,6 +29,7 @@ async fn the_back_office_asks_before_it_books_a_change_again() {
 
 async fn cancel_a_transfer_whose_goods_were_counted(desk: &Desk, admin: &Http) {
     create(admin, "S1", "BOWL", 15).await;
+    create(admin, "S2", "BOWL", 0).await;
     let sent = json!({"fromStoreId": "S1", "toStoreId": "S2", "itemId": "BOWL", "qty": 3});
     let sent = admin.post("/transfers", sent).await.expect(201).body;
     admin.post("/inventory/S1/items/BOWL/count", json!({"counted": 15})).await.expect(200);
