@@ -1,6 +1,7 @@
 // @ts-check
 // Finds the movements that may have booked a gain or a loss already which somebody is about to book.
 
+import { surplusesBeforeReceipts } from "./differences.js";
 import { REASONS } from "./store-reasons.js";
 
 /**
@@ -90,15 +91,38 @@ export const repeatsChanges = (changes, units) =>
   });
 
 /**
- * Compares a stocktake's lines with what was booked by hand while it was open. Posting may book the difference of a `repeating` line again,
- * and may take back a change that an `undoing` line was counted before but entered after. The shortage of a `departed` line may be
- * goods that had left before their hand-over or shipment was entered.
+ * How a movement during a stocktake may make a line's difference wrong:
+ * - `repeating`: it wrote off or adjusted that difference after the count.
+ * - `arrived`, `departed`: it was entered after the count, but its goods may have moved before.
+ * - `undoing`: it was entered between a count on paper and that count's entry.
+ * @param {Movement} movement
+ * @param {{ variance?: number | null, moved?: number }} line
+ * @param {boolean} isAfterCount
+ */
+function doubtFrom(movement, line, isAfterCount) {
+  const { kind, qty, orderId, alreadyCounted } = movement;
+  // A later count supersedes the line.
+  if (kind === "COUNTED" || alreadyCounted) return null;
+  const isArrival = kind === "RECEIVED" || kind === "TRANSFER_IN";
+  const isDeparture = kind === "TRANSFER_OUT" || (kind === "CONFIRMED" && Boolean(orderId));
+  const change = isArrival ? qty : isDeparture ? -qty : changeOf(movement);
+  const variance = line.variance ?? 0;
+  const isCovered = Math.abs(change) <= Math.abs(variance);
+  // A stock that rose between a line's tallies has a warning of its own.
+  if (!isAfterCount) return change * variance < 0 && isCovered && !(isArrival && (line.moved ?? 0) > 0) ? "undoing" : null;
+  if (change * variance <= 0) return null;
+  if (isDeparture) return isCovered ? "departed" : null;
+  return isArrival ? "arrived" : "repeating";
+}
+
+/**
+ * The lines of a stocktake that the movements since its opening put in doubt.
  * @template {{ itemId: string, variance?: number | null, moved?: number, countedAt?: string | null, result?: string | null }} L
  * @param {{ openedAt: string }} stocktake
  * @param {L[]} lines
  * @param {(before: number, limit: number) => Promise<{ movements: Movement[], next?: number | null } | null>} readPage Reads the
  *   store's ledger backwards.
- * @returns {Promise<{ repeating: L[], undoing: L[], departed: L[], isComplete: boolean }>}
+ * @returns {Promise<{ repeating: L[], undoing: L[], arrived: L[], departed: L[], isComplete: boolean }>}
  */
 export async function changesDuringStocktake({ openedAt }, lines, readPage) {
   const opening = Date.parse(openedAt);
@@ -116,21 +140,16 @@ export async function changesDuringStocktake({ openedAt }, lines, readPage) {
     before = page.next ?? 0;
     isComplete = before === 0 || page.movements.some(({ at }) => Date.parse(at) < earliest);
   }
-  /** @type {Set<L>[]} */
-  const [repeating, undoing, departed] = [new Set(), new Set(), new Set()];
+  /** @type {Record<NonNullable<ReturnType<typeof doubtFrom>>, Set<L>>} */
+  const found = { repeating: new Set(), undoing: new Set(), arrived: new Set(), departed: new Set() };
   for (const movement of withoutReversed(movements)) {
     const count = counted.get(movement.itemId);
-    // A later count supersedes the line.
-    if (!count || movement.kind === "COUNTED") continue;
-    const [change, variance] = [changeOf(movement), count.line.variance ?? 0];
     const time = Date.parse(movement.occurredAt ?? movement.at);
-    // A receipt after the count, or between its tallies, has a warning of its own.
-    const isCorrection = movement.kind === "ADJUSTED" || movement.kind === "WRITTEN_OFF";
-    const mayBeUndone = (isCorrection || !count.line.moved) && change * variance < 0 && Math.abs(change) <= Math.abs(variance);
-    if (time >= count.time && isCorrection && change * variance > 0) repeating.add(count.line);
-    const hasLeft = movement.kind === "TRANSFER_OUT" || (movement.kind === "CONFIRMED" && Boolean(movement.orderId));
-    if (time >= count.time && hasLeft && movement.qty <= -variance) departed.add(count.line);
-    if (time < count.time && time >= opening && mayBeUndone) undoing.add(count.line);
+    const doubt = count && time >= Math.min(opening, count.time) && doubtFrom(movement, count.line, time >= count.time);
+    if (doubt) found[doubt].add(count.line);
   }
-  return { repeating: [...repeating], undoing: [...undoing], departed: [...departed], isComplete };
+  const { repeating, undoing, arrived, departed } = found;
+  // The balances alone show some arrivals, even where the ledger could not be read.
+  for (const line of surplusesBeforeReceipts(posted)) arrived.add(line);
+  return { repeating: [...repeating], undoing: [...undoing], arrived: [...arrived], departed: [...departed], isComplete };
 }

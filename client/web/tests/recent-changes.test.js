@@ -83,6 +83,7 @@ test("a correction after a count, in the direction of its difference, may have b
   assert.deepEqual(await changesDuringStocktake({ openedAt: countedAt }, lines, async () => ({ movements, next: null })), {
     repeating: lines.slice(0, 3),
     undoing: [],
+    arrived: [],
     departed: [],
     isComplete: true,
   });
@@ -100,7 +101,7 @@ test("a count that is entered after a change may have been made before it, if it
     moved("ADJUSTED", -1, { itemId: "broken" }),
   ]);
   const changes = await changesDuringStocktake({ openedAt: "2026-11-10T09:00:00Z" }, lines, async () => ({ movements, next: null }));
-  assert.deepEqual(changes, { repeating: [], undoing: lines.slice(0, 2), departed: [], isComplete: true });
+  assert.deepEqual(changes, { repeating: [], undoing: lines.slice(0, 2), arrived: [], departed: [], isComplete: true });
 });
 
 test("a shortage may be goods whose hand-over or shipment was entered after the count", async () => {
@@ -112,6 +113,19 @@ test("a shortage may be goods whose hand-over or shipment was entered after the 
     next: null,
   }));
   assert.deepEqual(new Set(departed), new Set(lines.slice(0, 2)));
+});
+
+test("a surplus may be a return or a delivery that was entered after the count, however much has left since", async () => {
+  const variances = { returned: 2, delivered: 12, shortage: -2 };
+  const lines = Object.entries(variances).map(([itemId, variance]) => ({ itemId, variance, countedAt: NOW, expected: 26, onHand: 9 }));
+  const movements = historyOf([
+    moved("RECEIVED", 2, { itemId: "shortage" }),
+    moved("RECEIVED", 12, { itemId: "delivered" }),
+    moved("RECEIVED", 2, { itemId: "returned", orderId: "O-1" }),
+    ...lines.map(({ itemId }) => moved("SOLD", 20, { itemId })),
+  ]);
+  const { arrived } = await changesDuringStocktake({ openedAt: NOW }, lines, async () => ({ movements, next: null }));
+  assert.deepEqual(arrived, lines.slice(0, 2));
 });
 
 test("a count may include goods that moved before it: a surplus a return, and a shortage what was reserved or is equal", () => {

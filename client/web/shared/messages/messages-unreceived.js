@@ -45,9 +45,9 @@ export const text = messages({
     pt: "Se for o caso, conte o item de novo depois de salvar, ou ficará registrada duas vezes.",
   },
   changedBeforeEntry: {
-    en: "Items that were written off, adjusted or received while this stocktake was open ({count}): {names}. If they were counted before that and entered after it, posting undoes it. Count these items on their own pages first, and posting will leave them alone.",
-    es: "Artículos dados de baja, ajustados o recibidos con este inventario abierto ({count}): {names}. Si se contaron antes y el conteo se ingresó después, ese cambio quedará anulado. Cuente antes cada uno desde su propia página, y el inventario no los cambiará.",
-    pt: "Itens baixados, ajustados ou recebidos com este inventário aberto ({count}): {names}. Se foram contados antes e a contagem foi digitada depois, essa mudança será desfeita. Conte antes cada um na sua própria página, e o inventário não os mudará.",
+    en: "Items whose goods were written off, received or handed out while this stocktake was open ({count}): {names}. If they were counted before that and entered after it, posting undoes it. Count these items on their own pages first, and posting will leave them alone.",
+    es: "Artículos con bajas, recepciones o salidas con este inventario abierto ({count}): {names}. Si se contaron antes y el conteo se ingresó después, ese cambio quedará anulado. Cuente antes cada uno desde su propia página, y el inventario no los cambiará.",
+    pt: "Itens com baixas, recebimentos ou saídas com este inventário aberto ({count}): {names}. Se foram contados antes e a contagem foi digitada depois, essa mudança será desfeita. Conte antes cada um na sua própria página, e o inventário não os mudará.",
   },
   correctionsUnchecked: {
     en: "Not all movements since the count could be checked. A difference that somebody has written off or adjusted meanwhile would be booked twice.",

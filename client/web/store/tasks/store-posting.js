@@ -1,14 +1,7 @@
 // @ts-check
 // The end of a stocktake: staff submit it, and a supervisor posts or discards it.
 
-import {
-  headlineLines,
-  isLargePosting,
-  shortagesAfterReceipts,
-  surplusesBeforeReceipts,
-  unreceivedSurpluses,
-  zeroesMore,
-} from "../../shared/differences.js";
+import { headlineLines, isLargePosting, shortagesAfterReceipts, unreceivedSurpluses, zeroesMore } from "../../shared/differences.js";
 import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
 import { parseNumber } from "../../shared/locale.js";
@@ -53,13 +46,12 @@ const namesOf = (lines) => ({
 
 /** @type {(stocktake: Stocktake, lines: StocktakeLine[]) => Promise<(HTMLElement | false)[]>} */
 async function doubleBookingWarnings(stocktake, lines) {
-  const { repeating, undoing, departed, isComplete } = await changesDuringStocktake(stocktake, lines, (before, limit) =>
+  const { repeating, undoing, arrived, departed, isComplete } = await changesDuringStocktake(stocktake, lines, (before, limit) =>
     request(`/movements?${new URLSearchParams({ storeId: copy.store, before: String(before), limit: String(limit) })}`).catch(
       recover([400, 410], null),
     ),
   );
   const expected = unreceivedSurpluses(lines, transfers());
-  const received = surplusesBeforeReceipts(lines);
   const missed = shortagesAfterReceipts(lines);
   return [
     repeating.length > 0 && notice(unreceived.correctedSince(namesOf(repeating))),
@@ -67,7 +59,7 @@ async function doubleBookingWarnings(stocktake, lines) {
     departed.length > 0 && notice(unreceived.departedSince(namesOf(departed))),
     !isComplete && notice(unreceived.correctionsUnchecked()),
     expected.length > 0 && notice(unreceived.surpluses(namesOf(expected))),
-    received.length > 0 && notice(unreceived.receivedSince(namesOf(received))),
+    arrived.length > 0 && notice(unreceived.receivedSince(namesOf(arrived))),
     missed.length > 0 && notice(unreceived.receivedBetween(namesOf(missed))),
   ];
 }

@@ -8,7 +8,6 @@ import {
   isLargePosting,
   isLikelyTypo,
   shortagesAfterReceipts,
-  surplusesBeforeReceipts,
   unreceivedSurpluses,
   zeroesMore,
 } from "../../../shared/differences.js";
@@ -118,7 +117,7 @@ async function doubleBookingWarnings(stocktake, lines) {
     warningAbout(unreceived.departedSince, changes.departed),
     !changes.isComplete && banner("warn", unreceived.correctionsUnchecked()),
     warningAbout(unreceived.surpluses, unreceivedSurpluses(lines, inbound)),
-    warningAbout(unreceived.receivedSince, surplusesBeforeReceipts(lines)),
+    warningAbout(unreceived.receivedSince, changes.arrived),
     warningAbout(unreceived.receivedBetween, shortagesAfterReceipts(lines)),
   ]);
 }
