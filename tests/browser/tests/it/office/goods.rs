@@ -149,6 +149,8 @@ async fn return_goods_to_a_supplier(desk: &Desk, admin: &Http) {
 async fn count_a_category(desk: &Desk, admin: &Http) {
     desk.section("Stocktakes").await;
     desk.act("new-stocktake").await;
+    // The list behind the dialog has a field of the same name.
+    desk.sees(SUBMIT, "Open the stocktake").await;
     desk.choose("store", "S1").await;
     desk.choose("category", "Home").await;
     desk.save("was opened").await;
