@@ -6,7 +6,7 @@ import re
 import unittest
 from pathlib import Path
 
-SERVERS = ["cluster/api", "cluster/server/http", "node", "client/order", "client/service", "client/sync"]
+SERVERS = ["cluster/api", "cluster/server/http", "node", "client/services/order", "client/services/common", "client/services/sync"]
 
 
 class ProblemMembers(unittest.TestCase):

@@ -24,7 +24,7 @@ from python_methods import METHODS_HEADER, methods_module
 from schemas import accept_python_values, use_python_classes
 
 PACKAGE = Path(__file__).resolve().parent.parent / "src" / "holdfast"
-AGENT_SCHEMAS = PACKAGE.parents[2] / "agent" / "sdk-schemas.json"
+AGENT_SCHEMAS = PACKAGE.parents[2] / "services" / "agent" / "sdk-schemas.json"
 TOOLS = Path(sys.executable).parent
 HEADER = "# Generated from {source}. Do not edit: run scripts/sdk-python generate.\n"
 # The order service's schemas are a subset of the node's.

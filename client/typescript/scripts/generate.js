@@ -129,7 +129,7 @@ function releasedStoreEvent(anyEvent) {
 /** Adds the members that only a store's agent has to the sync service's schemas. @param {Document} sync */
 async function addAgentMembers(sync) {
   /** @type {{ members: Record<string, Schema>, schemas: Record<string, Schema> }} */
-  const agent = JSON.parse(await readFile(new URL("../../agent/sdk-schemas.json", import.meta.url), "utf8"));
+  const agent = JSON.parse(await readFile(new URL("../../services/agent/sdk-schemas.json", import.meta.url), "utf8"));
   const schemas = Object.assign(sync.components.schemas, agent.schemas);
   for (const [name, members] of Object.entries(agent.members)) {
     if (!schemas[name]) throw new Error(`the sync service's document lacks the schema ${name}`);

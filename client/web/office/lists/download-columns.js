@@ -1,5 +1,5 @@
 // @ts-check
-// The columns of the downloads that the server reads from the cluster. client/engines/src/export/download interprets them, and adds
+// The columns of the downloads that the server reads from the cluster. client/tools/engines/src/export/download interprets them, and adds
 // the fields that the API's records lack, such as `item` and `summary`.
 
 import { LABEL_RULES, kindsWithFactor } from "../../shared/movement-labels.js";

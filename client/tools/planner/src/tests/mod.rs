@@ -6,7 +6,7 @@ mod ledger;
 mod past_sales;
 mod replenishment;
 mod safety_stock;
-#[path = "../../../../cluster/report/src/tests/shop.rs"]
+#[path = "../../../../../cluster/report/src/tests/shop.rs"]
 mod shop;
 
 use std::ops::Range;

@@ -1,6 +1,6 @@
 //! Compares the agent's local balances with what the state machine books for its events.
 
-#[path = "../../../cluster/report/src/tests/shop.rs"]
+#[path = "../../../../cluster/report/src/tests/shop.rs"]
 mod shop;
 
 use holdfast_api::{Cursor, StoreChanges, StoreRow};
@@ -266,7 +266,7 @@ fn store_with_catalog(items: &Value, scale_labels: &Value) -> Store {
 
 #[test]
 fn scans_resolve_as_in_the_shared_vectors() {
-    let vectors: Value = serde_json::from_str(include_str!("../../../tests/data/barcodes.json")).unwrap();
+    let vectors: Value = serde_json::from_str(include_str!("../../../../tests/data/barcodes.json")).unwrap();
     let store = store_with_catalog(&vectors["items"], &vectors["scaleLabels"]);
     for scan in vectors["scans"].as_array().unwrap() {
         let found = store.view.scan(scan["code"].as_str().unwrap(), true, None).unwrap();

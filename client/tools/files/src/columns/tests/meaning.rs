@@ -66,7 +66,7 @@ fn an_order_or_a_delivery_note_is_not_stock() {
 
 #[test]
 fn the_back_office_words_every_message_with_its_own_parameters() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../web/office/messages/messages-office-file");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/office/messages/messages-office-file");
     let files = ["refusals", "rejections", "warnings"]
         .map(|name| std::fs::read_to_string(format!("{folder}-{name}.js")).unwrap());
     for (code, params) in crate::message::codes::ALL {
