@@ -6,6 +6,7 @@
 mod browser;
 mod cli;
 pub mod compat;
+#[cfg(feature = "till-databases")]
 mod databases;
 pub mod devices;
 pub mod external;
@@ -27,9 +28,12 @@ mod webdriver;
 
 pub use browser::{Browser, scan_script};
 pub use cli::Cli;
-pub use databases::postgres::{Postgres, PostgresLauncher};
-pub use databases::session::TillSession;
-pub use databases::{Engine, TillDatabase};
+#[cfg(feature = "till-databases")]
+pub use databases::{
+    Engine, TillDatabase,
+    postgres::{Postgres, PostgresLauncher},
+    session::TillSession,
+};
 pub use http::{Http, HttpResponse};
 pub use mirror::{Mirror, balances};
 pub use mock_server::MockServer;

@@ -26,7 +26,7 @@ use crate::feed::wakers::Wakers;
 use crate::push::{self, Sender};
 use crate::registry::Registry;
 use crate::routes::router;
-use crate::sinks::{self, SinkStatus};
+use crate::sinks::SinkStatus;
 use crate::view::Views;
 
 /// A connection whose client reads nothing is closed after this multiple of the slow-consumer timeout. The event stream itself
@@ -87,9 +87,10 @@ async fn run_until_stopped(config: Config) -> Outcome {
         app.changed.clone(),
         stopped.clone(),
     ));
+    #[cfg(feature = "brokers")]
     for (to, standing) in app.config.sinks.iter().zip(&app.sinks) {
         // Sinks are not drained at shutdown. The next process republishes whatever was in flight.
-        tokio::spawn(sinks::run(app.client.clone(), to.clone(), standing.clone()));
+        tokio::spawn(crate::sinks::run(app.client.clone(), to.clone(), standing.clone()));
     }
     let polling = app.clone();
     let polling = tokio::spawn(async move {

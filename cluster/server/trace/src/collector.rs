@@ -15,8 +15,10 @@ use opentelemetry_sdk::trace::{SpanData, SpanExporter as _};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
+use crate::Item;
+
 /// The capacity of the export queue, in spans. A full queue takes a few megabytes.
-pub const MAX_QUEUED_SPANS: usize = 10_000;
+const MAX_QUEUED_SPANS: usize = 10_000;
 
 /// The maximum number of spans in one export request.
 const MAX_BATCH: usize = 500;
@@ -30,16 +32,16 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// The path on which an OTLP/HTTP collector receives traces.
 const TRACES_PATH: &str = "/v1/traces";
 
-/// A message to the export task.
-pub enum Item {
-    /// A finished span.
-    Span(Box<SpanData>),
-    /// Asks the export task to export all earlier spans now. The task then drops the enclosed sender to signal completion.
-    Flush(oneshot::Sender<()>),
+/// Starts the export task, and returns its queue.
+pub fn start(endpoint: &str, service: &'static str, instance: String) -> Result<mpsc::Sender<Item>, String> {
+    let exporter = connect(endpoint, service, instance)?;
+    let (items, waiting) = mpsc::channel(MAX_QUEUED_SPANS);
+    tokio::spawn(send(exporter, waiting));
+    Ok(items)
 }
 
 /// Builds an OTLP/HTTP exporter for the collector at `endpoint`.
-pub fn connect(endpoint: &str, service: &'static str, instance: String) -> Result<SpanExporter, String> {
+fn connect(endpoint: &str, service: &'static str, instance: String) -> Result<SpanExporter, String> {
     let trusted = external_client_config(None).map_err(|error| error.to_string())?;
     let client =
         reqwest::Client::builder().use_preconfigured_tls(trusted).no_proxy().timeout(TIMEOUT).build();
@@ -63,7 +65,7 @@ fn traces_url(endpoint: &str) -> String {
 }
 
 /// Exports batches until every tracer and span has been dropped.
-pub async fn send(exporter: SpanExporter, mut items: mpsc::Receiver<Item>) {
+async fn send(exporter: SpanExporter, mut items: mpsc::Receiver<Item>) {
     let mut is_failing = false;
     while let Some(first) = items.recv().await {
         let (batch, flushed) = collect_batch(first, &mut items).await;

@@ -4,7 +4,16 @@
 //! later, therefore appears in the trace of the request that caused it, and neither the log nor the feed has to carry trace
 //! context.
 
+#[cfg(feature = "otlp")]
 mod collector;
+#[cfg(not(feature = "otlp"))]
+mod collector {
+    pub fn start(_: &str, _: &str, _: String) -> Result<super::mpsc::Sender<super::Item>, &'static str> {
+        Err(
+            "tracing needs the Cargo feature `otlp`, which this build lacks; install Holdfast with its default features",
+        )
+    }
+}
 
 use std::borrow::Cow;
 use std::time::{Duration, SystemTime};
@@ -25,7 +34,14 @@ use uuid::Uuid;
 
 pub use opentelemetry::trace::SpanKind;
 
-use collector::Item;
+/// A message to the export task.
+#[cfg_attr(not(feature = "otlp"), allow(dead_code))]
+enum Item {
+    /// A finished span.
+    Span(Box<SpanData>),
+    /// Asks the export task to export all earlier spans now. The task then drops the enclosed sender to signal completion.
+    Flush(oneshot::Sender<()>),
+}
 
 /// Creates spans and queues them for export. Without a collector, all spans are no-ops. Cheap to clone.
 #[derive(Clone, Default)]
@@ -39,10 +55,8 @@ impl Tracer {
     /// Fails if the exporter cannot be built, for example because `endpoint` is not a valid URL.
     pub fn start(endpoint: Option<&str>, service: &'static str, instance: String) -> Result<Self, String> {
         let Some(endpoint) = endpoint else { return Ok(Self(None)) };
-        let exporter = collector::connect(endpoint, service, instance);
-        let exporter = exporter.map_err(|error| format!("otlp_endpoint: {error}"))?;
-        let (items, waiting) = mpsc::channel(collector::MAX_QUEUED_SPANS);
-        tokio::spawn(collector::send(exporter, waiting));
+        let items = collector::start(endpoint, service, instance)
+            .map_err(|error| format!("otlp_endpoint: {error}"))?;
         Ok(Self(Some(items)))
     }
 

@@ -120,6 +120,7 @@ fn from_table<T: DeserializeOwned>(table: Table) -> Result<T, String> {
 }
 
 #[cfg(test)]
+#[cfg(feature = "till-databases")]
 mod tests {
     use super::*;
 

@@ -9,7 +9,6 @@
 
 mod connection;
 mod leaders;
-mod partitioner;
 mod produce;
 mod recovery;
 
@@ -24,8 +23,8 @@ use rskafka::record::Record;
 use tokio::time::{Instant, sleep_until};
 
 use self::leaders::Leader;
-pub use self::partitioner::Partitioner;
 use super::backoff::Backoff;
+use super::partitioner::Partitioner;
 use super::sink::{Message, Sink};
 use super::status::SinkStatus;
 use super::target::Target;

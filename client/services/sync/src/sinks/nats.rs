@@ -3,6 +3,7 @@
 //! A message's ID is its cursor, so the server drops a repeated record within the stream's duplicate window. A pipelined message
 //! names the ID that it must follow, so a record is never stored unless all earlier ones were.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use async_nats::jetstream::context::PublishErrorKind;
@@ -13,8 +14,8 @@ use async_nats::jetstream::stream::{
 use async_nats::jetstream::{self, Context};
 use async_nats::{ConnectOptions, ServerAddr, header};
 use holdfast_api::{Cursor, Record};
+use holdfast_process::read_text;
 
-use super::options::with_creds;
 use super::sink::{BATCH, MAX_SCANNED_MESSAGES, Message, Sink, parse_cursor, root_cause};
 use super::status::SinkStatus;
 use super::target::Target;
@@ -165,4 +166,13 @@ fn cursor_of(message: &StreamMessage) -> Option<Cursor> {
     let cursor = parse_cursor(message.headers.get(header::NATS_MESSAGE_ID)?.as_str().as_bytes())?;
     let record: Record = serde_json::from_slice(&message.payload).ok()?;
     (record.seq() == cursor.seq).then_some(cursor)
+}
+
+/// Adds the credentials in a `.creds` file to the options of a NATS connection.
+///
+/// # Errors
+/// Fails if the file cannot be read, or lacks the JWT or the seed.
+pub fn with_creds(options: ConnectOptions, path: &Path) -> Result<ConnectOptions, String> {
+    let loaded = read_text(path).and_then(|text| options.credentials(&text));
+    loaded.map_err(|error| format!("cannot use the NATS credentials in {}: {error}", path.display()))
 }

@@ -2,11 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use async_nats::ConnectOptions;
-use holdfast_process::{expand_home, read_text};
+use holdfast_process::expand_home;
 use percent_encoding::percent_decode_str;
 
-use super::kafka::Partitioner;
+use super::partitioner::Partitioner;
 
 /// A SASL mechanism.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -84,13 +83,4 @@ fn partitioner(name: &str) -> Result<Partitioner, &'static str> {
         "murmur2" => Ok(Partitioner::Murmur2),
         _ => Err("its partitioner option is not crc32 or murmur2"),
     }
-}
-
-/// Adds the credentials in a `.creds` file to the options of a NATS connection.
-///
-/// # Errors
-/// Fails if the file cannot be read, or lacks the JWT or the seed.
-pub fn with_creds(options: ConnectOptions, path: &Path) -> Result<ConnectOptions, String> {
-    let loaded = read_text(path).and_then(|text| options.credentials(&text));
-    loaded.map_err(|error| format!("cannot use the NATS credentials in {}: {error}", path.display()))
 }

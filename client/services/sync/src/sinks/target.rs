@@ -4,11 +4,10 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
-use async_nats::ConnectOptions;
 use holdfast_tls::{ClientConfig, external_client_config, external_client_config_with_certificate};
 use percent_encoding::percent_decode_str;
 
-use super::options::{Options, Sasl, with_creds};
+use super::options::{Options, Sasl};
 
 /// The kind of message broker that a sink publishes to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,6 +53,9 @@ const MAX_NAME_BYTES: usize = 200;
 /// # Errors
 /// Fails if a URL is invalid, a file cannot be used, or two sinks would share a cursor. The error never contains credentials.
 pub fn parse_all(urls: &[String], ca: Option<&Path>) -> Result<Vec<Target>, String> {
+    if !cfg!(feature = "brokers") && !urls.is_empty() {
+        return Err("a sink needs the Cargo feature `brokers`, which this build lacks; install Holdfast with its default features".to_owned());
+    }
     let mut targets: Vec<Target> = Vec::new();
     for url in urls {
         let mut target: Target = url
@@ -106,8 +108,9 @@ impl Target {
     }
 
     fn check_files(&self) -> Result<(), String> {
+        #[cfg(feature = "brokers")]
         if let Some(path) = &self.options.creds {
-            with_creds(ConnectOptions::new(), path)?;
+            super::nats::with_creds(async_nats::ConnectOptions::new(), path)?;
         }
         if self.options.cert.is_some() {
             self.tls()?;
@@ -245,6 +248,14 @@ mod tests {
     }
 
     #[test]
+    #[cfg(not(feature = "brokers"))]
+    fn a_build_without_brokers_refuses_a_sink() {
+        assert_eq!(parse_all(&[], None), Ok(Vec::new()));
+        assert!(parse_all(&["nats://a:1/t".to_owned()], None).unwrap_err().contains("`brokers`"));
+    }
+
+    #[test]
+    #[cfg(feature = "brokers")]
     fn unusable_files_and_shared_cursors_are_refused_without_printing_the_password() {
         for (urls, part) in [
             ("nats://a:1/t?creds=/missing/user.creds", "/missing/user.creds"),

@@ -1,7 +1,19 @@
 //! `holdfast backup`: downloads a backup of a running cluster to a file, takes scheduled backups into a repository, and verifies
 //! backups. A backup is either full or incremental; a full backup and the incremental ones that follow it form a chain.
 
+#[cfg(feature = "s3")]
 mod bucket;
+#[cfg(not(feature = "s3"))]
+mod bucket {
+    pub fn open(_: &str) -> object_store::Result<object_store::memory::InMemory> {
+        let cause = "a bucket needs the Cargo feature `s3`, which this build lacks; install Holdfast with its default features";
+        Err(object_store::Error::Generic { store: "S3", source: cause.into() })
+    }
+
+    pub const fn is_full(_: &object_store::Error) -> bool {
+        false
+    }
+}
 mod compression;
 mod copies;
 mod header;

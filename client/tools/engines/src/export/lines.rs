@@ -7,6 +7,7 @@ use holdfast_files::cell_text;
 use serde::Serialize;
 use serde_json::Value;
 
+#[cfg(feature = "parquet")]
 use super::parquet_file::ParquetFile;
 use super::{Column, Kind};
 use crate::output::failure::{CliResult, Failure};
@@ -48,6 +49,7 @@ pub struct ExportWriter {
 enum FormatWriter {
     Csv(Box<csv::Writer<Target>>),
     Jsonl(BufWriter<Target>),
+    #[cfg(feature = "parquet")]
     Parquet(Box<ParquetFile>),
 }
 
@@ -61,6 +63,13 @@ impl ExportWriter {
     pub fn new(target: Target, form: Form, columns: &'static [Column], raw: bool) -> Result<Self, Failure> {
         let file = match form {
             Form::Jsonl => FormatWriter::Jsonl(BufWriter::new(target)),
+            #[cfg(not(feature = "parquet"))]
+            Form::Parquet => {
+                return Err(write_error(
+                    "Parquet needs the Cargo feature `parquet`, which this build lacks; install Holdfast with its default features",
+                ));
+            }
+            #[cfg(feature = "parquet")]
             Form::Parquet => FormatWriter::Parquet(Box::new(ParquetFile::new(target, columns)?)),
             Form::Csv => {
                 let mut writer = csv::Writer::from_writer(target);
@@ -87,6 +96,7 @@ impl ExportWriter {
                     .map(|(name, kind)| field(&value[*name], self.raw || *kind == Kind::Decimal));
                 writer.write_record(fields).map_err(write_error)
             }
+            #[cfg(feature = "parquet")]
             FormatWriter::Parquet(file) => file.put(&serde_json::to_value(value).map_err(write_error)?),
         }
     }
@@ -96,6 +106,7 @@ impl ExportWriter {
         match self.file {
             FormatWriter::Csv(mut writer) => writer.flush().map_err(write_error)?,
             FormatWriter::Jsonl(mut writer) => writer.flush().map_err(write_error)?,
+            #[cfg(feature = "parquet")]
             FormatWriter::Parquet(file) => file.finish()?,
         }
         Ok(self.count)

@@ -4,6 +4,7 @@
 mod baselines;
 pub mod download;
 mod lines;
+#[cfg(feature = "parquet")]
 mod parquet_file;
 mod past_rows;
 pub mod stock_reports;

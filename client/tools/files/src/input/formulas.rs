@@ -6,14 +6,11 @@ use std::io::{Read, Seek};
 
 use calamine::{DataRef, Xlsx};
 
+use super::record::UNCALCULATED;
 use super::workbook_limits::corrupt;
 
 /// The most formulas without a value that a sheet may have, which bounds the memory for their positions at 64 MiB.
 const MAX_UNCALCULATED: usize = 1 << 23;
-
-/// The error and the remedy for such a cell. It completes a sentence that starts with the column.
-pub const UNCALCULATED: &str =
-    "is a formula without a calculated value; recalculate the workbook in a spreadsheet program and save it";
 
 /// The state of a workbook's formulas, from its XML.
 #[derive(Clone, Copy, Default)]

@@ -1,21 +1,27 @@
 //! Turns the input file of `import` and `replay` into a header and a stream of records. This layer knows formats, encodings and
 //! limits; it knows nothing about the meaning of a column.
 
+#![cfg_attr(not(all(feature = "parquet", feature = "xlsx")), allow(dead_code))]
+
 mod container;
 mod delimited;
 mod detected;
 mod encoding;
+#[cfg(feature = "xlsx")]
 mod formulas;
 mod header;
 mod json;
 mod options;
+#[cfg(feature = "parquet")]
 mod parquet_file;
 mod record;
 mod splitter;
 #[cfg(test)]
 mod tests;
 mod window;
+#[cfg(feature = "xlsx")]
 mod workbook;
+#[cfg(feature = "xlsx")]
 mod workbook_limits;
 
 use std::path::{Path, PathBuf};
@@ -25,12 +31,13 @@ use indicatif::ProgressBar;
 use self::container::Content;
 use self::delimited::DelimitedReader;
 pub use self::detected::Detected;
-pub use self::formulas::UNCALCULATED;
 use self::json::JsonReader;
 pub use self::options::{FormatArgs, is_separator};
+#[cfg(feature = "parquet")]
 use self::parquet_file::ParquetReader;
-pub use self::record::{Cell, CellKind, Record};
+pub use self::record::{Cell, CellKind, Record, UNCALCULATED};
 use self::window::Window;
+#[cfg(feature = "xlsx")]
 use self::workbook::WorkbookReader;
 use crate::FileError;
 
@@ -45,7 +52,9 @@ pub struct Table {
 enum FormatReader {
     Delimited(Box<DelimitedReader>),
     Json(Box<JsonReader>),
+    #[cfg(feature = "xlsx")]
     Workbook(Box<WorkbookReader>),
+    #[cfg(feature = "parquet")]
     Parquet(Box<ParquetReader>),
 }
 
@@ -90,7 +99,9 @@ impl Table {
         let result = match &mut self.reader {
             FormatReader::Delimited(reader) => reader.read(record, &mut self.detected),
             FormatReader::Json(reader) => reader.read(record, &mut self.header, &mut self.detected),
+            #[cfg(feature = "xlsx")]
             FormatReader::Workbook(reader) => reader.read(record),
+            #[cfg(feature = "parquet")]
             FormatReader::Parquet(reader) => reader.read(record),
         };
         result.map_err(|reason| FileError::new(&self.path, &reason))
@@ -110,11 +121,17 @@ impl FormatReader {
             return Err("--sheet was given, but the file is not an xlsx workbook".to_owned());
         }
         match content {
+            #[cfg(not(feature = "xlsx"))]
+            Content::Zip(_) => Err(missing_feature("a workbook", "xlsx")),
+            #[cfg(feature = "xlsx")]
             Content::Zip(file) => {
                 let (reader, header) =
                     WorkbookReader::open(file, options.sheet.as_deref(), is_header, detected)?;
                 Ok((Self::Workbook(Box::new(reader)), header))
             }
+            #[cfg(not(feature = "parquet"))]
+            Content::Parquet(_) => Err(missing_feature("a Parquet file", "parquet")),
+            #[cfg(feature = "parquet")]
             Content::Parquet(file) => {
                 let (reader, header) = ParquetReader::open(file, detected)?;
                 Ok((Self::Parquet(Box::new(reader)), header))
@@ -135,4 +152,11 @@ impl FormatReader {
             }
         }
     }
+}
+
+#[cfg(not(all(feature = "parquet", feature = "xlsx")))]
+fn missing_feature(what: &str, feature: &str) -> String {
+    format!(
+        "{what} needs the Cargo feature `{feature}`, which this build lacks; install Holdfast with its default features"
+    )
 }

@@ -2,6 +2,10 @@
 
 use std::fmt::{Display, Write};
 
+/// The error and the remedy for a formula that a workbook holds no value for. It completes a sentence that starts with the column.
+pub const UNCALCULATED: &str =
+    "is a formula without a calculated value; recalculate the workbook in a spreadsheet program and save it";
+
 /// The maximum size of a record. No stock row is this long, and the limit keeps a malformed file from exhausting memory.
 pub const MAX_RECORD_BYTES: usize = 1 << 20;
 /// The maximum number of columns, which is also Excel's.

@@ -1,8 +1,14 @@
 //! One interface to a till's database: SQLite, PostgreSQL, MySQL or MariaDB, or the output of a command.
 
+#![cfg_attr(not(feature = "till-databases"), allow(dead_code))]
+
 pub mod command;
+#[cfg(feature = "till-databases")]
 pub mod mysql;
+#[cfg(not(feature = "till-databases"))]
+pub mod no_driver;
 pub mod password;
+#[cfg(feature = "till-databases")]
 pub mod postgres;
 mod sql;
 mod sqlite;
@@ -15,6 +21,8 @@ use tokio::time::timeout;
 
 pub use self::sql::Dialect;
 use self::sql::QUERY_TIMEOUT;
+#[cfg(not(feature = "till-databases"))]
+pub use self::{no_driver as mysql, no_driver as postgres};
 use super::mapping::Fields;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);

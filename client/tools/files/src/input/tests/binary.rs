@@ -1,14 +1,10 @@
-//! Workbooks, Parquet files and unsupported formats.
+//! Workbooks and unsupported formats.
 
 use std::io::Write;
 use std::os::fd::AsRawFd;
 use std::path::Path;
-use std::sync::Arc;
 
 use indicatif::ProgressBar;
-use parquet::data_type::{ByteArray, ByteArrayType, Int64Type};
-use parquet::file::writer::SerializedFileWriter;
-use parquet::schema::parser::parse_message_type;
 
 use super::{
     assert_refused, gzip, is_header, read, read_with, rows, text_row, workbook, workbook_with, zip_archive,
@@ -109,25 +105,6 @@ fn a_workbook_can_come_through_a_pipe() {
     let mut record = Record::default();
     assert!(table.next(&mut record).unwrap());
     assert_eq!(record.text(), "x,1");
-}
-
-#[test]
-fn parquet_rows_are_read_with_their_nulls() {
-    let schema =
-        parse_message_type("message m { OPTIONAL BYTE_ARRAY a (STRING); OPTIONAL INT64 b; }").unwrap();
-    let mut writer = SerializedFileWriter::new(Vec::new(), Arc::new(schema), Arc::default()).unwrap();
-    let mut group = writer.next_row_group().unwrap();
-    let mut column = group.next_column().unwrap().unwrap();
-    let texts = [ByteArray::from("Köln"), ByteArray::from("y")];
-    column.typed::<ByteArrayType>().write_batch(&texts, Some(&[1, 1][..]), None).unwrap();
-    column.close().unwrap();
-    let mut column = group.next_column().unwrap().unwrap();
-    column.typed::<Int64Type>().write_batch(&[-7], Some(&[1, 0][..]), None).unwrap();
-    column.close().unwrap();
-    group.close().unwrap();
-    let bytes = writer.into_inner().unwrap();
-    assert_eq!(rows(&bytes), ["1:Köln|-7", "2:y|"]);
-    assert_refused(&bytes[..bytes.len() - 9], "the Parquet file is corrupt");
 }
 
 #[test]

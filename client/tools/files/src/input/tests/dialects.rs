@@ -3,7 +3,7 @@
 use fastrand::Rng;
 use serde_json::json;
 
-use super::{gzip, read_with, text_row, workbook};
+use super::{gzip, read_with};
 use crate::input::FormatArgs;
 
 const SEEDS: u64 = 300;
@@ -122,7 +122,10 @@ fn any_table_reads_back_from_any_json_layout() {
 }
 
 #[test]
+#[cfg(feature = "xlsx")]
 fn any_table_reads_back_from_a_workbook() {
+    use super::{text_row, workbook};
+
     for seed in 0..SEEDS / 5 {
         let table = table(&mut Rng::with_seed(seed), WORLDWIDE);
         let rows: String = table.iter().map(|row| text_row(row.as_slice())).collect();

@@ -1,7 +1,9 @@
 //! Tests of the input layer, through real files.
 
+#[cfg(feature = "xlsx")]
 mod binary;
 mod dialects;
+mod parquet_file;
 mod text;
 
 use std::io::{Cursor, Write};
