@@ -24,7 +24,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [default, lints, e2e, browser, brokers, simulation, chaos, benchmarks, sdks, openapi, install, rustdoc]
+        suite: [default, lints, searches, e2e, browser, brokers, simulation, chaos, benchmarks, sdks, openapi, install, rustdoc]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -1,20 +1,11 @@
 # shellcheck shell=bash
 # What each suite of scripts/test needs and runs.
 
-# shellcheck source=scripts/lib/build.sh
-. scripts/lib/build.sh
+# Whether to run the short form of each suite.
+: "${short:=}"
+
 # shellcheck source=scripts/lib/steps.sh
 . scripts/lib/steps.sh
-
-# Prints the packages with a suite's Rust tests. The default suite has all the others, so a new crate cannot be left out.
-packages_of() {
-  case $1 in
-    e2e | simulation | chaos) echo "holdfast-$1" ;;
-    browser) echo holdfast-browser-tests ;;
-    brokers) echo holdfast-broker-tests ;;
-    benchmarks) echo holdfast-bench holdfast-promises ;;
-  esac
-}
 
 # A test that needs one of these tools reports it if the installation failed.
 install_tools_of() {
@@ -48,11 +39,22 @@ run_steps_of() {
       step --optional workflows lint_workflows
       step --optional "dashboard lints" scripts/lint-dashboard
       # The SDKs' tests include their lints.
-      is_selected sdks || run_sdk_lints
+      if ! is_selected sdks || [ -n "$short" ]; then run_sdk_lints; fi
       ;;
     browser) step --optional "page logic" limited client/web/tests/run ;;
-    chaos) step chaos limited scripts/soak chaos --minutes 3 --fault mixed ;;
+    chaos)
+      if [ -n "$short" ]; then
+        step "chaos with kills" limited scripts/soak chaos --minutes 0.75 --fault leader-kill,kill,restart-all
+        step "chaos with cut links" limited scripts/soak chaos --minutes 0.75 --fault cut,one-way,leader-partition
+      else
+        step "chaos with all faults" limited scripts/soak chaos --minutes 3 --fault mixed
+      fi
+      ;;
     sdks)
+      if [ -n "$short" ]; then
+        step --optional "released Python programs" limited scripts/sdk-python test tests/test_compatibility.py
+        return
+      fi
       step --optional "TypeScript SDK" limited scripts/sdk-typescript test
       step --optional "Python SDK" limited scripts/sdk-python test
       step --optional "Java SDK" limited scripts/sdk-java test
@@ -108,7 +110,10 @@ clippy=(cargo clippy --workspace --all-targets --locked -- -D warnings)
 run_clippy_when_idle() {
   local lowest_priority=(nice -n 19)
   if chrt --idle 0 true 2>/dev/null; then lowest_priority=(chrt --idle 0); fi
-  CARGO_TARGET_DIR=${built%/*}/clippy step clippy "${lowest_priority[@]}" "${clippy[@]}"
+  export CARGO_TARGET_DIR=$target/clippy
+  step clippy "${lowest_priority[@]}" "${clippy[@]}"
+  step "clippy without features" "${lowest_priority[@]}" \
+    cargo clippy --package=holdfast-{cli,node,order,sync,agent} --locked --no-default-features -- -D warnings
 }
 
 lint_workflows() {
@@ -117,7 +122,7 @@ lint_workflows() {
 }
 
 cargo_test() {
-  cargo test "${build_flags[@]}" --no-fail-fast \
+  cargo test --profile "$profile" "${build_flags[@]}" --no-fail-fast \
     --config "target.'cfg(all())'.runner = ['scripts/lib/time-limit', '$time_limit_seconds']" "$@"
 }
 
@@ -136,12 +141,20 @@ run_tests() {
   # End-to-end tests often wait for other processes, so two run on each core.
   local threads=$((2 * $(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN))) nextest
   if nextest=$(scripts/lib/tool nextest 2>/dev/null); then
-    PATH=$nextest:$PATH cargo nextest run "${build_flags[@]}" --status-level pass --test-threads "$threads" "$@"
+    PATH=$nextest:$PATH cargo nextest run --cargo-profile "$profile" "${build_flags[@]}" --status-level pass --test-threads "$threads" "$@"
   else
     echo "scripts/test: using cargo test, which runs one crate at a time; cargo-nextest is faster"
     RUST_TEST_THREADS=$threads cargo_test "$@" | tee "$work/cargo-test" || return
     grep -q '^running [1-9]' "$work/cargo-test" || { echo "scripts/test: no test matches the arguments"; return 1; }
   fi
+}
+
+# Runs the Rust tests of one suite as a step of its own.
+run_rust_tests_of() {
+  local package packages=(--package holdfast-workspace-hack) filter=()
+  for package in $(packages_of "$1"); do packages+=(--package "$package"); done
+  [ -z "$short" ] || filter=(-- --skip full_length::)
+  step "$1" run_tests "${packages[@]}" --tests ${filter[@]+"${filter[@]}"}
 }
 
 # Plays the store view's working day, one language at a time, because each starts three browsers.

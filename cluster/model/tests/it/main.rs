@@ -1,4 +1,4 @@
-//! Integration tests of the model. The golden scripts have a test target of their own, and the shelf oracles are in `tests/oracles`.
+//! Integration tests of the model. The golden scripts have a test target of their own, and the long searches are in `tests/oracles`.
 
 mod archive;
 mod audit;
@@ -8,4 +8,5 @@ mod late_counts;
 mod limits;
 mod lists;
 mod properties;
+mod short_searches;
 mod stocktakes;
