@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: 5
     steps:
       - uses: actions/checkout@v5
-      - run: scripts/lib/check-version "$GITHUB_REF_NAME"
+      - run: scripts/lib/release/check-version "$GITHUB_REF_NAME"
 
   tarball:
     needs: version
@@ -57,7 +57,7 @@ jobs:
         with:
           node-version: ^22.22.0
       - run: scripts/package --sdks target/dist
-      - run: scripts/lib/check-sdk-packages target/dist
+      - run: scripts/lib/release/check-sdk-packages target/dist
       - uses: actions/upload-artifact@v4
         with:
           name: sdks
