@@ -1,8 +1,6 @@
 # shellcheck shell=bash
-# What each suite of scripts/test needs and runs.
-
-# Whether to run the short form of each suite.
-: "${short:=}"
+# What each suite of scripts/test needs and runs. Source it after build.sh.
+# shellcheck disable=SC2154  # scripts/test and build.sh set the variables.
 
 # shellcheck source=scripts/lib/steps.sh
 . scripts/lib/steps.sh
@@ -36,6 +34,7 @@ run_steps_of() {
     lints)
       run_quick_lints
       step --optional dependencies scripts/deny --offline
+      step versions scripts/lib/release/check-version
       step --optional workflows lint_workflows
       step --optional "dashboard lints" scripts/lint-dashboard
       # The SDKs' tests include their lints.
@@ -59,6 +58,7 @@ run_steps_of() {
       step --optional "Python SDK" limited scripts/sdk-python test
       step --optional "Java SDK" limited scripts/sdk-java test
       step --optional "SDK conformance" limited scripts/conformance
+      step --optional "SDK packages" limited scripts/lib/release/check-sdk-packages --quick
       ;;
     openapi)
       HOLDFAST_EXAMPLES=1 step --optional "generated requests" limited scripts/schemathesis
