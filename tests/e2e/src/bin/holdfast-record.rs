@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use holdfast_e2e::record::record;
+use holdfast_e2e::record::{office, record};
 use holdfast_kit::compat::surface::Surface;
 
 #[tokio::main(flavor = "current_thread")]
@@ -18,6 +18,7 @@ async fn main() -> ExitCode {
     record(bin, out).await;
     if let Some(scripts) = scripts.first() {
         Surface::capture(bin, scripts).await.write(out);
+        office::record(bin, out).await;
     }
     ExitCode::SUCCESS
 }

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use super::history::History;
 use super::recording::Recording;
+use super::schedule;
 
 /// Records the main fixture, and returns the model version with which the release starts a cluster.
 pub(super) async fn record(bin: &Path, out: &Path) -> u32 {
@@ -26,6 +27,9 @@ pub(super) async fn record(bin: &Path, out: &Path) -> u32 {
     // The sync service stops before the first subscription exists, so it never posts to a webhook.
     let mut sync = recording.start_sync().await;
     history.trade(SNAPSHOT_STORE).await;
+    if history.has_version_9() {
+        history.import_settings(&recording.cli, recording.dir()).await;
+    }
     let mut events = History::store_events();
     if history.has_shop_floor() {
         events.as_array_mut().expect("a list of events").extend(history.document_events().await);
@@ -36,6 +40,10 @@ pub(super) async fn record(bin: &Path, out: &Path) -> u32 {
     compact_log(&node).await;
     let snapshot_index = node.get("/cluster").await.body["snapshotIndex"].clone();
     recording.cli.json(&["backup", "full.backup"]).await;
+    let mut scheduled = Vec::new();
+    if history.has_version_9() {
+        scheduled.push(vec![schedule::take_full(&recording).await]);
+    }
 
     if history.has_archive() {
         history.archive_again().await;
@@ -44,11 +52,18 @@ pub(super) async fn record(bin: &Path, out: &Path) -> u32 {
         history.api_keys().await;
     }
     history.trade(TAIL_STORE).await;
+    if history.has_version_9() {
+        history.import_settings(&recording.cli, recording.dir()).await;
+    }
     if history.has_shop_floor() {
         report_through_an_agent(&recording, history.document_events().await).await;
     }
     history.administer(3).await;
     history.read_ledger_from(3);
+    if history.has_version_9() {
+        history.require_known_stores().await;
+        scheduled[0].push(schedule::take_incremental(&recording).await);
+    }
     recording.cli.json(&["backup", "incremental.backup", "--since", "full.backup"]).await;
     let status = node.get("/cluster").await.expect(200).body;
     assert_eq!(status["snapshotIndex"], snapshot_index, "a second snapshot has replaced the log tail");
@@ -73,11 +88,17 @@ pub(super) async fn record(bin: &Path, out: &Path) -> u32 {
         backups.push(recording.cli.json(&[&["backup", "verify"], chain].concat()).await);
     }
     expected["backups"] = json!(backups);
+    let mut files = [&["node", "sync"][..], &BACKUP_CHAINS.concat()].concat();
+    if history.has_version_9() {
+        scheduled.push(vec![schedule::take_full(&recording).await]);
+        expected["scheduledBackups"] = schedule::verify(&recording, &scheduled).await;
+        files.push(schedule::DIR);
+    }
     // Retries load archived records back into memory, so they run only after the data directory and the backups have been copied.
     record_retries(&node, &history, &mut expected).await;
 
     recording.keep(&sync.dir, "sync");
-    recording.write(out, &[&["node", "sync"][..], &BACKUP_CHAINS.concat()].concat(), expected);
+    recording.write(out, &files, expected);
     history.model_version
 }
 

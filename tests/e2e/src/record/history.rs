@@ -10,12 +10,13 @@ mod shop_floor;
 mod supply;
 mod version_6_defects;
 mod version_8;
+mod version_9;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
 use holdfast_kit::{Http, eventually};
-use holdfast_model::{ARCHIVE_VERSION, SHOP_FLOOR_VERSION, UtcMillis, VERSION_8};
+use holdfast_model::{ARCHIVE_VERSION, SHOP_FLOOR_VERSION, UtcMillis, VERSION_8, VERSION_9};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -73,7 +74,22 @@ impl History {
             let lists = ["/inventory", "/scale-labels", "/stocktakes?submitted=true"];
             history.reads.extend(lists.map(str::to_owned));
         }
+        if history.has_version_9() {
+            let lists = [
+                "/store-directory",
+                "/off-sale",
+                "/categories",
+                "/report/stock-value",
+                "/orders?status=REFUND_HELD",
+                "/transfers?status=REQUESTED",
+            ];
+            history.reads.extend(lists.map(str::to_owned));
+        }
         history
+    }
+
+    pub const fn has_version_9(&self) -> bool {
+        self.model_version >= VERSION_9
     }
 
     pub const fn has_version_8(&self) -> bool {
@@ -117,6 +133,9 @@ impl History {
             self.order_changes().await;
             if self.has_version_8() {
                 self.version_8().await;
+            }
+            if self.has_version_9() {
+                self.version_9().await;
             }
             self.shop_floor().await;
         }

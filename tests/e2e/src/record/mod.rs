@@ -4,14 +4,18 @@ mod agent;
 mod cluster;
 pub mod faults;
 mod history;
+pub mod office;
 mod phone;
 mod recording;
+mod schedule;
+mod webhooks;
+mod write_back;
 
 use std::path::Path;
 
 use holdfast_kit::Http;
 use holdfast_kit::compat::faults::Fault;
-use holdfast_model::SHOP_FLOOR_VERSION;
+use holdfast_model::{SHOP_FLOOR_VERSION, VERSION_9};
 
 /// The clock of a device while its pending work is recorded: the start of the year 2100. A cluster refuses events and tallies that are
 /// too old, but takes a time in the future as now, so the record does not expire.
@@ -26,6 +30,10 @@ pub async fn record(bin: &Path, out: &Path) {
     if model_version >= SHOP_FLOOR_VERSION {
         agent::record(bin, out).await;
         phone::record(bin, out).await;
+    }
+    if model_version >= VERSION_9 {
+        webhooks::record(bin, out).await;
+        write_back::record(bin, out).await;
     }
     if model_version == SHOP_FLOOR_VERSION {
         for fault in [Fault::StrandedUnits, Fault::FarDate, Fault::ZeroPayment] {

@@ -191,7 +191,7 @@ impl History {
     }
 
     /// Ships four units to the second store, and returns the transfer's path.
-    async fn send_away(&mut self, item: &str, mut body: Value) -> String {
+    pub(super) async fn send_away(&mut self, item: &str, mut body: Value) -> String {
         (body["fromStoreId"], body["toStoreId"]) = (json!(self.store), json!(self.other_store()));
         (body["itemId"], body["qty"]) = (json!(item), json!(4));
         self.create_at("/transfers", ("transferId", "T"), body).await

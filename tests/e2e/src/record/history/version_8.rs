@@ -207,7 +207,7 @@ impl History {
     }
 
     /// Reports a store event of the current store in a batch, and returns its new id.
-    async fn report(&mut self, mut event: Value) -> String {
+    pub(super) async fn report(&mut self, mut event: Value) -> String {
         let id = self.id("E");
         event["op"] = json!("storeEvent");
         event["storeId"] = json!(self.store);
