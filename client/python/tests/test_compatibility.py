@@ -7,7 +7,7 @@ import pytest
 from test_package import PROJECT, run
 
 
-@pytest.fixture(params=["6adace1", "0bb03c7", "dc21c3a"])
+@pytest.fixture(params=["6adace1", "0bb03c7", "dc21c3a", "4f4417c"])
 def record(request: pytest.FixtureRequest) -> Path:
     return PROJECT.parent.parent / "tests" / "fixtures" / request.param
 

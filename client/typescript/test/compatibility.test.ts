@@ -6,7 +6,7 @@ import { describe, test } from "node:test";
 import { ESLint } from "eslint";
 import { PACKAGE, ROOT, run } from "./support/cluster.js";
 
-const RELEASES = ["6adace1", "0bb03c7", "dc21c3a"];
+const RELEASES = ["6adace1", "0bb03c7", "dc21c3a", "4f4417c"];
 
 for (const release of RELEASES) {
   const record = join(ROOT, "tests/fixtures", release);

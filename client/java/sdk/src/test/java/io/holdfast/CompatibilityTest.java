@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Programs written against a released SDK keep working. tests/fixtures/README.md describes the records. */
 class CompatibilityTest {
   private static final Path RECORDS = Path.of("../../../tests/fixtures");
-  private static final List<String> RELEASES = List.of("0bb03c7", "dc21c3a");
+  private static final List<String> RELEASES = List.of("0bb03c7", "dc21c3a", "4f4417c");
 
   @Test
   void thePublicApiContainsThatOfEveryRelease() throws Exception {
