@@ -24,6 +24,11 @@ async fn a_page_upgraded_from_dc21c3a_delivers_the_queue_of_a_phone() {
 }
 
 #[tokio::test]
+async fn a_page_upgraded_from_4f4417c_delivers_the_queue_of_a_phone() {
+    deliver_at_the_recorded_version("4f4417c").await;
+}
+
+#[tokio::test]
 async fn the_queue_of_a_phone_of_0bb03c7_is_delivered_whole_at_the_newest_model_version() {
     deliver_at_the_newest_version("0bb03c7").await;
 }

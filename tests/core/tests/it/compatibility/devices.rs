@@ -17,6 +17,11 @@ async fn an_agent_upgraded_from_dc21c3a_delivers_its_pending_events_and_books_no
     upgrade_agent("dc21c3a").await;
 }
 
+#[tokio::test]
+async fn an_agent_upgraded_from_4f4417c_delivers_its_pending_events_and_books_nothing_again() {
+    upgrade_agent("4f4417c").await;
+}
+
 async fn upgrade_agent(commit: &str) {
     let fixture = Fixture::unpack(&fixture_dir(commit).join("agent"));
     let (dir, expected, cluster) = (fixture.dir(), &fixture.expected, fixture.prepare_cluster());

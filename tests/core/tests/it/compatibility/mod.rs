@@ -3,8 +3,11 @@
 
 mod devices;
 mod faults;
+mod office;
 mod stored_data;
 mod unclamped_retries;
+mod webhooks;
+mod write_back;
 
 // This SDK program is a frozen fixture, so later lints and deprecations must not force an edit.
 #[rustfmt::skip]
@@ -24,6 +27,10 @@ mod sdk_program_0bb03c7;
 #[path = "../../../../fixtures/dc21c3a/sdk_program.rs"]
 mod sdk_program_dc21c3a;
 
+#[allow(deprecated)]
+#[path = "../../../../fixtures/4f4417c/sdk_program.rs"]
+mod sdk_program_4f4417c;
+
 use std::error::Error;
 use std::path::Path;
 
@@ -36,7 +43,7 @@ use holdfast_kit::{ADMIN_KEY, Cluster, WAIT_LIMIT};
 async fn the_public_interface_has_no_breaking_change_since_any_release() {
     let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts");
     let current = Surface::capture(&current_bin(), &scripts).await;
-    for release in ["42a3f96", "6adace1", "0bb03c7", "dc21c3a"] {
+    for release in ["42a3f96", "6adace1", "0bb03c7", "dc21c3a", "4f4417c"] {
         let changes = current.breaking_changes(&Surface::read(&fixture_dir(release)));
         assert!(
             changes.is_empty(),
@@ -64,6 +71,11 @@ async fn a_program_written_against_the_sdk_of_0bb03c7_runs_unchanged() {
 #[tokio::test]
 async fn a_program_written_against_the_sdk_of_dc21c3a_runs_unchanged() {
     run_on_a_new_cluster(sdk_program_dc21c3a::run).await;
+}
+
+#[tokio::test]
+async fn a_program_written_against_the_sdk_of_4f4417c_runs_unchanged() {
+    run_on_a_new_cluster(sdk_program_4f4417c::run).await;
 }
 
 async fn run_on_a_new_cluster(program: impl AsyncFnOnce(Vec<String>, &str) -> Result<(), Box<dyn Error>>) {

@@ -41,6 +41,7 @@ releases! {
     written_by_6adace1 = "6adace1",
     written_by_0bb03c7 = "0bb03c7",
     written_by_dc21c3a = "dc21c3a",
+    written_by_4f4417c = "4f4417c",
 }
 
 async fn data_directory(commit: &str) {
@@ -101,18 +102,34 @@ async fn check_stored_retries(node: &Http, expected: &Value) {
 async fn backups(commit: &str) {
     for (index, chain) in BACKUP_CHAINS.into_iter().enumerate() {
         let fixture = Fixture::unpack(&fixture_dir(commit));
-        let cluster = fixture.prepare_cluster();
-        let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
-        // `backup verify` runs offline, where no leader advances the clock, so the whole digest is reproducible.
-        let verified = cli.json(&[&["backup", "verify"], chain].concat()).await;
-        assert_contains("backup verify", &fixture.expected["backups"][index], &verified);
-
-        cli.json(&[&["restore", "--cluster", &cluster.listing(), "--into", "restored"], chain].concat())
-            .await;
-        let (_cluster, node) = start(&fixture, cluster, "restored/node-1").await;
-        check_state(&node, &fixture.expected).await;
-        check_archive(&node, &fixture.expected).await;
+        let (_cluster, node) = verify_and_restore(&fixture, chain, &fixture.expected["backups"][index]).await;
         check_retries(&node, &fixture.expected).await;
+    }
+}
+
+async fn verify_and_restore(fixture: &Fixture, chain: &[&str], recorded: &Value) -> (Cluster, Http) {
+    let cluster = fixture.prepare_cluster();
+    let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
+    // `backup verify` runs offline, where no leader advances the clock, so the whole digest is reproducible.
+    let verified = cli.json(&[&["backup", "verify"], chain].concat()).await;
+    assert_contains("backup verify", recorded, &verified);
+
+    cli.json(&[&["restore", "--cluster", &cluster.listing(), "--into", "restored"], chain].concat()).await;
+    let (cluster, node) = start(fixture, cluster, "restored/node-1").await;
+    check_state(&node, &fixture.expected).await;
+    check_archive(&node, &fixture.expected).await;
+    (cluster, node)
+}
+
+/// Both chains end at the final state. The full backup of the first needs one history file, and that of the second needs two.
+#[tokio::test]
+async fn the_scheduled_backups_of_4f4417c_verify_and_restore_with_their_history_files() {
+    for index in 0..2 {
+        let fixture = Fixture::unpack(&fixture_dir("4f4417c"));
+        let recorded = &fixture.expected["scheduledBackups"][index];
+        let files = recorded["files"].as_array().expect("a chain").iter();
+        let chain = Vec::from_iter(files.map(|file| file.as_str().expect("a path")));
+        verify_and_restore(&fixture, &chain, &recorded["verified"]).await;
     }
 }
 
