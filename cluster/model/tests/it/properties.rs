@@ -5,9 +5,10 @@
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Applied, ClusterTime, Command, DeadLetterId, Entry, Inventory, LetterStatus, MODEL_VERSION, OrderStatus,
-    OrderView, Page, Record, Reply, RowKey, Setting, StoreId, SubscriptionId, VERSION_8, codec,
-    decode_replies, encode_released_replies, encode_replies,
+    Applied, ClusterTime, Command, ConfigChange, DeadLetterId, Direction, Entry, Event, Fact, FactKind,
+    Inventory, LetterAction, LetterBody, LetterStatus, MODEL_VERSION, Occurred, OrderStatus, OrderView, Page,
+    Quantity, ReceiptKind, Record, Refusal, Reply, RowKey, Setting, StoreId, SubscriptionId, UtcMillis,
+    VERSION_8, codec, decode_replies, encode_released_replies, encode_replies,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -16,7 +17,7 @@ use proptest::test_runner::{Config, FileFailurePersistence, TestRunner};
 use holdfast_oracles::commands::{keyless, parsed};
 use holdfast_oracles::invariants::Witness;
 use holdfast_oracles::naive::{self, Naive, Replies};
-use holdfast_oracles::sequence::{Draft, Scale, Step, Writer, rows, steps};
+use holdfast_oracles::sequence::{Draft, Scale, Step, Writer, delivery_steps, rows, steps};
 
 /// The maximum number of steps in a long sequence.
 const MAX_STEPS: usize = 100;
@@ -76,13 +77,14 @@ fn compare(steps: &[Step]) {
     }
 }
 
-/// Like [`compare`] at a recent model version, within the minute for which the naive model forgets nothing.
+/// Like [`compare`] at a recent model version. It stops after a minute, when keys begin to expire: raising the key window then
+/// revives those that happen to be archived, which the naive model cannot know.
 fn compare_at(steps: Vec<Step>, version: u32) {
     let (mut real, mut naive, mut writer, mut witness) =
         (Inventory::new(), Replies::default(), Writer::default(), Witness::default());
     let raise =
         Entry { requests: vec![keyless(Command::RaiseModelVersion { to: version })], ..Entry::default() };
-    naive.check(&raise, &real.apply(&raise)).unwrap();
+    naive.check(&raise, &real.apply(&raise), &real).unwrap();
     for mut step in steps {
         step.passes_ms /= 30;
         for draft in &mut step.drafts {
@@ -95,23 +97,18 @@ fn compare_at(steps: Vec<Step>, version: u32) {
             break;
         }
         let applied = real.apply(&entry);
-        naive.check(&entry, &applied).unwrap();
+        naive.check(&entry, &applied, &real).unwrap();
         witness.look(&real, &entry, &applied);
     }
 }
 
 /// Adapts a command to what the naive model can predict at `version`.
 fn adapt(command: &mut Command, version: u32) {
-    match command {
-        // With one reference on all of them, receipts often name a transfer. The naive model does not pair them as version 9 does.
-        Command::Transfer { reference, .. } | Command::Receive { reference, .. } if version == VERSION_8 => {
-            *reference = Some(parsed("note 7"));
-        }
-        // Notices take room among the dead letters, and the naive model raises none. Version 8 compares these limits.
-        Command::Configure { changes } if version > VERSION_8 => {
-            changes.retain(|it| !matches!(it.setting, Setting::MaxDeadLetters | Setting::DeadLetterCapBytes));
-        }
-        _ => {}
+    // With one reference on all of them, receipts often name a transfer. The naive model does not pair them as version 9 does.
+    if let Command::Transfer { reference, .. } | Command::Receive { reference, .. } = command
+        && version == VERSION_8
+    {
+        *reference = Some(parsed("note 7"));
     }
 }
 
@@ -230,6 +227,11 @@ proptest! {
     #[test]
     fn the_model_matches_the_naive_model_at_the_newest_version(steps in steps(Scale::Small, MAX_STEPS)) {
         compare_at(steps.clone(), VERSION_8);
+        compare_at(steps, MODEL_VERSION);
+    }
+
+    #[test]
+    fn the_model_raises_the_same_notices_as_the_naive_model(steps in delivery_steps(2 * MAX_STEPS)) {
         compare_at(steps, MODEL_VERSION);
     }
 
@@ -422,4 +424,101 @@ fn sequences_reach_every_outcome_refusal_and_movement() {
     wanted.extend(words(REMEMBERED).iter().map(|word| format!("again {word}")));
     let never: Vec<&String> = wanted.iter().filter(|word| !reached.contains(*word)).collect();
     assert!(never.is_empty(), "never reached: {never:#?}");
+}
+
+/// A cluster at the newest model version with one row. The naive model checks each of its entries.
+struct ComparedCluster {
+    real: Inventory,
+    naive: Replies,
+    row: RowKey,
+}
+
+impl ComparedCluster {
+    fn new() -> Self {
+        let RowKey { store, item } = rows().remove(0);
+        let mut cluster = Self { real: Inventory::new(), naive: Replies::default(), row: rows().remove(0) };
+        cluster.apply(Command::RaiseModelVersion { to: MODEL_VERSION }).unwrap();
+        cluster.apply(Command::CreateSku { store, item, opening: 10 }).unwrap();
+        cluster
+    }
+
+    /// Applies a command one second after the previous one.
+    fn apply(&mut self, command: Command) -> Result<(), Refusal> {
+        let entry =
+            Entry { stamp: self.real.now().plus(1000), requests: vec![keyless(command)], ..Entry::default() };
+        let mut applied = self.real.apply(&entry);
+        self.naive.check(&entry, &applied, &self.real).unwrap();
+        applied.replies.remove(0).result.map(drop)
+    }
+
+    fn wait(&mut self, seconds: u64) {
+        for _ in 0..seconds {
+            self.apply(Command::Tick).unwrap();
+        }
+    }
+
+    fn configure(&mut self, setting: Setting, value: u64) {
+        self.apply(Command::Configure { changes: vec![ConfigChange { setting, value }] }).unwrap();
+    }
+
+    fn count(&mut self, counted: u64) {
+        self.report(FactKind::Count { counted, as_of_seq: None });
+    }
+
+    fn receive(&mut self, qty: u64) {
+        self.report(FactKind::Receipt(Quantity::new(qty).unwrap(), ReceiptKind::Delivery));
+    }
+
+    fn report(&mut self, kind: FactKind) {
+        let RowKey { store, item } = self.row.clone();
+        self.apply(Fact::new(store, item, kind, Occurred::Unstated).into_command()).unwrap();
+    }
+
+    fn keep_letter(&mut self) -> Result<(), Refusal> {
+        let action = LetterAction::Keep {
+            store: self.row.store.clone(),
+            direction: Direction::ToStore,
+            reason: parsed("timed out"),
+            body: LetterBody::default(),
+        };
+        self.apply(Command::DeadLetter { letter: DeadLetterId::from_uuid(uuid::Uuid::max()), action })
+    }
+}
+
+#[test]
+fn a_notice_takes_room_in_the_dead_letter_queue_until_a_count_closes_it() {
+    for (setting, value) in [(Setting::MaxDeadLetters, 1), (Setting::DeadLetterCapBytes, 1024)] {
+        let mut cluster = ComparedCluster::new();
+        cluster.count(22);
+        cluster.receive(12);
+        cluster.configure(setting, value);
+        assert!(matches!(cluster.keep_letter(), Err(Refusal::DeadLettersFull { .. })), "{setting:?}");
+        cluster.count(22);
+        assert_eq!(cluster.keep_letter(), Ok(()), "{setting:?}");
+    }
+}
+
+#[test]
+fn a_surplus_raises_no_notice_after_the_event_window() {
+    for (seconds, notices) in [(60, 1), (61, 0)] {
+        let mut cluster = ComparedCluster::new();
+        cluster.configure(Setting::EventWindowMs, 60_000);
+        cluster.count(22);
+        cluster.wait(seconds - 1);
+        cluster.receive(12);
+        assert_eq!(cluster.real.stats().dead_letters, notices, "after {seconds} seconds");
+    }
+}
+
+#[test]
+fn an_event_id_stays_known_after_the_event_window() {
+    let mut cluster = ComparedCluster::new();
+    cluster.configure(Setting::EventWindowMs, 60_000);
+    let sale = |RowKey { store, item }, occurred_at| {
+        let event = Occurred::Event(Event { id: parsed("e1"), occurred_at: UtcMillis(occurred_at) });
+        Fact::new(store, item, FactKind::Sale(Quantity::ONE), event).into_command()
+    };
+    cluster.apply(sale(cluster.row.clone(), 0)).unwrap();
+    cluster.wait(70);
+    assert_eq!(cluster.apply(sale(cluster.row.clone(), 70_000)), Err(Refusal::EventExists));
 }

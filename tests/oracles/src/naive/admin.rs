@@ -98,6 +98,8 @@ impl Naive {
             return Ok((Outcome::ModelVersion(to), Some(Seq(0))));
         }
         if (self.model_version..=MODEL_VERSION).contains(&to) {
+            // From version 7 on, letters keep the times that they show now.
+            self.letters = self.letter_views(None);
             self.model_version = to;
             return Ok((Outcome::ModelVersion(to), None));
         }

@@ -104,12 +104,19 @@ impl Naive {
         self.now.to_utc(self.utc_offset_ms.unwrap_or(0))
     }
 
-    fn comparable(&self, time: CountTime) -> UtcMillis {
+    /// When the row's latest count was taken.
+    pub(super) fn counted_at(&self, row: &RowKey) -> Option<UtcMillis> {
+        self.row(row)?.latest_count.map(|count| self.comparable(count))
+    }
+
+    pub(super) fn comparable(&self, time: CountTime) -> UtcMillis {
         match time {
             CountTime::Committed { at, at_utc, .. } if at_utc > self.utc_now() => {
                 at.to_utc(self.utc_offset_ms.unwrap_or(0))
             }
-            CountTime::Committed { at_utc: time, .. } | CountTime::Stated(time) => time,
+            CountTime::Committed { at_utc: time, .. }
+            | CountTime::Stated(time)
+            | CountTime::Placed { at: time, .. } => time,
             other => unreachable!("{other:?}"),
         }
     }
@@ -161,8 +168,7 @@ impl Naive {
         time: Option<UtcMillis>,
         attribution: &Attribution,
     ) {
-        let counted_at = self.row(row).and_then(|row| row.latest_count).map(|count| self.comparable(count));
-        if time.is_none() || time > counted_at {
+        if time.is_none() || time > self.counted_at(row) {
             return;
         }
         let reason =
@@ -222,9 +228,9 @@ impl Naive {
                 let fields = codec::encode(&(unsigned(counted), placed, moved_since.is_none()));
                 naive.last_movement().tagged_mut().count = codec::decode(&fields).ok();
             }
-            if moved_since.is_some() {
-                naive.row_mut(row).latest_count = Some(naive.out_of_future(time, |_| naive.utc_now()));
-            }
+            // Even a superseded count takes the latest one out of the future, where several small clock steps may have left it.
+            let latest = if moved_since.is_some() { Some(time) } else { naive.row_mut(row).latest_count };
+            naive.row_mut(row).latest_count = latest.map(|it| naive.out_of_future(it, |_| naive.utc_now()));
         })
     }
 

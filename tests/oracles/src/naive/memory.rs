@@ -51,7 +51,7 @@ impl Naive {
             return Some(if is_same { replay() } else { refused(Refusal::KeyReused) });
         }
         let cap_bytes = self.config.key_table_cap_bytes;
-        let is_full = (self.keys.len() as u64 + 1) * RECORD_BYTES > cap_bytes;
+        let is_full = !self.archives() && (self.keys.len() as u64 + 1) * RECORD_BYTES > cap_bytes;
         is_full.then(|| refused(Refusal::KeyTableFull { cap_bytes }))
     }
 
@@ -121,7 +121,7 @@ impl Naive {
             }
         }
         let cap_bytes = self.config.event_table_cap_bytes;
-        let is_full = (self.events.len() as u64 + 1) * RECORD_BYTES > cap_bytes;
+        let is_full = !self.archives() && (self.events.len() as u64 + 1) * RECORD_BYTES > cap_bytes;
         is_full.then(|| refused(Refusal::EventTableFull { cap_bytes }))
     }
 
@@ -133,6 +133,11 @@ impl Naive {
         }
     }
 
+    /// Whether old records go to an archive. No table is then ever full, and event ids and ended records stay known.
+    fn archives(&self) -> bool {
+        self.model_version >= 6
+    }
+
     /// Deletes records whose retention window has passed. The limit per kind of record grows with the entry's number of `requests`.
     pub(super) fn forget(&mut self, requests: usize) {
         let limit = 64 + 2 * requests;
@@ -140,9 +145,13 @@ impl Naive {
         let over = self.keys.iter().take_while(|known| now.since(known.at) > window).count();
         self.keys.drain(..over.min(limit));
         let window = self.config.event_window_ms;
+        self.waiting.retain(|receipt| now.since(receipt.since) <= window);
+        self.evidence.retain(|_, evidence| now.since(evidence.changed_at) <= window);
+        if self.archives() {
+            return;
+        }
         let over = self.events.iter().take_while(|known| now.since(known.at) > window).count();
         self.events.drain(..over.min(limit));
-        self.waiting.retain(|receipt| now.since(receipt.since) <= window);
         self.forget_holds(limit);
         self.forget_transfers(limit);
         self.forget_orders(limit);

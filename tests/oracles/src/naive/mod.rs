@@ -2,10 +2,10 @@
 //!
 //! It stores every movement of a row and sums them on each read, and derives reserved quantities from the open holds. It has no
 //! indexes or packed encodings, and finds records by linear search. It detects overflow by making a change, checking the totals and
-//! rolling back. It shares only data types with the real model.
+//! rolling back. It shares only data types and the derivation of ids with the real model.
 //!
-//! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules and
-//! fields that versions 7 to 9 change or add for them. It has no archive. `mixed` tests the newer commands.
+//! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules, fields and
+//! notices that versions 6 to 9 change or add for them. It keeps what the real model archives. `mixed` tests the newer commands.
 
 mod admin;
 mod backorders;
@@ -14,6 +14,7 @@ mod details;
 mod facts;
 mod holds;
 mod memory;
+mod notices;
 mod orders;
 mod receipts;
 mod registry;
@@ -31,6 +32,7 @@ use holdfast_model::{
 
 use holds::Hold;
 use memory::{EventMemory, KeyMemory};
+use notices::Evidence;
 pub use orders::Order;
 use receipts::Waiting;
 pub use replies::Replies;
@@ -62,6 +64,7 @@ pub struct Naive {
     keys: Vec<KeyMemory>,
     events: Vec<EventMemory>,
     waiting: Vec<Waiting>,
+    evidence: BTreeMap<RowKey, Evidence>,
 }
 
 /// The result of a command. The sequence number is set only for a replay, and is that of the original record.
@@ -104,6 +107,7 @@ impl Naive {
             keys: Vec::new(),
             events: Vec::new(),
             waiting: Vec::new(),
+            evidence: BTreeMap::new(),
         }
     }
 
@@ -146,6 +150,7 @@ impl Naive {
         self.link_movements(before);
         self.settle_receipts(before);
         self.add_details(before);
+        self.review_notices(before);
         // A reply shows what the matches have changed, but its sequence number is the command's own.
         match &mut result {
             Ok((Outcome::Transfer(view), None)) => {

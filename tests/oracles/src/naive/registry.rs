@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Actor, ApiKeyAction, Caps, DeadLetterId, DeadLetterView, LetterAction, LetterStatus, MAX_KEY_STORES,
-    Outcome, Refusal, Seq, Signals, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView, UtcMillis,
+    Outcome, Refusal, Seq, Signals, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView,
 };
 
 use super::{Decision, Naive};
@@ -26,9 +26,13 @@ impl Naive {
 
     pub fn letter_views(&self, store: Option<&StoreId>) -> Vec<DeadLetterView> {
         let of_store = |known: &&DeadLetterView| store.is_none_or(|store| known.store == *store);
-        let offset = self.utc_offset_ms.unwrap_or(0);
-        let shown =
-            |known: &DeadLetterView| DeadLetterView { at_utc: known.at.to_utc(offset), ..known.clone() };
+        // Before model version 7, a letter's time in UTC follows the current offset.
+        let shown = |known: &DeadLetterView| match self.model_version {
+            ..7 => {
+                DeadLetterView { at_utc: known.at.to_utc(self.utc_offset_ms.unwrap_or(0)), ..known.clone() }
+            }
+            _ => known.clone(),
+        };
         self.letters.iter().filter(of_store).map(shown).collect()
     }
 
@@ -114,7 +118,7 @@ impl Naive {
                     reason: reason.clone(),
                     body: body.clone(),
                     at: self.now,
-                    at_utc: UtcMillis(0),
+                    at_utc: self.utc_now(),
                 };
                 self.keep_letter(letter)
             }
@@ -146,7 +150,7 @@ impl Naive {
         self.letters.iter_mut().find(|known| known.letter == id).expect("it was looked up")
     }
 
-    fn keep_letter(&mut self, letter: DeadLetterView) -> Decision {
+    pub(super) fn keep_letter(&mut self, letter: DeadLetterView) -> Decision {
         let bytes = |letter: &DeadLetterView| letter.body.as_bytes().len() as u64;
         let limit_bytes = self.config.max_dead_letter_bytes;
         if bytes(&letter) > limit_bytes {

@@ -1,9 +1,13 @@
-//! Checks the replies and records of a state with an archive against the naive model. The simulator and a property test use it.
+//! Checks the replies, records and dead letters of a state with an archive against the naive model. The simulator and the
+//! model's tests use it.
 //!
-//! The naive model has no archive. With unbounded dedup tables it remembers every id for at least a
-//! minute, and within that time the archive must make no difference to any reply.
+//! The naive model keeps in its lists what the real one archives, so the archive must make no difference to any reply. It does not
+//! follow a trim of the archive, which drops nothing that is less than a minute old.
 
-use holdfast_model::{ARCHIVE_VERSION, Applied, Command, ConfigChange, Entry, Outcome, Owed, Reply, Setting};
+use holdfast_model::{
+    ARCHIVE_VERSION, Applied, Command, ConfigChange, DeadLetterView, Entry, Inventory, Outcome, Owed, Reason,
+    Reply,
+};
 
 use super::Naive;
 
@@ -12,8 +16,8 @@ use super::Naive;
 pub struct Replies(Naive);
 
 impl Replies {
-    /// Applies the next committed entry to the reference model, and compares the outcome with `applied`.
-    pub fn check(&mut self, entry: &Entry, applied: &Applied) -> Result<(), String> {
+    /// Applies the next committed entry to the reference model, and compares the outcome with `applied` and the `state` after it.
+    pub fn check(&mut self, entry: &Entry, applied: &Applied, state: &Inventory) -> Result<(), String> {
         let mut translated = entry.clone();
         translated.requests.iter_mut().for_each(|request| to_naive(&mut request.command));
         let mut expected = self.0.apply(&translated);
@@ -27,16 +31,37 @@ impl Replies {
         if applied.records != expected.records || applied.trim_before != expected.trim_before {
             return Err(format!("records {:?} instead of {:?}", applied.records, expected.records));
         }
+        self.check_letters(state)
+    }
+
+    /// A notice shows in no reply until the queue is full, so the queue itself is compared.
+    fn check_letters(&self, state: &Inventory) -> Result<(), String> {
+        let mut letters = state.dead_letters(None, None, None, usize::MAX).items;
+        for letter in &mut letters {
+            // The reference model states a notice's cause without the advice that follows it.
+            if let Some((cause, _)) = letter.reason.as_str().split_once(": ") {
+                letter.reason = Reason::new(cause).expect("a part of a reason");
+            }
+        }
+        let expected = self.0.letter_views(None);
+        if letters != expected {
+            return Err(format!("dead letters {} instead of {}", describe(&letters), describe(&expected)));
+        }
         Ok(())
     }
+}
+
+/// Lists dead letters with their bodies, which `Debug` leaves out.
+fn describe(letters: &[DeadLetterView]) -> String {
+    let described = letters.iter().map(|it| (it, String::from_utf8_lossy(it.body.as_bytes())));
+    format!("{:?}", Vec::from_iter(described))
 }
 
 /// Removes the settings that only control where records are stored, because the reference model has no archive.
 fn to_naive(command: &mut Command) {
     if let Command::Configure { changes } = command {
         changes.retain(|&ConfigChange { setting, value }| {
-            let is_for_archive = setting.model_version() == ARCHIVE_VERSION
-                || matches!(setting, Setting::KeyTableCapBytes | Setting::EventTableCapBytes);
+            let is_for_archive = setting.model_version() == ARCHIVE_VERSION;
             let (min, max) = setting.range();
             !(is_for_archive && (min..=max).contains(&value))
         });
@@ -64,8 +89,6 @@ fn from_naive(expected: &mut Reply, actual: &Reply) {
             order.detail = Some(keyed);
         }
         (Ok(Outcome::Configured(config)), Ok(Outcome::Configured(actual))) => {
-            config.key_table_cap_bytes = actual.key_table_cap_bytes;
-            config.event_table_cap_bytes = actual.event_table_cap_bytes;
             config.retention = actual.retention;
         }
         _ => {}

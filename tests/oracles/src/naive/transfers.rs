@@ -1,7 +1,7 @@
 //! The life cycle of transfers: ship, receive, close with a shortfall, cancel and forget.
 
 use holdfast_model::{
-    Cause, ClusterTime, Command, MovementKind, Outcome, Quantity, Refusal, RowKey, Seq, ShortLine,
+    Cause, ClusterTime, Command, Movement, MovementKind, Outcome, Quantity, Refusal, RowKey, Seq, ShortLine,
     TransferDetail, TransferId, TransferStatus, TransferView,
 };
 
@@ -61,6 +61,19 @@ impl Naive {
     pub(super) fn incoming(&self, row: &RowKey) -> i128 {
         let arriving = self.transfers.iter().filter(|transfer| transfer.destination_row() == *row);
         arriving.map(|transfer| i128::from(transfer.view.in_transit())).sum()
+    }
+
+    /// The destination of the transfer that `movement` changes, if that or another one to there with its reference has had a receipt.
+    /// Model version 9 then pairs those receipts anew.
+    pub(super) fn row_with_reopened_receipts(&self, movement: &Movement) -> Option<RowKey> {
+        let Cause::Transfer { transfer } = movement.cause else { return None };
+        let changed = self.find_transfer(transfer).ok()?;
+        let (row, reference) = (changed.destination_row(), &changed.view.detail.tagged.reference);
+        let is_related = |other: &&Transfer| {
+            let shares_reference = reference.is_some() && other.view.detail.tagged.reference == *reference;
+            other.view.transfer == transfer || (shares_reference && other.destination_row() == row)
+        };
+        self.transfers.iter().filter(is_related).any(|it| !it.at_once && it.view.received > 0).then_some(row)
     }
 
     pub(super) fn ship(&mut self, command: &Command, attribution: Attribution) -> Decision {

@@ -32,6 +32,24 @@ pub fn command(scale: Scale) -> BoxedStrategy<Command> {
     .boxed()
 }
 
+/// Only the commands that raise or close a notice about a delivery, or that compete with notices for the dead-letter queue.
+pub fn delivery_command() -> BoxedStrategy<Command> {
+    let limit = one_of![
+        2 => (1..=8_u64).prop_map(|value| ConfigChange { setting: Setting::MaxDeadLetters, value }),
+        2 => (1_024..=4_000_u64).prop_map(|value| ConfigChange { setting: Setting::DeadLetterCapBytes, value }),
+        // A notice's body has about 100 bytes.
+        1 => (90..=200_u64).prop_map(|value| ConfigChange { setting: Setting::MaxDeadLetterBytes, value }),
+    ];
+    one_of![
+        30 => row_command(Scale::Small),
+        15 => transfer_command(Scale::Small),
+        2 => row_lifecycle(Scale::Small),
+        3 => dead_letter(),
+        1 => limit.prop_map(|change| Command::Configure { changes: vec![change] }),
+    ]
+    .boxed()
+}
+
 /// A store, biased towards the first so that many commands hit the same rows.
 fn store() -> impl Strategy<Value = StoreId> {
     let place = one_of![3 => Just(0_usize), 2 => Just(1), 1 => Just(2)];

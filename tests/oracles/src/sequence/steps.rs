@@ -6,7 +6,7 @@ use proptest::option;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use super::commands::command;
+use super::commands::{command, delivery_command};
 use super::{ChangedField, Draft, ITEMS, KeyDraft, STORES, Step};
 
 /// The magnitude of the numbers in a sequence.
@@ -20,7 +20,24 @@ pub enum Scale {
 
 /// Up to `most` steps, after a first step that sets small limits and creates all rows but one.
 pub fn steps(scale: Scale, most: usize) -> impl Strategy<Value = Vec<Step>> {
-    (setup_step(), vec(step(scale), 1..=most)).prop_map(|(first, rest)| {
+    after_setup(setup_step(), step(scale, command(scale)), most)
+}
+
+/// Like [`steps`], for the notices of model version 9. The limits start at their defaults, because the small ones admit no notice.
+pub fn delivery_steps(most: usize) -> impl Strategy<Value = Vec<Step>> {
+    let setup = setup_step().prop_map(|mut step| {
+        step.drafts.retain(|draft| matches!(draft, Draft::New { command: Command::CreateSku { .. }, .. }));
+        step
+    });
+    after_setup(setup, step(Scale::Small, delivery_command()), most)
+}
+
+fn after_setup(
+    setup: impl Strategy<Value = Step>,
+    step: impl Strategy<Value = Step>,
+    most: usize,
+) -> impl Strategy<Value = Vec<Step>> {
+    (setup, vec(step, 1..=most)).prop_map(|(first, rest)| {
         let mut steps = vec![first];
         steps.extend(rest);
         steps
@@ -62,13 +79,13 @@ fn setup_step() -> impl Strategy<Value = Step> {
     })
 }
 
-fn step(scale: Scale) -> impl Strategy<Value = Step> {
+fn step(scale: Scale, command: BoxedStrategy<Command>) -> impl Strategy<Value = Step> {
     let offset = match scale {
         Scale::Small => (-100_000..100_000_i64).boxed(),
         Scale::Extreme => any::<i64>().boxed(),
     };
     let offset = one_of![9 => Just(None), 1 => offset.prop_map(Some)];
-    (passes(scale), offset, vec(draft(scale), 0..=4)).prop_map(|(passes_ms, utc_offset_ms, drafts)| Step {
+    (passes(scale), offset, vec(draft(command), 0..=4)).prop_map(|(passes_ms, utc_offset_ms, drafts)| Step {
         passes_ms,
         utc_offset_ms,
         drafts,
@@ -90,7 +107,7 @@ fn passes(scale: Scale) -> BoxedStrategy<i64> {
     }
 }
 
-fn draft(scale: Scale) -> BoxedStrategy<Draft> {
+fn draft(command: BoxedStrategy<Command>) -> BoxedStrategy<Draft> {
     let key = one_of![
         6 => Just(None),
         1 => (0..12_u8).prop_map(|number| Some(KeyDraft::Number(number))),
@@ -98,7 +115,7 @@ fn draft(scale: Scale) -> BoxedStrategy<Draft> {
     ];
     let actor = option::of(Just(Actor::new("anna").expect("an actor")));
     let parts_need = one_of![8 => Just(Some(KeyDraft::New)), 1 => Just(None)];
-    let new = (command(scale), key, parts_need, any::<bool>(), actor).prop_map(
+    let new = (command, key, parts_need, any::<bool>(), actor).prop_map(
         |(command, key, part_key, is_generated, actor)| {
             let key = key.or(part_key.filter(|_| is_part(&command)));
             Draft::New { command, key, is_generated, actor }

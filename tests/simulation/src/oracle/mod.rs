@@ -5,7 +5,7 @@
 //!
 //! A failure names its check. These have no module of their own:
 //!
-//! - `replies`: Replies and records are those of the naive reference model.
+//! - `replies`: Replies, records and dead letters are those of the naive reference model.
 //! - `shelf`: Replies, stock, documents and money are those of the simulated shop.
 //! - `recovery`: One corrupt vote file, snapshot or ledger loses nothing, and a corrupt log does not cost a member.
 //! - `durable`: After healing, everything a member has applied is in its log on disk.
@@ -329,7 +329,10 @@ impl Oracle {
                 }
             }
         } else if self.0.checker.is_none() {
-            self.report_if_failed("replies", self.0.replies.lock().check(entry, applied));
+            self.report_if_failed(
+                "replies",
+                self.0.replies.lock().check(entry, applied, &committed.inventory),
+            );
         }
         self.report_if_failed("sequence", sequence::check(&committed, &own));
         let invariants = if let Some(checker) = &self.0.checker {
