@@ -239,6 +239,9 @@ const PREORDER_COMMANDS: [&str; 6] =
 /// Counts the writes with a command that the leader refused without proposing it.
 pub const NOT_ADMITTED: &str = "writes with a command that was not admitted";
 
+/// Counts the entries that refused a dead letter while a notice took room in the queue. Few seeds have one, so a run does not need to.
+pub const FULL_WITH_NOTICE: &str = "dead letters refused beside a notice";
+
 /// The cluster configurations that a run must cover.
 pub const CLUSTERS: [&str; 4] =
     ["clusters of 3", "clusters of 4", "clusters of 5", "clusters with read leases"];

@@ -1,6 +1,6 @@
 //! Many seeds pass every check and cover every kind of fault, and each seed is deterministic.
 
-use holdfast_simulation::{Plan, run, run_many};
+use holdfast_simulation::{FULL_WITH_NOTICE, Plan, run, run_many};
 
 /// The number of seeds, unless `HOLDFAST_SIMULATION_SEEDS` sets it.
 const DEFAULT_SEEDS: u64 = 200;
@@ -13,6 +13,18 @@ fn many_seeds_pass_every_check_with_full_coverage() {
     let summary = run_many(&Plan { seeds, jobs, ..Plan::default() });
     println!("{}", summary.report());
     assert!(summary.has_passed(), "the simulation failed; see the report above");
+}
+
+#[test]
+fn seeds_in_which_notices_fill_the_dead_letter_queue_pass_every_check() {
+    for seed in [14_070_191, 14_070_263] {
+        let outcome = run(seed, false);
+        assert!(outcome.finding.is_none(), "{}", outcome.summary());
+        assert!(
+            outcome.coverage.counts.contains_key(FULL_WITH_NOTICE),
+            "seed {seed} no longer reaches the case; replace it with one whose report counts {FULL_WITH_NOTICE:?}"
+        );
+    }
 }
 
 #[test]
