@@ -243,13 +243,14 @@ impl Inventory {
         let Some((store, event)) = command.event() else { return self.perform_and_reply(step, request) };
         let mut key = event_key(store, event, event_fingerprint(command));
         let id = key.id;
-        let early_voids = self.recent.event(id).filter(|known| known.is_awaited()).map(|known| known.voids);
+        let early_voids =
+            self.recent.events().get(id).filter(|known| known.is_awaited()).map(|known| known.voids);
         if early_voids > Some(0) {
             if let Err(refusal) = self.set_aside(id, request) {
                 return refused(refusal);
             }
         } else if early_voids.is_some()
-            || (self.recent.event(id).is_some() && self.known_event(step, reinstated_id(id)).is_some())
+            || (self.recent.events().get(id).is_some() && self.known_event(step, reinstated_id(id)).is_some())
         {
             key.id = reinstated_id(id);
         }

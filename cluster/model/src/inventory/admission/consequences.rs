@@ -1,19 +1,19 @@
-//! Estimates the work that a command causes beyond what it names: following an event, settling pending matches, and withdrawing
+//! Estimates the work that a command causes beyond what it names: tracking an event, settling pending matches, and withdrawing
 //! refunds. Their own limits bound it, so it refuses no single command.
 
 use super::Admission;
 use super::work::{DELIVERY, HISTORY, SCANNED};
 use crate::collections::btree::set_of;
-use crate::inventory::tables::recent::{ReferenceMatch, Topic};
+use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch};
 use crate::{
     Action, ArchiveId, Command, FactKind, ItemRef, OrderAction, QtyCounts, QtyRule, Quantity, ReceiptKind,
     RowKey, StoreEventKind, Target,
 };
 
 /// Storing one line of an event whose booking may have to change.
-const FOLLOWED: u64 = 6000;
+const TRACKED: u64 = 6000;
 /// Reversing one line of such an event, and booking it again.
-const REBOOKED: u64 = 4 * FOLLOWED;
+const REBOOKED: u64 = 4 * TRACKED;
 
 /// About the size of one booked line in the reports of a document.
 const FILED_LINE_BYTES: u64 = 100;
@@ -27,7 +27,7 @@ impl Admission<'_> {
             _ if !self.inventory.rules().pending_matches => 0,
             _ => {
                 self.settling_work(command, change)
-                    + self.following_work(command, rows)
+                    + self.tracking_work(command, rows)
                     + self.pairing_work(command, rows, change)
                     + self.voiding_work(command)
                     + self.withdrawing_work(command, change)
@@ -35,10 +35,10 @@ impl Admission<'_> {
         }
     }
 
-    /// The events and lines that may wait under a topic when the next request is applied.
-    fn waiting_under(&self, topic: u128) -> (u64, u64) {
-        let known = self.inventory.recent.events_of(topic).map(|(_, event)| (1, event.lines() as u64));
-        let admitted = self.pending().filter_map(|it| it.waiting.get(&topic).copied());
+    /// The events and lines that may wait under an index key when the next request is applied.
+    fn waiting_under(&self, key: IndexKey) -> (u64, u64) {
+        let known = self.inventory.recent.events_under(key).map(|(_, event)| (1, event.lines() as u64));
+        let admitted = self.pending().filter_map(|it| it.waiting.get(&key).copied());
         known.chain(admitted).fold((0, 0), |sum, more| (sum.0 + more.0, sum.1 + more.1))
     }
 
@@ -49,9 +49,8 @@ impl Admission<'_> {
         if is_report || (!inventory.recent.has_pending() && self.pending().all(|it| it.waiting.is_empty())) {
             return 0;
         }
-        let topics = inventory.needed_records(command).map(|id| Topic::Document(id).id());
-        let waiting =
-            topics.chain(self.reference_of_transfer(command)).map(|topic| self.waiting_under(topic));
+        let keys = inventory.needed_records(command).map(IndexKey::document);
+        let waiting = keys.chain(self.reference_of_transfer(command)).map(|key| self.waiting_under(key));
         let is_transfer =
             matches!(command.properties().target, Target::NewTransfer { .. } | Target::Transfer(_));
         let per_line = if is_transfer { SCANNED } else { HISTORY };
@@ -85,18 +84,18 @@ impl Admission<'_> {
             if !is_report && stored == 0 && self.pending().all(|it| it.waiting.is_empty()) {
                 continue;
             }
-            let topic = Topic::Review(id).id();
-            let (events, lines) = self.waiting_under(topic);
+            let key = IndexKey::reports_in_flight(id);
+            let (events, lines) = self.waiting_under(key);
             work += (stored + lines) * REBOOKED + (stored + events) * change;
             if is_report {
-                work += rows * FOLLOWED;
-                let (events, lines) = self.footprint.waiting.entry(topic).or_default();
+                work += rows * TRACKED;
+                let (events, lines) = self.footprint.waiting.entry(key).or_default();
                 *events += 1;
                 *lines += rows.max(1);
             }
         }
         // The void of an event that is still in flight names no document yet, so it counts like the costliest of them.
-        let costliest = Topic::Unnamed(0).id();
+        let costliest = IndexKey::costliest_report();
         if command.voided_event().is_some() && work == 0 {
             return self.pending().filter_map(|it| Some(it.waiting.get(&costliest)?.1)).max().unwrap_or(0);
         }
@@ -112,7 +111,7 @@ impl Admission<'_> {
         if self.inventory.rules().filed_reports {
             return self.filing_work(command, rows, change);
         }
-        let (is_followed, may_rebook) = match command.plain() {
+        let (is_tracked, may_rebook) = match command.plain() {
             Command::Order { action: OrderAction::Return(_), .. } => (true, false),
             Command::Reverse(_) => (false, true),
             Command::StoreEvent(event) if matches!(event.kind, StoreEventKind::Fulfillment { .. }) => {
@@ -122,33 +121,37 @@ impl Admission<'_> {
             _ => return 0,
         };
         let orders = self.inventory.needed_records(command).filter_map(|id| match id {
-            ArchiveId::Order(order) => Some(Topic::Pairing(order).id()),
+            ArchiveId::Order(order) => Some(IndexKey::pairing(order)),
             _ => None,
         });
         let mut work = 0;
-        for topic in set_of(orders) {
-            let (events, lines) = self.waiting_under(topic);
+        for key in set_of(orders) {
+            let (events, lines) = self.waiting_under(key);
             work += if may_rebook { lines * REBOOKED + events * change } else { lines * HISTORY };
-            if is_followed {
-                work += rows * FOLLOWED;
-                let (events, lines) = self.footprint.waiting.entry(topic).or_default();
+            if is_tracked {
+                work += rows * TRACKED;
+                let (events, lines) = self.footprint.waiting.entry(key).or_default();
                 (*events, *lines) = (*events + 1, *lines + rows);
             }
         }
         work
     }
 
-    /// The topic of the receipts that name the command's transfer by its reference.
-    fn reference_of_transfer(&self, command: &Command) -> Option<u128> {
+    /// The index key of the receipts that name the command's transfer by its reference.
+    fn reference_of_transfer(&self, command: &Command) -> Option<IndexKey> {
         if let Command::Ship { to, item, reference, .. } | Command::Transfer { to, item, reference, .. } =
             command.plain()
         {
-            return Some(ReferenceMatch::under(self.inventory.rules()).topic(to, item, reference.as_ref()?));
+            return Some(ReferenceMatch::under(self.inventory.rules()).index_key(
+                to,
+                item,
+                reference.as_ref()?,
+            ));
         }
         let Target::Transfer(id) = command.properties().target else { return None };
         let transfer = self.inventory.transfers.get(self.inventory.transfers.find(id)?);
         let RowKey { store, item } = self.inventory.row_key(transfer.to);
-        Some(ReferenceMatch::under(self.inventory.rules()).topic(
+        Some(ReferenceMatch::under(self.inventory.rules()).index_key(
             &store,
             &item,
             transfer.tagged.reference.as_ref()?,
@@ -156,25 +159,25 @@ impl Admission<'_> {
     }
 
     /// The work of a report that may have to wait for its document, which is noted for the command that would settle it.
-    fn following_work(&mut self, command: &Command, rows: u64) -> u64 {
+    fn tracking_work(&mut self, command: &Command, rows: u64) -> u64 {
         let awaited = self.awaited_by(command).unwrap_or_default();
-        let mut work = if awaited.is_empty() { 0 } else { (1 + rows) * FOLLOWED };
-        for (topic, deliveries) in awaited {
-            work += self.waiting_under(topic).1 * SCANNED + deliveries * DELIVERY;
-            let (events, lines) = self.footprint.waiting.entry(topic).or_default();
+        let mut work = if awaited.is_empty() { 0 } else { (1 + rows) * TRACKED };
+        for (key, deliveries) in awaited {
+            work += self.waiting_under(key).1 * SCANNED + deliveries * DELIVERY;
+            let (events, lines) = self.footprint.waiting.entry(key).or_default();
             (*events, *lines) = (*events + 1, *lines + rows);
         }
         work
     }
 
-    /// The topics under which a report may wait, each with the number of deliveries that are searched for its reference.
-    fn awaited_by(&self, command: &Command) -> Option<Vec<(u128, u64)>> {
+    /// The index keys under which a report may wait, each with the number of deliveries that are searched for its reference.
+    fn awaited_by(&self, command: &Command) -> Option<Vec<(IndexKey, u64)>> {
         let (store, named, kind, reference) = match command.plain() {
             Command::StoreEvent(event) => match &event.kind {
                 StoreEventKind::Scan { code, kind } => {
                     (&event.store, ItemRef::Code(code.clone()), *kind, event.reference.as_ref()?)
                 }
-                _ => return Some(vec![(Topic::Document(event.document()?).id(), 0)]),
+                _ => return Some(vec![(IndexKey::document(event.document()?), 0)]),
             },
             _ => {
                 let fact = command.fact().filter(|_| command.options().tagged.run.is_none())?;
@@ -188,7 +191,7 @@ impl Admission<'_> {
             .ok()?;
         let awaited = goods.iter().map(|(item, _)| {
             let deliveries = self.inventory.find_row(store, item).map_or(0, |row| self.deliveries_on(row));
-            (ReferenceMatch::under(self.inventory.rules()).topic(store, item, reference), deliveries)
+            (ReferenceMatch::under(self.inventory.rules()).index_key(store, item, reference), deliveries)
         });
         Some(awaited.collect())
     }
@@ -197,12 +200,12 @@ impl Admission<'_> {
     fn voiding_work(&mut self, command: &Command) -> u64 {
         let Some(voided) = command.voided_event() else { return 0 };
         let recent = &self.inventory.recent;
-        let known: usize = recent.chain(voided).filter_map(|id| Some(recent.event(id)?.lines())).sum();
+        let known: usize = recent.chain(voided).filter_map(|id| Some(recent.events().get(id)?.lines())).sum();
         let lines = self
             .pending()
             .fold(known.max(command.originals().len()) as u64, |most, it| most.max(it.largest_event));
         self.footprint.largest_event = lines;
-        (1 + lines) * 2 * FOLLOWED
+        (1 + lines) * 2 * TRACKED
     }
 
     /// Each refund that a chargeback withdraws gets an order event.

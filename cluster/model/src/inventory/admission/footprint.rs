@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Add;
 
+use crate::inventory::tables::recent::keys::IndexKey;
 use crate::{ArchiveId, Command, GroupId, ItemId, RowKey, Setting, Target};
 
 /// The size of a hold or an order, or an upper bound on its growth.
@@ -43,8 +44,8 @@ pub struct Footprint {
     pub(super) max_hold_lines: u64,
     /// The most movements of any store event, which a void may reverse before the ledger has them.
     pub(super) largest_event: u64,
-    /// The events and lines that may come to wait for a document, by the topic under which they would.
-    pub(super) waiting: BTreeMap<u128, (u64, u64)>,
+    /// The events and lines that may come to wait for a document, by the index key under which they would.
+    pub(super) waiting: BTreeMap<IndexKey, (u64, u64)>,
     pub(super) removed_rows: BTreeSet<RowKey>,
     pub(super) model_version: u32,
     pub(super) has_reversal: bool,

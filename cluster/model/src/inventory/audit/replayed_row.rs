@@ -62,7 +62,7 @@ impl ReplayedRow {
             self.assume_original(movement);
         }
         let was_retired = self.row.retired;
-        self.follow(movement)?;
+        self.track_event(movement)?;
         self.maybe_gone |= may_be_stranded;
         self.row.removed = is_stranded || (movement.kind == MovementKind::Retired && was_retired);
         Ok(())
@@ -107,7 +107,7 @@ impl ReplayedRow {
         Some(Self { row, extra, whole: false, maybe_gone: false })
     }
 
-    fn follow(&mut self, movement: &Movement) -> Result<(), String> {
+    fn track_event(&mut self, movement: &Movement) -> Result<(), String> {
         let row = &mut self.row;
         if movement.prev_seq.0 != row.last_seq || movement.version != row.version.get() + 1 {
             return Err(format!(

@@ -6,7 +6,7 @@ use super::booking::step::Step;
 use super::op::requests::Conditions;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::{Fetched, Inventory, OutOfScope, ScopeCheck};
-use crate::inventory::tables::followed::Followed;
+use crate::inventory::tables::recent::events::TrackedEvent;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{
     Actor, Command, CommandOptions, Key, Line, Original, Qualified, Refusal, Request, RowKey, StoreId,
@@ -52,7 +52,7 @@ impl Inventory {
             return true;
         }
         let filed = command.event().and_then(|(store, _)| self.filed_event(step, store, id).ok()?);
-        if let Some(event) = self.recent.event(id).or(filed.as_ref()) {
+        if let Some(event) = self.recent.events().get(id).or(filed.as_ref()) {
             let is_own_report = event.report.as_ref().is_some_and(|it| it.actor.as_ref() == actor);
             return if event.booked.is_empty() { is_own_report } else { are_own(&event.booked) };
         }
@@ -81,7 +81,7 @@ impl Inventory {
         match self.known_event(step, id) {
             None => true,
             Some(known) if known.outcome.is_voided() => {
-                self.recent.event(id).is_none_or(Followed::is_awaited)
+                self.recent.events().get(id).is_none_or(TrackedEvent::is_awaited)
             }
             Some(known) => known.fingerprint == refused.fingerprint,
         }

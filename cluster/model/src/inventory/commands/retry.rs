@@ -15,7 +15,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, Hold};
 use crate::inventory::tables::orders::held::RefundHold;
 use crate::inventory::tables::orders::{Order, OrderPayment};
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::keys::IndexKey;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot};
 use crate::inventory::tables::stocktakes::Stocktake;
@@ -94,7 +94,7 @@ impl Inventory {
             // The conflict was over before its notice arrived.
             (&Op::DeadLetter(id, LetterAction::Keep { .. }), Subject::Absent) => {
                 let is_over =
-                    self.recent.events_of(Topic::Notice(id).id()).any(|(_, event)| event.is_settled);
+                    self.recent.events_under(IndexKey::notice(id)).any(|(_, event)| event.is_settled);
                 (by_state(is_over, 0), Outcome::DeadLetter(id).into())
             }
             (Op::Reverse(request), _) => return Ok(self.earlier_reversal(step, request)),

@@ -3,7 +3,7 @@
 use std::iter::successors;
 
 use super::Inventory;
-use crate::inventory::tables::recent::{Memo, MergedRow, Topic};
+use crate::inventory::tables::recent::typed::MergedRow;
 use crate::inventory::tables::slots::RowSlot;
 use crate::{CountTime, ItemId, MergeBalances, StoreId};
 
@@ -73,10 +73,7 @@ impl Inventory {
     ) -> impl Iterator<Item = &'a MergedRow> {
         successors(Some(item), |item| self.merged_into(item))
             .take_while(|item| self.merged_into(item).is_some() && self.find_row(store, item).is_none())
-            .filter_map(|item| match self.recent.get(Topic::Merge(store, item).id())? {
-                Memo::Merge(merge) => Some(&**merge),
-                _ => None,
-            })
+            .filter_map(|item| self.recent.merges().get((store, item)))
     }
 
     /// The latest count that has seen the goods which are on row `ix` and were `named` so. Before their balance was added to that

@@ -6,7 +6,7 @@ use std::convert::Infallible;
 use super::lists::{SearchText, fold};
 use super::{Inventory, Page};
 use crate::inventory::tables::catalog::{CatalogEntry, CatalogPages, Components};
-use crate::inventory::tables::recent::{Class, Memo, Topic};
+use crate::inventory::tables::recent::Class;
 use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{self, Number, Row};
 use crate::inventory::tables::slots::RowSlot;
@@ -290,8 +290,7 @@ impl Inventory {
 
     fn code_as_of(&self, code: &str, at: Option<UtcMillis>) -> Option<(ItemId, Quantity)> {
         let past = at.filter(|_| self.recent.weight(Class::Catalog) > 0).and_then(|at| {
-            let Memo::Code(past) = self.recent.get(Topic::Code(&key_of(code)).id())? else { return None };
-            past.iter().find(|(until, _)| at < *until)
+            self.recent.past_codes().list(&key_of(code)).iter().find(|(until, _)| at < *until)
         });
         past.map(|(_, meaning)| meaning.clone())
             .or_else(|| self.catalog.find_code(code).map(|(entry, qty)| (entry.item(), qty)))
@@ -299,10 +298,7 @@ impl Inventory {
 
     /// What a kit consisted of before each of its recent changes.
     pub(crate) fn past_kits(&self, item: &ItemId) -> &[(UtcMillis, Components)] {
-        match (self.recent.weight(Class::Catalog) > 0).then(|| self.recent.get(Topic::Kit(item).id())) {
-            Some(Some(Memo::Kit(past))) => past,
-            _ => &[],
-        }
+        if self.recent.weight(Class::Catalog) > 0 { self.recent.past_kits().list(item) } else { &[] }
     }
 
     /// The components of `item` at a time, or now, if it was a kit.

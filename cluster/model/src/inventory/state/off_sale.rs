@@ -4,7 +4,6 @@ use super::Inventory;
 use crate::collections::btree::set_of;
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::holds::Hold;
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::RowSlot;
 use crate::{ItemId, RowKey, Seq, StopSale, Target, TradingState};
 
@@ -93,9 +92,6 @@ impl Inventory {
         if let Some(ix) = hold.order.and_then(|order| self.orders.find(order)) {
             return &self.orders.get(ix).tagged.kits;
         }
-        match self.catalog.has_kits().then(|| self.recent.get(Topic::Cart(hold.id).id())) {
-            Some(Some(Memo::Cart(kits))) => kits,
-            _ => &[],
-        }
+        if self.catalog.has_kits() { self.recent.cart_kits().list(hold.id) } else { &[] }
     }
 }

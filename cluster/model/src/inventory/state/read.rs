@@ -269,7 +269,7 @@ impl Inventory {
     pub fn next_tick(&self) -> Option<ClusterTime> {
         let eviction = self.has_eviction_backlog().then(|| self.clock.now.plus(EVICTION_TICK_MS));
         let silence = self.monitors.next_due().map(|(deadline, _)| *deadline);
-        let review = self.recent.oldest(Class::Reviews).map(|(since, _)| since.plus(REVIEW_DELAY_MS));
+        let review = self.recent.oldest(Class::Reviews).map(|since| since.plus(REVIEW_DELAY_MS));
         let (now_utc, _) = self.clock.utc();
         let pause = self
             .store_records

@@ -2,18 +2,13 @@
 
 use super::lists::Scan;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::{ItemId, Recorded, RowSettings, RunChange, RunChangeView, RunId, StoreId, codec};
 
 impl Inventory {
     /// The number of changes that a run has made to settings and to the catalog, including those that are forgotten.
     #[must_use]
     pub fn run_change_count(&self, run: RunId) -> u64 {
-        if let Some(Memo::RunChanges(count)) = self.recent.get(Topic::RunChanges(run).id()) {
-            *count
-        } else {
-            0
-        }
+        self.recent.run_change_counts().get(run).copied().unwrap_or(0)
     }
 
     /// Examines up to `limit` of a run's changes after the number `after`, oldest first. A forgotten one is left out.
@@ -22,9 +17,7 @@ impl Inventory {
         let count = self.run_change_count(run);
         let (after, last) = (after.min(count), count.min(after.saturating_add(limit as u64)));
         let view = |number: u64| {
-            let Memo::RunChange(encoded) = self.recent.get(Topic::RunChange(run, number).id())? else {
-                return None;
-            };
+            let encoded = self.recent.run_changes().get((run, number))?;
             let change: RunChange = codec::decode(encoded.as_bytes()).ok()?;
             let current = self.recorded(change.store.as_ref(), change.item.as_ref()?);
             Some((number, RunChangeView { change, current }))

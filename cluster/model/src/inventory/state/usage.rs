@@ -1,7 +1,7 @@
 //! Read accessors for the usage of the bounded tables. The leader uses them for admission control; they affect no outcome.
 
 use super::Inventory;
-use crate::inventory::tables::recent::{Class, Memo, Topic};
+use crate::inventory::tables::recent::Class;
 use crate::inventory::tables::registry::letter_bytes;
 use crate::{Caps, Key, LetterBody, RunId, Seq, StoreId};
 
@@ -86,7 +86,7 @@ impl Inventory {
         // One large import fills the class of changes, and no late report depends on it.
         let classes = Class::ALL.into_iter().filter(|class| !matches!(class, Class::RunChanges));
         let full = classes.filter(|&class| self.recent.weight(class) >= class.limit() / 100 * 99);
-        let ages = full.filter_map(|class| Some((class, self.clock.now.since(self.recent.oldest(class)?.0))));
+        let ages = full.filter_map(|class| Some((class, self.clock.now.since(self.recent.oldest(class)?))));
         ages.filter(|&(class, age_ms)| age_ms < class.window_ms(self.config.event_window_ms))
             .map(|(class, age_ms)| (class.name(), age_ms))
             .collect()
@@ -99,7 +99,7 @@ impl Inventory {
         let bytes = |class| {
             // What a record takes, and what each of its lines or entries adds. A test compares them with the allocator's figures.
             let (record, line) = match class {
-                Class::Pending | Class::Unannounced | Class::Followed | Class::Prepaid | Class::Returns => {
+                Class::Pending | Class::Unannounced | Class::Settled | Class::Prepaid | Class::Returns => {
                     (1500, 550)
                 }
                 Class::Catalog
@@ -123,11 +123,7 @@ impl Inventory {
     /// The first and the last movement of a run.
     #[must_use]
     pub fn run_records(&self, run: RunId) -> Option<(Seq, Seq)> {
-        if let Memo::Run(first, last) = *self.recent.get(Topic::Run(run).id())? {
-            Some((first, last))
-        } else {
-            None
-        }
+        self.recent.runs().get(run).copied()
     }
 
     /// The number of lines in the store events that wait for the document which they name.

@@ -10,7 +10,6 @@ pub mod arrivals;
 pub mod catalog;
 pub mod clock;
 pub mod digest;
-pub mod followed;
 pub mod groups;
 pub mod holds;
 pub mod list_index;

@@ -1,7 +1,6 @@
 //! Records what an undoable command of a run replaces.
 
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::{Action, Command, LetterBody, Recorded, RunChange, RunId, codec};
 
 impl Inventory {
@@ -40,7 +39,7 @@ impl Inventory {
         }
         let number = self.run_change_count(run) + 1;
         let encoded = LetterBody::new(codec::encode(&change));
-        self.set_memo(Topic::RunChange(run, number).id(), Some(Memo::RunChange(encoded)));
-        self.set_memo(Topic::RunChanges(run).id(), Some(Memo::RunChanges(number)));
+        self.recent_mut().run_changes().set((run, number), encoded);
+        self.recent_mut().run_change_counts().set(run, number);
     }
 }

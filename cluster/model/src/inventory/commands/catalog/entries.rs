@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::RowSlot;
 use crate::{
     CatalogItem, CatalogRefusal, Code, ItemId, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
@@ -172,21 +171,21 @@ impl Inventory {
             let is_corrected =
                 |code: &&(Code, Quantity)| old == new || old.codes.contains(code) != new.codes.contains(code);
             for (code, _) in old.codes.iter().chain(&new.codes).filter(is_corrected) {
-                self.set_memo(Topic::Code(&code.key()).id(), None);
+                self.recent_mut().past_codes().remove(&code.key());
             }
             if old == new || old.components != new.components {
-                self.set_memo(Topic::Kit(id).id(), None);
+                self.recent_mut().past_kits().remove(id);
             }
             return;
         }
         for (code, qty) in old.codes.iter().filter(|code| !new.codes.contains(code)) {
-            let topic = Topic::Code(&code.key()).id();
-            let past = if let Some(Memo::Code(past)) = self.recent.get(topic) { &past[..] } else { &[] };
-            self.set_memo(topic, Some(Memo::Code(appended(past, (now, (id.clone(), *qty))))));
+            let key = code.key();
+            let past = appended(self.recent.past_codes().list(&key), (now, (id.clone(), *qty)));
+            self.recent_mut().past_codes().set(&key, past);
         }
         if !old.components.is_empty() && old.components != new.components {
             let past = appended(self.past_kits(id), (now, old.components.as_slice().into()));
-            self.set_memo(Topic::Kit(id).id(), Some(Memo::Kit(past)));
+            self.recent_mut().past_kits().set(id, past);
         }
     }
 }

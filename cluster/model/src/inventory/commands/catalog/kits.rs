@@ -10,7 +10,6 @@ use crate::collections::btree::map_of;
 use crate::inventory::commands::op::requests::{Basket, Terms};
 use crate::inventory::state::{Inventory, components_of};
 use crate::inventory::tables::catalog::Components;
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::{
     HoldId, Identified, ItemId, ItemRef, Line, OrderId, QtyCounts, QtyRule, Quantity, Refusal, RowKey,
@@ -206,14 +205,13 @@ impl Inventory {
     ) {
         let kits = self.ordered_kits(items);
         if !kits.is_empty() {
-            self.set_memo(Topic::Cart(hold).id(), Some(Memo::Cart(kits)));
+            self.recent_mut().cart_kits().set(hold, kits);
         }
     }
 
     pub(crate) fn take_cart_kits(&mut self, hold: HoldId) -> Vec<(ItemId, Components)> {
-        let id = Topic::Cart(hold).id();
-        let Some(Memo::Cart(kits)) = self.recent.get(id).cloned() else { return Vec::new() };
-        self.set_memo(id, None);
+        let Some(kits) = self.recent.cart_kits().get(hold).cloned() else { return Vec::new() };
+        self.recent_mut().cart_kits().remove(hold);
         kits
     }
 

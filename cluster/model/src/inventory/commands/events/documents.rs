@@ -5,7 +5,7 @@ use crate::inventory::commands::booking::step::{ArrivalChange, Attribution, RowN
 use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{MergedLine, part_of};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, Report};
+use crate::inventory::tables::recent::events::{EventKind, Report};
 use crate::inventory::tables::slots::HoldSlot;
 use crate::{EventId, HoldId, HoldKind, Line, Original, Reason, Refusal, UtcMillis};
 
@@ -25,7 +25,7 @@ impl Inventory {
     ) -> Result<Vec<Original>, Refusal> {
         let first = step.records.len();
         let block =
-            if let Happening::Waste(Some(block)) = report.what { self.named_block(block) } else { None };
+            if let EventKind::Waste(Some(block)) = report.what { self.named_block(block) } else { None };
         let timing = Timing::Fact { occurred_at: time.unwrap_or(self.clock.utc().0) };
         let mut rest = Vec::new();
         for line in lines {
@@ -43,7 +43,7 @@ impl Inventory {
             }
             rest.extend(part_of(line, line.qty.get() - qty));
         }
-        let waste = Reason::new(WASTE).ok().filter(|_| matches!(report.what, Happening::Waste(_)));
+        let waste = Reason::new(WASTE).ok().filter(|_| matches!(report.what, EventKind::Waste(_)));
         let by = Attribution { reason: report.reason.as_ref().or(waste.as_ref()), ..report.by() };
         self.book_plain(step, by, &report.what, rest);
         self.date_movements_at(step, first, report.event.as_ref(), time);
@@ -56,19 +56,19 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        what: &Happening,
+        what: &EventKind,
         lines: Vec<Line>,
     ) {
         for Line { store, item, qty } in &self.without_kits(lines).unwrap_or_default() {
             let (kind, qty, cause) = plain_movement(what, qty.get());
             let row = self.row_or_create(step, by, RowName { store, item });
             if self.check_bookable(row.slot(), kind, qty).is_ok() {
-                if matches!(what, Happening::Adjustment { is_gain: true }) && self.rules().filed_reports {
+                if matches!(what, EventKind::Adjustment { is_gain: true }) && self.rules().filed_reports {
                     step.arrival_changes
                         .push((row.slot(), ArrivalChange::Gain { record: step.records.len() }));
                 }
                 self.book(step, by, row, (kind, qty, cause));
-                if matches!(what, Happening::Adjustment { .. }) {
+                if matches!(what, EventKind::Adjustment { .. }) {
                     self.tag_last(step, |tagged| tagged.corrects_books = true);
                 }
             }

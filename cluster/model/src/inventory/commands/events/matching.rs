@@ -13,10 +13,9 @@ use crate::inventory::commands::op::Op;
 use crate::inventory::commands::op::subject::Subject;
 use crate::inventory::commands::pairing::file::DocumentSlot;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Sender};
-use crate::inventory::tables::recent::{
-    Class, Memo, ReferenceMatch, Topic, awaited_topics, named_order_topic,
-};
+use crate::inventory::tables::recent::Class;
+use crate::inventory::tables::recent::events::{EventKind, Sender, TrackedEvent};
+use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch, awaited_keys};
 use crate::inventory::tables::slots::RowSlot;
 use crate::{
     ArchiveId, Cause, Conflict, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason,
@@ -34,27 +33,27 @@ pub const MATCHED_REASON: &str = "matched with its document";
 
 impl Inventory {
     /// Stores an event, and closes its notice if its conflict is over.
-    pub(crate) fn follow(&mut self, step: &mut Step, id: u128, mut event: Followed) {
-        let has_room = |topic| {
-            let others = self.recent.events_of(topic).filter(|(other, it)| *other != id && it.is_pending);
+    pub(crate) fn track_event(&mut self, step: &mut Step, id: u128, mut event: TrackedEvent) {
+        let has_room = |key| {
+            let others = self.recent.events_under(key).filter(|(other, it)| *other != id && it.is_pending);
             let (events, lines) =
                 others.fold((0, event.lines()), |(events, lines), (_, it)| (events + 1, lines + it.lines()));
             events == 0 || (events < MAX_WAITING_EVENTS && lines <= MAX_WAITING_LINES)
         };
-        let awaited = |report| awaited_topics(report, ReferenceMatch::under(self.rules()));
+        let awaited = |report| awaited_keys(report, ReferenceMatch::under(self.rules()));
         event.is_pending = event.is_pending && event.report.iter().flat_map(awaited).all(has_room);
         if event.is_settled {
             step.notices
                 .extend(event.notice().into_iter().chain(event.reinstated_notice()).map(Notice::Close));
         }
-        self.set_memo(id, Some(Memo::Event(Box::new(event))));
+        self.recent_mut().events().set(id, event);
     }
 
     /// Books what a command, whose records start at position `first`, has made possible for earlier reports.
     #[inline]
     pub(crate) fn settle_after(&mut self, step: &mut Step, first: usize, op: &Op<'_>, subject: Subject) {
         if !self.rules().filed_reports {
-            return self.settle_followed_after(step, first, op, subject);
+            return self.settle_tracked_after(step, first, op, subject);
         }
         if self.recent.weight(Class::Prepaid) > 0 {
             self.date_missed_goods(step, first);
@@ -84,13 +83,13 @@ impl Inventory {
     /// Books what a change of a document has made possible for its other reports.
     pub(crate) fn settle_document(&mut self, step: &mut Step, document: ArchiveId) {
         if !self.rules().filed_reports {
-            return self.settle_followed_after_void(step, document);
+            return self.settle_tracked_after_void(step, document);
         }
         if let Some(slot) = self.find_document(document) {
             return self.review_reports(step, slot);
         }
-        let waiting = self.recent.events_of(Topic::Document(document).id());
-        let turn = |(id, event): (u128, &Followed)| {
+        let waiting = self.recent.events_under(IndexKey::document(document));
+        let turn = |(id, event): (u128, &TrackedEvent)| {
             event.report.as_ref().map(|it| (it.occurred_at, it.event.clone(), id))
         };
         for (.., id) in set_of(waiting.filter_map(turn)) {
@@ -103,10 +102,12 @@ impl Inventory {
     /// Books waiting waste on its block, or a waiting receipt on its delivery.
     pub(crate) fn settle_event(&mut self, step: &mut Step, id: u128) {
         if !self.rules().filed_reports {
-            return self.settle_followed_event(step, id);
+            return self.settle_tracked_event(step, id);
         }
-        let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { return };
-        if let Happening::Waste(Some(block)) = report.what {
+        let Some(event @ TrackedEvent { report: Some(report), .. }) = self.recent.events().get(id) else {
+            return;
+        };
+        if let EventKind::Waste(Some(block)) = report.what {
             let Some(block) = self.named_block(block).map(|ix| self.holds.get(ix)) else { return };
             let is_blocked =
                 |it: &Original| self.row_of_original(it).is_ok_and(|row| block.reserved_on(row.slot()) > 0);
@@ -122,7 +123,7 @@ impl Inventory {
 
     /// Ends the conflicts of voids that left an order with returns of goods which had not left.
     pub(crate) fn settle_early_returns(&mut self, step: &mut Step, order: OrderId) {
-        let waiting = self.recent.events_of(Topic::Document(ArchiveId::Order(order)).id());
+        let waiting = self.recent.events_under(IndexKey::document(ArchiveId::Order(order)));
         for id in Vec::from_iter(waiting.filter_map(|(id, event)| event.voided_event().map(|_| id))) {
             self.settle_void(step, id, order);
         }
@@ -132,8 +133,8 @@ impl Inventory {
         if let Some(ix) = self.orders.find(order) {
             self.review_returns(ix);
         }
-        if let Some(event) = self.recent.event(id).filter(|_| !self.has_early_returns(order)) {
-            self.follow(step, id, Followed { is_pending: false, is_settled: true, ..event.clone() });
+        if let Some(event) = self.recent.events().get(id).filter(|_| !self.has_early_returns(order)) {
+            self.track_event(step, id, TrackedEvent { is_pending: false, is_settled: true, ..event.clone() });
         }
     }
 
@@ -141,7 +142,9 @@ impl Inventory {
     pub(crate) fn rebook_events(&mut self, step: &mut Step, ids: &[u128]) {
         let (mut unbooked, reason) = (Vec::new(), Reason::new(MATCHED_REASON).ok());
         for &id in ids {
-            let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { continue };
+            let Some(event @ TrackedEvent { report: Some(report), .. }) = self.recent.events().get(id) else {
+                continue;
+            };
             let (mut event, report) = (event.clone(), report.clone());
             let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
             // Even for an undated fact, a count must absorb either both the reversal and the new booking or neither.
@@ -161,7 +164,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         id: u128,
-        event: &mut Followed,
+        event: &mut TrackedEvent,
         void: Option<&EventId>,
     ) -> Result<(), Refusal> {
         let planned = self.plan_reversals(step, &event.booked, OnReturned::Reopen)?;
@@ -177,14 +180,14 @@ impl Inventory {
         event.paired.clear();
         self.undate_prepaid(step, event);
         (event.is_pending, event.is_settled) = (false, void.is_some());
-        self.follow(step, id, event.clone());
+        self.track_event(step, id, event.clone());
         Ok(())
     }
 
     /// Books an event that is not booked, and whose report has passed [`Self::check_report`].
-    pub(crate) fn book_again(&mut self, step: &mut Step, id: u128, event: Followed) -> Option<Conflict> {
+    pub(crate) fn book_again(&mut self, step: &mut Step, id: u128, event: TrackedEvent) -> Option<Conflict> {
         if !self.rules().filed_reports {
-            return self.book_followed_again(step, id, event);
+            return self.book_tracked_again(step, id, event);
         }
         // Whatever a till sells beyond an order is an ordinary sale.
         let is_sale = event
@@ -198,9 +201,9 @@ impl Inventory {
     /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
     pub(crate) fn drop_reversed(&mut self, step: &mut Step, reversed: &[Original]) {
         let seqs = set_of(reversed.iter().map(|it| it.seq));
-        // The shop's return is followed store by store.
+        // The shop's return is tracked store by store.
         for id in set_of(seqs.iter().filter_map(|&seq| Some(self.recent.event_with(seq)?.0))) {
-            let report = self.recent.event(id).and_then(|event| event.report.clone());
+            let report = self.recent.events().get(id).and_then(|event| event.report.clone());
             self.drop_movements(step, id, &seqs);
             if let Some(report) = report {
                 self.review_unannounced(step, &report);
@@ -209,7 +212,7 @@ impl Inventory {
     }
 
     fn drop_movements(&mut self, step: &mut Step, id: u128, seqs: &BTreeSet<Seq>) {
-        let Some(mut event) = self.recent.event(id).cloned() else { return };
+        let Some(mut event) = self.recent.events().get(id).cloned() else { return };
         event.booked.iter_mut().for_each(|original| original.is_reversed |= seqs.contains(&original.seq));
         // A retry must not reach the rest of the event, if that is booked again.
         event.first_booked.retain(|(seq, _)| !seqs.contains(seq));
@@ -218,11 +221,11 @@ impl Inventory {
         let goods = self.reported_goods(&event);
         if let Some(report) = &mut event.report {
             report.goods = goods;
-            if matches!(report.what, Happening::Count { .. }) {
-                report.what = Happening::Sale(None);
+            if matches!(report.what, EventKind::Count { .. }) {
+                report.what = EventKind::Sale(None);
             }
         }
-        self.follow(step, id, event);
+        self.track_event(step, id, event);
     }
 
     /// Whether more has come back than the order's fulfillments say has left.
@@ -291,11 +294,11 @@ impl Inventory {
         let events = order
             .flat_map(move |order| {
                 reference
-                    .map(named_order_topic)
+                    .map(IndexKey::named_order)
                     .into_iter()
-                    .chain([Topic::Document(ArchiveId::Order(order)).id()])
+                    .chain([IndexKey::document(ArchiveId::Order(order))])
             })
-            .flat_map(|topic| self.recent.events_of(topic));
+            .flat_map(|key| self.recent.events_under(key));
         let sales =
             events.flat_map(|(_, event)| event.uncovered()).filter(|it| it.kind == MovementKind::Sold);
         sales

@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{ItemId, Line, OrderEventKind, Quantity, Record, Return, RowKey, StoreId, UtcMillis};
+use crate::{ItemId, Line, OrderEventKind, Quantity, Record, Return, RowKey, Seq, StoreId, UtcMillis};
 
 /// The units that have left a row with an order and not come back.
 #[derive(Default)]
@@ -29,17 +28,17 @@ impl Inventory {
             let Record::Order(event) = record else { continue };
             let Some(ix) = self.orders.find(event.order) else { continue };
             if event.kind == OrderEventKind::Fulfilled {
-                self.note_part(ix, &Topic::Part(event.seq), occurred_at);
+                self.note_part(ix, event.seq, occurred_at);
             } else if event.kind == OrderEventKind::Paid && !self.orders.get(ix).is_deferred() {
-                self.set_memo(Topic::Payment(event.order).id(), Some(Memo::Time(occurred_at)));
+                self.recent_mut().payment_times().set(event.order, occurred_at);
             }
         }
     }
 
-    /// Notes the time of a fulfillment, or of a return that does not say where its units left.
-    pub(crate) fn note_part(&mut self, ix: OrderSlot, part: &Topic<'_>, occurred_at: UtcMillis) {
+    /// Notes the time of a fulfillment, or of a return that does not say where its units left, by its order event.
+    pub(crate) fn note_part(&mut self, ix: OrderSlot, event: Seq, occurred_at: UtcMillis) {
         if self.has_split_item(ix) {
-            self.set_memo(part.id(), Some(Memo::Time(occurred_at)));
+            self.recent_mut().part_times().set(event, occurred_at);
         }
         if self.has_split_item(ix) || self.orders.get(ix).tagged.has_early_returns {
             self.review_returns(ix);
@@ -75,7 +74,7 @@ impl Inventory {
             let RowKey { store, item } = self.row_key(line.row);
             origins.entry(item).or_default().insert(store, Outstanding { units: line.confirmed, later: 0 });
         }
-        let (time_of, mut inferred) = (|seq| self.recent.time(&Topic::Part(seq)), BTreeMap::new());
+        let (time_of, mut inferred) = (|seq| self.recent.part_times().get(seq).copied(), BTreeMap::new());
         for part in &mut returns {
             match time_of(part.seq) {
                 Some(time) => _ = inferred.insert((time, part.id.clone()), part),

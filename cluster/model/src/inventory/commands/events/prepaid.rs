@@ -10,15 +10,15 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, PrepaidLine, Report};
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::events::{EventKind, PrepaidLine, Report, TrackedEvent};
+use crate::inventory::tables::recent::keys::DerivedId;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::types::ledger::reversal::TaggedOriginal;
 use crate::{Cause, CountTime, MovementKind, Original, ReasonCode, Seq, UtcMillis};
 
 impl Inventory {
-    /// Returns [`Followed::handed_over`] for the covered `units` of `lines`.
+    /// Returns [`TrackedEvent::handed_over`] for the covered `units` of `lines`.
     pub(crate) fn date_prepaid(
         &mut self,
         step: &mut Step,
@@ -32,7 +32,7 @@ impl Inventory {
         let sold = Vec::from_iter(hold.lines.iter().filter(|line| line.confirmed > 0).map(|line| line.row));
         let sales = map_of(sold.into_iter().rev().zip((0..=hold.last_seq).rev().map(Seq)));
         let order = self.orders.get(order);
-        let stated = self.recent.time(&Topic::Payment(order.id));
+        let stated = self.recent.payment_times().get(order.id).copied();
         let paid_at = stated.or(order.extension.as_ref().and_then(|it| it.paid_at));
         let is_early = report.occurred_at < paid_at || (has_waited && report.occurred_at == paid_at);
         let mut handed_over = Vec::new();
@@ -55,7 +55,7 @@ impl Inventory {
     }
 
     /// Keeps the hand-over of the report `id`, in case a late count misses its goods or the report is taken back.
-    pub(crate) fn follow_prepaid(
+    pub(crate) fn track_prepaid(
         &mut self,
         step: &mut Step,
         id: u128,
@@ -64,20 +64,20 @@ impl Inventory {
     ) {
         if !handed_over.is_empty() {
             // The order has the report, so this record must not wait for it.
-            let report = Some(Report { what: Happening::Sale(None), ..report });
-            self.follow(
+            let report = Some(Report { what: EventKind::Sale(None), ..report });
+            self.track_event(
                 step,
-                Topic::Prepaid(id).id(),
-                Followed { report, handed_over, ..Followed::default() },
+                DerivedId::Prepaid(id).get(),
+                TrackedEvent { report, handed_over, ..TrackedEvent::default() },
             );
         }
     }
 
-    pub(crate) fn unfollow_prepaid(&mut self, step: &mut Step, id: u128) {
-        let id = Topic::Prepaid(id).id();
-        if let Some(mut event) = self.recent.event(id).cloned() {
+    pub(crate) fn untrack_prepaid(&mut self, step: &mut Step, id: u128) {
+        let id = DerivedId::Prepaid(id).get();
+        if let Some(mut event) = self.recent.events().get(id).cloned() {
             self.undate_prepaid(step, &mut event);
-            self.set_memo(id, None);
+            self.recent_mut().events().remove(id);
         }
     }
 
@@ -101,7 +101,7 @@ impl Inventory {
                 let first = step.records.len();
                 event.handed_over[position].sale = self.redate(step, &report, &event.handed_over[position]);
                 step.link_movements(first);
-                self.follow(step, id, event);
+                self.track_event(step, id, event);
             }
         }
     }
@@ -124,7 +124,7 @@ impl Inventory {
     }
 
     /// Undoes [`Self::redate`].
-    pub(crate) fn undate_prepaid(&mut self, step: &mut Step, event: &mut Followed) {
+    pub(crate) fn undate_prepaid(&mut self, step: &mut Step, event: &mut TrackedEvent) {
         let Some(report) = &event.report else { return };
         for line in event.handed_over.drain(..) {
             if let Some(sale) = &line.sale

@@ -2,7 +2,7 @@
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report, Sender};
+use crate::inventory::tables::recent::events::{EventKind, Report, Sender, TrackedEvent};
 use crate::types::commands::key::event_id;
 use crate::types::ledger::reversal::Document;
 use crate::types::stores::fact::FactRef;
@@ -12,7 +12,7 @@ use crate::{
 };
 
 impl Report {
-    pub fn new(store: &StoreId, event: Option<&Event>, by: Attribution<'_>, what: Happening) -> Self {
+    pub fn new(store: &StoreId, event: Option<&Event>, by: Attribution<'_>, what: EventKind) -> Self {
         Self {
             store: store.clone(),
             event: event.map(|event| event.id.clone()),
@@ -32,24 +32,24 @@ impl Report {
         let first = originals.first()?;
         let mut occurred_at = first.occurred_at.or(Some(first.committed_at));
         let what = match (first.kind, first.document) {
-            (MovementKind::Confirmed, Some(Document::Order(order))) => Happening::Sale(Some(order)),
-            (MovementKind::Received, Some(Document::Order(order))) => Happening::Return(Some(order)),
+            (MovementKind::Confirmed, Some(Document::Order(order))) => EventKind::Sale(Some(order)),
+            (MovementKind::Received, Some(Document::Order(order))) => EventKind::Return(Some(order)),
             (MovementKind::Received | MovementKind::TransferIn, Some(Document::Transfer(id))) => {
-                Happening::Delivery(Some(id))
+                EventKind::Delivery(Some(id))
             }
-            (MovementKind::WrittenOff, Some(Document::Hold(block))) => Happening::Waste(Some(block)),
-            (MovementKind::Sold, _) => Happening::Sale(None),
-            (MovementKind::Received, _) if first.tagged.is_return => Happening::Return(None),
-            (MovementKind::Received, _) => Happening::Delivery(None),
+            (MovementKind::WrittenOff, Some(Document::Hold(block))) => EventKind::Waste(Some(block)),
+            (MovementKind::Sold, _) => EventKind::Sale(None),
+            (MovementKind::Received, _) if first.tagged.is_return => EventKind::Return(None),
+            (MovementKind::Received, _) => EventKind::Delivery(None),
             (MovementKind::Adjusted, _) if first.tagged.corrects_books => {
-                Happening::Adjustment { is_gain: first.delta > 0 }
+                EventKind::Adjustment { is_gain: first.delta > 0 }
             }
-            (MovementKind::Adjusted, _) => Happening::Waste(None),
+            (MovementKind::Adjusted, _) => EventKind::Waste(None),
             (MovementKind::Counted, _) => {
                 let StatedCount { counted, time, .. } = first.tagged.count?;
                 let (stated, as_of_seq, seq_is_last_seen) = time.as_stated();
                 occurred_at = stated;
-                Happening::Count { item: first.row.item.clone(), counted, as_of_seq, seq_is_last_seen }
+                EventKind::Count { item: first.row.item.clone(), counted, as_of_seq, seq_is_last_seen }
             }
             _ => return None,
         };
@@ -69,7 +69,7 @@ impl Report {
     }
 
     pub fn by(&self) -> Attribution<'_> {
-        let code = matches!(self.what, Happening::Waste(_)).then_some(ReasonCode::Waste);
+        let code = matches!(self.what, EventKind::Waste(_)).then_some(ReasonCode::Waste);
         Attribution {
             actor: self.actor.as_ref(),
             reason: self.reason.as_ref(),
@@ -104,12 +104,12 @@ impl Inventory {
     ) -> Result<Report, Refusal> {
         let rule = self.qty_rule(by.qty_counts, fact.kind.qty_rule());
         let (what, qty) = match fact.kind {
-            FactKind::Sale(qty) => (Happening::Sale(None), Some(qty)),
-            FactKind::Receipt(qty, ReceiptKind::Delivery) => (Happening::Delivery(None), Some(qty)),
-            FactKind::Receipt(qty, ReceiptKind::Return) => (Happening::Return(None), Some(qty)),
+            FactKind::Sale(qty) => (EventKind::Sale(None), Some(qty)),
+            FactKind::Receipt(qty, ReceiptKind::Delivery) => (EventKind::Delivery(None), Some(qty)),
+            FactKind::Receipt(qty, ReceiptKind::Return) => (EventKind::Return(None), Some(qty)),
             FactKind::Count { counted, as_of_seq } => {
                 let (item, counted) = self.units_of(self.counted_item(fact), counted, rule)?;
-                (Happening::Count { item, counted, as_of_seq, seq_is_last_seen }, None)
+                (EventKind::Count { item, counted, as_of_seq, seq_is_last_seen }, None)
             }
         };
         let goods = qty.map_or(Ok(Vec::new()), |qty| {
@@ -127,15 +127,15 @@ impl Inventory {
         seq_is_last_seen: bool,
     ) -> Result<Report, Refusal> {
         let (what, order) = match event.kind {
-            StoreEventKind::Fulfillment { order, .. } => (Happening::Sale(Some(order)), Some(order)),
-            StoreEventKind::Return { order, .. } => (Happening::Return(Some(order)), Some(order)),
-            StoreEventKind::TakeBack { .. } => (Happening::Return(None), None),
-            StoreEventKind::Substitution { .. } => (Happening::Sale(None), None),
-            StoreEventKind::Receipt { transfer, .. } => (Happening::Delivery(Some(transfer)), None),
-            StoreEventKind::Waste { block, .. } => (Happening::Waste(block), None),
-            StoreEventKind::Adjustment { is_gain, .. } => (Happening::Adjustment { is_gain }, None),
+            StoreEventKind::Fulfillment { order, .. } => (EventKind::Sale(Some(order)), Some(order)),
+            StoreEventKind::Return { order, .. } => (EventKind::Return(Some(order)), Some(order)),
+            StoreEventKind::TakeBack { .. } => (EventKind::Return(None), None),
+            StoreEventKind::Substitution { .. } => (EventKind::Sale(None), None),
+            StoreEventKind::Receipt { transfer, .. } => (EventKind::Delivery(Some(transfer)), None),
+            StoreEventKind::Waste { block, .. } => (EventKind::Waste(block), None),
+            StoreEventKind::Adjustment { is_gain, .. } => (EventKind::Adjustment { is_gain }, None),
             StoreEventKind::Void { event: ref voided } => {
-                (Happening::Void(event_id(&event.store, voided), None), None)
+                (EventKind::Void(event_id(&event.store, voided), None), None)
             }
             StoreEventKind::Scan { ref code, kind } => {
                 let (item, kind) = self.resolve_scan(by, event, code, kind)?;
@@ -150,7 +150,7 @@ impl Inventory {
         }
         if let StoreEventKind::TakeBack { order, .. } = &event.kind {
             let found = self.order_taken_back(&report, order);
-            report.what = Happening::Return(found);
+            report.what = EventKind::Return(found);
             // Without its order there is nothing to pair it with, and the form of the request decides its conflict.
             report.reporter = found.and(by.reporter).map_or(Sender::Staff, Sender::Stated);
             report.reference.get_or_insert_with(|| order.clone());
@@ -159,7 +159,7 @@ impl Inventory {
     }
 
     /// The goods for which an event stands, whoever has booked them.
-    pub(crate) fn reported_goods(&self, event: &Followed) -> Vec<(ItemId, Quantity)> {
+    pub(crate) fn reported_goods(&self, event: &TrackedEvent) -> Vec<(ItemId, Quantity)> {
         let prepaid = event.handed_over.iter().map(|line| (line.row, line.qty));
         let unbooked =
             prepaid.chain(event.paired.iter().copied()).filter_map(|(row, qty)| self.line_on(row, qty));

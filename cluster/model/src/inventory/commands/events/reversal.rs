@@ -14,7 +14,6 @@ use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
@@ -98,7 +97,7 @@ impl Inventory {
         let ix = self.row_of_original(count)?;
         let counted = self.rows.get(ix.slot()).counted;
         let latest = self.latest_count(ix.slot());
-        let idle_count = count.row_number.and_then(|row| self.recent.mark(&Topic::IdleCount(row)));
+        let idle_count = count.row_number.and_then(|row| self.recent.idle_counts().get(row).copied());
         // Late changes on both sides of the previous count can cancel out in the row's total of corrections.
         let has_earlier_change = self.rules().pending_matches
             && previous.is_some_and(|previous| {

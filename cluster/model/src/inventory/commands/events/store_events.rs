@@ -6,8 +6,8 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::pairing::events::EventResult;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, Report};
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::events::{EventKind, Report};
+use crate::inventory::tables::recent::keys::DerivedId;
 use crate::inventory::tables::rows::signed;
 use crate::types::commands::key::event_id;
 use crate::{
@@ -36,7 +36,7 @@ impl Inventory {
                 last = self.report_fact(step, by, &scanned_fact(event, &item, kind), true)?.last;
                 if last.is_none()
                     && self.clock.last_seq == before
-                    && self.recent.event(event_id(&event.store, &event.event.id)).is_none()
+                    && self.recent.events().get(event_id(&event.store, &event.event.id)).is_none()
                 {
                     return Ok(acknowledged());
                 }
@@ -91,13 +91,13 @@ impl Inventory {
         report: Report,
     ) -> Result<EventResult, Refusal> {
         if !self.rules().filed_reports {
-            return Ok(EventResult { conflict: self.book_and_follow(step, report)?, last: None });
+            return Ok(EventResult { conflict: self.book_and_track(step, report)?, last: None });
         }
         self.check_new_report(&report)?;
         let id = match &report.event {
             Some(event) => event_id(&report.store, event),
             // A paired report writes no ledger record from which an id could derive.
-            None => Topic::Unnamed(self.next_number()).id(),
+            None => DerivedId::Unnamed(self.next_number()).get(),
         };
         self.file_event(step, id, report, None)
     }
@@ -125,18 +125,18 @@ fn acknowledged() -> Success {
 }
 
 /// The movement for units that no document covers.
-pub fn plain_movement(what: &Happening, qty: u64) -> (MovementKind, i64, Cause) {
+pub fn plain_movement(what: &EventKind, qty: u64) -> (MovementKind, i64, Cause) {
     let receipt = |kind| {
         (MovementKind::Received, signed(qty), Cause::Fact(FactCause::new(None, None, Some(kind), None)))
     };
     match what {
-        Happening::Sale(_) | Happening::NamedSale(_) => (MovementKind::Sold, signed(qty), Cause::Row),
-        Happening::Delivery(_) => receipt(ReceiptKind::Delivery),
-        Happening::Return(_) => receipt(ReceiptKind::Return),
-        Happening::Adjustment { is_gain: true } => (MovementKind::Adjusted, signed(qty), Cause::Row),
-        Happening::Adjustment { is_gain: false }
-        | Happening::Waste(_)
-        | Happening::Count { .. }
-        | Happening::Void(..) => (MovementKind::Adjusted, -signed(qty), Cause::Row),
+        EventKind::Sale(_) | EventKind::NamedSale(_) => (MovementKind::Sold, signed(qty), Cause::Row),
+        EventKind::Delivery(_) => receipt(ReceiptKind::Delivery),
+        EventKind::Return(_) => receipt(ReceiptKind::Return),
+        EventKind::Adjustment { is_gain: true } => (MovementKind::Adjusted, signed(qty), Cause::Row),
+        EventKind::Adjustment { is_gain: false }
+        | EventKind::Waste(_)
+        | EventKind::Count { .. }
+        | EventKind::Void(..) => (MovementKind::Adjusted, -signed(qty), Cause::Row),
     }
 }

@@ -13,7 +13,7 @@ use crate::inventory::commands::pairing::file::DocumentSlot;
 use crate::inventory::commands::pairing::moved::Move;
 use crate::inventory::commands::pairing::units::{Units, row_of};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::Report;
+use crate::inventory::tables::recent::events::Report;
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{EditId, HoldId, Line, Metadata, OrderId, Reason, RowKey, codec};

@@ -9,8 +9,7 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::{Op, Operation};
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, MAX_VOID_CHAIN, Report};
-use crate::inventory::tables::recent::Memo;
+use crate::inventory::tables::recent::events::{EventKind, MAX_VOID_CHAIN, Report, TrackedEvent};
 use crate::types::commands::key::{event_id, reversal_id};
 use crate::types::stores::fact::FactRef;
 use crate::{
@@ -51,13 +50,13 @@ impl Inventory {
         let (mut report, default) = (self.report_of_event(by, void, false)?, Reason::new(VOIDED).ok());
         let by = Attribution { reason: by.reason.or(default.as_ref()), code: Some(ReasonCode::Voided), ..by };
         // Each event of the chain gains or loses a void in turn, up to the first for which that changes nothing.
-        let (mut changed, mut document) = (Vec::<(u128, Followed)>::new(), None);
+        let (mut changed, mut document) = (Vec::<(u128, TrackedEvent)>::new(), None);
         for (id, gains) in chain.into_iter().zip([true, false].into_iter().cycle()) {
-            let mut event = match self.recent.event(id) {
+            let mut event = match self.recent.events().get(id) {
                 Some(event) => event.clone(),
                 None if gains => {
                     let name = changed.last().map_or(Some(voided), |(_, last)| last.voided_id.as_ref());
-                    self.start_following(step, by, void, id, name)?
+                    self.start_tracking(step, by, void, id, name)?
                 }
                 None => return Err(irreversible(Irreversible::TooOld)),
             };
@@ -72,13 +71,14 @@ impl Inventory {
                 }
                 break;
             }
-            changed.push((id, Followed { is_pending: false, is_settled: event.report.is_some(), ..event }));
+            changed
+                .push((id, TrackedEvent { is_pending: false, is_settled: event.report.is_some(), ..event }));
             if !turns {
                 break;
             }
         }
         for (id, event) in changed {
-            self.follow(step, id, event);
+            self.track_event(step, id, event);
         }
         let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
 
@@ -87,15 +87,15 @@ impl Inventory {
             self.settle_document(step, document);
         }
         let order = order.filter(|&order| self.has_early_returns(order));
-        report.what = Happening::Void(id, order);
-        self.follow(
+        report.what = EventKind::Void(id, order);
+        self.track_event(
             step,
             own,
-            Followed {
+            TrackedEvent {
                 report: Some(report),
                 voided_id: Some(voided.clone()),
                 is_pending: order.is_some(),
-                ..Followed::default()
+                ..TrackedEvent::default()
             },
         );
         Ok(order.map(|_| Conflict::VoidedAfterReturn))
@@ -124,14 +124,14 @@ impl Inventory {
     }
 
     /// What the ledger knows of an event that gets its first void.
-    fn start_following(
+    fn start_tracking(
         &mut self,
         step: &Step,
         by: Attribution<'_>,
         void: &StoreEvent,
         id: u128,
         voided: Option<&EventId>,
-    ) -> Result<Followed, Refusal> {
+    ) -> Result<TrackedEvent, Refusal> {
         if let Some(filed) = self.filed_event(step, &void.store, id)? {
             return Ok(filed);
         }
@@ -146,11 +146,13 @@ impl Inventory {
         if has_missed && !is_direct && last != Some(Seq(0)) {
             return Err(Refusal::StaleLookup);
         }
-        // It may be an early void that is no longer followed, whose event would then stay voided unnoticed.
+        // It may be an early void that is no longer tracked, whose event would then stay voided unnoticed.
         if self.known_event(step, id).is_some_and(|known| known.outcome == StoredOutcome::wrote(Seq(0))) {
             return Err(irreversible(Irreversible::TooOld));
         }
-        let Some(mut booked) = self.voided_originals(step, void, id)? else { return Ok(Followed::default()) };
+        let Some(mut booked) = self.voided_originals(step, void, id)? else {
+            return Ok(TrackedEvent::default());
+        };
         for original in &mut booked {
             let marker = self.known_event(step, reversal_id(original.seq));
             if marker.as_ref().is_some_and(|marker| marker.fingerprint == MATCHED) {
@@ -162,9 +164,10 @@ impl Inventory {
         let report = if is_standing {
             voided.and_then(|event| Report::of_originals(event, by.actor, &booked))
         } else {
-            Some(Report::new(&void.store, None, by, Happening::Sale(None)))
+            Some(Report::new(&void.store, None, by, EventKind::Sale(None)))
         };
-        Ok(Followed { report, booked, ..Followed::default() }.first_booked_until(last.unwrap_or_default()))
+        Ok(TrackedEvent { report, booked, ..TrackedEvent::default() }
+            .first_booked_until(last.unwrap_or_default()))
     }
 
     fn take_back_event(
@@ -173,7 +176,7 @@ impl Inventory {
         by: Attribution<'_>,
         void: &StoreEvent,
         id: u128,
-        mut event: Followed,
+        mut event: TrackedEvent,
     ) -> Result<(), Refusal> {
         if let [count @ Original { kind: MovementKind::Counted, is_reversed: false, .. }] =
             &mut event.booked[..]
@@ -201,10 +204,10 @@ impl Inventory {
         step: &mut Step,
         void: &StoreEvent,
         id: u128,
-        mut event: Followed,
+        mut event: TrackedEvent,
     ) -> Result<(), Refusal> {
         let report = event.report.as_ref().ok_or(irreversible(Irreversible::TooOld))?;
-        if let Happening::Count { ref item, counted, as_of_seq, .. } = report.what {
+        if let EventKind::Count { ref item, counted, as_of_seq, .. } = report.what {
             let (store, by, first) = (&report.store, report.by(), step.records.len());
             self.check_lookup_row(store, item, void.count_lookup)?;
             let named = report
@@ -226,7 +229,7 @@ impl Inventory {
             }
             return Ok(());
         }
-        self.follow(step, id, event);
+        self.track_event(step, id, event);
         Ok(())
     }
 
@@ -246,12 +249,10 @@ impl Inventory {
         };
         let mut report = report?;
         self.check_hold_limits(report.goods.len(), None)?;
-        if let Some(event) = self.recent.event(id) {
+        if let Some(event) = self.recent.events().get(id) {
             report.occurred_at = report.occurred_at.min(Some(self.clock.utc().0));
-            self.set_memo(
-                id,
-                Some(Memo::Event(Box::new(Followed { report: Some(report), voided_id, ..event.clone() }))),
-            );
+            let event = TrackedEvent { report: Some(report), voided_id, ..event.clone() };
+            self.recent_mut().events().set(id, event);
         }
         Ok(())
     }
@@ -268,15 +269,17 @@ impl Inventory {
         if step.voided.contains_key(&id) {
             step.voided.insert(id, Some(self.originals_in(step, first, last)));
         }
-        if let Some((_, event)) =
-            request.command.event().filter(|_| self.recent.event(id).is_some_and(Followed::is_awaited))
+        if let Some((_, event)) = request
+            .command
+            .event()
+            .filter(|_| self.recent.events().get(id).is_some_and(TrackedEvent::is_awaited))
         {
             let booked = self.originals_in(step, first, last);
             let report = Report::of_originals(&event.id, request.actor.as_ref(), &booked);
-            self.follow(
+            self.track_event(
                 step,
                 id,
-                Followed { report, booked, ..Followed::default() }.first_booked_until(last),
+                TrackedEvent { report, booked, ..TrackedEvent::default() }.first_booked_until(last),
             );
         }
     }

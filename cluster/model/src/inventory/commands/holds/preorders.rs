@@ -13,7 +13,6 @@ use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
 use crate::{Cause, HoldId, MovementKind, Record, Refusal, Seq, ShortLine};
@@ -96,14 +95,14 @@ impl Inventory {
     /// Remembers the place in the queue for deliveries of a cart that reserves `qty` units of a row, which then has `preordered`.
     pub(super) fn remember_preorder(&mut self, cart: HoldId, row: RowSlot, qty: u64, preordered: u64) {
         let ahead = self.arrived(row) + signed(preordered) - signed(qty);
-        self.set_memo(Topic::PreorderLine(cart, row).id(), Some(Memo::Preorder(ahead)));
+        self.recent_mut().preorder_places().set((cart, row), ahead);
     }
 
     /// Keeps a cart's distance from the front of the queue when a merge moves its line to another row.
     pub(crate) fn move_preorder(&mut self, cart: HoldId, old: RowSlot, new: RowSlot) {
-        if let Some(&Memo::Preorder(ahead)) = self.recent.get(Topic::PreorderLine(cart, old).id()) {
+        if let Some(&ahead) = self.recent.preorder_places().get((cart, old)) {
             let ahead = ahead - self.arrived(old) + self.arrived(new);
-            self.set_memo(Topic::PreorderLine(cart, new).id(), Some(Memo::Preorder(ahead)));
+            self.recent_mut().preorder_places().set((cart, new), ahead);
         }
     }
 
@@ -138,10 +137,8 @@ impl Inventory {
     fn supplied(&self, cart: HoldId, line: &HoldLine) -> i64 {
         let (row, preordered) = (self.rows.get(line.row), self.extras.get(line.row).preordered);
         let backorders = row.backorder_limit.get();
-        let in_turn = match self.recent.get(Topic::PreorderLine(cart, line.row).id()) {
-            Some(&Memo::Preorder(ahead)) => {
-                (self.arrived(line.row) - ahead - signed(line.confirmed)).min(row.on_hand())
-            }
+        let in_turn = match self.recent.preorder_places().get((cart, line.row)) {
+            Some(&ahead) => (self.arrived(line.row) - ahead - signed(line.confirmed)).min(row.on_hand()),
             // The cart took its units from the shelf, and keeps its promise although the shelf has lost goods since.
             _ if row.shortage() > preordered + backorders => signed(line.reserved),
             // This includes a pre-order from before model version 8, or from before the event window.

@@ -9,8 +9,8 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{MergedLine, part_of};
 use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, PrepaidLine, Report, Sender};
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::events::{EventKind, PrepaidLine, Report, Sender};
+use crate::inventory::tables::recent::keys::IndexKey;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot, TransferSlot};
 use crate::{
     ArchiveId, Conflict, FulfillmentId, HoldId, Line, OrderId, OrderStatus, Quantity, Refusal, ReturnId,
@@ -26,27 +26,27 @@ impl Inventory {
     ) -> Result<Cover, Refusal> {
         let timing = Timing::Fact { occurred_at: report.occurred_at.unwrap_or(self.clock.utc().0) };
         match report.what {
-            Happening::Sale(Some(order)) => self.hand_over(step, report, order, lines, timing),
-            Happening::Return(Some(order)) if self.rules().pending_matches => {
+            EventKind::Sale(Some(order)) => self.hand_over(step, report, order, lines, timing),
+            EventKind::Return(Some(order)) if self.rules().pending_matches => {
                 self.take_return(step, report, order, lines)
             }
-            Happening::Return(Some(order)) => {
+            EventKind::Return(Some(order)) => {
                 cover_each(lines, |line| self.take_return(step, report, order, &[*line]))
             }
-            Happening::Return(None) if report.reporter == Sender::Staff => {
+            EventKind::Return(None) if report.reporter == Sender::Staff => {
                 Ok(covering(Vec::new(), Conflict::UnknownOrder))
             }
-            Happening::Delivery(_) => cover_each(lines, |line| self.take_delivery(step, report, line)),
-            Happening::Waste(Some(block)) => {
+            EventKind::Delivery(_) => cover_each(lines, |line| self.take_delivery(step, report, line)),
+            EventKind::Waste(Some(block)) => {
                 cover_each(lines, |line| self.discard(step, report, block, line, timing))
             }
-            Happening::Sale(None)
-            | Happening::Return(None)
-            | Happening::Waste(None)
-            | Happening::Count { .. }
-            | Happening::NamedSale(_)
-            | Happening::Adjustment { .. }
-            | Happening::Void(..) => Ok(Cover::default()),
+            EventKind::Sale(None)
+            | EventKind::Return(None)
+            | EventKind::Waste(None)
+            | EventKind::Count { .. }
+            | EventKind::NamedSale(_)
+            | EventKind::Adjustment { .. }
+            | EventKind::Void(..) => Ok(Cover::default()),
         }
     }
 
@@ -54,31 +54,31 @@ impl Inventory {
     pub(crate) fn can_cover(&self, report: &Report, rows: &[RowSlot]) -> bool {
         let item = |row: RowSlot| self.rows.get(row).item;
         match report.what {
-            Happening::Sale(Some(order)) => self
+            EventKind::Sale(Some(order)) => self
                 .orders
                 .find(order)
                 .and_then(|ix| self.units_to_hand_over(ix))
                 .is_some_and(|units| rows.iter().any(|row| units.get(row) > Some(&0))),
-            Happening::Return(Some(order)) => self.orders.find(order).is_some_and(|ix| {
+            EventKind::Return(Some(order)) => self.orders.find(order).is_some_and(|ix| {
                 self.returnable(ix)
                     .iter()
                     .any(|&(from, qty)| qty > 0 && rows.iter().any(|&row| item(row) == item(from)))
             }),
-            Happening::Delivery(_) => rows.iter().any(|&row| {
+            EventKind::Delivery(_) => rows.iter().any(|&row| {
                 self.named_transfer(report, Some(row))
                     .map(|ix| self.transfers.get(ix))
                     .is_some_and(|it| it.to == row && it.in_transit() > 0)
             }),
-            Happening::Waste(Some(block)) => self
+            EventKind::Waste(Some(block)) => self
                 .named_block(block)
                 .is_some_and(|ix| rows.iter().any(|&row| self.holds.get(ix).reserved_on(row) > 0)),
-            Happening::Sale(None)
-            | Happening::Return(None)
-            | Happening::Waste(None)
-            | Happening::Count { .. }
-            | Happening::NamedSale(_)
-            | Happening::Adjustment { .. }
-            | Happening::Void(..) => false,
+            EventKind::Sale(None)
+            | EventKind::Return(None)
+            | EventKind::Waste(None)
+            | EventKind::Count { .. }
+            | EventKind::NamedSale(_)
+            | EventKind::Adjustment { .. }
+            | EventKind::Void(..) => false,
         }
     }
 
@@ -91,7 +91,7 @@ impl Inventory {
         let mut units = map_of(hold.lines.iter().map(|line| (line.row, line.confirmed)));
         for PrepaidLine { row, qty, .. } in self
             .recent
-            .events_of(Topic::Document(ArchiveId::Order(order.id)).id())
+            .events_under(IndexKey::document(ArchiveId::Order(order.id)))
             .flat_map(|(_, it)| &it.handed_over)
         {
             units.entry(self.current_slot(*row)).and_modify(|left| *left = left.saturating_sub(*qty));
@@ -146,19 +146,16 @@ impl Inventory {
 
     /// The transfer that a receipt names by its id, or else the only open one to `row` with its reference that had left by then.
     fn named_transfer(&self, report: &Report, row: Option<RowSlot>) -> Option<TransferSlot> {
-        if let Happening::Delivery(Some(id)) = report.what {
+        if let EventKind::Delivery(Some(id)) = report.what {
             return self.transfers.find(id);
         }
         let (reference, row) = (report.reference.as_ref()?, row?);
-        let blocked = self.recent.blocked_transfers(&Topic::Reference(
-            &report.store,
-            &self.row_key(row).item,
-            reference,
-        ));
+        let blocked =
+            self.recent.blocked_transfers().list((&report.store, &self.row_key(row).item, reference));
         let blocked =
             blocked.iter().filter_map(|&id| self.transfers.find(id)).map(|ix| self.transfers.get(ix));
         let had_left =
-            |id| report.occurred_at.is_none_or(|time| self.recent.time(&Topic::Departure(id)) <= Some(time));
+            |id| report.occurred_at.is_none_or(|time| self.recent.departure_times().get(id) <= Some(&time));
         let mut named = self.transfers.arriving_with(row, reference).chain(blocked).filter(|it| {
             it.tagged.reference.as_ref() == Some(reference) && it.in_transit() > 0 && had_left(it.id)
         });
@@ -219,7 +216,7 @@ impl Inventory {
             let returned = OrderReturn { request: &request, sent_hash: None };
             self.take_back(step, report.by(), ix, returned, (&request.lines, &[]))?;
             if let Some(time) = report.occurred_at.filter(|_| self.rules().pending_matches) {
-                self.note_part(ix, &Topic::Part(self.clock.last_seq), time.min(self.clock.utc().0));
+                self.note_part(ix, self.clock.last_seq, time.min(self.clock.utc().0));
             }
         }
         Ok(covering(units, Conflict::OverReturn))

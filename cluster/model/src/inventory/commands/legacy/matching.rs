@@ -6,8 +6,9 @@ use crate::inventory::commands::events::matching::changed_documents;
 use crate::inventory::commands::op::Op;
 use crate::inventory::commands::op::subject::Subject;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening};
-use crate::inventory::tables::recent::{Class, Topic};
+use crate::inventory::tables::recent::Class;
+use crate::inventory::tables::recent::events::{EventKind, TrackedEvent};
+use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch};
 use crate::{ArchiveId, RowKey};
 
 /// Settling an event rehashes its whole order, so one command settles at most this many events times lines of the order. That is all
@@ -15,7 +16,7 @@ use crate::{ArchiveId, RowKey};
 const MAX_SETTLING_WORK: usize = 100_000;
 
 impl Inventory {
-    pub(crate) fn settle_followed_after(
+    pub(crate) fn settle_tracked_after(
         &mut self,
         step: &mut Step,
         first: usize,
@@ -29,7 +30,7 @@ impl Inventory {
         self.date_missed_goods(step, first);
         if self.recent.has_pending() {
             for document in changed_documents(step, first) {
-                self.settle_followed(step, document);
+                self.settle_tracked(step, document);
             }
         }
         if let (Op::Order(_, op, _), Subject::Order(ix)) = (op, subject) {
@@ -37,35 +38,35 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn settle_followed_after_void(&mut self, step: &mut Step, document: ArchiveId) {
+    pub(crate) fn settle_tracked_after_void(&mut self, step: &mut Step, document: ArchiveId) {
         if let ArchiveId::Order(order) = document {
             self.review_pairs(step, order);
         }
-        self.settle_followed(step, document);
+        self.settle_tracked(step, document);
     }
 
-    pub(crate) fn settle_followed(&mut self, step: &mut Step, document: ArchiveId) {
-        let mut topics = vec![Topic::Document(document).id()];
+    pub(crate) fn settle_tracked(&mut self, step: &mut Step, document: ArchiveId) {
+        let mut keys = vec![IndexKey::document(document)];
         if let ArchiveId::Transfer(id) = document
             && let Some(transfer) = self.transfers.find(id).map(|ix| self.transfers.get(ix))
             && let Some(reference) = &transfer.tagged.reference
         {
             let RowKey { store, item } = self.row_key(transfer.to);
-            topics.push(Topic::Reference(&store, &item, reference).id());
+            keys.push(ReferenceMatch::Exact.index_key(&store, &item, reference));
         }
         // Goods leave before they come back, whatever the clocks of two stores say.
-        let turn = |(id, event): (u128, &Followed)| {
+        let turn = |(id, event): (u128, &TrackedEvent)| {
             let report = event.report.as_ref().filter(|_| event.is_pending)?;
             let tie = (report.event.clone(), event.booked.first().map(|it| it.seq));
-            Some((!matches!(report.what, Happening::Sale(_)), report.occurred_at, tie, id))
+            Some((!matches!(report.what, EventKind::Sale(_)), report.occurred_at, tie, id))
         };
         let order = if let ArchiveId::Order(id) = document { self.orders.find(id) } else { None };
         let (lines, mut work) = (order.map_or(0, |ix| self.holds.get(self.hold_of(ix)).lines.len()), 0);
         for (.., id) in
-            set_of(topics.into_iter().flat_map(|topic| self.recent.events_of(topic)).filter_map(turn))
+            set_of(keys.into_iter().flat_map(|key| self.recent.events_under(key)).filter_map(turn))
         {
             let first = step.records.len();
-            self.settle_followed_event(step, id);
+            self.settle_tracked_event(step, id);
             step.link_movements(first);
             work += if step.records.len() > first { lines } else { 0 };
             if work >= MAX_SETTLING_WORK {
@@ -74,9 +75,11 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn settle_followed_event(&mut self, step: &mut Step, id: u128) {
-        let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { return };
-        if let Happening::Void(_, Some(order)) = report.what {
+    pub(crate) fn settle_tracked_event(&mut self, step: &mut Step, id: u128) {
+        let Some(event @ TrackedEvent { report: Some(report), .. }) = self.recent.events().get(id) else {
+            return;
+        };
+        if let EventKind::Void(_, Some(order)) = report.what {
             return self.settle_void(step, id, order);
         }
         let rows =

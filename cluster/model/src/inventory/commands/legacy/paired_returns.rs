@@ -10,8 +10,8 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::commands::op::requests::OrderReturn;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report, Sender};
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::events::{EventKind, Report, Sender, TrackedEvent};
+use crate::inventory::tables::recent::keys::DerivedId;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, OrderId, Reference, StoreId};
 
@@ -31,14 +31,14 @@ impl Inventory {
         &'a self,
         order: OrderId,
         store: Option<&'a StoreId>,
-    ) -> impl Iterator<Item = (u128, &'a Followed, &'a Report)> {
+    ) -> impl Iterator<Item = (u128, &'a TrackedEvent, &'a Report)> {
         self.pairable_reports(order).filter(move |(_, _, it)| {
-            matches!(it.what, Happening::Return(_))
+            matches!(it.what, EventKind::Return(_))
                 && store.zip(it.stated_store()).is_none_or(|(a, b)| a == b)
         })
     }
 
-    /// Splits returned `lines` into those to book, and [`Followed::paired`].
+    /// Splits returned `lines` into those to book, and [`TrackedEvent::paired`].
     pub(crate) fn pair_return(
         &self,
         order: OrderId,
@@ -76,8 +76,10 @@ impl Inventory {
     /// Moves the booking to the paired return `id` if that knows better where or when the goods came back. A count in between
     /// would otherwise have them added again.
     pub(crate) fn prefer_first_return(&mut self, step: &mut Step, id: u128) {
-        let Some(Followed { report: Some(report), paired, .. }) = self.recent.event(id) else { return };
-        let Happening::Return(Some(order)) = report.what else { return };
+        let Some(TrackedEvent { report: Some(report), paired, .. }) = self.recent.events().get(id) else {
+            return;
+        };
+        let EventKind::Return(Some(order)) = report.what else { return };
         let rows = set_of(paired.iter().map(|&(row, _)| self.row_key(row)));
         // A block cannot follow its units to another store.
         let has_block = self
@@ -116,7 +118,7 @@ impl Inventory {
         let (order, first, (now, _)) = (self.orders.get(ix).id, step.records.len(), self.clock.utc());
         let (rest, paired) = self.pair_return(order, Sender::Document, request.to.as_ref(), &request.lines);
         let success = self.take_back(step, by, ix, returned, (&rest, &paired))?;
-        let mut by_store = BTreeMap::<StoreId, Followed>::new();
+        let mut by_store = BTreeMap::<StoreId, TrackedEvent>::new();
         for original in self.originals_in(step, first, self.clock.last_seq) {
             by_store.entry(original.row.store.clone()).or_default().booked.push(original);
         }
@@ -129,10 +131,10 @@ impl Inventory {
                 goods: self.reported_goods(&event),
                 occurred_at: Some(occurred_at),
                 is_store_assumed: request.to.is_none(),
-                ..Report::new(&store, None, by, Happening::Return(Some(order)))
+                ..Report::new(&store, None, by, EventKind::Return(Some(order)))
             };
-            let id = Topic::Return(self.clock.last_seq, &store).id();
-            self.follow(step, id, Followed { report: Some(report), ..event });
+            let id = DerivedId::Return(self.clock.last_seq, &store).get();
+            self.track_event(step, id, TrackedEvent { report: Some(report), ..event });
         }
         Ok(success)
     }

@@ -5,8 +5,8 @@ use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::events::store_events::{WASTE, plain_movement};
 use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report};
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::events::{EventKind, Report, TrackedEvent};
+use crate::inventory::tables::recent::keys::DerivedId;
 use crate::types::commands::key::event_id;
 use crate::types::ledger::reversal::Document;
 use crate::{Conflict, Line, Reason, Refusal};
@@ -24,7 +24,7 @@ impl Inventory {
     }
 
     /// Books a new report, and follows it if its booking may have to change.
-    pub(crate) fn book_and_follow(
+    pub(crate) fn book_and_track(
         &mut self,
         step: &mut Step,
         report: Report,
@@ -33,29 +33,29 @@ impl Inventory {
             return self.book_for_good(step, report);
         }
         self.check_new_report(&report)?;
-        let unnamed = Topic::Movement(self.clock.last_seq.next());
-        let id = report.event.as_ref().map_or_else(|| unnamed.id(), |event| event_id(&report.store, event));
+        let unnamed = DerivedId::FirstMovement(self.clock.last_seq.next());
+        let id = report.event.as_ref().map_or_else(|| unnamed.get(), |event| event_id(&report.store, event));
         let (event, conflict) = self.book_report(step, report, false)?;
         if event.is_pending
             || !event.handed_over.is_empty()
             || event.pairing_order().is_some()
-            || self.recent.event(id).is_some()
+            || self.recent.events().get(id).is_some()
         {
-            self.follow(step, id, event.first_booked_until(self.clock.last_seq));
+            self.track_event(step, id, event.first_booked_until(self.clock.last_seq));
             self.prefer_first_return(step, id);
         }
         Ok(conflict)
     }
 
-    pub(crate) fn book_followed_again(
+    pub(crate) fn book_tracked_again(
         &mut self,
         step: &mut Step,
         id: u128,
-        event: Followed,
+        event: TrackedEvent,
     ) -> Option<Conflict> {
         let (booked, conflict) =
             self.book_report(step, event.report?, true).expect("the report has been checked");
-        self.follow(step, id, Followed { first_booked: event.first_booked, ..booked });
+        self.track_event(step, id, TrackedEvent { first_booked: event.first_booked, ..booked });
         conflict
     }
 
@@ -65,7 +65,7 @@ impl Inventory {
         step: &mut Step,
         mut report: Report,
         has_waited: bool,
-    ) -> Result<(Followed, Option<Conflict>), Refusal> {
+    ) -> Result<(TrackedEvent, Option<Conflict>), Refusal> {
         // An item may have been merged while the report waited.
         report.goods.iter_mut().for_each(|(item, _)| *item = self.stocked_as(&report.store, item));
         let ((lines, paired), first, (now, _)) =
@@ -80,7 +80,7 @@ impl Inventory {
         let rest = self.without_kits(
             merged.iter().zip(covered).filter_map(|(it, units)| part_of(it.line, it.qty - units)).collect(),
         )?;
-        let waste = matches!(report.what, Happening::Waste(_)).then(|| Reason::new(WASTE).ok()).flatten();
+        let waste = matches!(report.what, EventKind::Waste(_)).then(|| Reason::new(WASTE).ok()).flatten();
         for Line { store, item, qty } in &rest {
             let (by, row) = (report.by(), self.row_or_create(step, report.by(), RowName { store, item }));
             self.book(
@@ -96,7 +96,7 @@ impl Inventory {
             self.date_movements_at(step, first, report.event.as_ref(), accepted);
             self.note_occurrence(step, first, occurred_at.min(now));
         }
-        let mut event = Followed { paired, ..Followed::default() };
+        let mut event = TrackedEvent { paired, ..TrackedEvent::default() };
         let conflict =
             cover.conflict.filter(|conflict| !rest.is_empty() || *conflict == Conflict::SoldAtPayment);
         if self.rules().pending_matches {
@@ -106,13 +106,13 @@ impl Inventory {
                 event.handed_over =
                     self.date_prepaid(step, &report, order, (&merged, &cover.units), has_waited);
             }
-            let may_match = report.what == Happening::Delivery(None) && report.reference.is_some();
+            let may_match = report.what == EventKind::Delivery(None) && report.reference.is_some();
             // What a delivery could not take waits for that delivery, and not for the next with its reference.
             if may_match
                 && merged.len() == 1
                 && let Some(Document::Transfer(id)) = event.booked[0].document
             {
-                report.what = Happening::Delivery(Some(id));
+                report.what = EventKind::Delivery(Some(id));
             }
             event.is_pending = !rest.is_empty() && (may_match || conflict.is_some());
             event.is_settled = rest.is_empty();

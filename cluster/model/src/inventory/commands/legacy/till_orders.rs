@@ -9,8 +9,8 @@ use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report, Sender};
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::events::{EventKind, Report, Sender, TrackedEvent};
+use crate::inventory::tables::recent::keys::IndexKey;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Line, OrderId, Reference, StoreId};
 
@@ -37,11 +37,11 @@ impl Inventory {
     /// return that order's return.
     pub(crate) fn with_rung_up_order(&self, report: Report) -> Report {
         let reporter = |order: Option<OrderId>| order.map_or(Sender::Document, |_| Sender::Till);
-        if report.what == Happening::Return(None) && report.event.is_some() {
+        if report.what == EventKind::Return(None) && report.event.is_some() {
             let order = self.order_of_return(&report, report.reference.as_ref());
-            return Report { what: Happening::Return(order), reporter: reporter(order), ..report };
+            return Report { what: EventKind::Return(order), reporter: reporter(order), ..report };
         }
-        if report.what != Happening::Sale(None) || report.event.is_none() {
+        if report.what != EventKind::Sale(None) || report.event.is_none() {
             return report;
         }
         let has_units_left = |ix| {
@@ -50,7 +50,7 @@ impl Inventory {
             rows.any(|row| units_on(&ordered, row) > units_on(&tally.rung_up, row))
         };
         let order = self.oldest_order(&report.store, report.reference.as_ref(), has_units_left);
-        Report { what: Happening::Sale(order), reporter: reporter(order), ..report }
+        Report { what: EventKind::Sale(order), reporter: reporter(order), ..report }
     }
 
     /// The oldest order with `reference` that `fits`. The choice must not depend on which orders have been archived.
@@ -66,13 +66,13 @@ impl Inventory {
         orders.min_by_key(|order| (order.created_at(), order.id)).map(|order| order.id)
     }
 
-    /// Splits a report into the lines that it must book, and [`Followed::paired`].
+    /// Splits a report into the lines that it must book, and [`TrackedEvent::paired`].
     pub(crate) fn without_paired(&self, report: &Report) -> (Vec<Line>, Vec<(RowSlot, u64)>) {
         let lines = report.lines();
-        if let Happening::Return(Some(order)) = report.what {
+        if let EventKind::Return(Some(order)) = report.what {
             return self.pair_return(order, report.reporter, report.stated_store(), &lines);
         }
-        let Happening::Sale(Some(order)) = report.what else { return (lines, Vec::new()) };
+        let EventKind::Sale(Some(order)) = report.what else { return (lines, Vec::new()) };
         let tally = self.till_tally(order, report);
         let Some(ix) = self.orders.find(order).filter(|_| report.is_rung_up() || !tally.rung_up.is_empty())
         else {
@@ -112,16 +112,16 @@ impl Inventory {
     pub(crate) fn pairable_reports(
         &self,
         order: OrderId,
-    ) -> impl Iterator<Item = (u128, &Followed, &Report)> {
-        let events = self.recent.events_of(Topic::Pairing(order).id()).take(MAX_PAIRED_REPORTS);
+    ) -> impl Iterator<Item = (u128, &TrackedEvent, &Report)> {
+        let events = self.recent.events_under(IndexKey::pairing(order)).take(MAX_PAIRED_REPORTS);
         events.filter(|(_, it)| it.voids == 0).filter_map(|(id, it)| Some((id, it, it.report.as_ref()?)))
     }
 
     /// Books the reports of an order that were paired with one which has been voided or reversed.
     pub(crate) fn review_pairs(&mut self, step: &mut Step, order: OrderId) {
         let paired = self.pairable_reports(order).filter(|(_, event, _)| !event.paired.is_empty());
-        let turn = |(id, _, it): (u128, &Followed, &Report)| {
-            (matches!(it.what, Happening::Return(_)), it.occurred_at, id)
+        let turn = |(id, _, it): (u128, &TrackedEvent, &Report)| {
+            (matches!(it.what, EventKind::Return(_)), it.occurred_at, id)
         };
         for (.., id) in set_of(paired.map(turn)) {
             self.rebook_events(step, &[id]);
@@ -131,9 +131,9 @@ impl Inventory {
     /// Leaves out `report` itself, which may be about to be booked again.
     fn till_tally(&self, order: OrderId, report: &Report) -> TillTally {
         let mut tally = TillTally::default();
-        for (_, event) in self.recent.events_of(Topic::Pairing(order).id()) {
-            let Followed { report: Some(other), voids: 0, paired, .. } = event else { continue };
-            if other.what != Happening::Sale(Some(order))
+        for (_, event) in self.recent.events_under(IndexKey::pairing(order)) {
+            let TrackedEvent { report: Some(other), voids: 0, paired, .. } = event else { continue };
+            if other.what != EventKind::Sale(Some(order))
                 || other.store != report.store
                 || other.event == report.event
             {

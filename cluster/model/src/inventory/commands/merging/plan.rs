@@ -7,7 +7,7 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldSortKey;
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::keys::IndexKey;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
 use crate::{MAX_MERGED_RECORDS, MAX_TOTAL, Merge, MergeBalances, MergeRefusal, Refusal, RowKey};
 
@@ -41,7 +41,7 @@ impl Inventory {
 
     fn plan_row(&self, merge: &Merge, old: LiveRow, holds: Vec<HoldSlot>) -> Result<PlannedRow, Refusal> {
         let store = self.row_key(old.slot()).store;
-        let waiting = self.recent.events_of(Topic::Unannounced(&store, &merge.item).id());
+        let waiting = self.recent.events_under(IndexKey::unannounced(&store, &merge.item));
         let receipts = Vec::from_iter(waiting.map(|(id, _)| id));
         let target = RowKey { item: self.stocked_as(&store, &merge.into), store };
         let slot = self.row_slot(&target.store, &target.item);

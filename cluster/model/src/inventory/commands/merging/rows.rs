@@ -6,7 +6,7 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::RowPlace;
-use crate::inventory::tables::recent::{Memo, MergedRow, Topic};
+use crate::inventory::tables::recent::typed::MergedRow;
 use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::slots::{HoldSlot, TransferSlot};
@@ -56,7 +56,7 @@ impl Inventory {
             latest_count: self.timeline.of_row(old.slot()).latest_count,
             balances,
         };
-        self.set_memo(Topic::Merge(&store, &item).id(), Some(Memo::Merge(Box::new(merged))));
+        self.recent_mut().merges().set((&store, &item), merged);
         self.keep_merged_row(old.slot(), new.slot());
         self.retire_sku(step, by, old, true).expect("the row is empty");
         // The old item has not sold out.
@@ -66,11 +66,11 @@ impl Inventory {
 
     /// Lets a receipt wait for a delivery of the target, which may have been announced already.
     pub(super) fn move_receipt(&mut self, step: &mut Step, id: u128) {
-        let mut event = self.recent.event(id).expect("the plan has found the receipt").clone();
+        let mut event = self.recent.events().get(id).expect("the plan has found the receipt").clone();
         if let Some(report) = &mut event.report {
             report.goods.iter_mut().for_each(|(item, _)| *item = self.stocked_as(&report.store, item));
         }
-        self.follow(step, id, event);
+        self.track_event(step, id, event);
         let first = step.records.len();
         self.settle_event(step, id);
         step.link_movements(first);

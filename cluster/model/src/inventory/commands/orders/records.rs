@@ -6,7 +6,7 @@ use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::{Order, OrderTags};
-use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Memo, Topic};
+use crate::inventory::tables::recent::MAX_ORDERS_PER_REFERENCE;
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::inventory::tables::undo::Undo;
 use crate::{
@@ -180,11 +180,10 @@ impl Inventory {
         let lines = lines.filter(|line| self.rules().filed_reports || line.reserved + line.confirmed > 0);
         let stores = set_of(lines.map(|line| self.row_key(line.row).store));
         let mut keep = |store: Option<&StoreId>| {
-            let topic = Topic::OrderReference(store, &reference);
-            let mut orders = self.recent.archived_orders(&topic).to_vec();
+            let mut orders = self.recent.archived_orders().list((store, &reference)).to_vec();
             if !orders.contains(&id) && orders.len() < MAX_ORDERS_PER_REFERENCE {
                 orders.push(id);
-                self.set_memo(topic.id(), Some(Memo::Orders(orders.clone())));
+                self.recent_mut().archived_orders().set((store, &reference), orders.clone());
             }
             orders.contains(&id)
         };

@@ -9,7 +9,7 @@ use crate::inventory::commands::events::matching::{MATCHED, MATCHED_REASON};
 use crate::inventory::commands::events::reopening::Reopening;
 use crate::inventory::commands::events::reversal::OnReturned;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::Happening;
+use crate::inventory::tables::recent::events::EventKind;
 use crate::inventory::tables::reports::{Act, FiledReport, Share, Shares};
 use crate::types::commands::key::filed_record_id;
 use crate::{EventId, Original, Reason, ReasonCode, Refusal, RowKey, UtcMillis};
@@ -152,7 +152,7 @@ impl Inventory {
             }
         }
         if matches!(document, DocumentSlot::Order(_)) {
-            self.unfollow_prepaid(step, report.id);
+            self.untrack_prepaid(step, report.id);
         }
         if void.is_none() {
             step.link_movements(first);
@@ -178,9 +178,9 @@ impl Inventory {
             share.covered = covered.of(row);
         }
         let what = match report.act {
-            Act::HandOver => Happening::Sale(None),
-            Act::Return => Happening::Return(None),
-            Act::Receipt => Happening::Delivery(None),
+            Act::HandOver => EventKind::Sale(None),
+            Act::Return => EventKind::Return(None),
+            Act::Receipt => EventKind::Delivery(None),
         };
         self.book_plain(step, report.by(), &what, lines_with(report, |share| share.units - share.covered));
         self.date_report(step, first, report, time);

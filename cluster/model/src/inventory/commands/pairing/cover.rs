@@ -10,7 +10,6 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::{OrderSlot, TransferSlot};
 use crate::{
@@ -119,7 +118,7 @@ impl Inventory {
         let returned = OrderReturn { request: &request, sent_hash: None };
         self.take_back(step, report.by(), ix, returned, (&request.lines, &[])).ok()?;
         if report.event.is_some() {
-            self.note_part(ix, &Topic::Part(self.clock.last_seq), UtcMillis(report.occurred_at_ms));
+            self.note_part(ix, self.clock.last_seq, UtcMillis(report.occurred_at_ms));
         }
         self.keep_request_id(ix, report);
         Some(covered)
@@ -185,7 +184,7 @@ impl Inventory {
         let event = report.as_event(&lines[0].store, ArchiveId::Order(self.orders.get(ix).id));
         let units = Vec::from_iter(merged.iter().map(|line| line.qty));
         let handed_over = self.date_prepaid(step, &event, ix, (&merged, &units), has_waited);
-        self.follow_prepaid(step, report.id, event, handed_over);
+        self.track_prepaid(step, report.id, event, handed_over);
     }
 
     pub(crate) fn suspend_picks(

@@ -11,8 +11,7 @@ use super::units::{Units, line_of};
 use crate::inventory::commands::booking::step::{ArrivalChange, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
-use crate::inventory::tables::followed::Followed;
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::events::TrackedEvent;
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::{RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
@@ -108,7 +107,7 @@ impl Inventory {
     pub(super) fn can_have_brought(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
         let transfer = self.transfers.get(ix);
         transfer.status != TransferStatus::Cancelled
-            && self.recent.time(&Topic::Departure(transfer.id)) <= Some(UtcMillis(receipt.occurred_at_ms))
+            && self.recent.departure_times().get(transfer.id) <= Some(&UtcMillis(receipt.occurred_at_ms))
     }
 
     /// Opens the files of the deliveries to `row` with `reference`. `opened` is one of them that the caller has already.
@@ -205,10 +204,14 @@ impl Inventory {
             };
             let parts = divide(&receipt, qty, home, &mut vacancies, &is_eligible);
             let is_split = receipt.is_split || parts[home] < qty;
-            if receipt.event.is_some() && self.recent.event(receipt.id).is_none() {
+            if receipt.event.is_some() && self.recent.events().get(receipt.id).is_none() {
                 // A void finds the other deliveries through the reference in this record.
                 let report = receipt.as_event(&row.store, self.document_id(files[home].1.document));
-                self.follow(step, receipt.id, Followed { report: Some(report), ..Followed::default() });
+                self.track_event(
+                    step,
+                    receipt.id,
+                    TrackedEvent { report: Some(report), ..TrackedEvent::default() },
+                );
             }
             for ((_, file), qty) in files.iter_mut().zip(parts) {
                 if qty > 0 && file.report_mut(receipt.id).is_none() {

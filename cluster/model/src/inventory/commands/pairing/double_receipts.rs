@@ -11,7 +11,6 @@ use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{ArrivalChange, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::arrivals::{Arrival, Arrivals, OtherBooking, Paperwork, Variance};
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::transfers::hash_of;
 use crate::{
@@ -42,12 +41,7 @@ impl Inventory {
     }
 
     fn review_arrivals_of(&mut self, step: &mut Step, row: RowSlot, changes: &[(RowSlot, ArrivalChange)]) {
-        let memo = Topic::Arrivals(row).id();
-        let known = if let Some(Memo::Arrivals(known)) = self.recent.get(memo) {
-            known.clone()
-        } else {
-            Arrivals::default()
-        };
+        let known = self.recent.arrivals().get(row).cloned().unwrap_or_default();
         let mut arrivals = known.clone();
         let mut is_counted = false;
         let mut restated = None;
@@ -126,8 +120,13 @@ impl Inventory {
         }
         arrivals.noticed_at_ms = noticed_at_ms;
         arrivals.forget_oldest(counted);
-        if arrivals != known {
-            self.set_memo(memo, (!arrivals.is_empty()).then_some(Memo::Arrivals(arrivals)));
+        if arrivals == known {
+            return;
+        }
+        if arrivals.is_empty() {
+            self.recent_mut().arrivals().remove(row);
+        } else {
+            self.recent_mut().arrivals().set(row, arrivals);
         }
     }
 

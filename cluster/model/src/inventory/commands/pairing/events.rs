@@ -4,7 +4,7 @@ use super::file::{DocumentSlot, IncomingReport, OpenFile};
 use super::units::row_of;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report, Sender};
+use crate::inventory::tables::recent::events::{EventKind, Report, Sender, TrackedEvent};
 use crate::inventory::tables::reports::{Act, FiledReport, Share};
 use crate::{ArchiveId, Conflict, ItemId, Line, OrderStatus, Refusal, Seq};
 
@@ -32,7 +32,7 @@ impl Inventory {
         report.occurred_at = report.occurred_at.map(|_| time.unwrap_or(now));
         let mut lines = self.current_lines(&report.lines());
         report.goods = lines.iter().map(|line| (line.item.clone(), line.qty)).collect();
-        if let Happening::NamedSale(reference) = &report.what {
+        if let EventKind::NamedSale(reference) = &report.what {
             report.what = self.named_sale(&report, reference);
         }
         if let Some(ArchiveId::Order(order)) = report.what.document() {
@@ -58,15 +58,15 @@ impl Inventory {
             }
         }
 
-        let mut event = Followed::default();
+        let mut event = TrackedEvent::default();
         if !lines.is_empty() {
             event.booked = self.book_unfiled(step, &report, &lines, time, first_booked.is_some())?;
             let is_covered = event.uncovered().next().is_none();
             result = EventResult { conflict: missing_document(&report).filter(|_| !is_covered), last: None };
-            let may_match = report.what == Happening::Delivery(None) && report.reference.is_some();
+            let may_match = report.what == EventKind::Delivery(None) && report.reference.is_some();
             event.is_pending = may_match || result.conflict.is_some();
             event = match first_booked {
-                Some(first_booked) => Followed { first_booked, ..event },
+                Some(first_booked) => TrackedEvent { first_booked, ..event },
                 None => event.first_booked_until(self.clock.last_seq),
             };
         }
@@ -76,14 +76,14 @@ impl Inventory {
             || is_split
             || is_shared
             || result.conflict.is_some()
-            || self.recent.event(id).is_some()
+            || self.recent.events().get(id).is_some()
         {
             report.occurred_at.get_or_insert(now);
             let last = self.clock.last_seq;
-            self.follow(
+            self.track_event(
                 step,
                 id,
-                Followed { report: Some(report.clone()), is_settled: result.conflict.is_none(), ..event },
+                TrackedEvent { report: Some(report.clone()), is_settled: result.conflict.is_none(), ..event },
             );
             self.review_unannounced(step, &report);
             result.last = result.last.or((self.clock.last_seq > last).then_some(last));
@@ -201,12 +201,12 @@ impl Inventory {
 /// The conflict of a report whose goods are booked without a document.
 fn missing_document(report: &Report) -> Option<Conflict> {
     match report.what {
-        Happening::Sale(Some(_)) | Happening::Return(Some(_)) | Happening::NamedSale(_) => {
+        EventKind::Sale(Some(_)) | EventKind::Return(Some(_)) | EventKind::NamedSale(_) => {
             Some(Conflict::UnknownOrder)
         }
-        Happening::Return(None) if report.reporter == Sender::Staff => Some(Conflict::UnknownOrder),
-        Happening::Delivery(Some(_)) => Some(Conflict::UnknownTransfer),
-        Happening::Waste(Some(_)) => Some(Conflict::ExceedsBlock),
+        EventKind::Return(None) if report.reporter == Sender::Staff => Some(Conflict::UnknownOrder),
+        EventKind::Delivery(Some(_)) => Some(Conflict::UnknownTransfer),
+        EventKind::Waste(Some(_)) => Some(Conflict::ExceedsBlock),
         _ => None,
     }
 }

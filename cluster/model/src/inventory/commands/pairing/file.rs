@@ -4,7 +4,7 @@ use super::units::{Units, row_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, Report, Sender};
+use crate::inventory::tables::recent::events::{EventKind, Report, Sender};
 use crate::inventory::tables::reports::{Act, FiledReport, ReportFile};
 use crate::inventory::tables::slots::{OrderSlot, TransferSlot};
 use crate::types::commands::key::{filed_event_id, filed_record_id};
@@ -86,14 +86,14 @@ impl FiledReport {
     /// A store's report without its goods, or `None` if no order or transfer keeps its kind.
     pub fn of_event(id: u128, report: &Report, now: UtcMillis) -> Option<Self> {
         let (act, by_form) = match report.what {
-            Happening::Sale(_) | Happening::NamedSale(_) => (Act::HandOver, Reporter::Staff),
-            Happening::Return(_) => (Act::Return, Reporter::System),
-            Happening::Delivery(Some(_)) => (Act::Receipt, Reporter::Staff),
-            Happening::Delivery(None) => (Act::Receipt, Reporter::Till),
-            Happening::Waste(_)
-            | Happening::Adjustment { .. }
-            | Happening::Count { .. }
-            | Happening::Void(..) => return None,
+            EventKind::Sale(_) | EventKind::NamedSale(_) => (Act::HandOver, Reporter::Staff),
+            EventKind::Return(_) => (Act::Return, Reporter::System),
+            EventKind::Delivery(Some(_)) => (Act::Receipt, Reporter::Staff),
+            EventKind::Delivery(None) => (Act::Receipt, Reporter::Till),
+            EventKind::Waste(_)
+            | EventKind::Adjustment { .. }
+            | EventKind::Count { .. }
+            | EventKind::Void(..) => return None,
         };
         let reporter = match report.reporter {
             Sender::Document => by_form,
@@ -113,7 +113,7 @@ impl FiledReport {
             reason: report.reason.clone(),
             reference: report.reference.clone(),
             is_store_assumed: report.is_store_assumed,
-            is_by_reference: report.what == Happening::Delivery(None),
+            is_by_reference: report.what == EventKind::Delivery(None),
             ..Self::default()
         })
     }
@@ -121,12 +121,12 @@ impl FiledReport {
     /// The inverse of [`Self::of_event`].
     pub fn as_event(&self, store: &StoreId, document: ArchiveId) -> Report {
         let what = match (document, self.act) {
-            (ArchiveId::Order(order), Act::Return) => Happening::Return(Some(order)),
-            (ArchiveId::Order(order), _) => Happening::Sale(Some(order)),
+            (ArchiveId::Order(order), Act::Return) => EventKind::Return(Some(order)),
+            (ArchiveId::Order(order), _) => EventKind::Sale(Some(order)),
             (ArchiveId::Transfer(transfer), _) if !self.is_by_reference => {
-                Happening::Delivery(Some(transfer))
+                EventKind::Delivery(Some(transfer))
             }
-            _ => Happening::Delivery(None),
+            _ => EventKind::Delivery(None),
         };
         let reporter = match self.reporter {
             reporter if self.is_stated => Sender::Stated(reporter),

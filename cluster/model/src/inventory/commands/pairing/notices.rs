@@ -10,8 +10,8 @@ use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::Report;
-use crate::inventory::tables::recent::{Class, Memo, REVIEW_DELAY_MS, Topic};
+use crate::inventory::tables::recent::events::Report;
+use crate::inventory::tables::recent::{Class, REVIEW_DELAY_MS};
 use crate::inventory::tables::reports::{Act, Doubt, FiledReport, Review};
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{
@@ -140,9 +140,8 @@ impl Inventory {
         if earlier == disagreement {
             return;
         }
-        let memo = Topic::Review(document).id();
         if earlier.is_some() {
-            self.set_memo(memo, None);
+            self.recent_mut().reviews().remove(document);
             step.notices.extend(Doubt::ALL.map(|doubt| Notice::Close(letter_of(doubt.code(), document))));
         }
         let Some(Finding { review, since_ms, is_urgent }) = finding else { return };
@@ -151,22 +150,22 @@ impl Inventory {
             self.notify_of_disagreement(step, &review);
         } else {
             let since = ClusterTime(self.clock.now.0.saturating_sub(age_ms));
-            self.set_memo_since(memo, Some(Memo::Review(Box::new(review))), since);
+            self.recent_mut().reviews().set_since(document, review, since);
         }
     }
 
     /// Raises the notices of reports that have differed for a day.
     pub(crate) fn raise_due_reviews(&mut self, step: &mut Step) {
         for _ in 0..REVIEWS_PER_ENTRY {
-            let Some((since, id)) = self.recent.oldest(Class::Reviews) else { return };
+            let Some(since) = self.recent.oldest(Class::Reviews) else { return };
             let is_crowded = self.recent.weight(Class::Reviews) > Class::Reviews.limit() / 2;
             if self.clock.now.since(since) < REVIEW_DELAY_MS && !is_crowded {
                 return;
             }
-            if let Some(Memo::Review(review)) = self.recent.get(id) {
+            if let Some(review) = self.recent.oldest_review() {
                 self.notify_of_disagreement(step, review);
             }
-            self.set_memo(id, None);
+            self.recent_mut().remove_oldest(Class::Reviews);
             self.end_command(step);
         }
     }

@@ -5,8 +5,7 @@ use std::cmp::Reverse;
 use super::units::row_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, Report, Sender};
-use crate::inventory::tables::recent::{Memo, Topic};
+use crate::inventory::tables::recent::events::{EventKind, Report, Sender};
 use crate::inventory::tables::slots::{OrderSlot, RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::{MAX_ENDED_PER_REFERENCE, Transfer};
 use crate::{ArchiveId, OrderId, Reference, Reporter, spelling_key};
@@ -40,15 +39,15 @@ impl Inventory {
         }
 
         let what = match (&report.what, by.order_reference, &report.reference) {
-            (Happening::Sale(None), Some(reference), _) => self.named_sale(&report, reference),
-            (Happening::Sale(None), None, Some(receipt)) => {
-                Happening::Sale(self.best_order(&report, receipt, Fit::SameStore, CLOCK_TOLERANCE_MS))
+            (EventKind::Sale(None), Some(reference), _) => self.named_sale(&report, reference),
+            (EventKind::Sale(None), None, Some(receipt)) => {
+                EventKind::Sale(self.best_order(&report, receipt, Fit::SameStore, CLOCK_TOLERANCE_MS))
             }
-            (Happening::Return(None), Some(reference), _) => {
-                Happening::Return(self.order_taken_back(&report, reference))
+            (EventKind::Return(None), Some(reference), _) => {
+                EventKind::Return(self.order_taken_back(&report, reference))
             }
-            (Happening::Return(None), None, Some(receipt)) => {
-                Happening::Return(self.best_order(&report, receipt, Fit::SameItem, CLOCK_TOLERANCE_MS))
+            (EventKind::Return(None), None, Some(receipt)) => {
+                EventKind::Return(self.best_order(&report, receipt, Fit::SameItem, CLOCK_TOLERANCE_MS))
             }
             _ => return report,
         };
@@ -59,10 +58,10 @@ impl Inventory {
         report
     }
 
-    pub(super) fn named_sale(&self, report: &Report, reference: &Reference) -> Happening {
+    pub(super) fn named_sale(&self, report: &Report, reference: &Reference) -> EventKind {
         let found = self.best_order(report, reference, Fit::None, i64::MAX);
         let order = found.or_else(|| reference.as_str().trim().parse().ok());
-        order.map_or_else(|| Happening::NamedSale(reference.clone()), |order| Happening::Sale(Some(order)))
+        order.map_or_else(|| EventKind::NamedSale(reference.clone()), |order| EventKind::Sale(Some(order)))
     }
 
     /// The order of a return that names one, whichever store the goods left from.
@@ -82,7 +81,7 @@ impl Inventory {
         tolerance_ms: i64,
     ) -> Option<OrderId> {
         let named = self.orders_to_ring_up(&report.store, Some(reference));
-        let is_return = matches!(report.what, Happening::Return(_));
+        let is_return = matches!(report.what, EventKind::Return(_));
         let ranked = named.into_iter().filter_map(|id| {
             let ix = self.orders.find(id)?;
             let placed = self.orders.get(ix).created_at();
@@ -109,7 +108,7 @@ impl Inventory {
         let tags = &self.orders.get(ix).tagged;
         let items = self.items_of_order(ix);
         let has_item = report.goods.iter().any(|(item, _)| items.contains(self.final_id(item)));
-        if has_item && matches!(report.what, Happening::Return(_)) {
+        if has_item && matches!(report.what, EventKind::Return(_)) {
             let returnable = self.by_item(&self.order_units(ix, |line| line.confirmed));
             let has_left = report.goods.iter().any(|(item, _)| returnable.of(self.final_id(item)) > 0);
             return if has_left { Fit::UntoldUnits } else { Fit::SameRow };
@@ -141,7 +140,7 @@ impl Inventory {
     /// Tells a person about a sale that only its time keeps from being an order's hand-over.
     pub(crate) fn review_plain_sale(&self, step: &mut Step, report: &Report) {
         if self.rules().filed_reports
-            && report.what == Happening::Sale(None)
+            && report.what == EventKind::Sale(None)
             && let Some(receipt) = &report.reference
             && let Some(order) = self.best_order(report, receipt, Fit::UntoldUnits, ZONE_TOLERANCE_MS)
         {
@@ -155,7 +154,8 @@ impl Inventory {
         if let Some(reference) = &tagged.reference
             && self.deliveries_beside(id).into_iter().flatten().any(|other| other != ArchiveId::Transfer(id))
         {
-            self.set_memo(Topic::SharedReference(id).id(), Some(Memo::Reference(to, reference.clone())));
+            let shared = (to, reference.clone());
+            self.recent_mut().shared_references().set(id, shared);
         }
         let transfer = self.transfers.get(ix);
         let Some(reference) = transfer.tagged.reference.as_ref().filter(|_| self.rules().filed_reports)
@@ -163,23 +163,23 @@ impl Inventory {
             return;
         };
         let key = spelling_key(reference.as_str());
-        let topic = Topic::Deliveries(transfer.to, &key);
-        let known = self.recent.archived_deliveries(&topic);
+        let known = self.recent.archived_deliveries().list((to, &key));
         if known.iter().all(|(_, id)| *id != transfer.id) {
             let mut deliveries = known.to_vec();
             let position = deliveries.partition_point(|(made_seq, _)| *made_seq > transfer.made_seq);
             deliveries.insert(position, (transfer.made_seq, transfer.id));
             deliveries.truncate(MAX_ENDED_PER_REFERENCE);
-            self.set_memo(topic.id(), Some(Memo::Deliveries(deliveries)));
+            self.recent_mut().archived_deliveries().set((to, &key), deliveries);
         }
     }
 
     /// Lets receipts on row `new` find the ended deliveries of a row that was merged into it.
     pub(crate) fn keep_merged_row(&mut self, old: RowSlot, new: RowSlot) {
         if self.rules().filed_reports {
-            let mut rows = [&[old], self.recent.merged_rows(old), self.recent.merged_rows(new)].concat();
+            let mut rows =
+                [&[old], self.recent.merged_rows().list(old), self.recent.merged_rows().list(new)].concat();
             rows.truncate(MAX_MERGED_ROWS);
-            self.set_memo(Topic::MergedRows(new).id(), Some(Memo::Rows(rows)));
+            self.recent_mut().merged_rows().set(new, rows);
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::merge;
 use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, OrderReturn};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::keys::DerivedId;
 use crate::inventory::tables::reports::{Act, FiledReport, Share};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, TransferSlot};
@@ -266,7 +266,7 @@ impl Inventory {
             Timing::Fact { occurred_at } if occurred_at <= now => Some(occurred_at),
             Timing::Fact { .. } | Timing::Decision => None,
         };
-        let id = Topic::Part(self.clock.last_seq).id();
+        let id = DerivedId::Request(self.clock.last_seq).get();
         let report = FiledReport {
             id,
             act,

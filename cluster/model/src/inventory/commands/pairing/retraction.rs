@@ -10,7 +10,7 @@ use crate::inventory::commands::events::reopening::REVERSED_CONTENT;
 use crate::inventory::commands::events::reversal::{OnReturned, irreversible};
 use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::Followed;
+use crate::inventory::tables::recent::events::TrackedEvent;
 use crate::inventory::tables::reports::{Act, FiledReport, Retraction};
 use crate::types::commands::key::{filed_event_id, filed_record_id};
 use crate::{ArchiveId, EventId, Irreversible, Original, Refusal, Reverse, RowKey, Seq, StoreId};
@@ -33,25 +33,26 @@ impl Inventory {
 
     /// The files that have event `id`.
     fn files_with_event(&self, step: &Step, id: u128) -> Vec<OpenFile> {
-        let followed = self.recent.event(id).map(|event| self.documents_of_event(event)).unwrap_or_default();
+        let tracked =
+            self.recent.events().get(id).map(|event| self.documents_of_event(event)).unwrap_or_default();
         let mut files =
-            self.files_of(&mut self.marked_document(step, filed_event_id(id)).into_iter().chain(followed));
+            self.files_of(&mut self.marked_document(step, filed_event_id(id)).into_iter().chain(tracked));
         files.retain_mut(|file| file.report_mut(id).is_some());
         files
     }
 
-    /// The record from which a void follows event `id`, if that is filed.
+    /// The record from which a void tracks event `id`, if that is filed.
     pub(crate) fn filed_event(
         &self,
         step: &Step,
         store: &StoreId,
         id: u128,
-    ) -> Result<Option<Followed>, Refusal> {
+    ) -> Result<Option<TrackedEvent>, Refusal> {
         let Some(document) = self.marked_document(step, filed_event_id(id)) else { return Ok(None) };
         let mut file = self.find_document(document).map(|slot| self.stored_file(slot));
         let report = file.as_mut().and_then(|file| file.report_mut(id)).filter(|report| !report.is_split);
         let report = report.ok_or(irreversible(Irreversible::TooOld))?;
-        Ok(Some(Followed { report: Some(report.as_event(store, document)), ..Followed::default() }))
+        Ok(Some(TrackedEvent { report: Some(report.as_event(store, document)), ..TrackedEvent::default() }))
     }
 
     /// Takes back a voided event. `event` gets all that is needed to book it again.
@@ -60,7 +61,7 @@ impl Inventory {
         step: &mut Step,
         (by, void): (Attribution<'_>, &EventId),
         id: u128,
-        event: &mut Followed,
+        event: &mut TrackedEvent,
     ) -> Result<(), Refusal> {
         let mut files = self.files_with_event(step, id);
         let mut goods = self.reported_goods(event);

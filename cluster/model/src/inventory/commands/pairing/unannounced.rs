@@ -11,16 +11,16 @@ use crate::inventory::commands::events::matching::{MATCHED, MATCHED_REASON};
 use crate::inventory::commands::events::reversal::OnReturned;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
-use crate::inventory::tables::followed::{Followed, Happening, Report};
-use crate::inventory::tables::recent::{ReferenceMatch, Topic};
+use crate::inventory::tables::recent::events::{EventKind, Report, TrackedEvent};
+use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch};
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::RowSlot;
-use crate::{ArchiveId, Original, Reason, ReasonCode};
+use crate::{Original, Reason, ReasonCode};
 
 impl Inventory {
     /// Follows the arrival or the removal of a receipt that has only a reference.
     pub(crate) fn review_unannounced(&mut self, step: &mut Step, receipt: &Report) {
-        let (Happening::Delivery(None), Some(reference), Some(time)) =
+        let (EventKind::Delivery(None), Some(reference), Some(time)) =
             (&receipt.what, &receipt.reference, receipt.occurred_at)
         else {
             return;
@@ -31,7 +31,7 @@ impl Inventory {
                 self.tally_unannounced(
                     step,
                     row,
-                    ReferenceMatch::under(self.rules()).topic(&receipt.store, &item, reference),
+                    ReferenceMatch::under(self.rules()).index_key(&receipt.store, &item, reference),
                     time.0,
                 );
             }
@@ -39,7 +39,7 @@ impl Inventory {
     }
 
     /// The units of a waiting receipt on `row` that it has booked, and those that others have.
-    fn waiting_units(&self, event: &Followed, row: RowSlot) -> (u64, u64) {
+    fn waiting_units(&self, event: &TrackedEvent, row: RowSlot) -> (u64, u64) {
         let key = self.row_key(row);
         let booked =
             event.uncovered().filter(|it| self.current_row(&it.row) == key).map(|it| it.delta.unsigned_abs());
@@ -48,14 +48,14 @@ impl Inventory {
         (booked.sum(), paired.sum())
     }
 
-    fn tally_unannounced(&mut self, step: &mut Step, row: RowSlot, topic: u128, at_ms: i64) {
-        let waiting = self.recent.events_of(topic).filter(|(_, event)| event.is_pending);
+    fn tally_unannounced(&mut self, step: &mut Step, row: RowSlot, key: IndexKey, at_ms: i64) {
+        let waiting = self.recent.events_under(key).filter(|(_, event)| event.is_pending);
         let by_arrival = map_of(
             waiting.map(|(id, event)| ((event.first_booked.first().map_or(0, |it| it.0.0), id), event)),
         );
         let mut receipts = Vec::new();
         let mut claims = Vec::new();
-        let mut is_shared = self.recent.get(Topic::Review(ArchiveId::Event(topic)).id()).is_some();
+        let mut is_shared = self.recent.reviews().get(key.as_document()).is_some();
         for ((_, id), event) in by_arrival {
             let report =
                 event.report.as_ref().and_then(|it| FiledReport::of_event(id, it, self.clock.utc().0));
@@ -75,8 +75,8 @@ impl Inventory {
                 self.rebook_unannounced(step, id, row, allotment.units, allotment.claim.qty);
             }
         }
-        let events = receipts.iter().filter_map(|(id, _)| self.recent.event(*id));
-        let movements = events.flat_map(Followed::uncovered).map(|it| it.seq).collect();
+        let events = receipts.iter().filter_map(|(id, _)| self.recent.events().get(*id));
+        let movements = events.flat_map(TrackedEvent::uncovered).map(|it| it.seq).collect();
         let change =
             ArrivalChange::Tallied { movements, totals: tally.totals, paperwork: Paperwork::Reference };
         step.arrival_changes.push((row, change));
@@ -90,12 +90,12 @@ impl Inventory {
             is_open: tally.apart_ms > NEXT_DELIVERY_MS,
         };
         // Nothing stores the earlier finding, so this one replaces any.
-        self.review_agreement(step, ArchiveId::Event(topic), &mut Some(0), &[line]);
+        self.review_agreement(step, key.as_document(), &mut Some(0), &[line]);
     }
 
     /// Leaves `units` of the `reported` ones booked for a waiting receipt.
     fn rebook_unannounced(&mut self, step: &mut Step, id: u128, row: RowSlot, units: u64, reported: u64) {
-        let Some(mut event) = self.recent.event(id).cloned() else { return };
+        let Some(mut event) = self.recent.events().get(id).cloned() else { return };
         let Some(report) = event.report.clone() else { return };
         let key = self.row_key(row);
         let on_row = event.booked.extract_if(.., |it| self.current_row(&it.row) == key);
@@ -112,6 +112,6 @@ impl Inventory {
         step.link_movements(first);
         event.paired.retain(|(other, _)| self.current_slot(*other) != row);
         event.paired.extend((reported > units).then_some((row, reported - units)));
-        self.follow(step, id, event);
+        self.track_event(step, id, event);
     }
 }

@@ -6,8 +6,8 @@ use super::units::{Units, row_of};
 use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::Followed;
-use crate::inventory::tables::recent::{ReferenceMatch, Topic, named_order_topic};
+use crate::inventory::tables::recent::events::TrackedEvent;
+use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch};
 use crate::inventory::tables::reports::FiledReport;
 use crate::types::commands::key::{filed_event_id, filed_record_id};
 use crate::{ArchiveId, RowKey};
@@ -16,12 +16,13 @@ impl Inventory {
     /// The stored reports of a document, and those that wait for it.
     pub(crate) fn open_file(&self, document: DocumentSlot) -> OpenFile {
         let mut file = self.stored_file(document);
-        if !self.recent.has_topics() {
+        if !self.recent.has_indexed_events() {
             return file;
         }
-        let events = self.topics_of_document(document).into_iter().flat_map(|it| self.recent.events_of(it));
+        let events =
+            self.index_keys_of_document(document).into_iter().flat_map(|it| self.recent.events_under(it));
         // Of two reports with one time, the one that has booked the goods keeps them.
-        let turn = |event: &Followed| event.standing().next().map_or(u64::MAX, |original| original.seq.0);
+        let turn = |event: &TrackedEvent| event.standing().next().map_or(u64::MAX, |original| original.seq.0);
         for ((_, id), event) in map_of(events.map(|(id, event)| ((turn(event), id), event))) {
             if let Some(report) = self.as_filed(id, event, document)
                 && self.has_room(&file, report.goods.len())
@@ -33,30 +34,30 @@ impl Inventory {
         file
     }
 
-    fn topics_of_document(&self, document: DocumentSlot) -> Vec<u128> {
-        let mut topics = vec![Topic::Document(self.document_id(document)).id()];
+    fn index_keys_of_document(&self, document: DocumentSlot) -> Vec<IndexKey> {
+        let mut keys = vec![IndexKey::document(self.document_id(document))];
         match document {
             DocumentSlot::Order(ix) => {
                 let order = self.orders.get(ix);
-                topics.push(Topic::Pairing(order.id).id());
-                topics.extend(order.reference.as_ref().map(named_order_topic));
+                keys.push(IndexKey::pairing(order.id));
+                keys.extend(order.reference.as_ref().map(IndexKey::named_order));
             }
             DocumentSlot::Transfer(ix) => {
                 let transfer = self.transfers.get(ix);
                 let RowKey { store, item } = self.row_key(transfer.to);
-                topics.extend(
+                keys.extend(
                     transfer
                         .tagged
                         .reference
                         .iter()
-                        .map(|it| ReferenceMatch::under(self.rules()).topic(&store, &item, it)),
+                        .map(|it| ReferenceMatch::under(self.rules()).index_key(&store, &item, it)),
                 );
             }
         }
-        topics
+        keys
     }
 
-    fn as_filed(&self, id: u128, event: &Followed, document: DocumentSlot) -> Option<FiledReport> {
+    fn as_filed(&self, id: u128, event: &TrackedEvent, document: DocumentSlot) -> Option<FiledReport> {
         let report = event.report.as_ref().filter(|_| event.voids == 0)?;
         let mut filed = FiledReport::of_event(id, report, self.clock.utc().0)?;
         filed.booked = event.standing().cloned().collect();
@@ -98,7 +99,8 @@ impl Inventory {
     pub(crate) fn finish_adoption(&mut self, step: &mut Step, file: &mut OpenFile) {
         let document = file.document;
         for id in std::mem::take(&mut file.adopted) {
-            let (Some(mut event), Some(report)) = (self.recent.event(id).cloned(), file.report_mut(id))
+            let (Some(mut event), Some(report)) =
+                (self.recent.events().get(id).cloned(), file.report_mut(id))
             else {
                 continue;
             };
@@ -108,14 +110,14 @@ impl Inventory {
             }
             self.mark_document(filed_event_id(id), document);
             if let Some(reported) = &event.report {
-                self.follow_prepaid(step, id, reported.clone(), std::mem::take(&mut event.handed_over));
+                self.track_prepaid(step, id, reported.clone(), std::mem::take(&mut event.handed_over));
             }
             event.booked.retain(|it| !it.is_reversed && !adopted.contains(&it.seq));
             let goods = self.units_in(&report.goods);
             event.paired.retain(|(row, _)| goods.of(&self.row_key(self.current_slot(*row))) == 0);
             event.first_booked.clear();
             event.is_pending &= !event.booked.is_empty() || !event.paired.is_empty();
-            self.follow(step, id, event);
+            self.track_event(step, id, event);
         }
     }
 
@@ -129,12 +131,12 @@ impl Inventory {
             .filter(|it| it.has_conflict && !it.conflicts(file.explains_returns))
         {
             report.has_conflict = false;
-            let mut event = self.recent.event(report.id).cloned().unwrap_or_default();
+            let mut event = self.recent.events().get(report.id).cloned().unwrap_or_default();
             if event.report.is_none() {
                 event.report = report.goods.first().map(|line| report.as_event(&line.store, document));
             }
             if event.report.is_some() {
-                self.follow(step, report.id, Followed { is_settled: true, ..event });
+                self.track_event(step, report.id, TrackedEvent { is_settled: true, ..event });
             }
         }
     }

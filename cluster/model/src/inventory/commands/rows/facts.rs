@@ -12,8 +12,7 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::commands::pairing::notices::notify_of_unknown_order;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::Happening;
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::recent::events::EventKind;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::timeline::BeyondWindow;
@@ -88,7 +87,7 @@ impl Inventory {
         if may_match
             || !matches!(
                 report.what,
-                Happening::Sale(None) | Happening::Return(None) | Happening::Delivery(_)
+                EventKind::Sale(None) | EventKind::Return(None) | EventKind::Delivery(_)
             )
         {
             let result = self.book_new_report(step, report.clone())?;
@@ -357,7 +356,9 @@ impl Inventory {
     pub(crate) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
         let time = time.map(|time| self.not_in_future(time));
         if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
-            self.set_mark(&Topic::IdleCount(self.rows.get(ix).number.get()));
+            let number = self.rows.get(ix).number.get();
+            let seq = self.clock.last_seq;
+            self.recent_mut().idle_counts().set(number, seq);
         }
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         let row = (ix, self.row_names(ix));

@@ -7,7 +7,8 @@ use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::clock::MAX_CLOCK_STEP_MS;
-use crate::inventory::tables::recent::{Class, Memo, RedatedCount, Topic};
+use crate::inventory::tables::recent::Class;
+use crate::inventory::tables::recent::typed::RedatedCount;
 use crate::inventory::tables::slots::RowSlot;
 use crate::{CountTime, ItemId, Reason, RowKey, StoreId, UtcMillis, notice_id};
 
@@ -44,7 +45,7 @@ impl Inventory {
             if position < Class::Redated.limit() {
                 let original = earlier.get(&ix).map_or(count, |&(original, _)| original);
                 let record = RedatedCount { row: ix, original: Some(original), moved: Some(moved) };
-                self.set_memo(Topic::Redated(ix).id(), Some(Memo::Redated(Box::new(record))));
+                self.recent_mut().redated().set(ix, record);
             }
         }
     }
@@ -56,7 +57,7 @@ impl Inventory {
             let moved_ms = original.recorded_utc().0.saturating_sub(moved.recorded_utc().0);
             if step_ms >= moved_ms.saturating_sub(MAX_CLOCK_STEP_MS) && !self.is_in_future(original) {
                 self.replace_latest_count(ix, original);
-                self.set_memo(Topic::Redated(ix).id(), None);
+                self.recent_mut().redated().remove(ix);
             }
         }
     }

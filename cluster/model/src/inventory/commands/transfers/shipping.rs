@@ -7,7 +7,6 @@ use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::op::requests::Shipment;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
-use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
 use crate::inventory::tables::transfers::Transfer;
@@ -78,7 +77,7 @@ impl Inventory {
         if let Timing::Fact { occurred_at } = timing
             && occurred_at <= self.clock.utc().0
         {
-            self.set_memo(Topic::Departure(transfer).id(), Some(Memo::Time(occurred_at)));
+            self.recent_mut().departure_times().set(transfer, occurred_at);
         }
     }
 
@@ -87,11 +86,11 @@ impl Inventory {
         let transfer = self.transfers.get(ix);
         if let (Some(_), Some(reference)) = (transfer.blocked(), &transfer.tagged.reference) {
             let to = self.row_key(transfer.to);
-            let topic = Topic::Reference(&to.store, &to.item, reference);
-            let earlier = self.recent.blocked_transfers(&topic).iter().copied();
+            let key = (&to.store, &to.item, &reference.clone());
+            let earlier = self.recent.blocked_transfers().list(key).iter().copied();
             let transfers =
                 [transfer.id].into_iter().chain(earlier).take(MAX_BLOCKED_PER_REFERENCE).collect();
-            self.set_memo(topic.id(), Some(Memo::Blocked(transfers)));
+            self.recent_mut().blocked_transfers().set(key, transfers);
         }
     }
 

@@ -4,7 +4,7 @@
 use crate::inventory::state::Inventory;
 use crate::version::Rules;
 
-use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Topic};
+use crate::inventory::tables::recent::MAX_ORDERS_PER_REFERENCE;
 use crate::types::commands::key::{
     event_id, event_key, payment_refund_id, refused_event_id, reinstated_id, reversal_id,
 };
@@ -102,7 +102,7 @@ impl Inventory {
         };
         let reversals = command.originals().iter().map(|original| reversal_id(original.seq));
         let event = command.event().map(|(store, event)| event_key(store, event, 0).id);
-        let reinstated = event.filter(|&id| self.recent.event(id).is_some()).map(reinstated_id);
+        let reinstated = event.filter(|&id| self.recent.events().get(id).is_some()).map(reinstated_id);
         let discarded = match command.plain() {
             Command::DeadLetter { letter, action: LetterAction::Remove } => self.discarded_event(*letter),
             _ => None,
@@ -145,7 +145,8 @@ impl Inventory {
         &self,
         command: &'a Command,
     ) -> impl Iterator<Item = ArchiveId> + use<'a> {
-        let voided = command.voided_event().and_then(|id| self.recent.event(self.recent.chain(id).last()?));
+        let voided =
+            command.voided_event().and_then(|id| self.recent.events().get(self.recent.chain(id).last()?));
         let rung_up = order_reference(command, self.rules())
             .map_or_else(Vec::new, |(store, reference)| self.orders_to_ring_up(store, reference));
         command
@@ -177,8 +178,8 @@ impl Inventory {
         let in_memory = in_memory
             .map(|(_, ix)| self.orders.get(ix))
             .filter(|it| it.reference.as_ref() == Some(reference));
-        let archived = [Some(store), None]
-            .map(|store| self.recent.archived_orders(&Topic::OrderReference(store, reference)));
+        let archived =
+            [Some(store), None].map(|store| self.recent.archived_orders().list((store, reference)));
         in_memory.map(|order| order.id).chain(archived.concat()).collect()
     }
 }

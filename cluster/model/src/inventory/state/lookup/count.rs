@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::clock::MAX_CLOCK_STEP_MS;
-use crate::inventory::tables::followed::Happening;
+use crate::inventory::tables::recent::events::EventKind;
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::{
@@ -59,8 +59,8 @@ impl Inventory {
             (command.occurred_at(), command.options().tagged.seq_is_last_seen);
         let (store, item, kind) = if let Some(voided) = command.voided_event() {
             // Voiding the void of a count books that count again.
-            let report = self.recent.event(self.recent.chain(voided).last()?)?.report.as_ref()?;
-            let Happening::Count { ref item, counted, as_of_seq, seq_is_last_seen: is_seen } = report.what
+            let report = self.recent.events().get(self.recent.chain(voided).last()?)?.report.as_ref()?;
+            let EventKind::Count { ref item, counted, as_of_seq, seq_is_last_seen: is_seen } = report.what
             else {
                 return None;
             };

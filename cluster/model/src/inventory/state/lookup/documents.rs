@@ -1,8 +1,7 @@
 //! The documents whose reports a command may change although it does not name them by id. They may be archived.
 
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening};
-use crate::inventory::tables::recent::{Memo, Topic};
+use crate::inventory::tables::recent::events::{EventKind, TrackedEvent};
 use crate::types::commands::key::{filed_event_id, filed_record_id};
 use crate::{
     ArchiveId, Command, FactKind, ItemId, ItemRef, ReceiptKind, Reference, StoreEventKind, StoreId, Target,
@@ -28,14 +27,14 @@ impl Inventory {
         }
     }
 
-    /// The documents that a followed event names by id or by reference.
-    pub(crate) fn documents_of_event(&self, event: &Followed) -> Vec<ArchiveId> {
+    /// The documents that a tracked event names by id or by reference.
+    pub(crate) fn documents_of_event(&self, event: &TrackedEvent) -> Vec<ArchiveId> {
         let Some(report) = &event.report else { return Vec::new() };
         match (&report.what, &report.reference) {
-            (Happening::NamedSale(order), _) => {
+            (EventKind::NamedSale(order), _) => {
                 self.orders_to_ring_up(&report.store, Some(order)).into_iter().map(ArchiveId::Order).collect()
             }
-            (Happening::Delivery(None), Some(reference)) => report
+            (EventKind::Delivery(None), Some(reference)) => report
                 .goods
                 .iter()
                 .flat_map(|(item, _)| self.deliveries_named(&report.store, item, reference))
@@ -83,10 +82,7 @@ impl Inventory {
     pub(crate) fn deliveries_beside(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
         let (to, reference) = match self.transfers.find(id).map(|ix| self.transfers.get(ix)) {
             Some(transfer) => (transfer.to, transfer.tagged.reference.as_ref()?),
-            None => match self.recent.get(Topic::SharedReference(id).id())? {
-                Memo::Reference(to, reference) => (*to, reference),
-                _ => return None,
-            },
+            None => self.recent.shared_references().get(id).map(|(to, reference)| (*to, reference))?,
         };
         let row = self.row_key(to);
         Some(self.deliveries_named(&row.store, &row.item, reference))
@@ -128,11 +124,9 @@ impl Inventory {
         let Some(row) = row else { return Vec::new() };
         let key = spelling_key(reference.as_str());
         let mut ids = Vec::new();
-        for &row in self.recent.merged_rows(row).iter().chain([&row]) {
+        for &row in self.recent.merged_rows().list(row).iter().chain([&row]) {
             ids.extend(self.transfers.with_reference(row, reference).map(|ix| self.transfers.get(ix).id));
-            ids.extend(
-                self.recent.archived_deliveries(&Topic::Deliveries(row, &key)).iter().map(|(_, id)| *id),
-            );
+            ids.extend(self.recent.archived_deliveries().list((row, &key)).iter().map(|(_, id)| *id));
         }
         ids.into_iter().map(ArchiveId::Transfer).collect()
     }

@@ -77,7 +77,7 @@ impl History<'_> {
             Command::Reverse(reverse) => self.wanted_record(reverse.seq),
             command => {
                 let id = self.recent.chain(command.voided_event()?).last()?;
-                match self.recent.event(id).map(|event| &event.booked[..]) {
+                match self.recent.events().get(id).map(|event| &event.booked[..]) {
                     Some(&[Original { kind: MovementKind::Counted, seq, .. }]) => Wanted::Event(seq, seq),
                     Some(booked) => Wanted::Known(booked.to_vec()),
                     None => self

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::slots::RowSlot;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{
     Actor, ArchiveId, DeadLetterId, EventId, HoldId, ItemId, OrderId, Original, Quantity, Reason, Reference,
     Seq, StoreId, TransferId, UtcMillis, notice_id,
@@ -18,7 +18,7 @@ pub struct Report {
     pub store: StoreId,
     pub event: Option<EventId>,
     pub occurred_at: Option<UtcMillis>,
-    pub what: Happening,
+    pub what: EventKind,
     pub goods: Vec<(ItemId, Quantity)>,
     pub actor: Option<Actor>,
     pub reason: Option<Reason>,
@@ -52,7 +52,7 @@ pub enum Sender {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Happening {
+pub enum EventKind {
     /// With an order, a hand-over.
     Sale(Option<OrderId>),
     Delivery(Option<TransferId>),
@@ -73,7 +73,7 @@ pub enum Happening {
     },
 }
 
-impl Happening {
+impl EventKind {
     pub fn document(&self) -> Option<ArchiveId> {
         match *self {
             Self::Sale(order) | Self::Return(order) | Self::Void(_, order) => order.map(ArchiveId::Order),
@@ -99,7 +99,7 @@ pub struct PrepaidLine {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Followed {
+pub struct TrackedEvent {
     /// `None` until an event arrives that has been voided already.
     pub report: Option<Report>,
     /// The number of its voids that are not voided themselves. It is booked while there is none.
@@ -120,7 +120,7 @@ pub struct Followed {
     pub is_settled: bool,
 }
 
-impl Followed {
+impl TrackedEvent {
     /// Takes the current booking as the first. `last` is the record that its response has named.
     pub fn first_booked_until(mut self, last: Seq) -> Self {
         let others = self.booked.iter().filter(|it| it.seq < last);
@@ -146,8 +146,8 @@ impl Followed {
     pub fn pairing_order(&self) -> Option<OrderId> {
         let report = self.report.as_ref()?;
         match report.what {
-            Happening::Sale(order) if report.is_rung_up() || !self.paired.is_empty() => order,
-            Happening::Return(order) => order,
+            EventKind::Sale(order) if report.is_rung_up() || !self.paired.is_empty() => order,
+            EventKind::Return(order) => order,
             _ => None,
         }
     }
@@ -157,7 +157,7 @@ impl Followed {
     }
 
     pub fn voided_event(&self) -> Option<u128> {
-        if let Happening::Void(id, _) = self.report.as_ref()?.what { Some(id) } else { None }
+        if let EventKind::Void(id, _) = self.report.as_ref()?.what { Some(id) } else { None }
     }
 
     pub fn notice(&self) -> Option<DeadLetterId> {
