@@ -19,6 +19,7 @@ mod op;
 mod orders;
 mod pairing;
 mod perform;
+mod receipt_guesses;
 mod retry;
 mod rows;
 mod stocktakes;

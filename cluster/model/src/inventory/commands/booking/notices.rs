@@ -4,8 +4,8 @@ use super::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{
-    CauseCode, DeadLetterId, Direction, LetterAction, LetterBody, LetterCause, LetterKind, Reason, StoreId,
-    notice_id,
+    CauseCode, DeadLetterId, Direction, ItemId, LetterAction, LetterBody, LetterCause, LetterKind, Reason,
+    StoreId, notice_id,
 };
 
 pub enum Notice {
@@ -26,6 +26,27 @@ impl Notice {
 
 pub fn notice_cause(code: &'static str) -> LetterCause {
     LetterCause::new(LetterKind::Notice, CauseCode::from_static(code))
+}
+
+pub fn cause_about(code: &'static str, item: &ItemId) -> LetterCause {
+    LetterCause { item: Some(item.clone()), ..notice_cause(code) }
+}
+
+/// Raises a notice about an item. `body` gets its code and the item.
+pub fn raise(
+    step: &mut Step,
+    id: DeadLetterId,
+    store: &StoreId,
+    cause: LetterCause,
+    mut body: serde_json::Value,
+    text: &str,
+) {
+    body["notice"] = cause.code.as_str().into();
+    body["itemId"] = cause.item.as_ref().map(ItemId::as_str).into();
+    // The bytes enter the digest, so they must not depend on the features of serde_json.
+    body.sort_all_objects();
+    let reason = Reason::new(format!("{}: {text}", cause.code)).expect("the text has only ids and numbers");
+    step.notices.push(Notice::raise(id, store.clone(), cause, reason, body.to_string()));
 }
 
 impl Inventory {

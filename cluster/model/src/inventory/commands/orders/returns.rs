@@ -7,7 +7,7 @@ use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::OrderReturn;
-use crate::inventory::commands::pairing::units::Units;
+use crate::inventory::commands::pairing::shares::units::Units;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};

@@ -1,7 +1,7 @@
 //! Files a store's report with its order or its deliveries. What has no such document is booked at once, and waits for one.
 
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
-use super::units::row_of;
+use super::shares::units::row_of;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::events::{EventKind, Report, Sender, TrackedEvent};

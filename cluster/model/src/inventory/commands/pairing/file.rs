@@ -1,6 +1,6 @@
 //! Reads and writes the reports of a document, and leaves the markers by which a void or a reversal finds that document again.
 
-use super::units::{Units, row_of};
+use super::shares::units::{Units, row_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
@@ -158,7 +158,7 @@ impl Inventory {
         }
     }
 
-    pub(super) fn document_id(&self, document: DocumentSlot) -> ArchiveId {
+    pub(crate) fn document_id(&self, document: DocumentSlot) -> ArchiveId {
         match document {
             DocumentSlot::Order(ix) => ArchiveId::Order(self.orders.get(ix).id),
             DocumentSlot::Transfer(ix) => ArchiveId::Transfer(self.transfers.get(ix).id),
@@ -173,7 +173,7 @@ impl Inventory {
     }
 
     /// The reports that a document has stored, on their current rows.
-    pub(super) fn stored_file(&self, document: DocumentSlot) -> OpenFile {
+    pub(crate) fn stored_file(&self, document: DocumentSlot) -> OpenFile {
         let mut content = self.packed_reports(document).unpack();
         if self.catalog.has_aliases() {
             for report in &mut content.reports {
@@ -196,7 +196,7 @@ impl Inventory {
     }
 
     /// Whether a file can take another report with this many lines.
-    pub(super) fn has_room(&self, file: &OpenFile, lines: usize) -> bool {
+    pub(crate) fn has_room(&self, file: &OpenFile, lines: usize) -> bool {
         let reports = &file.content.reports;
         let document_lines = match file.document {
             DocumentSlot::Order(ix) => self.holds.get(self.hold_of(ix)).lines.len(),
@@ -260,7 +260,7 @@ impl Inventory {
     }
 
     /// A marker is a record in the table of store events, so it is archived like the event's own id.
-    pub(super) fn mark_document(&mut self, marker: u128, document: DocumentSlot) {
+    pub(crate) fn mark_document(&mut self, marker: u128, document: DocumentSlot) {
         if self.events.find(marker).is_none() {
             self.remember_event(marker, 0, StoredOutcome::pointing_to(self.document_id(document)));
         }

@@ -1,32 +1,50 @@
-//! One act is booked once, however many systems report it.
+//! Pairing books one act once, however many systems report it.
 //!
-//! An order or a transfer keeps every report of its hand-overs, returns and receipts. What is booked is a function of that set:
+//! When a customer collects an order, up to three *reporters* may say so: the staff's phone, the till and the shop's own system. Their
+//! reports share no id, arrive in any order, and may each cover only a part of the goods. So an order or a transfer, here called a
+//! *document*, keeps every report of its hand-overs, returns and receipts in a *file*, and what is booked is a function of that file.
 //!
-//! ```text
-//! events, requests, retraction   add or remove one report
-//! tally, returns                 give each report its share: the units that no earlier report accounts for
-//! orders, deliveries             decide how many of those the document takes
-//! booking                        books again each report whose share has changed
-//! ```
+//! A report's *share* is the units that no earlier report accounts for. The document *covers* as many of them as it has, and the rest
+//! are booked without it.
 //!
-//! The order of arrival therefore does not matter, and a void only removes a report.
+//! # Example
+//!
+//! An order has five mugs in Leeds. Staff hand over three, and forget to scan the other two. The customer takes a sixth from the shelf,
+//! and the till rings up all six under the order's number. Half an hour later the shop marks the order as fulfilled. Each reporter
+//! names itself, so together they stand for the largest of their totals:
+//!
+//! | occurred | reporter | reported | largest total so far | share | covered by the order | plain sale |
+//! |---|---|---|---|---|---|---|
+//! | 10:00 | staff | 3 | 3 | 3 | 3 | 0 |
+//! | 10:02 | till | 6 | 6 | 3 | 2 | 1 |
+//! | 10:30 | shop | 5 | 6 | 0 | 0 | 0 |
+//!
+//! Fourteen mugs were reported, and six leave the books: five with the order, and one as a plain sale.
+//!
+//! The reports count in the order in which they occurred. If the till's arrives first, its share is 6, of which the order covers 5.
+//! When the staff's arrives, the till's booking is reversed and both are booked as in the table. A void only takes a report out of
+//! the file: without the till's, the staff keep their 3 and the shop's share becomes 2. `shares/tests.rs` runs this example.
+//!
+//! # The steps
+//!
+//! | step | modules | job |
+//! |---|---|---|
+//! | file | [`events`], [`requests`], [`retraction`], [`waiting`] | add a report to the document's [`mod@file`], or remove one |
+//! | decide | [`shares`] | compute every report's share, without reading the state |
+//! | book | [`booking`] | reverse and book again each report whose share has changed |
+//! | notify | [`notices`], [`doubts`] | raise a notice where the reports may not describe the same goods |
+//!
+//! Receipts that cannot be paired all stay booked. [`super::receipt_guesses`] raises a notice if they look like one delivery.
 
-mod booking;
-mod cover;
-mod deliveries;
-mod double_receipts;
+pub mod booking;
+mod doubts;
 pub mod events;
 pub mod file;
-pub mod moved;
 pub mod notices;
-mod orders;
+mod quantities;
 mod references;
 pub mod requests;
 mod retraction;
-mod returns;
-mod tally;
+pub mod shares;
 mod totals;
-mod unannounced;
-pub mod units;
-mod unpaid;
 mod waiting;

@@ -3,10 +3,10 @@
 use serde_json::json;
 
 use super::file::{DocumentSlot, OpenFile};
-use super::tally::Tally;
-use super::units::Units;
+use super::shares::tally::Tally;
+use super::shares::units::Units;
 use crate::collections::btree::set_of;
-use crate::inventory::commands::booking::notices::{Notice, notice_cause};
+use crate::inventory::commands::booking::notices::{Notice, cause_about, raise};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::state::Inventory;
@@ -15,8 +15,7 @@ use crate::inventory::tables::recent::{Class, REVIEW_DELAY_MS};
 use crate::inventory::tables::reports::{Act, Doubt, FiledReport, Review};
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{
-    ArchiveId, ClusterTime, DeadLetterId, ItemId, LetterCause, OrderId, Reason, Reporter, RowKey, StoreId,
-    notice_id,
+    ArchiveId, ClusterTime, DeadLetterId, ItemId, LetterCause, OrderId, Reporter, RowKey, StoreId, notice_id,
 };
 
 const HANDED_OVER_ELSEWHERE: &str = "handed_over_elsewhere";
@@ -75,26 +74,6 @@ fn letter_of(code: &str, document: ArchiveId) -> DeadLetterId {
     notice_id(code, &name_of(document).1)
 }
 
-pub(super) fn cause_about(code: &'static str, item: &ItemId) -> LetterCause {
-    LetterCause { item: Some(item.clone()), ..notice_cause(code) }
-}
-
-pub(super) fn raise(
-    step: &mut Step,
-    id: DeadLetterId,
-    store: &StoreId,
-    cause: LetterCause,
-    mut body: serde_json::Value,
-    text: &str,
-) {
-    body["notice"] = cause.code.as_str().into();
-    body["itemId"] = cause.item.as_ref().map(ItemId::as_str).into();
-    // The bytes enter the digest, so they must not depend on the features of serde_json.
-    body.sort_all_objects();
-    let reason = Reason::new(format!("{}: {text}", cause.code)).expect("the text has only ids and numbers");
-    step.notices.push(Notice::raise(id, store.clone(), cause, reason, body.to_string()));
-}
-
 impl Inventory {
     fn notify_about(
         &self,
@@ -117,7 +96,7 @@ impl Inventory {
     }
 
     /// Raises, schedules or closes the notice that two reporters may each have seen a different part.
-    pub(super) fn review_agreement(
+    pub(crate) fn review_agreement(
         &mut self,
         step: &mut Step,
         document: ArchiveId,
@@ -128,7 +107,7 @@ impl Inventory {
     }
 
     /// Replaces a document's `known` finding, and its notice.
-    pub(super) fn schedule_review(
+    pub(crate) fn schedule_review(
         &mut self,
         step: &mut Step,
         document: ArchiveId,
@@ -201,7 +180,7 @@ impl Inventory {
     }
 
     /// Tells of goods that have left one store while the order has them in another, which may ship them too, or has their substitute.
-    pub(super) fn review_stray_goods(
+    pub(crate) fn review_stray_goods(
         &self,
         step: &mut Step,
         ix: OrderSlot,
@@ -238,7 +217,7 @@ impl Inventory {
         file.content.stray_goods = found;
     }
 
-    pub(super) fn notify_of_full_file(&self, step: &mut Step, document: DocumentSlot, report: &FiledReport) {
+    pub(crate) fn notify_of_full_file(&self, step: &mut Step, document: DocumentSlot, report: &FiledReport) {
         if let Some(line) = report.goods.first() {
             let text =
                 "has too many reports to pair, so further ones are booked as further goods. Count its items";
@@ -252,7 +231,7 @@ impl Inventory {
         }
     }
 
-    pub(super) fn notify_of_early_sale(&self, step: &mut Step, order: OrderId, report: &Report) {
+    pub(crate) fn notify_of_early_sale(&self, step: &mut Step, order: OrderId, report: &Report) {
         if let Some((item, _)) = report.goods.first() {
             let text = "has the number of a receipt from hours before it, which was booked as a plain sale. Check the till's clock";
             self.notify_about(

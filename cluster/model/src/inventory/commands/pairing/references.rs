@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::units::row_of;
+use super::shares::units::row_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::events::{EventKind, Report, Sender};
@@ -58,7 +58,7 @@ impl Inventory {
         report
     }
 
-    pub(super) fn named_sale(&self, report: &Report, reference: &Reference) -> EventKind {
+    pub(crate) fn named_sale(&self, report: &Report, reference: &Reference) -> EventKind {
         let found = self.best_order(report, reference, Fit::None, i64::MAX);
         let order = found.or_else(|| reference.as_str().trim().parse().ok());
         order.map_or_else(|| EventKind::NamedSale(reference.clone()), |order| EventKind::Sale(Some(order)))

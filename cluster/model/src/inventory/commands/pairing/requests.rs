@@ -1,11 +1,11 @@
 //! Fulfillments, returns and receipts that arrive as requests on their document. Unlike a store's event, such a request can be
 //! refused. One that says neither who reports nor when asks for a decision, and must fit the open units.
 
-use super::deliveries::expected_units;
+use super::booking::deliveries::expected_units;
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
-use super::returns::returned_to;
-use super::tally::tallied_units;
-use super::units::{Units, line_of, row_of};
+use super::shares::returns::returned_to;
+use super::shares::tally::tallied_units;
+use super::shares::units::{Units, line_of, row_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::Timing;

@@ -2,7 +2,7 @@
 
 use super::booking::{Unbooking, reversible_groups};
 use super::file::{DocumentSlot, OpenFile};
-use super::units::{line_of, row_of};
+use super::shares::units::{line_of, row_of};
 use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};

@@ -2,7 +2,7 @@
 //! reported from further ones.
 
 use super::file::{DocumentSlot, OpenFile};
-use super::units::{Units, row_of};
+use super::shares::units::{Units, row_of};
 use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::events::documents::unused_id;
@@ -39,7 +39,7 @@ impl OpenFile {
     }
 
     /// By row, the units that only others have reported, and with which the next report of `reporter` is paired.
-    pub(super) fn reported_by_others(&self, reporter: Reporter, act: Act) -> Units {
+    pub(crate) fn reported_by_others(&self, reporter: Reporter, act: Act) -> Units {
         let mut largest = Units::default();
         let mut own = Units::default();
         for total in self.pairable_totals(act) {
@@ -54,7 +54,7 @@ impl OpenFile {
 
 impl Inventory {
     /// If the totals of an open document change and nothing else does, an empty record tells the feed.
-    pub(super) fn store_file(&mut self, step: &mut Step, file: &OpenFile) {
+    pub(crate) fn store_file(&mut self, step: &mut Step, file: &OpenFile) {
         let packed = PackedReports::of(&file.content);
         match file.document {
             document if packed == *self.packed_reports(document) => {}
@@ -123,7 +123,7 @@ impl Inventory {
     }
 
     /// Writes a record on a transfer that changes no balance.
-    pub(super) fn announce_report(&mut self, step: &mut Step, by: Attribution<'_>, ix: TransferSlot) {
+    pub(crate) fn announce_report(&mut self, step: &mut Step, by: Attribution<'_>, ix: TransferSlot) {
         let transfer = self.transfers.get(ix);
         self.book_transfer(step, by, transfer.id, transfer.to, MovementKind::Expected, 0);
         self.annotate_incoming(step, ix);

@@ -2,7 +2,7 @@
 //! kept in the table of recent records join it in the same way.
 
 use super::file::{DocumentSlot, OpenFile};
-use super::units::{Units, row_of};
+use super::shares::units::{Units, row_of};
 use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
@@ -122,7 +122,7 @@ impl Inventory {
     }
 
     /// Closes the notice of each event that its document now covers.
-    pub(super) fn close_conflicts(&mut self, step: &mut Step, file: &mut OpenFile) {
+    pub(crate) fn close_conflicts(&mut self, step: &mut Step, file: &mut OpenFile) {
         let document = self.document_id(file.document);
         for report in file
             .content

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::units::{Units, line_of, row_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::op::requests::Terms;
+use crate::inventory::commands::pairing::shares::units::{Units, line_of, row_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{HoldId, ItemId, Line, Metadata, Reason, RowKey, codec};
@@ -72,7 +72,7 @@ impl Inventory {
         moves
     }
 
-    pub(super) fn reclaim_for_hand_over(&mut self, step: &mut Step, ix: OrderSlot, needed: &Units) {
+    pub(crate) fn reclaim_for_hand_over(&mut self, step: &mut Step, ix: OrderSlot, needed: &Units) {
         let moves = self.moves_back(ix, needed);
         let earlier = self.orders.get(ix).tagged.rare.reclaimed.clone();
         if self.move_units(step, ix, &moves, "handed over by the earlier store") {
@@ -81,7 +81,7 @@ impl Inventory {
     }
 
     /// Moves reclaimed units away again if their hand-over no longer stands. Returns whether any have moved.
-    pub(super) fn give_back_reclaimed(&mut self, step: &mut Step, ix: OrderSlot) -> bool {
+    pub(crate) fn give_back_reclaimed(&mut self, step: &mut Step, ix: OrderSlot) -> bool {
         let reclaimed = &self.orders.get(ix).tagged.rare.reclaimed;
         if reclaimed.is_empty() {
             return false;

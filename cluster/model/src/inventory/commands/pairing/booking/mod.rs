@@ -1,9 +1,16 @@
 //! Books the shares of filed reports, and takes back those that have changed. A reversal and the booking that replaces it occur at
 //! the times of their reports, so counts in between stay right.
 
+mod cover;
+pub mod deliveries;
+pub mod moved;
+mod orders;
+mod unannounced;
+mod unpaid;
+
 use super::file::{DocumentSlot, OpenFile};
-use super::tally::Tallies;
-use super::units::{Units, line_of, row_of};
+use super::shares::changed_shares;
+use super::shares::units::{line_of, row_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::events::matching::{MATCHED, MATCHED_REASON};
 use crate::inventory::commands::events::reopening::Reopening;
@@ -12,7 +19,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::events::EventKind;
 use crate::inventory::tables::reports::{Act, FiledReport, Share, Shares};
 use crate::types::commands::key::filed_record_id;
-use crate::{EventId, Original, Reason, ReasonCode, Refusal, RowKey, UtcMillis};
+use crate::{EventId, Original, Reason, ReasonCode, Refusal, UtcMillis};
 
 /// Why a report's booking is taken back.
 #[derive(Clone, Copy)]
@@ -22,29 +29,9 @@ pub enum Unbooking<'a> {
     Void(Attribution<'a>, &'a EventId),
 }
 
-/// By report, the shares that `tallies` give it. `cover` says how many of some units the document takes.
-pub fn shares_of(
-    file: &OpenFile,
-    tallies: &Tallies,
-    cover: &mut dyn FnMut(&RowKey, u64) -> u64,
-) -> Vec<Shares> {
-    let mut allotments = Vec::new();
-    for (row, tally) in tallies {
-        allotments.extend(tally.allotments.iter().filter(|it| it.units > 0).map(|it| (row, it)));
-    }
-    allotments.sort_by_key(|(_, it)| (it.claim.at_ms, it.claim.report));
-    let mut shares = vec![Shares::new(); file.content.reports.len()];
-    for (row, allotment) in allotments {
-        let share = shares[allotment.claim.report].entry(row.clone()).or_default();
-        share.units += allotment.units;
-        share.covered += cover(row, allotment.units - allotment.exchanged);
-    }
-    shares
-}
-
 impl Inventory {
     /// Gives each report of `act` its `wanted` shares.
-    pub(super) fn rebook_reports(
+    pub(crate) fn rebook_reports(
         &mut self,
         step: &mut Step,
         file: &mut OpenFile,
@@ -52,7 +39,8 @@ impl Inventory {
         mut wanted: Vec<Shares>,
     ) {
         let document = file.document;
-        let mut changed = self.reports_to_rebook(step, file, act, &mut wanted);
+        let is_reversible = |report: &FiledReport| self.check_unbookable(step, report).is_ok();
+        let mut changed = changed_shares(&file.content.reports, act, &mut wanted, &is_reversible);
         changed.sort_by_key(|&position| {
             let report = &file.content.reports[position];
             (report.occurred_at_ms, position)
@@ -76,42 +64,13 @@ impl Inventory {
         self.resume_picks(step, picks);
     }
 
-    /// The positions of the reports whose shares change. One that cannot be reversed any more, for example because its row has been
-    /// removed, keeps its units, and the others get that many fewer.
-    fn reports_to_rebook(&self, step: &Step, file: &OpenFile, act: Act, wanted: &mut [Shares]) -> Vec<usize> {
-        let reports = &file.content.reports;
-        let mut changed = Vec::new();
-        let mut kept = Units::default();
-        for (position, report) in reports.iter().enumerate() {
-            if report.act != act || report.shares == wanted[position] {
-                continue;
-            }
-            if self.check_unbookable(step, report).is_ok() {
-                changed.push(position);
-                continue;
-            }
-            for (row, share) in &report.shares {
-                kept.add(row, share.units.saturating_sub(wanted[position].get(row).map_or(0, |it| it.units)));
-            }
-        }
-        changed.retain(|&position| {
-            wanted[position].retain(|row, share| {
-                share.units -= kept.take(row, share.units);
-                share.covered = share.covered.min(share.units);
-                share.units > 0
-            });
-            wanted[position] != reports[position].shares
-        });
-        changed
-    }
-
-    pub(super) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
+    pub(crate) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
         reversible_groups(report.act, &report.booked)
             .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Reopen).map(drop))
     }
 
     /// Takes back all that is booked for a report which has passed [`Self::check_unbookable`].
-    pub(super) fn unbook_report(
+    pub(crate) fn unbook_report(
         &mut self,
         step: &mut Step,
         document: DocumentSlot,
@@ -160,7 +119,7 @@ impl Inventory {
     }
 
     /// Books the shares of a report at `time`, and lowers `covered` to what the document has taken.
-    pub(super) fn book_shares(
+    pub(crate) fn book_shares(
         &mut self,
         step: &mut Step,
         document: DocumentSlot,
@@ -198,7 +157,7 @@ impl Inventory {
     }
 
     /// Dates the movements from position `first` on, and records them as the booking of `report`.
-    pub(super) fn date_report(
+    pub(crate) fn date_report(
         &mut self,
         step: &mut Step,
         first: usize,

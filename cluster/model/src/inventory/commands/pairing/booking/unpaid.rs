@@ -3,8 +3,8 @@
 //! They are booked as a plain sale, and the order stops reserving them: its line shows them as confirmed. A payment reserves them again
 //! for a moment, and the order then takes the sale over. Without one, the order ends as any unpaid order does.
 
-use super::units::Units;
 use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::pairing::shares::units::Units;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot};
@@ -12,7 +12,7 @@ use crate::{HoldKind, MovementKind, OrderStatus, Reason, Refusal};
 
 impl Inventory {
     /// Lets an unpaid order reserve all of its units except those that were `sold`.
-    pub(super) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
+    pub(crate) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
         if self.orders.get(ix).status != OrderStatus::Placed {
             return;
         }

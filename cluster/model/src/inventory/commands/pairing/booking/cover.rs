@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::file::DocumentSlot;
-use super::units::{Units, line_of, row_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::events::documents::unused_id;
 use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
+use crate::inventory::commands::pairing::file::DocumentSlot;
+use crate::inventory::commands::pairing::shares::units::{Units, line_of, row_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::{OrderSlot, TransferSlot};
@@ -26,7 +26,7 @@ pub struct SuspendedPicks {
 
 impl Inventory {
     /// Returns the units of `lines` that the document has taken.
-    pub(super) fn cover_lines(
+    pub(crate) fn cover_lines(
         &mut self,
         step: &mut Step,
         document: DocumentSlot,
@@ -137,7 +137,7 @@ impl Inventory {
         Some(vec![line.clone()])
     }
 
-    pub(super) fn returnable_units(&self, ix: OrderSlot) -> Units {
+    pub(crate) fn returnable_units(&self, ix: OrderSlot) -> Units {
         let mut units = Units::default();
         for (row, qty) in self.returnable(ix) {
             units.add(&self.row_key(row), qty);
@@ -146,7 +146,7 @@ impl Inventory {
     }
 
     /// Leaves one fulfillment or return under the id of a request, with that request's content hash.
-    pub(super) fn keep_request_id(&mut self, ix: OrderSlot, report: &FiledReport) {
+    pub(crate) fn keep_request_id(&mut self, ix: OrderSlot, report: &FiledReport) {
         let Some((part, content)) = &report.part else { return };
         macro_rules! keep_newest {
             ($parts:expr, $id:expr) => {{
@@ -171,7 +171,7 @@ impl Inventory {
     }
 
     /// Lets the sale of an immediate order move to the time of its hand-over.
-    pub(super) fn date_prepaid_share(
+    pub(crate) fn date_prepaid_share(
         &mut self,
         step: &mut Step,
         ix: OrderSlot,

@@ -2,13 +2,13 @@
 //! tallied there if several reporters have named themselves.
 
 use super::deliveries::NEXT_DELIVERY_MS;
-use super::notices::TalliedLine;
-use super::tally::{Claim, DocumentLine, tally};
-use super::units::line_of;
 use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::{ArrivalChange, Attribution, Step};
 use crate::inventory::commands::events::matching::{MATCHED, MATCHED_REASON};
 use crate::inventory::commands::events::reversal::OnReturned;
+use crate::inventory::commands::pairing::notices::TalliedLine;
+use crate::inventory::commands::pairing::shares::tally::{Claim, DocumentLine, tally};
+use crate::inventory::commands::pairing::shares::units::line_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
 use crate::inventory::tables::recent::events::{EventKind, Report, TrackedEvent};

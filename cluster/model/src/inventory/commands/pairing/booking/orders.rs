@@ -1,21 +1,22 @@
 //! Brings an order in line with its reports. Goods that have left win over the order's state: a hand-over takes its own store's
 //! units, then units that were moved away from that store, and any excess is a plain sale.
 
-mod doubts;
-
-use super::booking::{Unbooking, shares_of};
-use super::file::OpenFile;
-use super::notices::{TalliedLine, disagreement_in};
-use super::tally::{DocumentLine, Tallies, VISIT_MS, claims_of, tallied_units, tally};
-use super::units::Units;
+use super::Unbooking;
 use crate::inventory::commands::booking::step::Step;
+use crate::inventory::commands::pairing::file::OpenFile;
+use crate::inventory::commands::pairing::notices::{TalliedLine, disagreement_in};
+use crate::inventory::commands::pairing::shares::hand_overs::{OrderLines, ordered_goods, tally_hand_overs};
+use crate::inventory::commands::pairing::shares::returns::{booked_returns, tally_returns};
+use crate::inventory::commands::pairing::shares::shares_of;
+use crate::inventory::commands::pairing::shares::tally::{Tallies, VISIT_MS, tallied_units};
+use crate::inventory::commands::pairing::shares::units::Units;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::reports::Act;
+use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{HoldKind, OrderStatus, Reporter, RowKey};
 
 impl Inventory {
-    pub(super) fn reconcile_order(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile) {
+    pub(crate) fn reconcile_order(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile) {
         let returns = self.tally_returns(&file.content.reports);
         let mut hand_overs = self.tally_hand_overs(ix, file, &returns);
         let unbooked = ordered_goods(&hand_overs).less(&file.covered(Act::HandOver));
@@ -46,7 +47,7 @@ impl Inventory {
             }
         }
         let returnable = self.by_item(&self.returnable_units(ix));
-        let returned = self.booked_returns(&returns);
+        let returned = booked_returns(&returns, &|item| self.final_id(item).clone());
         let mut lines = Vec::new();
         for (row, tally) in &hand_overs {
             // Beside a return, a store's much later report may be an exchange.
@@ -73,38 +74,31 @@ impl Inventory {
         self.settle_early_returns(step, self.orders.get(ix).id);
     }
 
-    pub(super) fn is_committed(&self, ix: OrderSlot) -> bool {
+    pub(crate) fn is_committed(&self, ix: OrderSlot) -> bool {
         self.holds.get(self.hold_of(ix)).kind == HoldKind::Committed
     }
 
     /// The fulfilled units for which the order has no report.
-    pub(super) fn unfiled_hand_overs(&self, ix: OrderSlot, file: &OpenFile) -> Units {
+    pub(crate) fn unfiled_hand_overs(&self, ix: OrderSlot, file: &OpenFile) -> Units {
         if !self.is_committed(ix) {
             return Units::default();
         }
         self.order_units(ix, |line| line.confirmed).less(&file.covered(Act::HandOver))
     }
 
-    pub(super) fn tally_hand_overs(&self, ix: OrderSlot, file: &OpenFile, returns: &Tallies) -> Tallies {
-        let ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
-        let unfiled = self.unfiled_hand_overs(ix, file);
-        let returns = self.booked_returns(returns);
-        let fulfilled = self.by_item(&self.order_units(ix, |line| line.confirmed));
-        let is_prepaid =
-            self.orders.get(ix).status == OrderStatus::Paid && !self.orders.get(ix).is_deferred();
-        let mut tallies = Tallies::new();
-        for (row, claims) in claims_of(&file.content.reports, |report| report.act == Act::HandOver) {
-            let returns = returns.get(self.final_id(&row.item)).map_or(&[][..], Vec::as_slice);
-            let line = DocumentLine {
-                act: Act::HandOver,
-                qty: ordered.of(&row),
-                unfiled: unfiled.of(&row),
-                has_left: is_prepaid || (ordered.of(&row) == 0 && fulfilled.of(self.final_id(&row.item)) > 0),
-                returns,
-            };
-            tallies.insert(row, tally(line, claims));
-        }
-        tallies
+    pub(crate) fn tally_hand_overs(&self, ix: OrderSlot, file: &OpenFile, returns: &Tallies) -> Tallies {
+        let order = self.orders.get(ix);
+        let lines = OrderLines {
+            ordered: self.order_units(ix, |line| line.reserved + line.confirmed),
+            unfiled: self.unfiled_hand_overs(ix, file),
+            fulfilled: self.by_item(&self.order_units(ix, |line| line.confirmed)),
+            is_prepaid: order.status == OrderStatus::Paid && !order.is_deferred(),
+        };
+        tally_hand_overs(&file.content.reports, &lines, returns, &|item| self.final_id(item).clone())
+    }
+
+    pub(crate) fn tally_returns(&self, reports: &[FiledReport]) -> Tallies {
+        tally_returns(reports, &|item| self.final_id(item).clone())
     }
 
     /// What the buyer has yet to get, if the order is at that stage.
@@ -124,7 +118,7 @@ impl Inventory {
         for (row, qty) in file.covered(Act::HandOver).iter() {
             capacity.add(row, qty);
         }
-        let wanted = shares_of(file, tallies, &mut |row, qty| capacity.take(row, qty));
+        let wanted = shares_of(&file.content.reports, tallies, &mut |row, qty| capacity.take(row, qty));
         self.rebook_reports(step, file, Act::HandOver, wanted);
     }
 
@@ -136,7 +130,9 @@ impl Inventory {
         for (item, qty) in self.by_item(&file.covered(Act::Return)).iter() {
             capacity.add(item, qty);
         }
-        let wanted = shares_of(file, tallies, &mut |row, qty| capacity.take(self.final_id(&row.item), qty));
+        let wanted = shares_of(&file.content.reports, tallies, &mut |row, qty| {
+            capacity.take(self.final_id(&row.item), qty)
+        });
         self.rebook_reports(step, file, Act::Return, wanted);
         self.review_returns(ix);
     }
@@ -183,15 +179,4 @@ impl Inventory {
             }
         }
     }
-}
-
-/// The goods that have left for the order, without those that replace returned ones.
-fn ordered_goods(hand_overs: &Tallies) -> Units {
-    let mut units = Units::default();
-    for (row, tally) in hand_overs {
-        for allotment in &tally.allotments {
-            units.add(row, allotment.units - allotment.exchanged);
-        }
-    }
-    units
 }

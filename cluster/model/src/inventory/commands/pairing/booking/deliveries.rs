@@ -3,12 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use super::booking::shares_of;
-use super::file::{DocumentSlot, OpenFile};
-use super::notices::TalliedLine;
-use super::tally::{DocumentLine, Tallies, Tally, claims_of, tally};
-use super::units::{Units, line_of};
 use crate::inventory::commands::booking::step::{ArrivalChange, Step};
+use crate::inventory::commands::pairing::file::{DocumentSlot, OpenFile};
+use crate::inventory::commands::pairing::notices::TalliedLine;
+use crate::inventory::commands::pairing::shares::receipts::{DeliveryLine, Vacancy, divide, tally_receipts};
+use crate::inventory::commands::pairing::shares::shares_of;
+use crate::inventory::commands::pairing::shares::tally::{Tallies, Tally};
+use crate::inventory::commands::pairing::shares::units::{Units, line_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
 use crate::inventory::tables::recent::events::TrackedEvent;
@@ -28,47 +29,25 @@ pub fn expected_units(transfer: &Transfer) -> u64 {
     (transfer.in_transit() + transfer.received).saturating_sub(transfer.excess())
 }
 
-/// What one of several deliveries can take of a receipt.
-struct Vacancy {
-    expected: u64,
-    booked: u64,
-    /// By reporter, its total.
-    totals: [u64; 3],
-    /// The time of its latest report.
-    latest_ms: Option<i64>,
-}
-
 impl Inventory {
     /// The received units for which a transfer has no report.
-    pub(super) fn unfiled_receipts(&self, ix: TransferSlot, file: &OpenFile) -> u64 {
+    pub(crate) fn unfiled_receipts(&self, ix: TransferSlot, file: &OpenFile) -> u64 {
         let transfer = self.transfers.get(ix);
         transfer.received.saturating_sub(file.covered(Act::Receipt).of(&self.row_key(transfer.to)))
     }
 
-    pub(super) fn tally_receipts(&self, ix: TransferSlot, file: &OpenFile) -> Tallies {
+    pub(crate) fn tally_receipts(&self, ix: TransferSlot, file: &OpenFile) -> Tallies {
         let transfer = self.transfers.get(ix);
-        let destination = self.row_key(transfer.to);
-        let mut tallies = Tallies::new();
-        for (row, mut claims) in claims_of(&file.content.reports, |_| true) {
-            let mut line = DocumentLine { act: Act::Receipt, ..DocumentLine::default() };
-            if row == destination {
-                line.qty = expected_units(transfer);
-                line.unfiled = self.unfiled_receipts(ix, file);
-            }
-            // Booking blocked goods again would block them again, although they may have been written off since.
-            if transfer.blocked().is_some() {
-                let mut latest_ms = i64::MIN;
-                for claim in &mut claims {
-                    latest_ms = latest_ms.max(claim.at_ms);
-                    claim.at_ms = latest_ms;
-                }
-            }
-            tallies.insert(row, tally(line, claims));
-        }
-        tallies
+        let delivery = DeliveryLine {
+            destination: self.row_key(transfer.to),
+            expected: expected_units(transfer),
+            unfiled: self.unfiled_receipts(ix, file),
+            is_blocked: transfer.blocked().is_some(),
+        };
+        tally_receipts(&file.content.reports, &delivery)
     }
 
-    pub(super) fn reconcile_transfer(&mut self, step: &mut Step, ix: TransferSlot, file: &mut OpenFile) {
+    pub(crate) fn reconcile_transfer(&mut self, step: &mut Step, ix: TransferSlot, file: &mut OpenFile) {
         let tallies = self.tally_receipts(ix, file);
         let transfer = self.transfers.get(ix);
         let destination = self.row_key(transfer.to);
@@ -82,7 +61,7 @@ impl Inventory {
                 with_excess.map(|it| totals[it.reporter as usize]).fold(expected, u64::max),
             );
         }
-        let wanted = shares_of(file, &tallies, &mut |row, qty| capacity.take(row, qty));
+        let wanted = shares_of(&file.content.reports, &tallies, &mut |row, qty| capacity.take(row, qty));
         self.rebook_reports(step, file, Act::Receipt, wanted);
         let transfer = self.transfers.get(ix);
         let movements = file.content.reports.iter().flat_map(|it| &it.booked).map(|it| it.seq).collect();
@@ -104,14 +83,14 @@ impl Inventory {
     }
 
     /// Whether a receipt without the transfer's id may be of its goods.
-    pub(super) fn can_have_brought(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
+    pub(crate) fn can_have_brought(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
         let transfer = self.transfers.get(ix);
         transfer.status != TransferStatus::Cancelled
             && self.recent.departure_times().get(transfer.id) <= Some(&UtcMillis(receipt.occurred_at_ms))
     }
 
     /// Opens the files of the deliveries to `row` with `reference`. `opened` is one of them that the caller has already.
-    pub(super) fn open_deliveries(
+    pub(crate) fn open_deliveries(
         &mut self,
         step: &mut Step,
         (row, reference): (RowSlot, &Reference),
@@ -133,7 +112,7 @@ impl Inventory {
     }
 
     /// Reconciles a transfer that has changed at `at_ms`. That can change which delivery another receipt belongs to.
-    pub(super) fn reconcile_delivery(
+    pub(crate) fn reconcile_delivery(
         &mut self,
         step: &mut Step,
         (ix, file): (TransferSlot, OpenFile),
@@ -154,13 +133,13 @@ impl Inventory {
         self.review_deliveries_at(step, ix, self.clock.utc().0.0);
     }
 
-    pub(super) fn review_deliveries_at(&mut self, step: &mut Step, ix: TransferSlot, at_ms: i64) {
+    pub(crate) fn review_deliveries_at(&mut self, step: &mut Step, ix: TransferSlot, at_ms: i64) {
         let file = self.open_file(DocumentSlot::Transfer(ix));
         let files = self.reconcile_delivery(step, (ix, file), at_ms);
         self.close_deliveries(step, files);
     }
 
-    pub(super) fn reconcile_deliveries(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
+    pub(crate) fn reconcile_deliveries(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
         if files.len() > 1 {
             self.divide_receipts(step, files, at_ms);
         }
@@ -169,7 +148,7 @@ impl Inventory {
         }
     }
 
-    pub(super) fn close_deliveries(&mut self, step: &mut Step, files: DeliveryFiles) -> Option<Seq> {
+    pub(crate) fn close_deliveries(&mut self, step: &mut Step, files: DeliveryFiles) -> Option<Seq> {
         files.into_iter().filter_map(|(_, file)| self.close_file(step, file)).max()
     }
 
@@ -244,42 +223,4 @@ impl Inventory {
             latest_ms: tally.map(|tally| tally.latest_ms),
         }
     }
-}
-
-/// By delivery, its part of a receipt. The units are first those that others have just reported, then those of open deliveries, and
-/// then those that others reported long ago, each oldest first. An excess goes to the last delivery that got any, or stays at `home`.
-fn divide(
-    receipt: &FiledReport,
-    mut qty: u64,
-    home: usize,
-    vacancies: &mut [Vacancy],
-    is_eligible: &dyn Fn(usize) -> bool,
-) -> Vec<u64> {
-    let is_near =
-        |it: &Vacancy| it.latest_ms.is_some_and(|at| at.abs_diff(receipt.occurred_at_ms) <= SAME_ARRIVAL_MS);
-    let limits: [&dyn Fn(&Vacancy) -> u64; 3] = [
-        &|it| if is_near(it) { it.booked } else { 0 },
-        &|it| if it.booked < it.expected { it.expected } else { 0 },
-        &|it| it.booked,
-    ];
-    let mut parts = vec![0; vacancies.len()];
-    let mut last = home;
-    for limit_of in limits {
-        for (position, vacancy) in
-            vacancies.iter_mut().enumerate().filter(|(position, _)| is_eligible(*position))
-        {
-            let reported = vacancy.totals[receipt.reporter as usize];
-            let units = limit_of(vacancy).saturating_sub(reported).min(qty);
-            if units > 0 {
-                vacancy.totals[receipt.reporter as usize] += units;
-                vacancy.booked = vacancy.booked.max(reported + units);
-                vacancy.latest_ms = vacancy.latest_ms.max(Some(receipt.occurred_at_ms));
-                parts[position] += units;
-                qty -= units;
-                last = position;
-            }
-        }
-    }
-    parts[last] += qty;
-    parts
 }
