@@ -9,7 +9,10 @@ use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::undo::Undo;
 use crate::types::replies::detail::MovementExtension;
-use crate::{Cause, MAX_TOTAL, Movement, MovementDetail, MovementKind, Record, Refusal, Seq, TaggedMovement};
+use crate::{
+    Cause, MAX_TOTAL, Movement, MovementDetail, MovementKind, ReasonCode, Record, Refusal, Seq,
+    TaggedMovement,
+};
 
 impl Inventory {
     /// Changes a row as a movement of this kind and quantity does, and appends the movement to the entry's output.
@@ -62,6 +65,18 @@ impl Inventory {
             self.set_extra(ix, extra);
         }
         let row = self.rows.get(ix);
+        debug_assert_eq!(
+            i128::from(row.on_hand()),
+            row.accounted(),
+            "a row's totals add up to on hand: {row:?}"
+        );
+        // Model version 7 strands units on removed rows, and the repair takes them from there.
+        let may_strand = || !self.rules().removed_rows_return || by.code == Some(ReasonCode::Repair);
+        debug_assert!(!row.removed || may_strand(), "a removed row has no movements");
+        debug_assert!(
+            extra.committed + extra.blocked <= row.reserved || may_strand(),
+            "committed and blocked units are reserved: {extra:?}, {row:?}"
+        );
         let level = extra.level(row);
         if level != level_before && self.rules().stock_signals {
             step.crossings.push(Crossing {
@@ -174,6 +189,10 @@ impl Inventory {
 fn apply_movement(row: &mut Row, extra: &mut RowExtra, kind: MovementKind, qty: i64) {
     use MovementKind as Kind;
     let units = qty.unsigned_abs();
+    debug_assert!(
+        qty >= 0 || matches!(kind, Kind::Adjusted | Kind::Counted | Kind::Expected | Kind::Reversed),
+        "the kind {kind:?} gives the direction of its {qty} units"
+    );
     match kind {
         Kind::Reserved | Kind::Blocked => {
             (row.available, row.reserved) = (row.available - qty, row.reserved + units);

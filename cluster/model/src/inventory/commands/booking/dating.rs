@@ -82,6 +82,8 @@ impl Inventory {
 
     /// Records that movement `seq` changed the goods of row `ix` at a stated time.
     pub(crate) fn note_change(&mut self, ix: RowSlot, seq: Seq, time: UtcMillis, delta: i64) {
+        debug_assert!(delta != 0, "the timeline has only changes of goods");
+        debug_assert!(seq.0 <= self.rows.get(ix).last_seq, "a movement is booked before it is dated");
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         let row = (ix, self.row_names(ix));
         self.timeline.push_change(&mut self.sums.keys, row, seq, time, delta);

@@ -18,9 +18,9 @@ use crate::inventory::tables::undo::Undo;
 use crate::types::commands::qualified::Scope;
 use crate::types::values::signal::StockLevel;
 use crate::{
-    Actor, ArchiveId, ArchivedRecord, Command, Description, ItemId, Movement, MovementDetail, MovementKind,
-    OrderEventKind, Original, QtyCounts, Reason, ReasonCode, Record, Reference, Refusal, Reporter, Request,
-    RowKey, Seq, StoreId,
+    Actor, ArchiveId, ArchivedRecord, Command, Description, HoldKind, ItemId, Movement, MovementDetail,
+    MovementKind, OrderEventKind, Original, QtyCounts, Reason, ReasonCode, Record, Reference, Refusal,
+    Reporter, Request, RowKey, Seq, StoreId, TransferStatus,
 };
 
 /// The context of the entry that is being applied, and its output so far.
@@ -213,6 +213,7 @@ impl Inventory {
 
     /// Adds a record with a new id to the table of store events, and updates the digest.
     pub(crate) fn remember_event(&mut self, id: u128, fingerprint: u64, outcome: StoredOutcome) {
+        debug_assert!(self.events.find(id).is_none(), "an event id is stored once");
         let record = DedupRecord { id, fingerprint, at: self.clock.now, outcome };
         self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Event));
         self.events.push(record);
@@ -221,6 +222,8 @@ impl Inventory {
 
     /// Adds a hold, updates the digest and returns the hold's slot.
     pub(crate) fn add_hold(&mut self, hold: Hold) -> HoldSlot {
+        debug_assert!(self.holds.find(hold.id).is_none(), "a hold id is used once");
+        debug_assert_hold(&hold);
         let ix = self.holds.insert(hold);
         self.undo.push(|| Undo::HoldAdded(ix));
         self.sums.holds = self.sums.holds.wrapping_add(self.hold_digest(self.holds.get(ix)));
@@ -229,6 +232,8 @@ impl Inventory {
 
     /// Adds a transfer, updates the digest and returns the transfer's slot.
     pub(crate) fn add_transfer(&mut self, transfer: Transfer) -> TransferSlot {
+        debug_assert!(self.transfers.find(transfer.id).is_none(), "a transfer id is used once");
+        debug_assert_transfer(&transfer);
         self.sums.transfers = self.sums.transfers.wrapping_add(self.transfer_digest(&transfer));
         let ix = self.transfers.insert(transfer);
         self.undo.push(|| Undo::TransferAdded(ix));
@@ -240,6 +245,7 @@ impl Inventory {
         let before = self.hold_digest(self.holds.get(ix));
         self.undo.push(|| Undo::Hold(ix, self.holds.get(ix).clone()));
         self.holds.change(ix, change);
+        debug_assert_hold(self.holds.get(ix));
         let after = self.hold_digest(self.holds.get(ix));
         self.sums.holds = self.sums.holds.wrapping_sub(before).wrapping_add(after);
     }
@@ -249,6 +255,7 @@ impl Inventory {
         let before = self.transfer_digest(self.transfers.get(ix));
         self.undo.push(|| Undo::Transfer(ix, self.transfers.get(ix).clone()));
         self.transfers.change(ix, change);
+        debug_assert_transfer(self.transfers.get(ix));
         let after = self.transfer_digest(self.transfers.get(ix));
         self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(after);
     }
@@ -263,4 +270,37 @@ impl Inventory {
         self.transfers.set_sums(item, sums);
         self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(sums.digest(name));
     }
+}
+
+/// What is true of a hold after every change, even within a command.
+fn debug_assert_hold(hold: &Hold) {
+    debug_assert!(
+        hold.lines.iter().all(|line| line.is_consistent()),
+        "a line uses at most what was granted: {hold:?}"
+    );
+    debug_assert!(hold.ended_by.is_none() || !hold.is_open(), "an ended hold reserves nothing: {hold:?}");
+    debug_assert!(
+        hold.kind == HoldKind::Reservation || hold.deadline().is_none(),
+        "only a reservation expires: {hold:?}"
+    );
+    debug_assert!(
+        hold.kind != HoldKind::Block || hold.order.is_none(),
+        "a block belongs to no order: {hold:?}"
+    );
+}
+
+/// What is true of a transfer after every change, even within a command.
+fn debug_assert_transfer(transfer: &Transfer) {
+    debug_assert!(transfer.is_consistent(), "no more units end than were shipped: {transfer:?}");
+    debug_assert!(transfer.excess() <= transfer.received, "an excess has been received: {transfer:?}");
+    let is_open = transfer.status == TransferStatus::Shipped;
+    debug_assert_eq!(
+        is_open,
+        transfer.ended_at.is_none(),
+        "only an ended transfer has an end time: {transfer:?}"
+    );
+    debug_assert!(
+        transfer.is_request() || is_open == (transfer.in_transit() > 0),
+        "a shipment is open while it has units in transit: {transfer:?}"
+    );
 }

@@ -34,6 +34,14 @@ pub const MATCHED_REASON: &str = "matched with its document";
 impl Inventory {
     /// Stores an event, and closes its notice if its conflict is over.
     pub(crate) fn track_event(&mut self, step: &mut Step, id: u128, mut event: TrackedEvent) {
+        debug_assert!(
+            !event.is_pending || (event.report.is_some() && event.voids == 0),
+            "only a standing report waits: {event:?}"
+        );
+        debug_assert!(
+            event.voids == 0 || event.standing().next().is_none(),
+            "a voided event has nothing booked: {event:?}"
+        );
         let has_room = |key| {
             let others = self.recent.events_under(key).filter(|(other, it)| *other != id && it.is_pending);
             let (events, lines) =
@@ -186,6 +194,8 @@ impl Inventory {
 
     /// Books an event that is not booked, and whose report has passed [`Self::check_report`].
     pub(crate) fn book_again(&mut self, step: &mut Step, id: u128, event: TrackedEvent) -> Option<Conflict> {
+        debug_assert_eq!(event.voids, 0, "a voided event is not booked");
+        debug_assert!(event.standing().next().is_none(), "an event is booked once: {event:?}");
         if !self.rules().filed_reports {
             return self.book_tracked_again(step, id, event);
         }
@@ -212,7 +222,10 @@ impl Inventory {
     }
 
     fn drop_movements(&mut self, step: &mut Step, id: u128, seqs: &BTreeSet<Seq>) {
-        let Some(mut event) = self.recent.events().get(id).cloned() else { return };
+        let Some(mut event) = self.recent.events().get(id).cloned() else {
+            debug_assert!(false, "the index has only stored events");
+            return;
+        };
         event.booked.iter_mut().for_each(|original| original.is_reversed |= seqs.contains(&original.seq));
         // A retry must not reach the rest of the event, if that is booked again.
         event.first_booked.retain(|(seq, _)| !seqs.contains(seq));

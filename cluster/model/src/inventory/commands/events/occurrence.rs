@@ -26,7 +26,10 @@ impl Inventory {
         }
         for record in &step.records[first..] {
             let Record::Order(event) = record else { continue };
-            let Some(ix) = self.orders.find(event.order) else { continue };
+            let Some(ix) = self.orders.find(event.order) else {
+                debug_assert!(false, "an order stays in memory during its command");
+                continue;
+            };
             if event.kind == OrderEventKind::Fulfilled {
                 self.note_part(ix, event.seq, occurred_at);
             } else if event.kind == OrderEventKind::Paid && !self.orders.get(ix).is_deferred() {
@@ -108,6 +111,7 @@ fn change(origins: &mut Origins, lines: &[Line], by: impl Fn(&mut Outstanding, u
 /// store `to` which they came back. Units without any hand-over stay where they are.
 fn attribute(origins: &mut Origins, lines: &[Line], to: Option<&StoreId>) -> Vec<Line> {
     let (item, mut rest) = (&lines[0].item, lines.iter().map(|line| line.qty.get()).sum::<u64>());
+    debug_assert!(lines.iter().all(|line| line.item == *item), "the lines are of one item");
     let (stores, mut taken) = (origins.entry(item.clone()).or_default(), BTreeMap::<StoreId, u64>::new());
     for (had_left, is_own) in [(true, true), (true, false), (false, true), (false, false)] {
         for (store, out) in stores.iter_mut().filter(|(store, _)| (Some(*store) == to) == is_own) {

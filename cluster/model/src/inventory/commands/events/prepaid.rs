@@ -27,6 +27,10 @@ impl Inventory {
         (lines, units): (&[MergedLine<'_>], &[u64]),
         has_waited: bool,
     ) -> Vec<PrepaidLine> {
+        debug_assert!(
+            !self.orders.get(order).is_deferred(),
+            "only the payment of an immediate order sells its goods"
+        );
         let hold = self.holds.get(self.hold_of(order));
         // The payment has sold the lines in turn, and nothing has changed the hold since.
         let sold = Vec::from_iter(hold.lines.iter().filter(|line| line.confirmed > 0).map(|line| line.row));

@@ -232,6 +232,10 @@ impl Inventory {
         Seq(last_seq): Seq,
         target: fn(&mut HoldLine) -> &mut u64,
     ) {
+        debug_assert!(
+            units.keys().all(|row| self.holds.get(ix).lines.iter().any(|line| line.row == *row)),
+            "reversed units return to a line of their hold"
+        );
         let now = self.clock.now;
         self.change_hold(ix, |hold| {
             hold.lines.change(|lines| {

@@ -94,6 +94,7 @@ impl Inventory {
         &CountWithdrawal { read_with, correction, previous }: &CountWithdrawal,
         content: u64,
     ) -> Result<RowSlot, Refusal> {
+        debug_assert_eq!(count.kind, MovementKind::Counted, "only a count is withdrawn");
         let ix = self.row_of_original(count)?;
         let counted = self.rows.get(ix.slot()).counted;
         let latest = self.latest_count(ix.slot());
@@ -231,6 +232,8 @@ impl Inventory {
         &Planned { original, row: ix, reopening }: &Planned<'_>,
         void: Option<&EventId>,
     ) -> bool {
+        debug_assert!(is_reversible(original), "only a movement of goods is reversed: {original:?}");
+        debug_assert!(!self.is_reversed(step, original), "a movement is reversed once: {original:?}");
         let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
         let (cause, reopened) = self.cause_of_reversal(reopening, ix.slot(), qty);
         self.book_with(step, by, ix, (MovementKind::Reversed, delta, cause), |row, extra| {

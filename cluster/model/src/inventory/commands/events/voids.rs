@@ -178,6 +178,7 @@ impl Inventory {
         id: u128,
         mut event: TrackedEvent,
     ) -> Result<(), Refusal> {
+        debug_assert_eq!(event.voids, 1, "only the first void takes an event back");
         if let [count @ Original { kind: MovementKind::Counted, is_reversed: false, .. }] =
             &mut event.booked[..]
         {

@@ -60,6 +60,10 @@ impl Inventory {
         units: &[(RowSlot, u64)],
         reason: &Reason,
     ) -> HoldSlot {
+        debug_assert!(
+            !units.is_empty() && units.iter().all(|&(_, qty)| qty > 0),
+            "every line of a block has units"
+        );
         let by = Attribution { reason: Some(reason), ..by };
         for &on_row in units {
             self.block_on_row(step, by, id, on_row);
@@ -152,6 +156,7 @@ impl Inventory {
         lines: Option<&[MergedLine<'_>]>,
         timing: Timing,
     ) -> Decision {
+        debug_assert_eq!(self.holds.get(ix).kind, HoldKind::Block, "only blocked units are written off");
         let parts = self.parts(ix, lines, |line| line.reserved)?;
         if self.rules().blocked_units_protected && !timing.is_fact() {
             self.check_on_hand(&parts)?;

@@ -48,6 +48,7 @@ impl Inventory {
         self.change_hold(ix, |hold| {
             (hold.lines, hold.last_seq) = (new_lines.into_iter().collect(), last_seq);
         });
+        debug_assert!(self.reserves_exactly(ix, &merged), "a cart reserves its new lines and no others");
         Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 

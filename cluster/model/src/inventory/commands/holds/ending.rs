@@ -112,6 +112,7 @@ impl Inventory {
         ix: HoldSlot,
         deadline: ClusterTime,
     ) {
+        debug_assert!(self.holds.get(ix).ended_by.is_none(), "only an open hold gets a new deadline");
         let hold = self.holds.get(ix);
         let cause = Cause::Hold { hold: hold.id, expires_at: Some(deadline), order: hold.order };
         let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
@@ -208,6 +209,7 @@ impl Inventory {
         if self.rules().blocked_units_protected && !timing.is_fact() && !force {
             self.check_not_blocked(&parts, self.holds.get(ix))?;
         }
+        debug_assert!(kind != HoldKind::Block, "blocked units are not sold");
         if self.catalog.has_stop_sales() && !timing.is_fact() {
             self.check_not_stopped(&parts, self.holds.get(ix))?;
         }
@@ -290,6 +292,11 @@ impl Inventory {
         lines: Option<&[MergedLine<'_>]>,
         timing: Timing,
     ) -> Result<Vec<LinePart>, Refusal> {
+        debug_assert_eq!(
+            self.holds.get(ix).ended_by,
+            Some(EndedBy::Expiry),
+            "only an expired hold is reacquired"
+        );
         let parts = self.parts(ix, lines, HoldLine::expired)?;
         self.check_rows_exist(&parts)?;
         if timing.is_fact() {

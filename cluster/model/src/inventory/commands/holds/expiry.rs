@@ -50,6 +50,11 @@ impl Inventory {
     fn expire(&mut self, step: &mut Step, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         let order = hold.order;
+        debug_assert!(hold.ended_by.is_none(), "a hold ends once");
+        debug_assert!(
+            hold.deadline().is_some_and(|deadline| deadline <= self.clock.now),
+            "no hold expires early"
+        );
         let cause = Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order };
         let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {

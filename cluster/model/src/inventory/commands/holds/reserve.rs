@@ -159,6 +159,12 @@ impl Inventory {
         if let Some(claim) = claims.iter().find(|claim| !self.reserved_total_fits(claim.row, claim.more())) {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(claim.row)) });
         }
+        debug_assert!(
+            claims
+                .iter()
+                .all(|it| it.granted == it.requested || (allow_partial && it.granted < it.requested)),
+            "a line gets what it requests, or less if the caller allows that"
+        );
         for claim in claims.iter().filter(|claim| claim.more() > 0) {
             self.expire_due_on(step, claim.row, |row| row.may_reserve(claim.more()));
         }
@@ -294,6 +300,7 @@ impl Inventory {
         cause: Cause,
     ) {
         let qty = claim.granted;
+        debug_assert!(qty > 0, "a reservation has units");
         if claim.takes_incoming
             && let Cause::Hold { hold, order: None, .. } = cause
             && self.rules().preorders_are_deferred

@@ -91,6 +91,7 @@ impl Inventory {
                 }
             }
         }
+        debug_assert_eq!(missing, 0, "every reserved unit belongs to an open hold");
         found
     }
 

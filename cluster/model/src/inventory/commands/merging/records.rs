@@ -98,6 +98,12 @@ impl Inventory {
     }
 
     pub(super) fn repoint_hold(&mut self, ix: HoldSlot, old: RowSlot, new: RowSlot) {
+        debug_assert!(old != new && self.can_repoint(ix, old, new), "the merged line is within the limit");
+        debug_assert_eq!(
+            self.rows.get(old).store,
+            self.rows.get(new).store,
+            "a merge moves no goods between stores"
+        );
         self.change_hold(ix, |hold| {
             let mut lines = Vec::from_iter(hold.lines.iter());
             let other = lines.extract_if(.., |line| line.row == new).next();

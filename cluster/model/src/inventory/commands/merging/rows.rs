@@ -30,12 +30,23 @@ impl Inventory {
 
         self.book(step, by, old, (MovementKind::Adjusted, -on_hand, Cause::Row));
         let departure = self.clock.last_seq;
+        debug_assert_eq!(
+            balances.is_some(),
+            self.find_row(&store, &target.item).is_some(),
+            "the plan has decided what becomes of two balances"
+        );
         let new = self
             .find_live_row(&store, &target.item)
             .unwrap_or_else(|| self.continue_row(step, by, old, target));
         preordered += self.extras.get(new.slot()).preordered;
+        let reserved = self.rows.get(old.slot()).reserved + self.rows.get(new.slot()).reserved;
         planned.holds.iter().for_each(|&ix| self.move_hold(step, by, ix, old, new));
         planned.transfers.iter().for_each(|&ix| self.move_transfer(step, by, ix, old, new));
+        debug_assert_eq!(
+            self.rows.get(new.slot()).reserved,
+            reserved,
+            "every reserved unit has moved to the target"
+        );
         let arriving = if balances == Some(MergeBalances::Keep) { 0 } else { on_hand };
         self.book_with(step, by, new, (MovementKind::Adjusted, arriving, Cause::Row), |row, extra| {
             extra.preordered = preordered.min(row.shortage());

@@ -24,6 +24,7 @@ impl Inventory {
         if payment.state == PaymentState::Failed {
             return Err(Refusal::PaymentExists { payment: payment.id, state: payment.state });
         }
+        debug_assert!(!order.progress().charged_back.contains(id), "a payment is charged back once");
         self.change_order(ix, |order| {
             order.progress_mut().charged_back.push(id.clone());
             order.ended_at = order.ended_at.map(|_| now);
@@ -93,6 +94,10 @@ impl Inventory {
         ix: OrderSlot,
         id: &PaymentId,
     ) {
+        debug_assert!(
+            self.orders.get(ix).progress().charged_back.contains(id),
+            "only a chargeback withdraws refunds"
+        );
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::RefundNotWithdrawn) {
             return;

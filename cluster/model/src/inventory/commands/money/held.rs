@@ -279,12 +279,20 @@ impl Inventory {
     }
 
     fn announce_held(&mut self, step: &mut Step, ix: OrderSlot, owed: &Owed) {
+        debug_assert!(
+            self.orders.get(ix).is_suspended(owed) && is_unpaid(self.orders.get(ix), owed),
+            "a held refund is unpaid"
+        );
         let reason = Reason::new(REFUND_HELD).ok();
         let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };
         self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
     }
 
     pub(super) fn announce_due(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
+        debug_assert!(
+            !self.orders.get(ix).is_suspended(owed) && is_unpaid(self.orders.get(ix), owed),
+            "a refund that becomes due is neither held nor paid"
+        );
         let kind = match owed {
             Owed::Payment(_) => OrderEventKind::RefundDue,
             Owed::Refund(_) => OrderEventKind::LinesCancelled,

@@ -73,6 +73,7 @@ impl Inventory {
             }
             let paid_at = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
             let payment = paying.in_state(PaymentState::Accepted);
+            debug_assert!(!self.orders.get(ix).is_paid(), "a second payment is refunded");
             let (now, seq) = (self.clock.now, self.clock.last_seq.next());
             self.change_order(ix, |order| {
                 if status == OrderStatus::Fulfilled {
@@ -103,6 +104,10 @@ impl Inventory {
         ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) -> Result<(), Refusal> {
+        debug_assert!(
+            self.orders.get(ix).payment(paying.payment).is_none(),
+            "a failure does not replace a known payment"
+        );
         let limit = self.config.max_order_payments;
         if self.orders.get(ix).payments.len() as u64 >= limit {
             return Err(Refusal::TooManyPayments { limit });
@@ -157,6 +162,10 @@ impl Inventory {
         ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) {
+        debug_assert!(
+            !self.orders.get(ix).progress().deposits.contains(paying.payment),
+            "a deposit counts once"
+        );
         let (order, now) = (self.orders.get(ix), self.clock.now);
         let is_accepted = !matches!(order.status, OrderStatus::Cancelled | OrderStatus::Expired);
         self.change_order(ix, |order| {
@@ -210,6 +219,10 @@ impl Inventory {
 
     /// A deposit's refund always has a key of its own. An expiry has no look-up that could tell whether another order has used its id.
     fn refund_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, deposit: Payment) {
+        debug_assert!(
+            self.orders.get(ix).progress().deposits.contains(&deposit.id),
+            "the payment is a deposit"
+        );
         self.assign_refund_key(ix, Owed::Payment(deposit.id.clone()), 0);
         self.record_payment(step, by, ix, deposit, OrderEventKind::RefundDue);
     }

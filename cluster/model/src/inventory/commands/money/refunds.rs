@@ -46,6 +46,15 @@ pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
     ids.find(|id| used.clone().all(|known| known != id)).expect("the attempts do not end")
 }
 
+/// Whether a new refund draws on an accepted payment that has not been charged back, and that has its amount left.
+fn is_funded(order: &Order, refund: &Refund) -> bool {
+    let Some(payment) = order.refundable().find(|it| it.id == refund.payment) else { return false };
+    let amounts = refund.amount.zip(order.account(payment).rest);
+    amounts.is_none_or(|(amount, rest)| {
+        amount.currency() == rest.currency() && amount.minor_units() <= rest.minor_units()
+    })
+}
+
 impl Inventory {
     /// An unused refund id, which is also the refund's key. The same request gets the same id after a restore, whichever units
     /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
@@ -92,6 +101,11 @@ impl Inventory {
             };
             let (lines, seq) = (std::mem::take(&mut lines), self.clock.last_seq.next());
             let refund = Refund { id, payment, lines, amount, seq, refunded_seq: None, content };
+            debug_assert!(self.orders.get(ix).refund(&refund.id).is_none(), "a refund id is used once");
+            debug_assert!(
+                !self.rules().payment_accounts || is_funded(self.orders.get(ix), &refund),
+                "no payment gives back more than it brought: {refund:?}"
+            );
             self.change_order(ix, |order| order.detail.get_or_insert_default().refunds.push(refund.clone()));
             if !self.hold_new_refund(step, by, ix, &refund) {
                 self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);

@@ -123,6 +123,10 @@ pub fn share_out(amount: Amount, rests: &[Share]) -> Option<Vec<Share>> {
             shares.push((payment.clone(), Amount::new(units, amount.currency()).ok()));
         }
     }
+    debug_assert!(
+        missing > 0 || total_in(&shares, amount.currency()) == amount,
+        "the shares of a refund add up to it"
+    );
     (missing == 0).then_some(shares)
 }
 

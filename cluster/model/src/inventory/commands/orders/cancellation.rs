@@ -195,6 +195,10 @@ impl Inventory {
         request: CancelRequest<'_>,
         is_expired: bool,
     ) {
+        debug_assert!(
+            !self.orders.get(ix).is_paid(),
+            "a paid order is cancelled with a refund or a record of why it has none"
+        );
         let kind = if is_expired {
             self.change_hold(self.hold_of(ix), |hold| {
                 hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.released += line.expired()));
@@ -225,6 +229,7 @@ impl Inventory {
         ix: OrderSlot,
         plan: RefundedCancellation<'_>,
     ) {
+        debug_assert!(!plan.refund.shares.is_empty(), "a refund draws on a payment");
         let first = self.orders.get(ix).refunds().len();
         if let Some(content) = plan.key_content {
             self.assign_refund_key(ix, Owed::Refund(plan.refund.id.clone()), content);

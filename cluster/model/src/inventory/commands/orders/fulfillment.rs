@@ -18,6 +18,11 @@ impl Inventory {
     /// Commits the units of an open hold: it loses its deadline, and they stay on hand and reserved.
     pub(crate) fn commit(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot) {
         let hold = self.holds.get(ix);
+        debug_assert!(
+            hold.order.is_some() && hold.ended_by.is_none(),
+            "only the open hold of an order is committed"
+        );
+        debug_assert_eq!(hold.kind, HoldKind::Reservation, "units are committed once");
         let cause = Cause::Hold { hold: hold.id, expires_at: None, order: hold.order };
         let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
@@ -93,6 +98,7 @@ impl Inventory {
 
     /// Ends the order if it has no open units. `seq` is the event that will record the change.
     pub(crate) fn end_if_settled(&mut self, ix: OrderSlot, seq: Seq) {
+        debug_assert!(self.orders.get(ix).awaits_fulfillment(), "an order ends once");
         let status = match self.holds.get(self.hold_of(ix)).status() {
             HoldStatus::Held => return,
             HoldStatus::Confirmed => OrderStatus::Fulfilled,

@@ -229,6 +229,15 @@ impl Inventory {
             });
         }
         self.change_order(ix, |order| order.hold = hold);
+        debug_assert!(
+            self.reserves_exactly(new, &merged),
+            "the new hold reserves the new lines and no others"
+        );
+        debug_assert_eq!(
+            self.holds.get(old).ended_by,
+            Some(EndedBy::Replacement),
+            "an order has one open hold"
+        );
         if let Some(before) = before {
             self.record_moves(ix, &before);
         }

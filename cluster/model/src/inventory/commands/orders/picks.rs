@@ -92,6 +92,10 @@ impl Inventory {
             *is_complete.entry(self.row_key(row).store).or_insert(true) &= qty == open;
             picks.extend(self.line_on(row, qty));
         }
+        debug_assert!(
+            picks.is_empty() || self.orders.get(ix).awaits_fulfillment(),
+            "only an order that awaits fulfillment has picks"
+        );
         let mut ready = self.orders.get(ix).progress().ready.clone();
         ready.retain(|(store, _)| is_complete.remove(store) == Some(true));
         let new: Vec<StoreId> =

@@ -135,6 +135,7 @@ impl Inventory {
         request: &OrderRequest<'_>,
         place: u64,
     ) -> Success {
+        debug_assert!(self.orders.find(request.id).is_none(), "an order id is used once");
         let (seq, hold, terms) = (self.clock.last_seq.next(), request.hold.hold, request.basket.terms);
         let detail = |fulfillment| Box::new(OrderDetail { fulfillment, ..OrderDetail::default() });
         let kits = if request.is_cart {

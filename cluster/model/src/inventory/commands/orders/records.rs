@@ -26,6 +26,7 @@ impl Inventory {
     /// Marks an order as expired after its hold has expired.
     pub(crate) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
         if let Some(ix) = self.orders.find(id) {
+            debug_assert_eq!(self.orders.get(ix).status, OrderStatus::Placed, "only an unpaid order expires");
             self.set_status(ix, OrderStatus::Expired);
             self.emit_order_event(step, Attribution::default(), ix, OrderEventKind::Expired, None);
             self.refund_deposits(step, Attribution::default(), ix);
@@ -78,6 +79,8 @@ impl Inventory {
         let stores =
             if self.rules().events_list_stores { self.stores_of(&[self.hold_of(ix)]) } else { Vec::new() };
         let (at, order) = (self.clock.now, self.orders.get(ix));
+        debug_assert_eq!(self.holds.get(self.hold_of(ix)).order, Some(order.id), "an order's hold names it");
+        debug_assert!(order.final_payments().count() <= 1, "one payment buys an order");
         step.records.push(Record::Order(OrderEvent {
             seq,
             at,

@@ -46,6 +46,10 @@ impl Inventory {
         let is_all_paired = lines.is_empty() && !paired.is_empty();
         let merged = if is_all_paired { Default::default() } else { merge(lines)? };
         self.check_returnable(ix, &merged)?;
+        debug_assert!(
+            merged.is_empty() || self.orders.get(ix).status != OrderStatus::Placed,
+            "no goods have left with an unpaid order"
+        );
         let arriving = self.arriving_lines(lines, to.as_ref())?;
         let arriving = if is_all_paired { Default::default() } else { merge(&arriving)? };
         let has_row =

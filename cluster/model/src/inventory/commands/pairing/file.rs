@@ -232,6 +232,8 @@ impl Inventory {
 
     /// Stores a file with its document. Returns the last record of the incoming report's own booking.
     pub(crate) fn close_file(&mut self, step: &mut Step, mut file: OpenFile) -> Option<Seq> {
+        debug_assert!(file.adopted.is_empty(), "an event is either filed or waiting");
+        debug_assert!(file.content.reports.len() <= MAX_REPORTS, "a file stays within its limit");
         let document = file.document;
         let incoming = file.incoming;
         if let Some(IncomingReport { id, last, .. }) = incoming

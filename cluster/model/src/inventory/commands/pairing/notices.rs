@@ -158,6 +158,7 @@ impl Inventory {
             doubt,
         } = review
         else {
+            debug_assert!(false, "a review has a subject");
             return;
         };
         let act = match act {
@@ -247,7 +248,10 @@ impl Inventory {
 
 /// The response to a sale cannot name a conflict, so its sender cannot store this notice.
 pub fn notify_of_unknown_order(step: &mut Step, report: &Report, order: &crate::Reference) {
-    let Some((item, _)) = report.goods.first() else { return };
+    let Some((item, _)) = report.goods.first() else {
+        debug_assert!(false, "a sale without goods has no conflict");
+        return;
+    };
     let id = match &report.event {
         Some(event) => notice_id(report.store.as_str(), event.as_str()),
         None => notice_id("unknown_order", order.as_str()),

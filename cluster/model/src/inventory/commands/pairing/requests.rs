@@ -319,7 +319,10 @@ impl Inventory {
         file: &mut OpenFile,
         mut report: FiledReport,
     ) {
-        let Some(incoming) = &mut file.incoming else { return };
+        let Some(incoming) = &mut file.incoming else {
+            debug_assert!(false, "a request's file has its incoming report");
+            return;
+        };
         self.date_report(step, first, &mut report, incoming.occurred_at);
         incoming.last = Some(self.clock.last_seq);
         for line in &report.goods {

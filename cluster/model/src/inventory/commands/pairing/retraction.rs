@@ -275,7 +275,7 @@ impl Inventory {
     ) {
         let report = &mut file.content.reports[selection.position];
         for originals in reversible_groups(report.act, &selection.originals) {
-            if let Ok(planned) = self.plan_reversals(step, originals, OnReturned::Reopen) {
+            if let Some(planned) = self.plan_checked_reversals(step, originals) {
                 self.book_reversals(step, by, &planned, None, content);
             }
         }

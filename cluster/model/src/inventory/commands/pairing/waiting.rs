@@ -102,6 +102,7 @@ impl Inventory {
             let (Some(mut event), Some(report)) =
                 (self.recent.events().get(id).cloned(), file.report_mut(id))
             else {
+                debug_assert!(false, "an adopted event is both stored and filed");
                 continue;
             };
             let adopted = set_of(report.booked.iter().map(|it| it.seq));

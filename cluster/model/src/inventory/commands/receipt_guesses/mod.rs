@@ -19,11 +19,11 @@ mod rules;
 use self::movements::{occurred_at_ms, settles_doubt};
 use self::notices::{RECEIPT_REMOVED_BY_IMPORT, cause_of, letter_of};
 use self::rules::OtherBooking;
-use crate::Record;
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{ArrivalChange, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::RowSlot;
+use crate::{MovementKind, Record};
 
 impl Inventory {
     /// Follows each command, also within an atomic batch.
@@ -48,6 +48,7 @@ impl Inventory {
             match change {
                 ArrivalChange::Movement { record, reporter } => {
                     let Some(movement) = step.records.get(*record).and_then(Record::movement) else {
+                        debug_assert!(false, "a change names a movement of the current command");
                         continue;
                     };
                     is_counted |= settles_doubt(movement, &arrivals);
@@ -59,6 +60,10 @@ impl Inventory {
                 ArrivalChange::Gain { record } => {
                     // An import adjusts too many rows to remember.
                     let movement = step.records.get(*record).and_then(Record::movement);
+                    debug_assert!(
+                        movement.is_some_and(|it| it.kind == MovementKind::Adjusted && it.qty > 0),
+                        "a gain is an adjustment that adds units"
+                    );
                     if let Some(movement) =
                         movement.filter(|it| it.tagged().is_none_or(|it| it.run.is_none()))
                     {

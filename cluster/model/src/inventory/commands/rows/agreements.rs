@@ -39,6 +39,10 @@ impl Inventory {
             let agreement = Agreement::new(request.store.clone(), request.run, terms);
             self.agreements.add(&mut self.sums.keys, store, agreement)
         });
+        debug_assert!(
+            self.agreements.of_store(store).is_sorted_by_key(|it| it.terms.occurred_at),
+            "a store's agreements are in the order of their times"
+        );
         self.agreements.set_rows(&mut self.sums.keys, place, &ordinals, true);
         done
     }

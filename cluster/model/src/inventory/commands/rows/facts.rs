@@ -186,6 +186,7 @@ impl Inventory {
             Some(_) => (MovementKind::Received, signed(qty)),
         };
         let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, receipt_kind);
+        let before = self.rows.get(ix.slot()).on_hand();
         self.book(step, by, ix, (kind, signed(qty), cause));
         if let Some(time) = occurred_at {
             self.note_change(ix.slot(), self.clock.last_seq, time, delta);
@@ -193,6 +194,11 @@ impl Inventory {
         if let Some(time) = occurred_at.filter(|_| is_counted) {
             self.cancel_counted(step, by, ix, delta, time);
         }
+        debug_assert_eq!(
+            self.rows.get(ix.slot()).on_hand() - before,
+            if is_counted { 0 } else { delta },
+            "a change moves on hand unless the latest count includes it"
+        );
         Ok(())
     }
 
@@ -275,6 +281,11 @@ impl Inventory {
         };
         let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, None);
         self.book(step, by, ix, (MovementKind::Counted, correction, cause));
+        debug_assert!(
+            !matches!(placement, Placement::Now)
+                || self.rows.get(ix.slot()).on_hand() == signed(counted) - signed(by.deficit),
+            "a count that is taken now states on hand"
+        );
         let is_superseded = time.is_none();
         self.tag_last(step, |tagged| {
             tagged.count = time.or(stated_time).map(|time| StatedCount { counted, time, is_superseded });

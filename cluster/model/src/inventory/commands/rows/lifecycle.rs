@@ -100,6 +100,11 @@ impl Inventory {
         let view = self.row_view(ix.slot());
         self.sums.stock = self.sums.stock.wrapping_sub(self.row_digest(ix.slot()));
         let row = self.rows.get(ix.slot());
+        debug_assert!(
+            row.retired && row.available == 0 && row.reserved == 0,
+            "only an empty row is removed: {row:?}"
+        );
+        debug_assert_eq!(self.transfers.in_transit_on(ix.slot()), 0, "no transfer is open on a removed row");
         let (item, net_out) = (row.item, row.net_out());
         let names = self.row_names(ix.slot());
         self.timeline.clear_row(&mut self.sums.keys, (ix.slot(), names));

@@ -65,6 +65,10 @@ impl Inventory {
             step.arrival_changes.push((ix.slot(), ArrivalChange::Gain { record: step.records.len() }));
         }
         self.book(step, by, ix, (MovementKind::Adjusted, delta, Cause::Row));
+        debug_assert!(
+            timing.is_fact() || delta > 0 || self.rows.get(ix.slot()).available >= 0,
+            "only a fact removes more than is available"
+        );
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 

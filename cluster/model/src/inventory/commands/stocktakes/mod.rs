@@ -218,6 +218,20 @@ impl Inventory {
     }
 
     fn put_header(&mut self, header: StocktakeView) {
+        debug_assert_eq!(
+            header.ended_at.is_some(),
+            matches!(header.status, StocktakeStatus::Posted | StocktakeStatus::Cancelled),
+            "only an ended stocktake has an end time"
+        );
+        debug_assert!(header.counted_items <= header.tallies, "a counted item has a tally");
+        debug_assert!(
+            header.status != StocktakeStatus::Open || header.booked_items + header.failed_items == 0,
+            "an open stocktake has no results"
+        );
+        debug_assert!(
+            !header.lines_removed || header.ended_at.is_some(),
+            "a stocktake keeps its lines until it has ended"
+        );
         self.stocktakes.put(header.id, StocktakeRecord::Header(Box::new(header)));
     }
 }

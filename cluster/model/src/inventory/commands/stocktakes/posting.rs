@@ -130,6 +130,11 @@ impl Inventory {
         let counted = planned.counted(changed_after);
         let expected = self.rows.get(ix.slot()).on_hand() - changed_after;
         self.book_count(step, by, ix, &count_of(counted), counted, as_of_seq)?;
+        debug_assert_eq!(
+            self.rows.get(ix.slot()).on_hand(),
+            signed(counted) + changed_after,
+            "on hand is the count plus the later changes"
+        );
         Ok(CountResult::Booked { seq: self.clock.last_seq, expected, variance: signed(counted) - expected })
     }
 

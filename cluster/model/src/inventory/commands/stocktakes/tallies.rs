@@ -62,6 +62,10 @@ impl Inventory {
         for (item, tally) in changes.into_values() {
             let stocktake = self.known_stocktake(id)?;
             let old = stocktake.tally(&tally.id).filter(|(_, old)| !old.withdrawn);
+            debug_assert!(
+                old.as_ref().is_none_or(|(_, old)| old.revision <= tally.revision),
+                "no tally replaces a later revision"
+            );
             if let Some((old_item, _)) = old {
                 header.tallies -= 1;
                 header.counted_items -= u64::from(stocktake.tallies_of(&old_item).nth(1).is_none());

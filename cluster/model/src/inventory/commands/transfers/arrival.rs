@@ -54,6 +54,7 @@ impl Inventory {
         ix: TransferSlot,
         qty: u64,
     ) -> Decision {
+        debug_assert!(self.transfers.get(ix).returned == 0, "a cancelled transfer receives nothing");
         let transfer = self.transfers.get(ix);
         let (id, to, excess) = (transfer.id, transfer.to, qty - transfer.in_transit());
         let received = if transfer.is_delivery() { qty } else { excess };

@@ -118,6 +118,10 @@ impl Inventory {
         by: Attribution<'_>,
         ix: TransferSlot,
     ) -> Decision {
+        debug_assert!(
+            self.transfers.get(ix).is_request() && self.transfers.get(ix).ended_at.is_none(),
+            "only an open request is cancelled"
+        );
         self.release_request(step, by, self.transfers.get(ix).id.request_hold())?;
         let (now, seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_transfer(ix, |request| {

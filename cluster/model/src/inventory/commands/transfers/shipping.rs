@@ -141,6 +141,10 @@ impl Inventory {
             block.as_ref().map_or(Ok(()), |_| self.check_blockable(to, qty))?;
         }
         let to = to.unwrap_or_else(|| self.row_or_create(step, by, names[1]).slot());
+        debug_assert!(
+            self.rows.get(from).store != self.rows.get(to).store,
+            "a transfer is between two stores"
+        );
         self.book_transfer(step, by, id, from, MovementKind::TransferOut, signed(qty));
         let shipped_seq = self.clock.last_seq;
         // The block lets go after the units have left, so that no movement shows them as available.
@@ -233,6 +237,10 @@ impl Inventory {
             return Err(Refusal::InsufficientStock { lines: vec![line], omitted: 0 });
         }
         self.expire_due_on(step, from, fits);
+        debug_assert!(
+            fits(self.rows.get(from)),
+            "the overdue holds have freed the units that they were counted for"
+        );
         Ok(())
     }
 }

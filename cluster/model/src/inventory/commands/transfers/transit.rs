@@ -134,6 +134,7 @@ impl Inventory {
         end: TransferStatus,
         change: impl FnOnce(&mut Transfer),
     ) -> Success {
+        debug_assert!(!self.transfers.get(ix).is_request(), "a request has no units in transit");
         if end == TransferStatus::Cancelled {
             self.name_incoming_item(step, ix);
         }

@@ -267,6 +267,7 @@ impl Inventory {
         let mut supply = beyond_shelf.map(|more| {
             row.sendable().saturating_add_unsigned(overdue + own + more).max(0).unsigned_abs().min(most)
         });
+        debug_assert!(supply.is_sorted(), "each kind of supply includes the earlier ones");
         if is_silent {
             supply[LIVE] = 0;
         }

@@ -56,6 +56,11 @@ impl Plan<'_> {
             self.split(inventory, demand, offers);
             // The first store is also asked for what nobody has, so that the hold shows the full request.
             self.demands[demand].bound[0].1 += requested.saturating_sub(available);
+            debug_assert_eq!(
+                self.demands[demand].bound.iter().map(|(_, qty)| qty).sum::<u64>(),
+                requested,
+                "the parts of a split line add up to it"
+            );
         } else {
             // The store that supplies the most wins, and then the one that needs the fewest backorders and incoming units.
             let rank = |offer @ ((candidate, _), free): &&((usize, RowSlot), Supply)| {

@@ -33,6 +33,11 @@ impl Inventory {
         report: &FiledReport,
         lines: &[Line],
     ) -> Units {
+        debug_assert_eq!(
+            report.act == Act::Receipt,
+            matches!(document, DocumentSlot::Transfer(_)),
+            "a transfer has the receipts, and an order all other reports"
+        );
         let covered = match (document, report.act) {
             _ if lines.is_empty() => None,
             (DocumentSlot::Order(ix), Act::Return) => self.cover_return(step, ix, report, lines),
@@ -180,7 +185,10 @@ impl Inventory {
         has_waited: bool,
     ) {
         let lines = covered.lines();
-        let Ok(merged) = merge(&lines) else { return };
+        let Ok(merged) = merge(&lines) else {
+            debug_assert!(lines.is_empty(), "covered units have one line for each row");
+            return;
+        };
         let event = report.as_event(&lines[0].store, ArchiveId::Order(self.orders.get(ix).id));
         let units = Vec::from_iter(merged.iter().map(|line| line.qty));
         let handed_over = self.date_prepaid(step, &event, ix, (&merged, &units), has_waited);

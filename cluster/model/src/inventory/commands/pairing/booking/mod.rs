@@ -14,7 +14,7 @@ use super::shares::units::{line_of, row_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::events::matching::{MATCHED, MATCHED_REASON};
 use crate::inventory::commands::events::reopening::Reopening;
-use crate::inventory::commands::events::reversal::OnReturned;
+use crate::inventory::commands::events::reversal::{OnReturned, Planned};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::events::EventKind;
 use crate::inventory::tables::reports::{Act, FiledReport, Share, Shares};
@@ -69,6 +69,22 @@ impl Inventory {
             .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Reopen).map(drop))
     }
 
+    /// Plans a reversal that was checked before others were booked. Only a total at its limit can refuse it now, and the next count then
+    /// corrects the row.
+    pub(crate) fn plan_checked_reversals<'a>(
+        &self,
+        step: &Step,
+        originals: &'a [Original],
+    ) -> Option<Vec<Planned<'a>>> {
+        let planned = self.plan_reversals(step, originals, OnReturned::Reopen);
+        debug_assert!(
+            matches!(planned, Ok(_) | Err(Refusal::QuantityOutOfRange { .. })),
+            "a checked booking stays reversible: {:?}",
+            planned.as_ref().err()
+        );
+        planned.ok()
+    }
+
     /// Takes back all that is booked for a report which has passed [`Self::check_unbookable`].
     pub(crate) fn unbook_report(
         &mut self,
@@ -80,6 +96,7 @@ impl Inventory {
         let first = step.records.len();
         let mut booked = std::mem::take(&mut report.booked);
         if std::mem::take(&mut report.shares).is_empty() {
+            debug_assert!(booked.is_empty(), "only a share has movements");
             return;
         }
         let reason = Reason::new(MATCHED_REASON).ok();
@@ -95,8 +112,7 @@ impl Inventory {
             }
         };
         for originals in reversible_groups(report.act, &booked) {
-            // Only a total at its limit can refuse this now. The next count then corrects the row.
-            let Ok(planned) = self.plan_reversals(step, originals, OnReturned::Reopen) else { continue };
+            let Some(planned) = self.plan_checked_reversals(step, originals) else { continue };
             self.book_reversals(step, by, &planned, void, content);
             match planned.first().map(|it| it.reopening) {
                 Some(reopening)
@@ -127,6 +143,7 @@ impl Inventory {
         time: Option<UtcMillis>,
         has_waited: bool,
     ) {
+        debug_assert!(report.booked.is_empty(), "the earlier booking has been taken back");
         let first = step.records.len();
         let lines_with = |report: &FiledReport, qty_of: fn(&Share) -> u64| {
             let rows = report.goods.iter().map(row_of);
@@ -134,6 +151,7 @@ impl Inventory {
         };
         let covered = self.cover_lines(step, document, report, &lines_with(report, |share| share.covered));
         for (row, share) in &mut report.shares {
+            debug_assert!(covered.of(row) <= share.covered, "a document takes at most what it is offered");
             share.covered = covered.of(row);
         }
         let what = match report.act {

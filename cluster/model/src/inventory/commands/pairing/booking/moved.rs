@@ -117,6 +117,7 @@ impl Inventory {
         let mut open = self.order_units(ix, |line| line.reserved);
         for (units, to) in moves {
             let qty = open.take(&row_of(units), units.qty.get());
+            debug_assert_eq!(qty, units.qty.get(), "only open units move");
             open.add(to, qty);
         }
         let order = self.orders.get(ix).id;

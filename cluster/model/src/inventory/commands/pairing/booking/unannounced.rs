@@ -59,6 +59,10 @@ impl Inventory {
         for ((_, id), event) in by_arrival {
             let report =
                 event.report.as_ref().and_then(|it| FiledReport::of_event(id, it, self.clock.utc().0));
+            debug_assert!(
+                report.as_ref().is_some_and(|it| it.act == Act::Receipt),
+                "only receipts wait under a reference"
+            );
             let Some(report) = report.filter(|it| it.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS)
             else {
                 continue;
@@ -95,11 +99,18 @@ impl Inventory {
 
     /// Leaves `units` of the `reported` ones booked for a waiting receipt.
     fn rebook_unannounced(&mut self, step: &mut Step, id: u128, row: RowSlot, units: u64, reported: u64) {
-        let Some(mut event) = self.recent.events().get(id).cloned() else { return };
-        let Some(report) = event.report.clone() else { return };
+        let Some(mut event) = self.recent.events().get(id).cloned() else {
+            debug_assert!(false, "the tally has only stored events");
+            return;
+        };
+        let Some(report) = event.report.clone() else {
+            debug_assert!(false, "a waiting event has its report");
+            return;
+        };
         let key = self.row_key(row);
         let on_row = event.booked.extract_if(.., |it| self.current_row(&it.row) == key);
         let originals = Vec::from_iter(on_row.map(|it| Original { occurred_at: report.occurred_at, ..it }));
+        // The row may have been removed since, or be at its limit. The receipt then keeps its units.
         let Ok(planned) = self.plan_reversals(step, &originals, OnReturned::Reopen) else { return };
         let first = step.records.len();
         let reason = Reason::new(MATCHED_REASON).ok();

@@ -17,6 +17,10 @@ impl Inventory {
             return;
         }
         let hold = self.hold_of(ix);
+        debug_assert!(
+            self.holds.get(hold).ended_by.is_none(),
+            "the hold of an order that awaits payment is open"
+        );
         let cause = self.cause_of_hold(hold);
         let reason = Reason::new("handed over before payment").ok();
         let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };

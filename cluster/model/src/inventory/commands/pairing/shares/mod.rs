@@ -33,6 +33,7 @@ pub fn shares_of(
         let share = shares[allotment.claim.report].entry(row.clone()).or_default();
         share.units += allotment.units;
         share.covered += cover(row, allotment.units - allotment.exchanged);
+        debug_assert!(share.covered <= share.units, "a document covers at most the share");
     }
     shares
 }

@@ -49,7 +49,7 @@ pub struct Vacancy {
 /// then those that others reported long ago, each oldest first. An excess goes to the last delivery that got any, or stays at `home`.
 pub fn divide(
     receipt: &FiledReport,
-    mut qty: u64,
+    total: u64,
     home: usize,
     vacancies: &mut [Vacancy],
     is_eligible: &dyn Fn(usize) -> bool,
@@ -62,6 +62,7 @@ pub fn divide(
         &|it| it.booked,
     ];
     let mut parts = vec![0; vacancies.len()];
+    let mut qty = total;
     let mut last = home;
     for limit_of in limits {
         for (position, vacancy) in
@@ -80,5 +81,6 @@ pub fn divide(
         }
     }
     parts[last] += qty;
+    debug_assert_eq!(parts.iter().sum::<u64>(), total, "the parts of a receipt add up to it");
     parts
 }

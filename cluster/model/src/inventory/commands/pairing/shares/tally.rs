@@ -195,6 +195,7 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
             tally.differs |= may_confirm && claim.is_dated && late > 0;
             round.totals[reporter] = round.totals[reporter].saturating_add(claim.qty - late);
             let units = round.booked() - before;
+            debug_assert!(units <= claim.qty - late, "a report books at most what it reports");
             if units < claim.qty - late {
                 tally.apart_ms = tally.apart_ms.max(time_since_other(&tally.allotments[first..], claim));
             }
@@ -209,6 +210,7 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
             exchanged -= allotment.exchanged;
             ordered -= allotment.exchanged;
         }
+        debug_assert_eq!(exchanged, 0, "the exchanged units are among the round's own");
         // More than has come back and is open may be a late ring-up of the earlier goods.
         let may_be_new = line.returns.iter().fold(round.qty, |sum, it| sum.saturating_add(it.qty));
         if line.act == Act::HandOver && untold[TILL] > 0 && round.totals[TILL] > may_be_new {
