@@ -22,9 +22,9 @@ use crate::inventory::tables::stocktakes::Stocktake;
 use crate::inventory::tables::transfers::Transfer;
 use crate::types::commands::key::reversal_id;
 use crate::{
-    Action, ApiKeyAction, EnrolmentAction, HoldKind, LetterAction, LetterStatus, OrderPart, OrderStatus,
-    Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq, StocktakeAction,
-    StocktakeRefusal, StocktakeStatus, StocktakeView, TransferStatus,
+    Action, ApiKeyAction, EnrolmentAction, HoldKind, LetterAction, LetterStatus, Merge, OrderPart,
+    OrderStatus, Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq,
+    StocktakeAction, StocktakeRefusal, StocktakeStatus, StocktakeView, TransferStatus,
 };
 
 /// If an operation is a retry, the last ledger record of its first attempt. The refusal is for an id that is reused with other content.
@@ -336,6 +336,13 @@ impl Inventory {
             ),
             seq,
         ))
+    }
+
+    /// Whether `merge` has nothing left to do.
+    pub(crate) fn is_merged(&self, Merge { item, into, .. }: &Merge) -> bool {
+        self.merged_into(item) == Some(into)
+            && !self.is_merging(item)
+            && self.catalog.get(item).is_some_and(|alias| alias.codes.is_empty())
     }
 }
 

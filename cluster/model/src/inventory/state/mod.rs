@@ -66,7 +66,7 @@ use crate::inventory::tables::orders::claims::Claims;
 use crate::inventory::tables::recent::RecentTable;
 use crate::inventory::tables::slots::RowSlot;
 use crate::version::Rules;
-use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
+use crate::{ClusterTime, Config, ItemId, Seq, StoreId};
 
 use crate::inventory::tables::store_records::StoreRecords;
 
@@ -163,10 +163,6 @@ impl Inventory {
         rows::names(self.rows.get(ix), &self.stores, &self.items)
     }
 
-    pub(super) fn row_digest(&self, ix: RowSlot) -> u128 {
-        self.rows.get(ix).digest(self.row_names(ix))
-    }
-
     pub(super) fn hold_digest(&self, hold: &Hold) -> u128 {
         hold.digest(|row| self.row_names(row))
     }
@@ -192,11 +188,5 @@ impl Inventory {
         let store = self.stores.find(store.as_str())?;
         let is_same = |row: &Row| row.store == store && self.items.text(row.item) == item;
         self.rows.find(spread(store, hash_of(item.as_str())), is_same)
-    }
-
-    /// Whether slot `ix` contains the row of `line`, and that row has not been removed.
-    pub(super) fn is_row_of(&self, ix: RowSlot, line: &Line) -> bool {
-        let row = self.rows.get(ix);
-        !row.removed && self.items.text(row.item) == &line.item && self.stores.text(row.store) == &line.store
     }
 }

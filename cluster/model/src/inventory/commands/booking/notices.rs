@@ -2,10 +2,9 @@
 
 use super::step::Step;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::slots::OrderSlot;
 use crate::{
     CauseCode, DeadLetterId, Direction, ItemId, LetterAction, LetterBody, LetterCause, LetterKind, Reason,
-    StoreId, notice_id,
+    StoreId,
 };
 
 pub enum Notice {
@@ -59,18 +58,6 @@ impl Inventory {
         }
     }
 
-    /// The cause of an open notice. It includes what the earlier commands of an atomic batch have raised or closed.
-    pub(crate) fn open_notice<'a>(&'a self, step: &'a Step, id: DeadLetterId) -> Option<&'a LetterCause> {
-        for notice in step.notices.iter().rev() {
-            match notice {
-                Notice::Raise(raised, _, cause) if *raised == id => return Some(cause),
-                Notice::Close(closed) if *closed == id => return None,
-                _ => {}
-            }
-        }
-        self.letters.find(id.uuid()).and_then(|ix| self.letters.get(ix).cause.as_deref())
-    }
-
     #[cold]
     fn store_notices(&mut self, step: &mut Step) {
         for notice in std::mem::take(&mut step.notices) {
@@ -81,18 +68,5 @@ impl Inventory {
             // A notice may never have been stored, and a full table has an alert of its own. The order shows what has happened in any case.
             _ = self.act_on_letter(step, id, self.letters.find(id.uuid()), &action, cause.as_deref());
         }
-    }
-
-    /// Tells a person about the money of order `ix`. Neither `code` nor `text` needs escaping in JSON.
-    pub(crate) fn notify(&self, step: &mut Step, ix: OrderSlot, code: &'static str, text: &str) {
-        let (order, seq) = (self.orders.get(ix).id, self.clock.last_seq);
-        let reason = Reason::new(format!("{code}: order {order} {text}"));
-        let (Some(store), Ok(reason)) = (self.stores_of(&[self.hold_of(ix)]).into_iter().next(), reason)
-        else {
-            return;
-        };
-        let body = format!(r#"{{"notice":"{code}","orderId":"{order}","seq":{seq}}}"#);
-        let id = notice_id(code, &order.to_string());
-        step.notices.push(Notice::raise(id, store, notice_cause(code), reason, body));
     }
 }

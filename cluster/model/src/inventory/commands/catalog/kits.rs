@@ -3,7 +3,6 @@
 //!
 //! Content hashes and fingerprints cover what the caller sent, so a retry is recognised whatever the catalog says by then.
 
-use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::collections::btree::map_of;
@@ -69,37 +68,6 @@ impl Inventory {
         forced
     }
 
-    /// Replaces the forced kits with their components, because they need no stock.
-    pub(crate) fn open_forced_kits<'a>(
-        &self,
-        terms: &Terms<'_>,
-        lines: &'a [SourcedLine],
-    ) -> Result<Cow<'a, [SourcedLine]>, Refusal> {
-        if terms.forced.is_empty() || !self.catalog.has_kits() {
-            return Ok(Cow::Borrowed(lines));
-        }
-        let (forced, mut opened) = (self.forced_rows(terms), Vec::new());
-        for line in lines {
-            match &line.source {
-                Source::Store(store) if forced.contains(store, &line.item) => {
-                    let parts = components_of(
-                        &line.item,
-                        self.stocked_components(&line.item).as_ref(),
-                        line.qty.get(),
-                    )?
-                    .into_iter();
-                    opened.extend(parts.map(|(item, qty)| SourcedLine {
-                        source: line.source.clone(),
-                        item,
-                        qty,
-                    }));
-                }
-                Source::Store(_) | Source::Group { .. } => opened.push(line.clone()),
-            }
-        }
-        Ok(Cow::Owned(opened))
-    }
-
     /// The stocked items in `qty` of what a store has named at a time. An event of an `order` means the kit as it was ordered.
     pub(crate) fn goods_of(
         &self,
@@ -141,29 +109,6 @@ impl Inventory {
         Ok((found.item, units))
     }
 
-    /// The `goods` that move stock in a store, under the ids that they have there. An untracked item still moves `for_document` while
-    /// its row has open claims, or an order from before it was marked could never end.
-    pub(crate) fn tracked_goods(
-        &self,
-        store: &StoreId,
-        goods: Vec<(ItemId, Quantity)>,
-        for_document: bool,
-    ) -> Vec<(ItemId, Quantity)> {
-        let moves = |item: &ItemId| {
-            !self.catalog.tags(item).untracked
-                || (for_document && self.find_row(store, item).is_some_and(|ix| self.has_open_claims(ix)))
-        };
-        goods
-            .into_iter()
-            .map(|(item, qty)| (self.stocked_as(store, &item), qty))
-            .filter(|(item, _)| moves(item))
-            .collect()
-    }
-
-    pub(super) fn has_open_claims(&self, row: RowSlot) -> bool {
-        self.rows.get(row).reserved > 0 || self.transfers.in_transit_on(row) > 0
-    }
-
     fn kit_as_ordered(&self, ix: OrderSlot, item: &ItemId, at: Option<UtcMillis>) -> Option<&Components> {
         let order = self.orders.get(ix);
         if let Some((_, parts)) = order.tagged.kits.iter().find(|(kit, _)| kit == item) {
@@ -196,34 +141,10 @@ impl Inventory {
         map_of(kits).into_iter().collect()
     }
 
-    /// Remembers the kits among a cart's new lines until its checkout.
-    #[inline]
-    pub(crate) fn keep_cart_kits<'a>(
-        &mut self,
-        hold: HoldId,
-        items: impl Iterator<Item = (&'a ItemId, u64)>,
-    ) {
-        let kits = self.ordered_kits(items);
-        if !kits.is_empty() {
-            self.recent_mut().cart_kits().set(hold, kits);
-        }
-    }
-
     pub(crate) fn take_cart_kits(&mut self, hold: HoldId) -> Vec<(ItemId, Components)> {
         let Some(kits) = self.recent.cart_kits().get(hold).cloned() else { return Vec::new() };
         self.recent_mut().cart_kits().remove(hold);
         kits
-    }
-
-    /// Records the kits among an order's new lines.
-    pub(crate) fn keep_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
-        let new = self.ordered_kits(items);
-        if !new.is_empty() {
-            self.change_order(ix, |order| {
-                let kits = map_of(order.tagged.kits.drain(..).chain(new));
-                order.tagged.kits.extend(kits);
-            });
-        }
     }
 
     /// Replaces each item that has become a kit since its goods were named with its components, because a kit never has a row.
@@ -245,8 +166,26 @@ impl Inventory {
         Ok(stocked)
     }
 
-    pub(crate) fn is_part_of(&self, kit: &ItemId, item: &ItemId) -> bool {
-        self.rules().dated_catalog
-            && self.catalog.components(kit).is_some_and(|parts| parts.iter().any(|(part, _)| part == item))
+    /// The `goods` that move stock in a store, under the ids that they have there. An untracked item still moves `for_document` while
+    /// its row has open claims, or an order from before it was marked could never end.
+    pub(crate) fn tracked_goods(
+        &self,
+        store: &StoreId,
+        goods: Vec<(ItemId, Quantity)>,
+        for_document: bool,
+    ) -> Vec<(ItemId, Quantity)> {
+        let moves = |item: &ItemId| {
+            !self.catalog.tags(item).untracked
+                || (for_document && self.find_row(store, item).is_some_and(|ix| self.has_open_claims(ix)))
+        };
+        goods
+            .into_iter()
+            .map(|(item, qty)| (self.stocked_as(store, &item), qty))
+            .filter(|(item, _)| moves(item))
+            .collect()
+    }
+
+    pub(super) fn has_open_claims(&self, row: RowSlot) -> bool {
+        self.rows.get(row).reserved > 0 || self.transfers.in_transit_on(row) > 0
     }
 }

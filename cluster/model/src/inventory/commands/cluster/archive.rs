@@ -3,13 +3,16 @@
 //! `apply` does both before it runs the entry's commands. The commands therefore never see the archive, and an atomic batch has
 //! nothing of it to roll back.
 
+use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::dedup::DedupRecord;
 use crate::inventory::state::{Body, Inventory, StoredHold};
 use crate::inventory::tables::archive_tail;
 use crate::inventory::tables::holds::BlockReason;
+use crate::inventory::tables::recent::MAX_ORDERS_PER_REFERENCE;
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, TransferSlot};
-use crate::{ArchiveId, ArchiveLookup, ClusterTime, Command, Request, Seq};
+use crate::inventory::tables::transfers::{MAX_ENDED_PER_REFERENCE, Transfer};
+use crate::{ArchiveId, ArchiveLookup, ClusterTime, Command, Request, Seq, StoreId, spelling_key};
 
 /// The base limit on how many records one entry evicts, which bounds the time to apply it.
 const EVICTIONS_PER_ENTRY: usize = 256;
@@ -198,5 +201,58 @@ impl Inventory {
     pub(crate) fn archived_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
         let Body::Event(event) = self.archived(step, ArchiveId::Event(id))? else { return None };
         Some(event)
+    }
+
+    /// Keeps the reference of an order that is about to be archived.
+    pub(crate) fn keep_order_reference(&mut self, ix: OrderSlot) {
+        let order = self.orders.get(ix);
+        let (id, Some(reference)) =
+            (order.id, order.reference.clone().filter(|_| self.rules().sales_match_orders))
+        else {
+            return;
+        };
+        // Goods can have left for an order that was cancelled or has expired.
+        let lines = self.holds.get(self.hold_of(ix)).lines.iter();
+        let lines = lines.filter(|line| self.rules().filed_reports || line.reserved + line.confirmed > 0);
+        let stores = set_of(lines.map(|line| self.row_key(line.row).store));
+        let mut keep = |store: Option<&StoreId>| {
+            let mut orders = self.recent.archived_orders().list((store, &reference)).to_vec();
+            if !orders.contains(&id) && orders.len() < MAX_ORDERS_PER_REFERENCE {
+                orders.push(id);
+                self.recent_mut().archived_orders().set((store, &reference), orders.clone());
+            }
+            orders.contains(&id)
+        };
+        // Any store may take the goods back. But if each store numbers its own orders, one list is too short.
+        if !stores.is_empty() && !keep(None) {
+            for store in &stores {
+                keep(Some(store));
+            }
+        }
+    }
+
+    /// Keeps the reference of a transfer that is about to be archived.
+    pub(crate) fn keep_delivery_reference(&mut self, ix: TransferSlot) {
+        let Transfer { id, to, ref tagged, .. } = *self.transfers.get(ix);
+        if let Some(reference) = &tagged.reference
+            && self.deliveries_beside(id).into_iter().flatten().any(|other| other != ArchiveId::Transfer(id))
+        {
+            let shared = (to, reference.clone());
+            self.recent_mut().shared_references().set(id, shared);
+        }
+        let transfer = self.transfers.get(ix);
+        let Some(reference) = transfer.tagged.reference.as_ref().filter(|_| self.rules().filed_reports)
+        else {
+            return;
+        };
+        let key = spelling_key(reference.as_str());
+        let known = self.recent.archived_deliveries().list((to, &key));
+        if known.iter().all(|(_, id)| *id != transfer.id) {
+            let mut deliveries = known.to_vec();
+            let position = deliveries.partition_point(|(made_seq, _)| *made_seq > transfer.made_seq);
+            deliveries.insert(position, (transfer.made_seq, transfer.id));
+            deliveries.truncate(MAX_ENDED_PER_REFERENCE);
+            self.recent_mut().archived_deliveries().set((to, &key), deliveries);
+        }
     }
 }

@@ -3,7 +3,7 @@
 //! When the document can take its units, one command reverses the booking and repeats it on the document. Both occur at the time of
 //! the fact, so on hand stays as it is, and the row's totals and the document end as if the reports had arrived in order.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::reversal::OnReturned;
 use crate::collections::btree::{map_of, set_of};
@@ -18,8 +18,8 @@ use crate::inventory::tables::recent::events::{EventKind, Sender, TrackedEvent};
 use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch, awaited_keys};
 use crate::inventory::tables::slots::RowSlot;
 use crate::{
-    ArchiveId, Cause, Conflict, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason,
-    ReasonCode, Record, Reference, Refusal, Reporter, Seq,
+    ArchiveId, Cause, Conflict, EventId, Movement, MovementKind, OrderId, Original, Reason, ReasonCode,
+    Record, Reference, Refusal, Reporter, Seq,
 };
 
 /// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
@@ -126,14 +126,6 @@ impl Inventory {
             self.documents_of_event(event).into_iter().find_map(|id| self.find_document(id))
         {
             self.review_deliveries(step, ix);
-        }
-    }
-
-    /// Ends the conflicts of voids that left an order with returns of goods which had not left.
-    pub(crate) fn settle_early_returns(&mut self, step: &mut Step, order: OrderId) {
-        let waiting = self.recent.events_under(IndexKey::document(ArchiveId::Order(order)));
-        for id in Vec::from_iter(waiting.filter_map(|(id, event)| event.voided_event().map(|_| id))) {
-            self.settle_void(step, id, order);
         }
     }
 
@@ -251,46 +243,6 @@ impl Inventory {
             let units = left.entry(self.row_slot(&line.store, &line.item)).or_default();
             units.checked_sub(line.qty.get()).map(|rest| *units = rest).is_none()
         })
-    }
-
-    /// The units of a row that have been handed over for an order which cannot take them yet. They are the order's own, so their
-    /// absence must not make it or its payment fail.
-    #[inline]
-    pub(crate) fn handed_over_early(
-        &self,
-        order: Option<OrderId>,
-        reference: Option<&Reference>,
-        row: RowSlot,
-    ) -> u64 {
-        if order.is_none() {
-            return 0;
-        }
-        let on_row = self
-            .early_sales(order, reference)
-            .filter(|&(number, _)| number == self.rows.get(row).number.get());
-        on_row.fold(0, |sum, (_, qty)| (sum + qty).min(MAX_TOTAL))
-    }
-
-    /// [`Self::handed_over_early`] for all rows, by their numbers.
-    pub(crate) fn early_hand_overs(
-        &self,
-        order: Option<OrderId>,
-        reference: Option<&Reference>,
-    ) -> BTreeMap<u64, u64> {
-        let mut units = BTreeMap::new();
-        for (row, qty) in self.early_sales(order, reference) {
-            let sum = units.entry(row).or_insert(0);
-            *sum = MAX_TOTAL.min(*sum + qty);
-        }
-        units
-    }
-
-    fn early_sales(
-        &self,
-        order: Option<OrderId>,
-        reference: Option<&Reference>,
-    ) -> impl Iterator<Item = (u64, u64)> {
-        self.uncovered_hand_overs(order, reference).map(|(row, qty)| (self.rows.get(row).number.get(), qty))
     }
 
     /// The goods that have left for an order without being booked on it, whether they are filed or still wait.

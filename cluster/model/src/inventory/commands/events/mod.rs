@@ -2,6 +2,7 @@
 
 pub mod documents;
 pub mod matching;
+mod merged_rows;
 pub mod occurrence;
 pub mod prepaid;
 pub mod reopening;

@@ -10,8 +10,7 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::events::{EventKind, PrepaidLine, Report, TrackedEvent};
-use crate::inventory::tables::recent::keys::DerivedId;
+use crate::inventory::tables::recent::events::{PrepaidLine, Report, TrackedEvent};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::types::ledger::reversal::TaggedOriginal;
@@ -56,33 +55,6 @@ impl Inventory {
             handed_over.push(line);
         }
         handed_over
-    }
-
-    /// Keeps the hand-over of the report `id`, in case a late count misses its goods or the report is taken back.
-    pub(crate) fn track_prepaid(
-        &mut self,
-        step: &mut Step,
-        id: u128,
-        report: Report,
-        handed_over: Vec<PrepaidLine>,
-    ) {
-        if !handed_over.is_empty() {
-            // The order has the report, so this record must not wait for it.
-            let report = Some(Report { what: EventKind::Sale(None), ..report });
-            self.track_event(
-                step,
-                DerivedId::Prepaid(id).get(),
-                TrackedEvent { report, handed_over, ..TrackedEvent::default() },
-            );
-        }
-    }
-
-    pub(crate) fn untrack_prepaid(&mut self, step: &mut Step, id: u128) {
-        let id = DerivedId::Prepaid(id).get();
-        if let Some(mut event) = self.recent.events().get(id).cloned() {
-            self.undate_prepaid(step, &mut event);
-            self.recent_mut().events().remove(id);
-        }
     }
 
     /// Moves the sales whose goods the counts in `step.records[first..]` have missed.

@@ -12,8 +12,9 @@ use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot, TransferSlot};
 use crate::types::ledger::reversal::Document;
 use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, Irreversible, Line, MovementKind, OrderEventDetail, OrderEventKind,
-    OrderPart, OrderStatus, Original, Quantity, ReasonCode, Return, RowKey, Seq, StoreId, TransferStatus,
+    Cause, ClusterTime, HoldId, HoldKind, Irreversible, ItemId, Line, MovementKind, OrderEventDetail,
+    OrderEventKind, OrderPart, OrderStatus, Original, Quantity, ReasonCode, Return, RowKey, Seq, StoreId,
+    TransferStatus,
 };
 
 /// The content hash of a fulfillment or return that has been reversed. No request matches it, so reusing the id is a conflict. A
@@ -382,6 +383,11 @@ impl Inventory {
             );
             self.update_picks(step, by, ix, &[]);
         }
+    }
+
+    pub(crate) fn is_part_of(&self, kit: &ItemId, item: &ItemId) -> bool {
+        self.rules().dated_catalog
+            && self.catalog.components(kit).is_some_and(|parts| parts.iter().any(|(part, _)| part == item))
     }
 }
 

@@ -12,7 +12,7 @@ use crate::inventory::tables::rows::signed;
 use crate::types::commands::key::event_id;
 use crate::{
     Booked, Cause, Conflict, CountLookup, FactCause, ItemId, Line, MovementKind, Outcome, ReceiptKind,
-    Refusal, Seq, StoreEvent, StoreEventKind, StoreId,
+    Refusal, RowKey, Seq, StoreEvent, StoreEventKind, StoreId,
 };
 
 /// The reason of a waste event that states none.
@@ -116,6 +116,16 @@ impl Inventory {
             let (kind, qty, _) = plain_movement(&report.what, *qty);
             self.find_row(&line.store, &line.item).map_or(Ok(()), |ix| self.check_bookable(ix, kind, qty))
         })
+    }
+
+    /// Refuses the lines of items that no store has ever had, unless the catalog vouches for them.
+    pub(crate) fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+        let unknown = lines.iter().filter(|merged| {
+            self.items.find(merged.line.item.as_str()).is_none()
+                && !self.fact_creates_row(&merged.line.store, &merged.line.item)
+        });
+        let rows: Vec<RowKey> = unknown.map(MergedLine::key).collect();
+        if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
     }
 }
 

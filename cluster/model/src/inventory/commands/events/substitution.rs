@@ -13,10 +13,11 @@ use crate::inventory::commands::pairing::booking::moved::Move;
 use crate::inventory::commands::pairing::file::DocumentSlot;
 use crate::inventory::commands::pairing::shares::units::{Units, row_of};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::orders::rare::Substitution;
 use crate::inventory::tables::recent::events::Report;
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{EditId, HoldId, Line, Metadata, OrderId, Reason, RowKey, codec};
+use crate::{EditId, HoldId, ItemId, Line, Metadata, OrderId, Quantity, Reason, RowKey, codec};
 
 /// The reason of a substitute that states none. Reports and plans know by it that the ordered goods were missing.
 const SUBSTITUTE: &str = "substitute";
@@ -174,5 +175,21 @@ impl Inventory {
         self.record_edit(step, by, ix, (id, content), &before, None);
         self.update_picks(step, by, ix, &[]);
         Some(())
+    }
+
+    pub(crate) fn record_substitution(
+        &mut self,
+        ix: OrderSlot,
+        packed: &[(ItemId, Quantity)],
+        replaced: &Line,
+    ) {
+        // The first component of a kit stands for all of it.
+        let paid = [replaced.qty.get()].into_iter().chain(std::iter::repeat(0));
+        let records = packed.iter().zip(paid).map(|((item, qty), paid)| Substitution {
+            items: Some((item.clone(), replaced.item.clone())),
+            packed: qty.get(),
+            paid,
+        });
+        self.change_order_tags(ix, |tags| tags.rare.substitutions.extend(records));
     }
 }

@@ -12,7 +12,9 @@ use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
-use crate::{HoldKind, MAX_TOTAL, MovementKind, Reason, ReasonCode, Refusal, Seq, SourcedLine};
+use crate::{
+    HoldId, HoldKind, ItemId, MAX_TOTAL, MovementKind, Reason, ReasonCode, Refusal, Seq, SourcedLine,
+};
 
 /// The reason on the movements that release a hold's replaced lines.
 const LINES_REPLACED: &str = "the hold's lines were replaced";
@@ -118,5 +120,18 @@ impl Inventory {
             }
         }
         Ok(lines)
+    }
+
+    /// Remembers the kits among a cart's new lines until its checkout.
+    #[inline]
+    pub(crate) fn keep_cart_kits<'a>(
+        &mut self,
+        hold: HoldId,
+        items: impl Iterator<Item = (&'a ItemId, u64)>,
+    ) {
+        let kits = self.ordered_kits(items);
+        if !kits.is_empty() {
+            self.recent_mut().cart_kits().set(hold, kits);
+        }
     }
 }

@@ -145,18 +145,6 @@ impl Inventory {
         }
     }
 
-    /// Refuses a hold that has units on a row which `is_unavailable`, as if that row were empty.
-    pub(crate) fn check_rows_of(
-        &self,
-        ix: HoldSlot,
-        is_unavailable: impl Fn(RowSlot) -> bool,
-    ) -> Result<(), Refusal> {
-        let unavailable = self.holds.get(ix).reserved_lines().filter(|&(row, _)| is_unavailable(row));
-        let short_line = |(row, requested)| ShortLine { row: self.row_key(row), requested, available: 0 };
-        let lines = Vec::from_iter(unavailable.map(short_line));
-        if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
-    }
-
     /// Matches the requested `lines` to the lines of hold `ix`, or selects the whole hold if `lines` is `None`. `open` returns how
     /// much of a hold line can be used. The refusal lists every requested line that exceeds that quantity.
     pub(crate) fn parts(
@@ -434,5 +422,11 @@ impl Inventory {
     pub(crate) fn cause_of_hold(&self, ix: HoldSlot) -> Cause {
         let hold = self.holds.get(ix);
         Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order: hold.order }
+    }
+
+    /// Refuses a command on the hold of a request, which only the request may change so that the two always agree.
+    #[inline]
+    pub(crate) fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
+        if self.is_request_hold(hold) { Err(Refusal::UnknownHold { hold }) } else { Ok(()) }
     }
 }

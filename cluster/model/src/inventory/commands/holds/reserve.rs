@@ -11,7 +11,9 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
-use crate::{Cause, ClusterTime, HoldKind, MAX_TOTAL, MovementKind, Refusal, ShortLine, StoreId};
+use crate::{
+    Cause, ClusterTime, HoldKind, MAX_TOTAL, MovementKind, OrderId, Reference, Refusal, ShortLine, StoreId,
+};
 
 /// A requested line, its row and the quantity that it is granted.
 pub struct Claim {
@@ -311,5 +313,45 @@ impl Inventory {
         self.book_with(step, by, row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
             extra.preordered = claim.preordered;
         });
+    }
+
+    /// The units of a row that have been handed over for an order which cannot take them yet. They are the order's own, so their
+    /// absence must not make it or its payment fail.
+    #[inline]
+    pub(crate) fn handed_over_early(
+        &self,
+        order: Option<OrderId>,
+        reference: Option<&Reference>,
+        row: RowSlot,
+    ) -> u64 {
+        if order.is_none() {
+            return 0;
+        }
+        let on_row = self
+            .early_sales(order, reference)
+            .filter(|&(number, _)| number == self.rows.get(row).number.get());
+        on_row.fold(0, |sum, (_, qty)| (sum + qty).min(MAX_TOTAL))
+    }
+
+    /// [`Self::handed_over_early`] for all rows, by their numbers.
+    pub(crate) fn early_hand_overs(
+        &self,
+        order: Option<OrderId>,
+        reference: Option<&Reference>,
+    ) -> BTreeMap<u64, u64> {
+        let mut units = BTreeMap::new();
+        for (row, qty) in self.early_sales(order, reference) {
+            let sum = units.entry(row).or_insert(0);
+            *sum = MAX_TOTAL.min(*sum + qty);
+        }
+        units
+    }
+
+    fn early_sales(
+        &self,
+        order: Option<OrderId>,
+        reference: Option<&Reference>,
+    ) -> impl Iterator<Item = (u64, u64)> {
+        self.uncovered_hand_overs(order, reference).map(|(row, qty)| (self.rows.get(row).number.get(), qty))
     }
 }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::collections::btree::set_of;
+use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::state::Inventory;
@@ -147,5 +147,16 @@ impl Inventory {
             }
         }
         tally
+    }
+
+    /// By row, the units that an order has reserved or sold.
+    pub(crate) fn ordered_units(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
+        let hold = self.holds.get(self.hold_of(ix));
+        let mut units = map_of(hold.reserved_lines());
+        for line in hold.lines.iter().filter(|line| line.confirmed > 0) {
+            let qty = units.entry(line.row).or_default();
+            *qty = qty.saturating_add(line.confirmed);
+        }
+        units
     }
 }

@@ -6,7 +6,6 @@
 mod balances;
 mod plan;
 mod records;
-mod reversals;
 mod rows;
 
 use super::booking::step::{Attribution, Step};
@@ -59,13 +58,6 @@ impl Inventory {
             self.move_receipt(step, id);
         }
         Ok(Success::applied(OutcomeRef::Ticked))
-    }
-
-    /// Whether `merge` has nothing left to do.
-    pub(super) fn is_merged(&self, Merge { item, into, .. }: &Merge) -> bool {
-        self.merged_into(item) == Some(into)
-            && !self.is_merging(item)
-            && self.catalog.get(item).is_some_and(|alias| alias.codes.is_empty())
     }
 
     /// The entries of the alias and of its target, before the codes move.

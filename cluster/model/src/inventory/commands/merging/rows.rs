@@ -9,11 +9,14 @@ use crate::inventory::tables::orders::RowPlace;
 use crate::inventory::tables::recent::typed::MergedRow;
 use crate::inventory::tables::rows::extras::RowExtra;
 use crate::inventory::tables::rows::{Row, signed};
-use crate::inventory::tables::slots::{HoldSlot, TransferSlot};
+use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
 use crate::{
     Cause, CountTime, HoldKind, MergeBalances, MovementKind, OrderEventKind, Policy, Reason, ReasonCode,
     RowKey, Seq,
 };
+
+/// The most rows merged into one whose ended deliveries a receipt finds.
+const MAX_MERGED_ROWS: usize = 4;
 
 impl Inventory {
     pub(super) fn move_row(&mut self, step: &mut Step, by: Attribution<'_>, planned: &PlannedRow) {
@@ -176,5 +179,15 @@ impl Inventory {
         step.annotate(|detail| detail.incoming.iter_mut().for_each(|incoming| incoming.qty = 0));
         self.book_transfer(step, by, id, new.slot(), MovementKind::Expected, 0);
         self.annotate_incoming(step, ix);
+    }
+
+    /// Lets receipts on row `new` find the ended deliveries of a row that was merged into it.
+    pub(crate) fn keep_merged_row(&mut self, old: RowSlot, new: RowSlot) {
+        if self.rules().filed_reports {
+            let mut rows =
+                [&[old], self.recent.merged_rows().list(old), self.recent.merged_rows().list(new)].concat();
+            rows.truncate(MAX_MERGED_ROWS);
+            self.recent_mut().merged_rows().set(new, rows);
+        }
     }
 }

@@ -5,4 +5,3 @@ pub mod held;
 pub mod payments;
 pub mod refunds;
 pub mod sharing;
-mod substitutes;

@@ -6,11 +6,10 @@
 use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 
 use super::sharing::{Extent, Share, share_amount};
-use crate::inventory::commands::booking::notices::Notice;
+use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::content::{hash_of, refund_hash};
-use crate::inventory::commands::op::requests::CancelRequest;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
@@ -18,7 +17,7 @@ use crate::inventory::tables::slots::OrderSlot;
 use crate::types::commands::key::payment_refund_id;
 use crate::{
     Amount, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentId, PaymentState,
-    Refund, RefundId, RefundKey, Refusal, codec, notice_id,
+    Reason, Refund, RefundId, RefundKey, Refusal, codec, notice_id,
 };
 
 /// The number of refunds at which an order takes no request for another. A chargeback emits an event for each that is due.
@@ -56,18 +55,6 @@ fn is_funded(order: &Order, refund: &Refund) -> bool {
 }
 
 impl Inventory {
-    /// An unused refund id, which is also the refund's key. The same request gets the same id after a restore, whichever units
-    /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
-    pub(crate) fn generated_refund_id(
-        &self,
-        order: &Order,
-        request: CancelRequest<'_>,
-        lines: &[Line],
-    ) -> RefundId {
-        let key = request.key.filter(|_| request.lines.is_some());
-        unused_refund_id(order, hash_of(&(request.merged_hash(lines), key)))
-    }
-
     /// Gives a refund a key of its own, because its id is not unique enough. `content` is the hash of its request.
     pub(crate) fn assign_refund_key(&mut self, ix: OrderSlot, of: Owed, content: u64) {
         let hash = xxh3_128(&codec::encode(&(&of, content)));
@@ -276,5 +263,18 @@ impl Inventory {
             OrderEventDetail { part: OrderPart::Refund(id), lines },
             Some(&money),
         );
+    }
+
+    /// Tells a person about the money of order `ix`. Neither `code` nor `text` needs escaping in JSON.
+    pub(crate) fn notify(&self, step: &mut Step, ix: OrderSlot, code: &'static str, text: &str) {
+        let (order, seq) = (self.orders.get(ix).id, self.clock.last_seq);
+        let reason = Reason::new(format!("{code}: order {order} {text}"));
+        let (Some(store), Ok(reason)) = (self.stores_of(&[self.hold_of(ix)]).into_iter().next(), reason)
+        else {
+            return;
+        };
+        let body = format!(r#"{{"notice":"{code}","orderId":"{order}","seq":{seq}}}"#);
+        let id = notice_id(code, &order.to_string());
+        step.notices.push(Notice::raise(id, store, notice_cause(code), reason, body));
     }
 }

@@ -83,6 +83,12 @@ impl Inventory {
         }
         lines.iter().map(|merged| self.find_row(&merged.line.store, &merged.line.item)).collect()
     }
+
+    /// Whether slot `ix` contains the row of `line`, and that row has not been removed.
+    pub(crate) fn is_row_of(&self, ix: RowSlot, line: &Line) -> bool {
+        let row = self.rows.get(ix);
+        !row.removed && self.items.text(row.item) == &line.item && self.stores.text(row.store) == &line.store
+    }
 }
 
 #[cfg(test)]

@@ -1,13 +1,13 @@
 //! Cancels an unpaid order, or open units of a committed one.
 
-use crate::inventory::commands::op::content::Unrefunded;
+use crate::inventory::commands::op::content::{Unrefunded, hash_of};
 use crate::inventory::tables::slots::OrderSlot;
 use std::borrow::Cow;
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::money::chargebacks::new_chargebacks;
-use crate::inventory::commands::money::refunds::NewRefund;
+use crate::inventory::commands::money::refunds::{NewRefund, unused_refund_id};
 use crate::inventory::commands::money::sharing::{Extent, RefundPlan, share_amount, share_lines};
 use crate::inventory::commands::op::lines::{LineVec, MergedLine, merge};
 use crate::inventory::commands::op::requests::{CancelRequest, Conditions};
@@ -292,6 +292,18 @@ impl Inventory {
         if is_cancelled {
             self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
         }
+    }
+
+    /// An unused refund id, which is also the refund's key. The same request gets the same id after a restore, whichever units
+    /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
+    pub(crate) fn generated_refund_id(
+        &self,
+        order: &Order,
+        request: CancelRequest<'_>,
+        lines: &[Line],
+    ) -> RefundId {
+        let key = request.key.filter(|_| request.lines.is_some());
+        unused_refund_id(order, hash_of(&(request.merged_hash(lines), key)))
     }
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::collections::btree::set_of;
+use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::holds::reserve::Claim;
@@ -13,10 +13,10 @@ use crate::inventory::commands::op::requests::{Basket, Conditions, HoldRequest, 
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Replacement;
-use crate::inventory::tables::slots::{OrderSlot, RowSlot};
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::{
     ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, ReasonCode, Record,
-    Refusal, RowKey, Seq, SourcedLine,
+    Refusal, RowKey, Seq, ShortLine, SourcedLine,
 };
 
 /// The reason on the movements that release an order's replaced lines.
@@ -269,5 +269,28 @@ impl Inventory {
             event.stores = self.stores_of(&[old, new]);
         }
         Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Records the kits among an order's new lines.
+    pub(crate) fn keep_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
+        let new = self.ordered_kits(items);
+        if !new.is_empty() {
+            self.change_order(ix, |order| {
+                let kits = map_of(order.tagged.kits.drain(..).chain(new));
+                order.tagged.kits.extend(kits);
+            });
+        }
+    }
+
+    /// Refuses a hold that has units on a row which `is_unavailable`, as if that row were empty.
+    pub(crate) fn check_rows_of(
+        &self,
+        ix: HoldSlot,
+        is_unavailable: impl Fn(RowSlot) -> bool,
+    ) -> Result<(), Refusal> {
+        let unavailable = self.holds.get(ix).reserved_lines().filter(|&(row, _)| is_unavailable(row));
+        let short_line = |(row, requested)| ShortLine { row: self.row_key(row), requested, available: 0 };
+        let lines = Vec::from_iter(unavailable.map(short_line));
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
     }
 }

@@ -9,3 +9,4 @@ pub mod placing;
 pub mod queue;
 pub mod records;
 pub mod returns;
+mod substitutes;

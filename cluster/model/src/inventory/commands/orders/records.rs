@@ -1,13 +1,12 @@
 //! What the rules for orders share: finding an order, changing it and emitting its events.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use crate::collections::btree::{map_of, set_of};
+use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::{Order, OrderTags};
-use crate::inventory::tables::recent::MAX_ORDERS_PER_REFERENCE;
-use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
+use crate::inventory::tables::slots::{HoldSlot, OrderSlot};
 use crate::inventory::tables::undo::Undo;
 use crate::{
     HoldId, ItemId, OrderEvent, OrderEventDetail, OrderEventKind, OrderId, OrderStatus, Payment, Record,
@@ -168,44 +167,5 @@ impl Inventory {
             self.sums.orders =
                 self.sums.orders.wrapping_sub(before).wrapping_add(self.orders.get(ix).tagged_digest());
         }
-    }
-
-    /// Keeps the reference of an order that is about to be archived.
-    pub(crate) fn keep_order_reference(&mut self, ix: OrderSlot) {
-        let order = self.orders.get(ix);
-        let (id, Some(reference)) =
-            (order.id, order.reference.clone().filter(|_| self.rules().sales_match_orders))
-        else {
-            return;
-        };
-        // Goods can have left for an order that was cancelled or has expired.
-        let lines = self.holds.get(self.hold_of(ix)).lines.iter();
-        let lines = lines.filter(|line| self.rules().filed_reports || line.reserved + line.confirmed > 0);
-        let stores = set_of(lines.map(|line| self.row_key(line.row).store));
-        let mut keep = |store: Option<&StoreId>| {
-            let mut orders = self.recent.archived_orders().list((store, &reference)).to_vec();
-            if !orders.contains(&id) && orders.len() < MAX_ORDERS_PER_REFERENCE {
-                orders.push(id);
-                self.recent_mut().archived_orders().set((store, &reference), orders.clone());
-            }
-            orders.contains(&id)
-        };
-        // Any store may take the goods back. But if each store numbers its own orders, one list is too short.
-        if !stores.is_empty() && !keep(None) {
-            for store in &stores {
-                keep(Some(store));
-            }
-        }
-    }
-
-    /// By row, the units that an order has reserved or sold.
-    pub(crate) fn ordered_units(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
-        let hold = self.holds.get(self.hold_of(ix));
-        let mut units = map_of(hold.reserved_lines());
-        for line in hold.lines.iter().filter(|line| line.confirmed > 0) {
-            let qty = units.entry(line.row).or_default();
-            *qty = qty.saturating_add(line.confirmed);
-        }
-        units
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the order that a sale or a return names by its reference, and keeps the references of deliveries that are archived.
+//! Finds the order that a sale or a return names by its reference.
 
 use std::cmp::Reverse;
 
@@ -6,18 +6,14 @@ use super::shares::units::row_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::events::{EventKind, Report, Sender};
-use crate::inventory::tables::slots::{OrderSlot, RowSlot, TransferSlot};
-use crate::inventory::tables::transfers::{MAX_ENDED_PER_REFERENCE, Transfer};
-use crate::{ArchiveId, OrderId, Reference, Reporter, spelling_key};
+use crate::inventory::tables::slots::OrderSlot;
+use crate::{OrderId, Reference, Reporter};
 
 /// How much older than its order a receipt may seem, because the till's clock is behind.
 const CLOCK_TOLERANCE_MS: i64 = 60 * 60_000;
 
 /// Up to this age, an older receipt may still be the order's, from a till with a wrong time zone.
 const ZONE_TOLERANCE_MS: i64 = 14 * 60 * 60_000;
-
-/// The most rows merged into one whose ended deliveries a receipt finds.
-const MAX_MERGED_ROWS: usize = 4;
 
 /// How well a report fits an order with its reference, the best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -145,41 +141,6 @@ impl Inventory {
             && let Some(order) = self.best_order(report, receipt, Fit::UntoldUnits, ZONE_TOLERANCE_MS)
         {
             self.notify_of_early_sale(step, order, report);
-        }
-    }
-
-    /// Keeps the reference of a transfer that is about to be archived.
-    pub(crate) fn keep_delivery_reference(&mut self, ix: TransferSlot) {
-        let Transfer { id, to, ref tagged, .. } = *self.transfers.get(ix);
-        if let Some(reference) = &tagged.reference
-            && self.deliveries_beside(id).into_iter().flatten().any(|other| other != ArchiveId::Transfer(id))
-        {
-            let shared = (to, reference.clone());
-            self.recent_mut().shared_references().set(id, shared);
-        }
-        let transfer = self.transfers.get(ix);
-        let Some(reference) = transfer.tagged.reference.as_ref().filter(|_| self.rules().filed_reports)
-        else {
-            return;
-        };
-        let key = spelling_key(reference.as_str());
-        let known = self.recent.archived_deliveries().list((to, &key));
-        if known.iter().all(|(_, id)| *id != transfer.id) {
-            let mut deliveries = known.to_vec();
-            let position = deliveries.partition_point(|(made_seq, _)| *made_seq > transfer.made_seq);
-            deliveries.insert(position, (transfer.made_seq, transfer.id));
-            deliveries.truncate(MAX_ENDED_PER_REFERENCE);
-            self.recent_mut().archived_deliveries().set((to, &key), deliveries);
-        }
-    }
-
-    /// Lets receipts on row `new` find the ended deliveries of a row that was merged into it.
-    pub(crate) fn keep_merged_row(&mut self, old: RowSlot, new: RowSlot) {
-        if self.rules().filed_reports {
-            let mut rows =
-                [&[old], self.recent.merged_rows().list(old), self.recent.merged_rows().list(new)].concat();
-            rows.truncate(MAX_MERGED_ROWS);
-            self.recent_mut().merged_rows().set(new, rows);
         }
     }
 }

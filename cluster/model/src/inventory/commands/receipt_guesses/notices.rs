@@ -7,7 +7,7 @@ use crate::inventory::commands::booking::notices::{Notice, cause_about, raise};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::arrivals::Arrival;
-use crate::{DeadLetterId, RowKey, notice_id};
+use crate::{DeadLetterId, LetterCause, RowKey, notice_id};
 
 const POSSIBLE_DOUBLE_RECEIPT: &str = "possible_double_receipt";
 const COUNTED_BEFORE_RECEIPT: &str = "counted_before_receipt";
@@ -80,6 +80,18 @@ impl Inventory {
             json!({ "earlierSeq": other_seq.0, "earlierQty": other_qty, "seq": receipt.seq.0, "qty": receipt.qty })
         };
         raise(step, letter_of(row), &row.store, cause_about(cause_of(other), &row.item), body, &text);
+    }
+
+    /// The cause of an open notice. It includes what the earlier commands of an atomic batch have raised or closed.
+    pub(crate) fn open_notice<'a>(&'a self, step: &'a Step, id: DeadLetterId) -> Option<&'a LetterCause> {
+        for notice in step.notices.iter().rev() {
+            match notice {
+                Notice::Raise(raised, _, cause) if *raised == id => return Some(cause),
+                Notice::Close(closed) if *closed == id => return None,
+                _ => {}
+            }
+        }
+        self.letters.find(id.uuid()).and_then(|ix| self.letters.get(ix).cause.as_deref())
     }
 }
 

@@ -113,4 +113,8 @@ impl Inventory {
         self.change_sums(item, |sums| sums.net_out += net_out);
         view
     }
+
+    pub(crate) fn row_digest(&self, ix: RowSlot) -> u128 {
+        self.rows.get(ix).digest(self.row_names(ix))
+    }
 }

@@ -4,7 +4,6 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{ArrivalChange, Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::Timing;
-use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::slots::RowSlot;
@@ -30,16 +29,6 @@ impl Inventory {
             return Err(out_of_range(name.key()));
         }
         Ok(Success::applied(OutcomeRef::Row(self.create_row(step, by, name, opening).slot())))
-    }
-
-    /// Refuses the lines of items that no store has ever had, unless the catalog vouches for them.
-    pub(crate) fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
-        let unknown = lines.iter().filter(|merged| {
-            self.items.find(merged.line.item.as_str()).is_none()
-                && !self.fact_creates_row(&merged.line.store, &merged.line.item)
-        });
-        let rows: Vec<RowKey> = unknown.map(MergedLine::key).collect();
-        if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
     }
 
     pub(crate) fn adjust(

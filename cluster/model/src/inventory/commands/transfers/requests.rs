@@ -151,12 +151,6 @@ impl Inventory {
         }
         if qty > requested { self.check_sendable(step, from, qty - requested) } else { Ok(()) }
     }
-
-    /// Refuses a command on the hold of a request, which only the request may change so that the two always agree.
-    #[inline]
-    pub(crate) fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
-        if self.is_request_hold(hold) { Err(Refusal::UnknownHold { hold }) } else { Ok(()) }
-    }
 }
 
 /// Tells readers of the ledger that a hold's movement is no customer's.

@@ -23,6 +23,7 @@ mod cover;
 mod offers;
 mod remainder;
 
+use std::borrow::Cow;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -30,8 +31,8 @@ use std::sync::Arc;
 use crate::collections::btree::set_of;
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::Terms;
-use crate::inventory::state::Inventory;
 use crate::inventory::state::orders::ranking::Penalty;
+use crate::inventory::state::{Inventory, components_of};
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
@@ -272,6 +273,37 @@ impl Inventory {
             supply[LIVE] = 0;
         }
         supply
+    }
+
+    /// Replaces the forced kits with their components, because they need no stock.
+    pub(crate) fn open_forced_kits<'a>(
+        &self,
+        terms: &Terms<'_>,
+        lines: &'a [SourcedLine],
+    ) -> Result<Cow<'a, [SourcedLine]>, Refusal> {
+        if terms.forced.is_empty() || !self.catalog.has_kits() {
+            return Ok(Cow::Borrowed(lines));
+        }
+        let (forced, mut opened) = (self.forced_rows(terms), Vec::new());
+        for line in lines {
+            match &line.source {
+                Source::Store(store) if forced.contains(store, &line.item) => {
+                    let parts = components_of(
+                        &line.item,
+                        self.stocked_components(&line.item).as_ref(),
+                        line.qty.get(),
+                    )?
+                    .into_iter();
+                    opened.extend(parts.map(|(item, qty)| SourcedLine {
+                        source: line.source.clone(),
+                        item,
+                        qty,
+                    }));
+                }
+                Source::Store(_) | Source::Group { .. } => opened.push(line.clone()),
+            }
+        }
+        Ok(Cow::Owned(opened))
     }
 }
 

@@ -10,6 +10,8 @@ use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, OrderR
 use crate::inventory::commands::pairing::file::DocumentSlot;
 use crate::inventory::commands::pairing::shares::units::{Units, line_of, row_of};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::recent::events::{EventKind, PrepaidLine, Report, TrackedEvent};
+use crate::inventory::tables::recent::keys::DerivedId;
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::{OrderSlot, TransferSlot};
 use crate::{
@@ -215,5 +217,32 @@ impl Inventory {
         self.change_order(order, |order| order.progress_mut().picks = picks);
         let more = self.order_units(order, |line| line.confirmed).less(&fulfilled);
         self.update_picks(step, Attribution::default(), order, &more.lines());
+    }
+
+    /// Keeps the hand-over of the report `id`, in case a late count misses its goods or the report is taken back.
+    pub(crate) fn track_prepaid(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        report: Report,
+        handed_over: Vec<PrepaidLine>,
+    ) {
+        if !handed_over.is_empty() {
+            // The order has the report, so this record must not wait for it.
+            let report = Some(Report { what: EventKind::Sale(None), ..report });
+            self.track_event(
+                step,
+                DerivedId::Prepaid(id).get(),
+                TrackedEvent { report, handed_over, ..TrackedEvent::default() },
+            );
+        }
+    }
+
+    pub(crate) fn untrack_prepaid(&mut self, step: &mut Step, id: u128) {
+        let id = DerivedId::Prepaid(id).get();
+        if let Some(mut event) = self.recent.events().get(id).cloned() {
+            self.undate_prepaid(step, &mut event);
+            self.recent_mut().events().remove(id);
+        }
     }
 }

@@ -11,9 +11,10 @@ use crate::inventory::commands::pairing::shares::shares_of;
 use crate::inventory::commands::pairing::shares::tally::{Tallies, VISIT_MS, tallied_units};
 use crate::inventory::commands::pairing::shares::units::Units;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::recent::keys::IndexKey;
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{HoldKind, OrderStatus, Reporter, RowKey};
+use crate::{ArchiveId, HoldKind, OrderId, OrderStatus, Reporter, RowKey};
 
 impl Inventory {
     pub(crate) fn reconcile_order(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile) {
@@ -177,6 +178,14 @@ impl Inventory {
             {
                 self.unbook_report(step, file.document, report, Unbooking::Match);
             }
+        }
+    }
+
+    /// Ends the conflicts of voids that left an order with returns of goods which had not left.
+    pub(crate) fn settle_early_returns(&mut self, step: &mut Step, order: OrderId) {
+        let waiting = self.recent.events_under(IndexKey::document(ArchiveId::Order(order)));
+        for id in Vec::from_iter(waiting.filter_map(|(id, event)| event.voided_event().map(|_| id))) {
+            self.settle_void(step, id, order);
         }
     }
 }

@@ -1,29 +1,13 @@
 //! The buyer has paid for what was ordered, so the refund of a cancelled substitute names those goods.
 
+use super::cancellation::CancelEffect;
+use crate::Line;
 use crate::inventory::commands::op::lines::part_of;
-use crate::inventory::commands::orders::cancellation::CancelEffect;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::rare::Substitution;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{ItemId, Line, Quantity};
 
 impl Inventory {
-    pub(crate) fn record_substitution(
-        &mut self,
-        ix: OrderSlot,
-        packed: &[(ItemId, Quantity)],
-        replaced: &Line,
-    ) {
-        // The first component of a kit stands for all of it.
-        let paid = [replaced.qty.get()].into_iter().chain(std::iter::repeat(0));
-        let records = packed.iter().zip(paid).map(|((item, qty), paid)| Substitution {
-            items: Some((item.clone(), replaced.item.clone())),
-            packed: qty.get(),
-            paid,
-        });
-        self.change_order_tags(ix, |tags| tags.rare.substitutions.extend(records));
-    }
-
     /// Records what was paid for the units of a cancellation. Substitutes are the first units of their item to be cancelled.
     pub(crate) fn price_substitutes(&mut self, ix: OrderSlot, effect: &CancelEffect<'_>) {
         let mut substitutions = self.orders.get(ix).tagged.rare.substitutions.clone();
