@@ -8,13 +8,13 @@
 //! | `admission` | the limits that the leader checks before it proposes an entry |
 //! | `audit` | invariant checks and ledger replay |
 //! | `snapshot` | freezing, encoding and restoring the state |
-//! | `commands` | the rules, one file per family of commands |
+//! | `commands` | the rules, one folder per subject |
 //! | `state` | the [`Inventory`] struct, its read accessors and prefetching |
 //! | `dedup` | the dedup table and its stored outcomes |
 //! | `tables` | the records and their indexes |
 //!
-//! Several folders add `impl Inventory` blocks. The order also applies to calls of those methods, which the compiler does not
-//! check. Only unit tests call upwards, to set up a state.
+//! Several folders add `impl Inventory` blocks. The order also applies to calls of those methods, which the compiler checks only
+//! for those that are private to a folder. Only unit tests call upwards, to set up a state.
 
 mod admission;
 mod audit;

@@ -64,7 +64,7 @@ impl Inventory {
 
     /// Remembers who has sent an event whose goods are unknown. It waits as a dead letter, and its sender may yet void it.
     #[cold]
-    pub(crate) fn note_refused_event(&mut self, event: Key, sender: Option<&Actor>) {
+    pub(in crate::inventory) fn note_refused_event(&mut self, event: Key, sender: Option<&Actor>) {
         // An archived marker is written again, which spares every event a second look-up.
         if let Some(marker) = self.sender_marker(event.id, sender)
             && self.events.find(marker).is_none()

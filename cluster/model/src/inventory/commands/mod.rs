@@ -5,6 +5,12 @@
 //! ```
 //!
 //! The other folders have the rules, by subject. `legacy` has those that a later model version has replaced.
+//!
+//! A method is visible only in the smallest folder that has all of its callers. `pub(super)` thus marks a subject's own helper, and
+//! `pub(in crate::inventory::commands)` what it offers to `perform` and to the other subjects.
+//!
+//! The rules state their invariants with `debug_assert!`, because no entry may stop a released node. An assertion must also hold under
+//! the earlier model versions, or else name the rule that it depends on.
 
 mod booking;
 mod catalog;

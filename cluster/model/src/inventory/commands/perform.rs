@@ -14,7 +14,7 @@ use crate::{Action, Command, Refusal, Request, RunId, StocktakeAction, Target};
 
 impl Inventory {
     /// Applies a request whose idempotency key and event id are new.
-    pub(crate) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
+    pub(in crate::inventory) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
         let decision = if self.catalog.has_aliases() {
             self.perform_with_aliases(step, request)
         } else {

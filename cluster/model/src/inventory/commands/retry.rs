@@ -339,7 +339,7 @@ impl Inventory {
     }
 
     /// Whether `merge` has nothing left to do.
-    pub(crate) fn is_merged(&self, Merge { item, into, .. }: &Merge) -> bool {
+    fn is_merged(&self, Merge { item, into, .. }: &Merge) -> bool {
         self.merged_into(item) == Some(into)
             && !self.is_merging(item)
             && self.catalog.get(item).is_some_and(|alias| alias.codes.is_empty())

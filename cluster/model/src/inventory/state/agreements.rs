@@ -9,14 +9,14 @@ use crate::{AgreedRowView, AgreedRows, AgreementView, CountTime, ItemId, RunId, 
 impl Inventory {
     /// The row's latest count, whether it has a movement or is an agreement's entry.
     #[inline]
-    pub(crate) fn latest_count(&self, ix: RowSlot) -> Option<CountTime> {
+    pub(in crate::inventory) fn latest_count(&self, ix: RowSlot) -> Option<CountTime> {
         let agreed = self.latest_agreement(ix).map(|place| self.agreements.get(place).count_time());
         agreed.or_else(|| self.timeline.of_row(ix).latest_count)
     }
 
     /// The agreement that has the row's latest count, if one does. An entry never has the time of a count with a movement.
     #[inline]
-    pub(crate) fn latest_agreement(&self, ix: RowSlot) -> Option<AgreementPlace> {
+    pub(in crate::inventory) fn latest_agreement(&self, ix: RowSlot) -> Option<AgreementPlace> {
         let newest = self.agreements_of_row(ix).next_back()?;
         let booked_at = self.timeline.of_row(ix).latest_count.map(|count| count.utc(self.clock.utc()));
         (booked_at < Some(self.agreements.get(newest).terms.occurred_at)).then_some(newest)
@@ -24,7 +24,10 @@ impl Inventory {
 
     /// The agreements that have the row, oldest first.
     #[inline]
-    pub(crate) fn agreements_of_row(&self, ix: RowSlot) -> impl DoubleEndedIterator<Item = AgreementPlace> {
+    pub(in crate::inventory) fn agreements_of_row(
+        &self,
+        ix: RowSlot,
+    ) -> impl DoubleEndedIterator<Item = AgreementPlace> {
         let store = self.rows.get(ix).store;
         let all = self.agreements.of_store(store);
         let ordinal = if all.is_empty() { 0 } else { self.rows.ordinal(ix) };

@@ -32,7 +32,7 @@ impl Inventory {
     }
 
     #[inline]
-    pub(crate) fn merged_into(&self, item: &ItemId) -> Option<&ItemId> {
+    pub(in crate::inventory) fn merged_into(&self, item: &ItemId) -> Option<&ItemId> {
         if self.catalog.has_aliases() { self.catalog.tags(item).merged_into.as_ref() } else { None }
     }
 
@@ -44,7 +44,7 @@ impl Inventory {
 
     /// Follows merges from `item` up to an item that is no alias, or an alias that `is_in_use`. No merge starts with an alias as its
     /// target, so there is no cycle.
-    pub(crate) fn follow_aliases<'a>(
+    pub(in crate::inventory) fn follow_aliases<'a>(
         &'a self,
         mut item: &'a ItemId,
         is_in_use: impl Fn(&ItemId) -> bool,
@@ -56,7 +56,7 @@ impl Inventory {
     }
 
     /// The slot that has taken over from a merged row, or else `slot`.
-    pub(crate) fn current_slot(&self, slot: RowSlot) -> RowSlot {
+    pub(in crate::inventory) fn current_slot(&self, slot: RowSlot) -> RowSlot {
         let row = self.rows.get(slot);
         if !row.removed {
             return slot;
@@ -66,7 +66,7 @@ impl Inventory {
     }
 
     /// The merges within the event window that have moved the goods of a row, oldest first.
-    pub(crate) fn merges_of<'a>(
+    pub(in crate::inventory) fn merges_of<'a>(
         &'a self,
         store: &'a StoreId,
         item: &'a ItemId,
@@ -78,14 +78,14 @@ impl Inventory {
 
     /// The latest count that has seen the goods which are on row `ix` and were `named` so. Before their balance was added to that
     /// row, its counts saw other goods.
-    pub(crate) fn latest_count_of(&self, ix: RowSlot, named: &ItemId) -> Option<CountTime> {
+    pub(in crate::inventory) fn latest_count_of(&self, ix: RowSlot, named: &ItemId) -> Option<CountTime> {
         let own = self.latest_count(ix);
         let store = self.stores.text(self.rows.get(ix).store);
         self.added_after(store, named, own).map_or(own, |merge| merge.latest_count)
     }
 
     /// The merge that has added the balance of a row to another after `count`.
-    pub(crate) fn added_after<'a>(
+    pub(in crate::inventory) fn added_after<'a>(
         &'a self,
         store: &'a StoreId,
         item: &'a ItemId,

@@ -157,7 +157,7 @@ impl Inventory {
 
     /// Fills the empty list `found` with the position and the row slot for each of `stores` that has a row for `item`.
     /// `stores` has interned numbers and positions, and is sorted.
-    pub(crate) fn find_item_rows(
+    pub(in crate::inventory) fn find_item_rows(
         &self,
         item: u32,
         stores: &[(u32, usize)],

@@ -185,7 +185,7 @@ impl Inventory {
         items.filter(|item| self.is_in_category(item, category)).take(limit).cloned().collect()
     }
 
-    pub(crate) fn is_in_category(&self, item: &ItemId, category: &Reference) -> bool {
+    pub(in crate::inventory) fn is_in_category(&self, item: &ItemId, category: &Reference) -> bool {
         self.item_tags(item).category.as_ref().is_some_and(|it| is_same_name(it.as_str(), category.as_str()))
     }
 
@@ -239,7 +239,11 @@ impl Inventory {
     }
 
     /// The item that a store means, and the units that one of them stands for. An unknown id stands for itself.
-    pub(crate) fn resolve(&self, named: &ItemRef, at: Option<UtcMillis>) -> Result<Identified, Refusal> {
+    pub(in crate::inventory) fn resolve(
+        &self,
+        named: &ItemRef,
+        at: Option<UtcMillis>,
+    ) -> Result<Identified, Refusal> {
         let Ok(found) = if self.rules().labels_are_read {
             identify(&DatedCatalog(self, at), self.catalog.scale_labels(), named)
         } else {
@@ -270,14 +274,14 @@ impl Inventory {
     }
 
     /// The item that a count means. Only an event's id may be a code, because an import names a new item by counting it.
-    pub(crate) fn counted_item(&self, fact: &FactRef<'_>) -> Identified {
+    pub(in crate::inventory) fn counted_item(&self, fact: &FactRef<'_>) -> Identified {
         let may_be_code = self.rules().labels_are_read && fact.event.is_some();
         let found = may_be_code.then(|| self.resolve(&fact.item.clone().into(), fact.occurred_at).ok());
         found.flatten().unwrap_or_else(|| fact.item.clone().into())
     }
 
     /// Whether a fact creates the row that a store lacks for an item. An unknown store or item is more likely a mistyped id.
-    pub(crate) fn fact_creates_row(&self, store: &StoreId, item: &ItemId) -> bool {
+    pub(in crate::inventory) fn fact_creates_row(&self, store: &StoreId, item: &ItemId) -> bool {
         self.rules().facts_create_rows
             && self.catalog.contains(item)
             && self.catalog.components(item).is_none()
@@ -297,12 +301,16 @@ impl Inventory {
     }
 
     /// What a kit consisted of before each of its recent changes.
-    pub(crate) fn past_kits(&self, item: &ItemId) -> &[(UtcMillis, Components)] {
+    pub(in crate::inventory) fn past_kits(&self, item: &ItemId) -> &[(UtcMillis, Components)] {
         if self.recent.weight(Class::Catalog) > 0 { self.recent.past_kits().list(item) } else { &[] }
     }
 
     /// The components of `item` at a time, or now, if it was a kit.
-    pub(crate) fn kit_as_of(&self, item: &ItemId, at: Option<UtcMillis>) -> Option<&Components> {
+    pub(in crate::inventory) fn kit_as_of(
+        &self,
+        item: &ItemId,
+        at: Option<UtcMillis>,
+    ) -> Option<&Components> {
         let past = at.and_then(|at| self.past_kits(item).iter().find(|(until, _)| at < *until));
         past.map(|(_, parts)| parts).or_else(|| self.catalog.components(item))
     }
@@ -314,24 +322,24 @@ impl Inventory {
     }
 
     /// The components of which a kit takes stock. If none is tracked, those are all of them, because a hold needs a line.
-    pub(crate) fn stocked_components(&self, kit: &ItemId) -> Option<Components> {
+    pub(in crate::inventory) fn stocked_components(&self, kit: &ItemId) -> Option<Components> {
         let parts = self.catalog.components(kit)?;
         let tracked = || parts.iter().filter(|(part, _)| !self.catalog.tags(part).untracked);
         let is_mixed = self.rules().kits_skip_untracked && (1..parts.len()).contains(&tracked().count());
         Some(if is_mixed { tracked().cloned().collect() } else { Components::clone(parts) })
     }
 
-    pub(crate) fn has_rows(&self, item: &ItemId) -> bool {
+    pub(in crate::inventory) fn has_rows(&self, item: &ItemId) -> bool {
         !self.item_slots(item).is_empty()
     }
 
-    pub(crate) fn item_slots(&self, item: &ItemId) -> &[RowSlot] {
+    pub(in crate::inventory) fn item_slots(&self, item: &ItemId) -> &[RowSlot] {
         self.items.find(item.as_str()).map_or(&[], |item| self.rows.of_item(item))
     }
 
     /// The view that stands in for a row that does not exist, in the reply to a sale or receipt that named a kit or a code. A kit's
     /// balances are the whole kits that its components make up. Any other such view is blank.
-    pub(crate) fn stand_in_view(&self, key: RowKey) -> RowView {
+    pub(in crate::inventory) fn stand_in_view(&self, key: RowKey) -> RowView {
         let mut view = rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0);
         let Ok(found) = self.resolve(&ItemRef::Id(view.row.item.clone()), None) else { return view };
         let item = self.stocked_as(&view.row.store, &found.item);

@@ -35,28 +35,32 @@ impl Inventory {
         set_of(slots.map(|ix| (self.row_key(ix), Seq(self.rows.get(ix).last_seq)))).into_iter().collect()
     }
 
-    pub(crate) fn own_stop_sale(&self, item: &ItemId) -> Option<&StopSale> {
+    pub(in crate::inventory) fn own_stop_sale(&self, item: &ItemId) -> Option<&StopSale> {
         self.item_tags(item).stop_sale.as_deref()
     }
 
     #[inline]
-    pub(crate) fn is_row_stopped(&self, row: RowSlot) -> bool {
+    pub(in crate::inventory) fn is_row_stopped(&self, row: RowSlot) -> bool {
         self.extras.get(row).sale_stopped
     }
 
     #[inline]
-    pub(crate) fn state_of_row(&self, row: RowSlot) -> TradingState {
+    pub(in crate::inventory) fn state_of_row(&self, row: RowSlot) -> TradingState {
         self.store_records.state(self.rows.get(row).store)
     }
 
     /// Whether a row takes no new reservations for buyers.
     #[inline]
-    pub(crate) fn is_off_sale(&self, row: RowSlot) -> bool {
+    pub(in crate::inventory) fn is_off_sale(&self, row: RowSlot) -> bool {
         self.state_of_row(row) != TradingState::Open || self.is_row_stopped(row)
     }
 
     /// The stopped item that keeps a hold's units on `row` from the buyer: the row's own, or a kit that they were reserved for.
-    pub(crate) fn stopped_item_on<'a>(&'a self, hold: &Hold, row: RowSlot) -> Option<&'a ItemId> {
+    pub(in crate::inventory) fn stopped_item_on<'a>(
+        &'a self,
+        hold: &Hold,
+        row: RowSlot,
+    ) -> Option<&'a ItemId> {
         let item = self.items.text(self.rows.get(row).item);
         if self.is_row_stopped(row) { Some(item) } else { self.stopped_kit_with(self.kits_of(hold), item) }
     }
@@ -76,7 +80,7 @@ impl Inventory {
         open.filter_map(|line| self.stopped_item_on(hold, line.row).cloned()).collect()
     }
 
-    pub(crate) fn stopped_kit_with<'a>(
+    pub(in crate::inventory) fn stopped_kit_with<'a>(
         &self,
         kits: &'a [(ItemId, Components)],
         item: &ItemId,

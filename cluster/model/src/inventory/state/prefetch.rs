@@ -26,7 +26,7 @@ struct Slots {
 impl Inventory {
     /// Prefetches into the CPU cache the dedup keys, holds, item ids and rows of up to [`PREFETCH_REQUESTS`] requests that create
     /// or change holds. A command with several lines prefetches its own rows.
-    pub(crate) fn prefetch_requests(&self, requests: &[Request]) {
+    pub(in crate::inventory) fn prefetch_requests(&self, requests: &[Request]) {
         // A single request gains nothing from prefetching; it would only be looked up twice.
         let is_on_hold = |request: &&Request| {
             matches!(
@@ -71,7 +71,7 @@ impl Inventory {
     }
 
     /// Prefetches rows that are about to change, and the item ids that their movements will contain.
-    pub(crate) fn prefetch_rows(&self, rows: impl ExactSizeIterator<Item = RowSlot>) {
+    pub(in crate::inventory) fn prefetch_rows(&self, rows: impl ExactSizeIterator<Item = RowSlot>) {
         if rows.len() < 2 {
             return;
         }
@@ -82,7 +82,7 @@ impl Inventory {
 
     /// The probable slot of a line's row. After a hash collision it is another row's slot.
     #[inline]
-    pub(crate) fn glance_row(&self, line: &Line) -> Option<RowSlot> {
+    pub(in crate::inventory) fn glance_row(&self, line: &Line) -> Option<RowSlot> {
         let store = self.stores.glance(line.store.as_str())?;
         self.rows.glance(spread(store, hash_of(line.item.as_str())))
     }

@@ -310,26 +310,26 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn row_view(&self, ix: RowSlot) -> RowView {
+    pub(in crate::inventory) fn row_view(&self, ix: RowSlot) -> RowView {
         rows::view(self.rows.get(ix), self.row_key(ix), self.extras.get(ix), self.transfers.incoming(ix))
     }
 
-    pub(crate) fn row_key(&self, ix: RowSlot) -> RowKey {
+    pub(in crate::inventory) fn row_key(&self, ix: RowSlot) -> RowKey {
         rows::key(self.rows.get(ix), &self.stores, &self.items)
     }
 
-    pub(crate) fn hold_view(&self, hold: &Hold) -> HoldView {
+    pub(in crate::inventory) fn hold_view(&self, hold: &Hold) -> HoldView {
         holds::view(hold, self.block_reason(hold).cloned(), &self.clock, |row| self.row_key(row))
     }
 
-    pub(crate) fn block_reason(&self, hold: &Hold) -> Option<&Reason> {
+    pub(in crate::inventory) fn block_reason(&self, hold: &Hold) -> Option<&Reason> {
         if hold.kind != HoldKind::Block {
             return None;
         }
         self.blocks.find(hold.id.uuid()).map(|ix| &self.blocks.get(ix).reason)
     }
 
-    pub(crate) fn order_view(&self, order: &Order) -> OrderView {
+    pub(in crate::inventory) fn order_view(&self, order: &Order) -> OrderView {
         let hold = self.holds.get(self.holds.find(order.hold).expect("an order keeps its hold"));
         let (mut view, backorders) =
             (order.view(self.hold_view(hold), self.rules()), self.backorders(order, hold));
@@ -340,17 +340,17 @@ impl Inventory {
     }
 
     /// The line with `qty` units of a row, or `None` if that is 0.
-    pub(crate) fn line_on(&self, row: RowSlot, qty: u64) -> Option<Line> {
+    pub(in crate::inventory) fn line_on(&self, row: RowSlot, qty: u64) -> Option<Line> {
         let RowKey { store, item } = self.row_key(row);
         Some(Line { store, item, qty: Quantity::new(qty).ok()? })
     }
 
     /// Every change of a transfer has a movement, so its last one serves as its version.
-    pub(crate) fn transfer_version(&self, transfer: &Transfer) -> Option<u64> {
+    pub(in crate::inventory) fn transfer_version(&self, transfer: &Transfer) -> Option<u64> {
         self.rules().transfer_and_stocktake_versions.then_some(transfer.last_seq)
     }
 
-    pub(crate) fn transfer_view(&self, transfer: &Transfer) -> TransferView {
+    pub(in crate::inventory) fn transfer_view(&self, transfer: &Transfer) -> TransferView {
         let (from, to) = (self.row_key(transfer.from), self.row_key(transfer.to));
         TransferView {
             transfer: transfer.id,

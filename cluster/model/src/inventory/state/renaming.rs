@@ -9,7 +9,7 @@ type Named<'a> = (Option<&'a StoreId>, &'a mut ItemId);
 
 impl Inventory {
     /// `command` with the ids that its items have now, if that changes it.
-    pub(crate) fn without_aliases(&self, command: &Command) -> Option<Command> {
+    pub(in crate::inventory) fn without_aliases(&self, command: &Command) -> Option<Command> {
         if !self.catalog.has_aliases() {
             return None;
         }

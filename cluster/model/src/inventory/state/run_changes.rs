@@ -29,7 +29,7 @@ impl Inventory {
     }
 
     /// The settings of the item's row in `store`, or else its catalog entry.
-    pub(crate) fn recorded(&self, store: Option<&StoreId>, item: &ItemId) -> Recorded {
+    pub(in crate::inventory) fn recorded(&self, store: Option<&StoreId>, item: &ItemId) -> Recorded {
         let Some(store) = store else {
             let entry = self.catalog.get(item).map(|mut entry| {
                 let tagged = std::mem::take(&mut entry.tagged);

@@ -252,13 +252,13 @@ impl Inventory {
     }
 
     /// Whether the item is tallied or is an uncounted row.
-    pub(crate) fn has_line(&self, stocktake: &Stocktake, item: &ItemId) -> bool {
+    pub(in crate::inventory) fn has_line(&self, stocktake: &Stocktake, item: &ItemId) -> bool {
         let row = || self.find_row(&stocktake.header.store, item).map(|ix| self.rows.get(ix));
         stocktake.is_counted(item) || row().is_some_and(|row| self.is_uncounted(stocktake, row))
     }
 
     /// Whether every row that the stocktake covers and nobody has tallied has its result.
-    pub(crate) fn are_uncounted_rows_posted(&self, stocktake: &Stocktake) -> bool {
+    pub(in crate::inventory) fn are_uncounted_rows_posted(&self, stocktake: &Stocktake) -> bool {
         // One pass over the results takes a fraction of the time of a look-up for each row.
         let mut is_posted = vec![false; self.items.len()];
         for item in stocktake.posted_items().filter_map(|item| self.items.find(item)) {

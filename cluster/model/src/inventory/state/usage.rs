@@ -32,7 +32,7 @@ impl Inventory {
 
     /// Whether old records move to the archive. Otherwise they are forgotten, and a full dedup table refuses new ones.
     #[inline]
-    pub(crate) fn archives(&self) -> bool {
+    pub(in crate::inventory) fn archives(&self) -> bool {
         self.rules().archive
     }
 

@@ -17,7 +17,7 @@ use crate::{Cause, MovementKind, UtcMillis};
 impl Inventory {
     /// Materialises the entry that a late fact of this time falls before, unless a count with a movement comes first.
     #[inline]
-    pub(crate) fn materialise_for_late_fact(&mut self, step: &mut Step, ix: LiveRow, time: UtcMillis) {
+    pub(super) fn materialise_for_late_fact(&mut self, step: &mut Step, ix: LiveRow, time: UtcMillis) {
         let Some(agreed_at) = self.first_agreed_from(ix.slot(), time) else { return };
         // A late count would take the place of one with the same time.
         let booked_at = self.timeline.of_row(ix.slot()).latest_count.map(|count| count.utc(self.clock.utc()));
@@ -27,7 +27,12 @@ impl Inventory {
     }
 
     /// Like [`Self::materialise_for_late_fact`]. A count replaces an entry of its own time, so the next entry then depends on it too.
-    pub(crate) fn materialise_for_late_count(&mut self, step: &mut Step, ix: LiveRow, time: UtcMillis) {
+    pub(in crate::inventory::commands) fn materialise_for_late_count(
+        &mut self,
+        step: &mut Step,
+        ix: LiveRow,
+        time: UtcMillis,
+    ) {
         if self.first_agreed_from(ix.slot(), time) == Some(time) {
             self.materialise_from(step, ix, time);
         }
@@ -35,7 +40,12 @@ impl Inventory {
     }
 
     /// Materialises the row's first entry at or after `time`. Others of the same time go with it, so that the ledger keeps their order.
-    pub(crate) fn materialise_from(&mut self, step: &mut Step, ix: LiveRow, time: UtcMillis) {
+    pub(in crate::inventory::commands) fn materialise_from(
+        &mut self,
+        step: &mut Step,
+        ix: LiveRow,
+        time: UtcMillis,
+    ) {
         let Some(agreed_at) = self.first_agreed_from(ix.slot(), time) else { return };
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::AgreedCountStaysUnbooked) {
@@ -50,7 +60,7 @@ impl Inventory {
     }
 
     /// Materialises the row's latest count, if that is an agreement's entry.
-    pub(crate) fn materialise_latest(&mut self, step: &mut Step, ix: LiveRow) {
+    pub(in crate::inventory::commands) fn materialise_latest(&mut self, step: &mut Step, ix: LiveRow) {
         if let Some(place) = self.latest_agreement(ix.slot()) {
             self.materialise_from(step, ix, self.agreements.get(place).terms.occurred_at);
         }
@@ -84,7 +94,7 @@ impl Inventory {
     }
 
     /// Takes a row that is being removed out of its agreements, because its slot is used again if it returns.
-    pub(crate) fn leave_agreements(&mut self, ix: RowSlot) {
+    pub(in crate::inventory::commands) fn leave_agreements(&mut self, ix: RowSlot) {
         for place in Vec::from_iter(self.agreements_of_row(ix)) {
             self.leave_agreement(ix, place);
         }

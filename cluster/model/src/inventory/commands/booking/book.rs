@@ -16,7 +16,7 @@ use crate::{
 
 impl Inventory {
     /// Changes a row as a movement of this kind and quantity does, and appends the movement to the entry's output.
-    pub(crate) fn book(
+    pub(in crate::inventory::commands) fn book(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -27,7 +27,7 @@ impl Inventory {
     }
 
     /// Like `book`, with a further `change` that the movement's kind does not imply.
-    pub(crate) fn book_with(
+    pub(in crate::inventory::commands) fn book_with(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -143,7 +143,7 @@ impl Inventory {
     }
 
     /// Changes a row's additional fields and updates the digest. The row's latest movement must state the result.
-    pub(crate) fn set_extra(&mut self, ix: RowSlot, extra: RowExtra) {
+    pub(in crate::inventory::commands) fn set_extra(&mut self, ix: RowSlot, extra: RowExtra) {
         let (old, names) = (self.extras.get(ix), self.row_names(ix));
         self.undo.push(|| Undo::RowExtra(ix, old));
         self.extras.set(ix, extra);
@@ -154,7 +154,12 @@ impl Inventory {
     }
 
     /// Refuses a movement of free goods that would take a total of its row beyond the limit.
-    pub(crate) fn check_bookable(&self, ix: RowSlot, kind: MovementKind, qty: i64) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_bookable(
+        &self,
+        ix: RowSlot,
+        kind: MovementKind,
+        qty: i64,
+    ) -> Result<(), Refusal> {
         let row = self.rows.get(ix);
         let (delta, total) = match kind {
             MovementKind::Sold => (-qty, signed(row.sold.get())),
@@ -169,7 +174,12 @@ impl Inventory {
 
     /// Refuses a change if it would take a row beyond `MAX_TOTAL`. `delta` is the change to the balances, and `sum` is the new
     /// value of the affected lifetime total.
-    pub(crate) fn check_overflow(&self, ix: RowSlot, delta: i64, sum: u64) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_overflow(
+        &self,
+        ix: RowSlot,
+        delta: i64,
+        sum: u64,
+    ) -> Result<(), Refusal> {
         if self.rows.get(ix).can_change_by(delta) && sum <= MAX_TOTAL {
             Ok(())
         } else {
@@ -178,7 +188,11 @@ impl Inventory {
     }
 
     /// Sets tagged fields of the movement that was just booked.
-    pub(crate) fn tag_last(&self, step: &mut Step, change: impl FnOnce(&mut TaggedMovement)) {
+    pub(in crate::inventory::commands) fn tag_last(
+        &self,
+        step: &mut Step,
+        change: impl FnOnce(&mut TaggedMovement),
+    ) {
         if self.rules().linked_movements {
             step.change_last_movement(|movement| change(movement.tagged_mut()));
         }

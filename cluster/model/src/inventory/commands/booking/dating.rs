@@ -13,7 +13,7 @@ use crate::{Cause, EventId, FactCause, MovementKind, Reason, ReasonCode, Record,
 
 impl Inventory {
     /// Dates the movements of goods in `step.records[first..]`. A time in the future stands for the commit time.
-    pub(crate) fn date_movements(
+    pub(in crate::inventory::commands) fn date_movements(
         &mut self,
         step: &mut Step,
         first: usize,
@@ -25,7 +25,7 @@ impl Inventory {
     }
 
     /// Like [`Self::date_movements`], for a time that has been accepted. It stands even if the clock has stepped back since.
-    pub(crate) fn date_movements_at(
+    pub(in crate::inventory::commands) fn date_movements_at(
         &mut self,
         step: &mut Step,
         first: usize,
@@ -65,7 +65,7 @@ impl Inventory {
     }
 
     /// The event and time for the next movement of row `ix`. Call it before [`Self::note_change`].
-    pub(crate) fn fact_cause(
+    pub(in crate::inventory::commands) fn fact_cause(
         &self,
         ix: RowSlot,
         event: Option<&EventId>,
@@ -76,12 +76,18 @@ impl Inventory {
     }
 
     /// Whether the row's latest count includes a change that occurred at `time`.
-    pub(crate) fn is_counted(&self, ix: RowSlot, time: UtcMillis) -> bool {
+    pub(in crate::inventory::commands) fn is_counted(&self, ix: RowSlot, time: UtcMillis) -> bool {
         self.latest_count(ix).is_some_and(|count| time <= count.utc(self.clock.utc()))
     }
 
     /// Records that movement `seq` changed the goods of row `ix` at a stated time.
-    pub(crate) fn note_change(&mut self, ix: RowSlot, seq: Seq, time: UtcMillis, delta: i64) {
+    pub(in crate::inventory::commands) fn note_change(
+        &mut self,
+        ix: RowSlot,
+        seq: Seq,
+        time: UtcMillis,
+        delta: i64,
+    ) {
         debug_assert!(delta != 0, "the timeline has only changes of goods");
         debug_assert!(seq.0 <= self.rows.get(ix).last_seq, "a movement is booked before it is dated");
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
@@ -91,7 +97,7 @@ impl Inventory {
 
     /// Books the correction for a change of `delta` that occurred at `time`, and that the row's latest count already includes. The
     /// change cannot be refused any more, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is left to the next count.
-    pub(crate) fn cancel_counted(
+    pub(in crate::inventory::commands) fn cancel_counted(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -4,7 +4,7 @@ use crate::inventory::state::Inventory;
 
 impl Inventory {
     /// Holds come first, because an order is listed by the lines of its hold, and an oversold row by the orders on it.
-    pub(crate) fn update_lists(&mut self) {
+    pub(in crate::inventory) fn update_lists(&mut self) {
         while let Some(ix) = self.holds.lists.changed.pop() {
             let hold = self.holds.slot(ix).filter(|hold| !hold.is_cart());
             if let Some(order) = hold.and_then(|hold| self.orders.find(hold.order?)) {

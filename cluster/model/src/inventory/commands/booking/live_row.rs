@@ -24,20 +24,24 @@ impl LiveRow {
 
 impl Inventory {
     #[inline]
-    pub(crate) fn live_row(&self, slot: RowSlot) -> Option<LiveRow> {
+    pub(in crate::inventory::commands) fn live_row(&self, slot: RowSlot) -> Option<LiveRow> {
         (!self.rows.get(slot).removed).then_some(LiveRow(slot))
     }
 
-    pub(crate) fn find_live_row(&self, store: &StoreId, item: &ItemId) -> Option<LiveRow> {
+    pub(in crate::inventory::commands) fn find_live_row(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+    ) -> Option<LiveRow> {
         self.find_row(store, item).map(LiveRow)
     }
 
-    pub(crate) fn known_row(&self, name: RowName<'_>) -> Result<LiveRow, Refusal> {
+    pub(in crate::inventory::commands) fn known_row(&self, name: RowName<'_>) -> Result<LiveRow, Refusal> {
         self.find_live_row(name.store, name.item).ok_or_else(|| name.unknown())
     }
 
     /// Finds a row, or creates an empty one for goods that have turned up in a store without it.
-    pub(crate) fn row_or_create(
+    pub(in crate::inventory::commands) fn row_or_create(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -48,7 +52,12 @@ impl Inventory {
 
     /// The row in a slot that a hold or a transfer has kept. If it has been removed since, it is created again.
     #[inline]
-    pub(crate) fn kept_row(&mut self, step: &mut Step, by: Attribution<'_>, slot: RowSlot) -> LiveRow {
+    pub(in crate::inventory::commands) fn kept_row(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        slot: RowSlot,
+    ) -> LiveRow {
         match self.live_row(slot) {
             Some(row) => row,
             None if !self.rules().removed_rows_return => LiveRow::stranded(slot),
@@ -59,7 +68,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn create_row(
+    pub(in crate::inventory::commands) fn create_row(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

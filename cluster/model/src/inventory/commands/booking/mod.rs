@@ -1,12 +1,12 @@
 //! What every rule uses to change the state and to report its result.
 
 mod agreed_counts;
-pub mod book;
-pub mod dating;
+mod book;
+mod dating;
 mod list_upkeep;
 pub mod live_row;
 pub mod notices;
-pub mod recent;
+mod recent;
 mod run_changes;
 pub mod step;
 pub mod success;

@@ -51,7 +51,7 @@ pub fn raise(
 impl Inventory {
     /// Ends a command or an atomic batch that can no longer be rolled back.
     #[inline]
-    pub(crate) fn end_command(&mut self, step: &mut Step) {
+    pub(in crate::inventory) fn end_command(&mut self, step: &mut Step) {
         step.mark_signals();
         if !step.notices.is_empty() {
             self.store_notices(step);

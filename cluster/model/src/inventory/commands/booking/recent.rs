@@ -11,12 +11,12 @@ const FORGOTTEN_PER_ENTRY: usize = 256;
 
 impl Inventory {
     /// Write access to the tables of recent records.
-    pub(crate) fn recent_mut(&mut self) -> RecentWriter<'_> {
+    pub(in crate::inventory::commands) fn recent_mut(&mut self) -> RecentWriter<'_> {
         RecentWriter::new(&mut self.recent, &mut self.sums.keys, &mut self.undo, self.clock.now)
     }
 
     /// Forgets the records that are past the event window, and all that the previous entry has put beyond a limit.
-    pub(crate) fn forget_recent(&mut self, requests: usize) {
+    pub(in crate::inventory) fn forget_recent(&mut self, requests: usize) {
         for class in Class::ALL {
             let mut budget = if matches!(class, Class::Runs | Class::Reviews) {
                 0
@@ -35,7 +35,13 @@ impl Inventory {
 
     /// Labels the movements in `step.records[first..]`.
     #[inline]
-    pub(crate) fn add_to_run(&mut self, step: &mut Step, first: usize, run: Option<RunId>, book_entry: bool) {
+    pub(in crate::inventory::commands) fn add_to_run(
+        &mut self,
+        step: &mut Step,
+        first: usize,
+        run: Option<RunId>,
+        book_entry: bool,
+    ) {
         if run.is_none() && !book_entry {
             return;
         }
@@ -53,7 +59,7 @@ impl Inventory {
     }
 
     /// Notes that the records from `first` up to the last one may belong to `run`.
-    pub(crate) fn extend_run(&mut self, run: RunId, first: Seq) {
+    pub(super) fn extend_run(&mut self, run: RunId, first: Seq) {
         let first = self.run_records(run).map_or(first, |(known, _)| known.min(first));
         let last = self.clock.last_seq;
         self.recent_mut().runs().set(run, (first, last));

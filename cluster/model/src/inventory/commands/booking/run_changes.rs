@@ -6,7 +6,7 @@ use crate::{Action, Command, LetterBody, Recorded, RunChange, RunId, codec};
 impl Inventory {
     /// Starts the record of a command that sets a row's settings or a catalog entry.
     #[cold]
-    pub(crate) fn begin_change(&self, command: &Command) -> Option<RunChange> {
+    pub(in crate::inventory::commands) fn begin_change(&self, command: &Command) -> Option<RunChange> {
         let (store, item) = match command.plain() {
             Command::SetPolicy { store, item, .. }
             | Command::SetLowStock { store, item, .. }
@@ -31,7 +31,7 @@ impl Inventory {
 
     /// Appends the record to those of `run`, unless the command has changed nothing.
     #[cold]
-    pub(crate) fn finish_change(&mut self, run: RunId, mut change: RunChange) {
+    pub(in crate::inventory::commands) fn finish_change(&mut self, run: RunId, mut change: RunChange) {
         let Some(item) = &change.item else { return };
         change.after = self.recorded(change.store.as_ref(), item);
         if change.after == change.before {

@@ -75,7 +75,7 @@ impl Step {
     }
 
     /// The stores of a restricted caller. It has none if the latest list is another caller's.
-    pub(crate) fn scope_of(&self, actor: Option<&Actor>) -> &[StoreId] {
+    pub(in crate::inventory::commands) fn scope_of(&self, actor: Option<&Actor>) -> &[StoreId] {
         self.scope.as_ref().filter(|(owner, _)| owner.as_ref() == actor).map_or(&[], |(_, stores)| stores)
     }
 
@@ -103,7 +103,7 @@ impl Step {
     }
 
     /// Keeps the movement that was just booked from signalling. Removing a row also removes its low-stock level, which is no restock.
-    pub(crate) fn ignore_last_crossing(&mut self) {
+    pub(in crate::inventory::commands) fn ignore_last_crossing(&mut self) {
         let records = self.records.len();
         self.crossings.pop_if(|crossing| crossing.record + 1 == records);
     }
@@ -129,7 +129,7 @@ impl Step {
     /// Links the movements from position `first` on to that record. Expiries that freed stock for the command are not part of it,
     /// and neither is the earlier count that a late one has materialised.
     #[inline]
-    pub(crate) fn link_movements(&mut self, first: usize) {
+    pub(in crate::inventory::commands) fn link_movements(&mut self, first: usize) {
         let mut own = self.records[first..].iter_mut().skip_while(|record| match record {
             Record::Movement(movement) => movement.kind == MovementKind::Expired || movement.has_agreed(),
             Record::Order(event) => event.kind == OrderEventKind::Expired,
@@ -146,7 +146,12 @@ impl Step {
     }
 
     /// Records `staff` on the movements of `actor` from position `first` on.
-    pub(crate) fn name_staff(&mut self, first: usize, actor: Option<&Actor>, staff: &Description) {
+    pub(in crate::inventory::commands) fn name_staff(
+        &mut self,
+        first: usize,
+        actor: Option<&Actor>,
+        staff: &Description,
+    ) {
         for record in &mut self.records[first..] {
             if let Record::Movement(movement) = record
                 && movement.actor.as_ref() == actor
@@ -159,11 +164,14 @@ impl Step {
     }
 
     /// Changes the detail of the movement that was just booked.
-    pub(crate) fn annotate(&mut self, change: impl FnOnce(&mut MovementDetail)) {
+    pub(in crate::inventory::commands) fn annotate(&mut self, change: impl FnOnce(&mut MovementDetail)) {
         self.change_last_movement(|movement| change(movement.detail.get_or_insert_default()));
     }
 
-    pub(crate) fn change_last_movement(&mut self, change: impl FnOnce(&mut Movement)) {
+    pub(in crate::inventory::commands) fn change_last_movement(
+        &mut self,
+        change: impl FnOnce(&mut Movement),
+    ) {
         if let Some(Record::Movement(movement)) = self.records.last_mut() {
             change(movement);
         }
@@ -207,12 +215,17 @@ impl RowName<'_> {
 
 impl Inventory {
     /// A record of the table of store events, whether it is in memory or archived.
-    pub(crate) fn known_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+    pub(in crate::inventory) fn known_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
         self.events.find(id).cloned().or_else(|| self.archived_event(step, id))
     }
 
     /// Adds a record with a new id to the table of store events, and updates the digest.
-    pub(crate) fn remember_event(&mut self, id: u128, fingerprint: u64, outcome: StoredOutcome) {
+    pub(in crate::inventory) fn remember_event(
+        &mut self,
+        id: u128,
+        fingerprint: u64,
+        outcome: StoredOutcome,
+    ) {
         debug_assert!(self.events.find(id).is_none(), "an event id is stored once");
         let record = DedupRecord { id, fingerprint, at: self.clock.now, outcome };
         self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Event));
@@ -221,7 +234,7 @@ impl Inventory {
     }
 
     /// Adds a hold, updates the digest and returns the hold's slot.
-    pub(crate) fn add_hold(&mut self, hold: Hold) -> HoldSlot {
+    pub(in crate::inventory::commands) fn add_hold(&mut self, hold: Hold) -> HoldSlot {
         debug_assert!(self.holds.find(hold.id).is_none(), "a hold id is used once");
         debug_assert_hold(&hold);
         let ix = self.holds.insert(hold);
@@ -231,7 +244,7 @@ impl Inventory {
     }
 
     /// Adds a transfer, updates the digest and returns the transfer's slot.
-    pub(crate) fn add_transfer(&mut self, transfer: Transfer) -> TransferSlot {
+    pub(in crate::inventory::commands) fn add_transfer(&mut self, transfer: Transfer) -> TransferSlot {
         debug_assert!(self.transfers.find(transfer.id).is_none(), "a transfer id is used once");
         debug_assert_transfer(&transfer);
         self.sums.transfers = self.sums.transfers.wrapping_add(self.transfer_digest(&transfer));
@@ -241,7 +254,11 @@ impl Inventory {
     }
 
     /// Changes a hold and updates the digest.
-    pub(crate) fn change_hold(&mut self, ix: HoldSlot, change: impl FnOnce(&mut Hold)) {
+    pub(in crate::inventory::commands) fn change_hold(
+        &mut self,
+        ix: HoldSlot,
+        change: impl FnOnce(&mut Hold),
+    ) {
         let before = self.hold_digest(self.holds.get(ix));
         self.undo.push(|| Undo::Hold(ix, self.holds.get(ix).clone()));
         self.holds.change(ix, change);
@@ -251,7 +268,11 @@ impl Inventory {
     }
 
     /// Changes a transfer and updates the digest.
-    pub(crate) fn change_transfer(&mut self, ix: TransferSlot, change: impl FnOnce(&mut Transfer)) {
+    pub(in crate::inventory::commands) fn change_transfer(
+        &mut self,
+        ix: TransferSlot,
+        change: impl FnOnce(&mut Transfer),
+    ) {
         let before = self.transfer_digest(self.transfers.get(ix));
         self.undo.push(|| Undo::Transfer(ix, self.transfers.get(ix).clone()));
         self.transfers.change(ix, change);
@@ -261,7 +282,11 @@ impl Inventory {
     }
 
     /// Changes an item's transfer totals and updates the digest.
-    pub(crate) fn change_sums(&mut self, item: u32, change: impl FnOnce(&mut ItemSums)) {
+    pub(in crate::inventory::commands) fn change_sums(
+        &mut self,
+        item: u32,
+        change: impl FnOnce(&mut ItemSums),
+    ) {
         let name = self.items.hash(item);
         let mut sums = self.transfers.sums(item);
         self.undo.push(|| Undo::ItemSums(item, sums));

@@ -47,7 +47,7 @@ impl Success {
 
 impl Inventory {
     /// Builds the outcome from the current state. It must be called before the next command runs.
-    pub(crate) fn outcome(&self, what: OutcomeRef) -> Outcome {
+    pub(in crate::inventory) fn outcome(&self, what: OutcomeRef) -> Outcome {
         match what {
             OutcomeRef::Row(ix) => Outcome::Row(self.row_view(ix)),
             OutcomeRef::Hold(ix) => Outcome::Hold(self.hold_view(self.holds.get(ix))),

@@ -16,7 +16,11 @@ use crate::{
 const MAX_PAST_ENTRIES: usize = 64;
 
 impl Inventory {
-    pub(crate) fn put_catalog_item(&mut self, stated: &CatalogItem, options: &TaggedOptions) -> Decision {
+    pub(in crate::inventory::commands) fn put_catalog_item(
+        &mut self,
+        stated: &CatalogItem,
+        options: &TaggedOptions,
+    ) -> Decision {
         let entry = self.entry_after_put(stated, options);
         self.check_not_alias(&entry.item)?;
         // The retry of a correction gets here, and finds the entry as it left it.
@@ -30,14 +34,22 @@ impl Inventory {
         Ok(Success::applied(Outcome::CatalogItem(Box::new(entry))))
     }
 
-    pub(crate) fn check_entry_version(&self, item: &ItemId, expected: Option<u64>) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_entry_version(
+        &self,
+        item: &ItemId,
+        expected: Option<u64>,
+    ) -> Result<(), Refusal> {
         let Some(expected) = expected else { return Ok(()) };
         let current_version = self.catalog.get(item).map_or(0, |entry| entry.version());
         if current_version == expected { Ok(()) } else { Err(Refusal::VersionConflict { current_version }) }
     }
 
     /// A put keeps the tagged fields that it does not mention, because a released client cannot send them back.
-    pub(crate) fn entry_after_put(&self, stated: &CatalogItem, options: &TaggedOptions) -> CatalogItem {
+    pub(in crate::inventory::commands) fn entry_after_put(
+        &self,
+        stated: &CatalogItem,
+        options: &TaggedOptions,
+    ) -> CatalogItem {
         let mut tagged = self.catalog.tags(&stated.item).clone();
         tagged.untracked = options.tracked.map_or(tagged.untracked, |tracked| !tracked);
         tagged.unit = options.unit.clone().unwrap_or(tagged.unit);
@@ -47,7 +59,7 @@ impl Inventory {
         CatalogItem { tagged, ..stated.clone() }
     }
 
-    pub(crate) fn set_scale_labels(&mut self, rules: &[ScaleLabel]) -> Decision {
+    pub(in crate::inventory::commands) fn set_scale_labels(&mut self, rules: &[ScaleLabel]) -> Decision {
         for (position, rule) in rules.iter().enumerate() {
             if position == MAX_SCALE_LABELS
                 || !rule.is_valid()
@@ -60,7 +72,11 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Ticked))
     }
 
-    pub(crate) fn delete_catalog_item(&mut self, item: &ItemId, options: &TaggedOptions) -> Decision {
+    pub(in crate::inventory::commands) fn delete_catalog_item(
+        &mut self,
+        item: &ItemId,
+        options: &TaggedOptions,
+    ) -> Decision {
         self.catalog.get(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
         self.check_not_alias(item)?;
         self.check_entry_version(item, options.if_version)?;
@@ -76,7 +92,12 @@ impl Inventory {
         Ok(Success::applied(Outcome::CatalogItemDeleted(item.clone())))
     }
 
-    pub(crate) fn set_catalog_entry(&mut self, id: &ItemId, item: Option<&CatalogItem>, is_correction: bool) {
+    pub(in crate::inventory::commands) fn set_catalog_entry(
+        &mut self,
+        id: &ItemId,
+        item: Option<&CatalogItem>,
+        is_correction: bool,
+    ) {
         if self.rules().dated_catalog {
             self.supersede(id, item, is_correction);
         }
@@ -92,7 +113,10 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn check_not_alias(&self, item: &ItemId) -> Result<(), CatalogRefusal> {
+    pub(in crate::inventory::commands) fn check_not_alias(
+        &self,
+        item: &ItemId,
+    ) -> Result<(), CatalogRefusal> {
         let into = self.catalog.tags(item).merged_into.clone();
         into.map_or(Ok(()), |into| Err(CatalogRefusal::IsAlias(item.clone(), into)))
     }

@@ -27,7 +27,7 @@ impl ForcedRows {
 impl Inventory {
     /// Binds the groups and kits of a basket to rows. Returns `None` if it has neither.
     #[inline]
-    pub(crate) fn bind(
+    pub(in crate::inventory::commands) fn bind(
         &mut self,
         basket: &Basket<'_>,
         old: Option<HoldSlot>,
@@ -55,7 +55,7 @@ impl Inventory {
     }
 
     /// The rows whose lines the caller has forced, with the components of forced kits.
-    pub(crate) fn forced_rows(&self, terms: &Terms<'_>) -> ForcedRows {
+    pub(in crate::inventory::commands) fn forced_rows(&self, terms: &Terms<'_>) -> ForcedRows {
         let mut forced = ForcedRows::default();
         for RowKey { store, item } in terms.forced {
             let parts = self.catalog.components(item).into_iter().flat_map(|parts| parts.iter());
@@ -69,7 +69,7 @@ impl Inventory {
     }
 
     /// The stocked items in `qty` of what a store has named at a time. An event of an `order` means the kit as it was ordered.
-    pub(crate) fn goods_of(
+    pub(in crate::inventory) fn goods_of(
         &self,
         named: &ItemRef,
         qty: Quantity,
@@ -86,7 +86,11 @@ impl Inventory {
     }
 
     /// How an event's quantities are read: as `stated`, or else by the `usual` rule for its kind.
-    pub(crate) fn qty_rule(&self, stated: Option<QtyCounts>, usual: QtyRule) -> QtyRule {
+    pub(in crate::inventory::commands) fn qty_rule(
+        &self,
+        stated: Option<QtyCounts>,
+        usual: QtyRule,
+    ) -> QtyRule {
         if self.rules().ambiguous_labels_refused {
             stated.map_or(usual, QtyRule::Stated)
         } else {
@@ -95,7 +99,7 @@ impl Inventory {
     }
 
     /// The item and its units in a `stated` quantity. An untracked item needs no weight.
-    pub(crate) fn units_of(
+    pub(in crate::inventory::commands) fn units_of(
         &self,
         found: Identified,
         stated: u64,
@@ -130,7 +134,7 @@ impl Inventory {
             .filter(|_| !has(item, 1))
     }
 
-    pub(crate) fn ordered_kits<'a>(
+    pub(in crate::inventory::commands) fn ordered_kits<'a>(
         &self,
         items: impl Iterator<Item = (&'a ItemId, u64)>,
     ) -> Vec<(ItemId, Components)> {
@@ -141,7 +145,10 @@ impl Inventory {
         map_of(kits).into_iter().collect()
     }
 
-    pub(crate) fn take_cart_kits(&mut self, hold: HoldId) -> Vec<(ItemId, Components)> {
+    pub(in crate::inventory::commands) fn take_cart_kits(
+        &mut self,
+        hold: HoldId,
+    ) -> Vec<(ItemId, Components)> {
         let Some(kits) = self.recent.cart_kits().get(hold).cloned() else { return Vec::new() };
         self.recent_mut().cart_kits().remove(hold);
         kits
@@ -149,7 +156,10 @@ impl Inventory {
 
     /// Replaces each item that has become a kit since its goods were named with its components, because a kit never has a row.
     /// Likewise, it replaces one that has become an alias.
-    pub(crate) fn without_kits(&self, lines: Vec<Line>) -> Result<Vec<Line>, Refusal> {
+    pub(in crate::inventory::commands) fn without_kits(
+        &self,
+        lines: Vec<Line>,
+    ) -> Result<Vec<Line>, Refusal> {
         if !self.rules().dated_catalog {
             return Ok(lines);
         }
@@ -168,7 +178,7 @@ impl Inventory {
 
     /// The `goods` that move stock in a store, under the ids that they have there. An untracked item still moves `for_document` while
     /// its row has open claims, or an order from before it was marked could never end.
-    pub(crate) fn tracked_goods(
+    pub(in crate::inventory::commands) fn tracked_goods(
         &self,
         store: &StoreId,
         goods: Vec<(ItemId, Quantity)>,

@@ -1,5 +1,5 @@
 //! The rules for the catalog, and for the kits and codes in other commands.
 
-pub mod entries;
+mod entries;
 pub mod kits;
 pub mod stop_sales;

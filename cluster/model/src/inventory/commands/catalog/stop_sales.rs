@@ -19,7 +19,7 @@ pub const STOPPED_ITEM_SOLD: &str = "stopped_item_sold";
 
 impl Inventory {
     /// Stops the sale of an item for a `reason`, or resumes it without one.
-    pub(crate) fn set_stop_sale(
+    pub(in crate::inventory::commands) fn set_stop_sale(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -50,7 +50,12 @@ impl Inventory {
     }
 
     /// Makes the rows of `item` agree with its entry, and also those that a merge into it has yet to move.
-    pub(crate) fn copy_stop_sale_to_rows(&mut self, step: &mut Step, by: Attribution<'_>, item: &ItemId) {
+    pub(in crate::inventory::commands) fn copy_stop_sale_to_rows(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        item: &ItemId,
+    ) {
         for id in self.ids_of(item) {
             for slot in self.item_slots(&id).to_vec() {
                 self.copy_stop_sale(step, by, slot);
@@ -60,7 +65,7 @@ impl Inventory {
 
     /// Stops the rows that were just created for a stopped item. It waits for the end of the command, whose movements must stay together.
     #[inline]
-    pub(crate) fn stop_new_rows(&mut self, step: &mut Step) {
+    pub(in crate::inventory) fn stop_new_rows(&mut self, step: &mut Step) {
         while let Some(slot) = step.new_rows.pop() {
             self.copy_stop_sale(step, Attribution::default(), slot);
         }
@@ -87,7 +92,12 @@ impl Inventory {
 
     /// Raises a notice for each stopped item that `op` has sold, with the records from position `first` on.
     #[cold]
-    pub(crate) fn notice_stopped_sales(&self, step: &mut Step, first: usize, op: &Op<'_>) {
+    pub(in crate::inventory::commands) fn notice_stopped_sales(
+        &self,
+        step: &mut Step,
+        first: usize,
+        op: &Op<'_>,
+    ) {
         let sales = step.records[first..].iter().filter_map(Record::movement);
         let of_rows = sales.filter_map(|sale| self.notice_of_movement(sale));
         let mut notices = Vec::from_iter(of_rows);

@@ -7,7 +7,7 @@ use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION, VERSION_8};
 use crate::{Config, ConfigChange, Outcome, Refusal, Seq, Setting};
 
 impl Inventory {
-    pub(crate) fn configure(
+    pub(in crate::inventory::commands) fn configure(
         &mut self,
         changes: &[ConfigChange],
         require_known_stores: Option<bool>,
@@ -28,7 +28,7 @@ impl Inventory {
         Ok(Success::applied(Outcome::Configured(self.config.clone())))
     }
 
-    pub(crate) fn trim_ledger(&mut self, step: &mut Step, before: Seq) -> Decision {
+    pub(in crate::inventory::commands) fn trim_ledger(&mut self, step: &mut Step, before: Seq) -> Decision {
         let last = self.clock.last_seq;
         if before > last.next() {
             return Err(Refusal::SeqAhead { last });
@@ -43,7 +43,12 @@ impl Inventory {
         Ok(Success::applied(Outcome::Trimmed(self.clock.ledger_start)))
     }
 
-    pub(crate) fn raise_model_version(&mut self, step: &mut Step, by: Attribution<'_>, to: u32) -> Decision {
+    pub(in crate::inventory::commands) fn raise_model_version(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        to: u32,
+    ) -> Decision {
         let current = self.clock.model_version;
         if to < current {
             // A refusal can be stored under a key, so this one must not depend on the release that replays it. That of 0.4 said 8.

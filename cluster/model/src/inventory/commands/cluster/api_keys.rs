@@ -9,7 +9,11 @@ use crate::{
 };
 
 impl Inventory {
-    pub(crate) fn act_on_api_key(&mut self, name: &Actor, action: &ApiKeyAction) -> Decision {
+    pub(in crate::inventory::commands) fn act_on_api_key(
+        &mut self,
+        name: &Actor,
+        action: &ApiKeyAction,
+    ) -> Decision {
         match action {
             ApiKeyAction::Create { secret, roles, stores } => {
                 self.create_api_key(name, *secret, *roles, stores.as_deref())
@@ -22,7 +26,11 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn act_on_enrolment(&mut self, name: &Actor, action: &EnrolmentAction) -> Decision {
+    pub(in crate::inventory::commands) fn act_on_enrolment(
+        &mut self,
+        name: &Actor,
+        action: &EnrolmentAction,
+    ) -> Decision {
         let is_pending = self.api_keys.get(name).is_some_and(|key| key.secret.is_enrolment());
         let (secret, roles, stores) = match action {
             EnrolmentAction::Create { code, store } => {
@@ -53,7 +61,12 @@ impl Inventory {
         self.create_api_key(name, secret, roles, stores.as_deref())
     }
 
-    pub(crate) fn rotate_key(&mut self, name: &Actor, secret: SecretHash, overlap_ms: u64) -> Decision {
+    pub(in crate::inventory::commands) fn rotate_key(
+        &mut self,
+        name: &Actor,
+        secret: SecretHash,
+        overlap_ms: u64,
+    ) -> Decision {
         let mut key = self.key_with_secret(name)?.clone();
         if secret.is_enrolment() || self.api_keys.of_secret(&secret).is_some() {
             return Err(Refusal::ApiKeyExists { name: name.clone() });
@@ -78,7 +91,11 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Ticked))
     }
 
-    pub(crate) fn expire_secrets(&mut self, name: &Actor, number: Option<u64>) -> Decision {
+    pub(in crate::inventory::commands) fn expire_secrets(
+        &mut self,
+        name: &Actor,
+        number: Option<u64>,
+    ) -> Decision {
         let mut key = self.key_with_secret(name)?.clone();
         let old = key.tagged.secrets.iter_mut().rev().skip(1).map(|(_, old)| old);
         let chosen = Vec::from_iter(old.filter(|old| number.is_none_or(|number| old.number == number)));
@@ -112,7 +129,7 @@ impl Inventory {
     }
 
     /// Stores the UTC time of each key from before model version 7, so that it stops shifting.
-    pub(crate) fn pin_api_key_times(&mut self) {
+    pub(super) fn pin_api_key_times(&mut self) {
         for old in self.api_keys.frozen().iter() {
             let key = ApiKey { at_utc: Some(old.at.to_utc(self.clock.utc().1)), ..old.clone() };
             self.api_keys.insert(key);

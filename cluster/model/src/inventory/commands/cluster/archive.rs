@@ -34,7 +34,11 @@ impl Inventory {
     /// Drops the covered records from the archive tail, and attaches the found ones to `step`. Returns false, and changes nothing,
     /// if the look-up cannot have seen every record that is no longer in the tail, or has a corrupt record. Ignoring that record
     /// would let its id take effect again.
-    pub(crate) fn accept_lookup(&mut self, step: &mut Step, lookup: Option<&ArchiveLookup>) -> bool {
+    pub(in crate::inventory) fn accept_lookup(
+        &mut self,
+        step: &mut Step,
+        lookup: Option<&ArchiveLookup>,
+    ) -> bool {
         let (bounds, covered) = (self.archive.bounds(), lookup.map_or(Seq(0), |lookup| lookup.covered));
         if covered < bounds.covered || covered > bounds.last {
             return false;
@@ -63,7 +67,7 @@ impl Inventory {
 
     /// Evicts the records that are past their window or beyond a limit on memory, oldest first, up to the per-entry limit.
     /// `expired` is the number of ledger records with which the entry has expired holds.
-    pub(crate) fn archive_oldest(&mut self, requests: usize, expired: usize) {
+    pub(in crate::inventory) fn archive_oldest(&mut self, requests: usize, expired: usize) {
         for _ in 0..EVICTIONS_PER_ENTRY + expired + requests.saturating_mul(EVICTIONS_PER_REQUEST) {
             let Some(next) = self.next_to_evict() else { return };
             if let Some(body) = self.take_out(next) {
@@ -122,7 +126,7 @@ impl Inventory {
     }
 
     /// Puts the archived holds, orders and transfers that `requests` need back into their tables.
-    pub(crate) fn bring_back(&mut self, step: &Step, requests: &[Request]) {
+    pub(in crate::inventory) fn bring_back(&mut self, step: &Step, requests: &[Request]) {
         let bounds = self.archive.bounds();
         if bounds.covered == bounds.last && step.found.is_empty() {
             return;
@@ -149,14 +153,22 @@ impl Inventory {
 
     /// The documents with which the reports are filed that a void or a reversal takes back.
     #[inline]
-    pub(crate) fn marked_documents(&self, step: &Step, command: &Command) -> Vec<ArchiveId> {
+    pub(in crate::inventory::commands) fn marked_documents(
+        &self,
+        step: &Step,
+        command: &Command,
+    ) -> Vec<ArchiveId> {
         self.document_markers(command)
             .into_iter()
             .filter_map(|marker| self.marked_document(step, marker))
             .collect()
     }
 
-    pub(crate) fn marked_document(&self, step: &Step, marker: u128) -> Option<ArchiveId> {
+    pub(in crate::inventory::commands) fn marked_document(
+        &self,
+        step: &Step,
+        marker: u128,
+    ) -> Option<ArchiveId> {
         self.known_event(step, marker)?.outcome.refers_to()
     }
 
@@ -192,19 +204,23 @@ impl Inventory {
     }
 
     /// An archived idempotency key that is within its window. A stored reply never changes, so it need not return to its table.
-    pub(crate) fn archived_key(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+    pub(in crate::inventory) fn archived_key(&self, step: &Step, id: u128) -> Option<DedupRecord> {
         let Body::Key(key) = self.archived(step, ArchiveId::Key(id))? else { return None };
         self.is_within_key_window(&key).then_some(key)
     }
 
     /// An archived store event.
-    pub(crate) fn archived_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+    pub(in crate::inventory::commands) fn archived_event(
+        &self,
+        step: &Step,
+        id: u128,
+    ) -> Option<DedupRecord> {
         let Body::Event(event) = self.archived(step, ArchiveId::Event(id))? else { return None };
         Some(event)
     }
 
     /// Keeps the reference of an order that is about to be archived.
-    pub(crate) fn keep_order_reference(&mut self, ix: OrderSlot) {
+    fn keep_order_reference(&mut self, ix: OrderSlot) {
         let order = self.orders.get(ix);
         let (id, Some(reference)) =
             (order.id, order.reference.clone().filter(|_| self.rules().sales_match_orders))
@@ -232,7 +248,7 @@ impl Inventory {
     }
 
     /// Keeps the reference of a transfer that is about to be archived.
-    pub(crate) fn keep_delivery_reference(&mut self, ix: TransferSlot) {
+    fn keep_delivery_reference(&mut self, ix: TransferSlot) {
         let Transfer { id, to, ref tagged, .. } = *self.transfers.get(ix);
         if let Some(reference) = &tagged.reference
             && self.deliveries_beside(id).into_iter().flatten().any(|other| other != ArchiveId::Transfer(id))

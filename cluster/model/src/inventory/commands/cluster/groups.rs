@@ -9,7 +9,7 @@ use crate::{GroupId, GroupView, MAX_GROUPS, Outcome, Refusal, StoreId, Strategy}
 
 impl Inventory {
     /// A request without a strategy keeps the group's, so that a client that only knows about stores cannot reset it.
-    pub(crate) fn group_after_set(
+    pub(in crate::inventory::commands) fn group_after_set(
         &self,
         id: &GroupId,
         stores: &[StoreId],
@@ -18,7 +18,7 @@ impl Inventory {
         GroupView::new(id, stores, strategy.unwrap_or_else(|| self.strategy_of(id)))
     }
 
-    pub(crate) fn set_group(
+    pub(in crate::inventory::commands) fn set_group(
         &mut self,
         id: &GroupId,
         stores: &[StoreId],
@@ -36,7 +36,7 @@ impl Inventory {
         Ok(Success::applied(Outcome::Group(view)))
     }
 
-    pub(crate) fn delete_group(&mut self, id: &GroupId) -> Decision {
+    pub(in crate::inventory::commands) fn delete_group(&mut self, id: &GroupId) -> Decision {
         let group = self.groups.get(id).ok_or_else(|| Refusal::UnknownGroup { group: id.clone() })?;
         self.sums.registry = self.sums.registry.wrapping_sub(group.digest(id));
         Arc::make_mut(&mut self.groups).remove(id);

@@ -26,7 +26,7 @@ const KEPT_SILENCES: usize = 10;
 const KEPT_AGENTS: usize = 4;
 
 impl Inventory {
-    pub(crate) fn heartbeat(
+    pub(in crate::inventory::commands) fn heartbeat(
         &mut self,
         step: &mut Step,
         heartbeat: &Heartbeat,
@@ -76,7 +76,11 @@ impl Inventory {
         })
     }
 
-    pub(crate) fn pause_write_back(&mut self, store: &StoreId, paused: bool) -> Success {
+    pub(in crate::inventory::commands) fn pause_write_back(
+        &mut self,
+        store: &StoreId,
+        paused: bool,
+    ) -> Success {
         if let Some(mut monitor) = self.monitors.get(store).cloned() {
             monitor.tagged.is_write_back_paused = paused;
             self.set_monitor(store, Some(monitor));
@@ -84,14 +88,14 @@ impl Inventory {
         Success::applied(Outcome::Store(Box::new(self.store(store))))
     }
 
-    pub(crate) fn stop_monitoring(&mut self, store: &StoreId) -> Decision {
+    pub(in crate::inventory::commands) fn stop_monitoring(&mut self, store: &StoreId) -> Decision {
         self.set_monitor(store, None);
         Ok(Success::applied(Outcome::Store(Box::new(self.store(store)))))
     }
 
     /// Marks the stores that are past their deadline as silent. `gap_ms` is the wall-clock time since the previous entry.
     #[inline]
-    pub(crate) fn sweep_monitors(&mut self, gap_ms: u64) {
+    pub(in crate::inventory) fn sweep_monitors(&mut self, gap_ms: u64) {
         if gap_ms > OUTAGE_MS && self.monitors.next_due().is_some() {
             self.excuse_live_stores();
         }

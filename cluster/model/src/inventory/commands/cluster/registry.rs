@@ -12,14 +12,14 @@ use crate::inventory::tables::registry::{
 use crate::{DeadLetterId, LetterAction, LetterCause, LetterStatus, Outcome, Refusal, SubscriptionId};
 
 impl Inventory {
-    pub(crate) fn unsubscribe(&mut self, ix: u32) -> Decision {
+    pub(in crate::inventory::commands) fn unsubscribe(&mut self, ix: u32) -> Decision {
         let removed = self.subscriptions.remove(ix);
         self.sums.registry = self.sums.registry.wrapping_sub(removed.digest());
         Ok(Success::applied(Outcome::Unsubscribed(removed.id)))
     }
 
     /// Creates a subscription, or rotates the secret of the one in slot `found`.
-    pub(crate) fn subscribe(
+    pub(in crate::inventory::commands) fn subscribe(
         &mut self,
         id: SubscriptionId,
         found: Option<u32>,
@@ -59,12 +59,12 @@ impl Inventory {
     }
 
     /// Allocates the creation number of a subscription, a dead letter or a report without an event id.
-    pub(crate) fn next_number(&mut self) -> u64 {
+    pub(in crate::inventory::commands) fn next_number(&mut self) -> u64 {
         self.clock.last_number += 1;
         self.clock.last_number
     }
 
-    pub(crate) fn act_on_letter(
+    pub(in crate::inventory::commands) fn act_on_letter(
         &mut self,
         step: &Step,
         id: DeadLetterId,
@@ -134,7 +134,7 @@ impl Inventory {
     }
 
     /// Stores the UTC time of each dead letter from before model version 7, so that it stops shifting.
-    pub(crate) fn pin_letter_times(&mut self) {
+    pub(super) fn pin_letter_times(&mut self) {
         let (_, offset_ms) = self.clock.utc();
         let slots: Vec<u32> =
             self.letters.after(None, 0).filter_map(|letter| self.letters.find(letter.id.uuid())).collect();

@@ -16,7 +16,7 @@ const EVICTIONS_PER_ENTRY: usize = 64;
 
 impl Inventory {
     /// Evicts dedup records and ended holds, transfers and orders that are past their retention window, up to the per-entry limit.
-    pub(crate) fn evict(&mut self, requests: usize) {
+    pub(in crate::inventory) fn evict(&mut self, requests: usize) {
         let limit = EVICTIONS_PER_ENTRY.saturating_add(requests.saturating_mul(2));
         let kinds =
             [Self::evict_key, Self::evict_event, Self::evict_hold, Self::evict_transfer, Self::evict_order];
@@ -29,7 +29,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn is_past_window(&self, at: ClusterTime, window_ms: u64) -> bool {
+    pub(in crate::inventory::commands) fn is_past_window(&self, at: ClusterTime, window_ms: u64) -> bool {
         self.clock.now.since(at) > window_ms
     }
 
@@ -61,21 +61,21 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn remove_oldest_key(&mut self) -> Option<DedupRecord> {
+    pub(super) fn remove_oldest_key(&mut self) -> Option<DedupRecord> {
         let key = self.keys.oldest()?.clone();
         self.sums.keys = self.sums.keys.wrapping_sub(key.digest(DigestKind::Key));
         self.keys.evict_oldest();
         Some(key)
     }
 
-    pub(crate) fn remove_oldest_event(&mut self) -> Option<DedupRecord> {
+    pub(super) fn remove_oldest_event(&mut self) -> Option<DedupRecord> {
         let event = self.events.oldest()?.clone();
         self.sums.keys = self.sums.keys.wrapping_sub(event.digest(DigestKind::Event));
         self.events.evict_oldest();
         Some(event)
     }
 
-    pub(crate) fn remove_hold(&mut self, ix: HoldSlot) -> StoredHold {
+    pub(super) fn remove_hold(&mut self, ix: HoldSlot) -> StoredHold {
         let hold = self.holds.evict(ix);
         let block = if hold.kind == HoldKind::Block { self.blocks.find(hold.id.uuid()) } else { None };
         let block = block.map(|block| self.blocks.remove(block));
@@ -84,13 +84,13 @@ impl Inventory {
         StoredHold::new(hold, block.map(|block| block.reason))
     }
 
-    pub(crate) fn remove_transfer(&mut self, ix: TransferSlot) -> Transfer {
+    pub(super) fn remove_transfer(&mut self, ix: TransferSlot) -> Transfer {
         let transfer = self.transfers.evict(ix);
         self.sums.transfers = self.sums.transfers.wrapping_sub(self.transfer_digest(&transfer));
         transfer
     }
 
-    pub(crate) fn remove_order(&mut self, ix: OrderSlot) -> (Order, StoredHold) {
+    pub(super) fn remove_order(&mut self, ix: OrderSlot) -> (Order, StoredHold) {
         let hold = self.remove_hold(self.hold_of(ix));
         let order = self.orders.evict(ix);
         self.sums.orders = self.sums.orders.wrapping_sub(order.digest());
@@ -127,7 +127,7 @@ impl Inventory {
 
     /// Restarts the retention window of the ended hold, transfer or order that `command` names. It is called after storing a key
     /// that refers to that record.
-    pub(crate) fn renew_retention(&mut self, command: &Command) {
+    pub(in crate::inventory) fn renew_retention(&mut self, command: &Command) {
         let now = self.clock.now;
         if let Some(ix) = command.hold().and_then(|hold| self.holds.find(hold))
             && self.holds.get(ix).ended_by.is_some()

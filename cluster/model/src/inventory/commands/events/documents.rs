@@ -10,12 +10,12 @@ use crate::inventory::tables::slots::HoldSlot;
 use crate::{EventId, HoldId, HoldKind, Line, Original, Reason, Refusal, UtcMillis};
 
 impl Inventory {
-    pub(crate) fn named_block(&self, block: HoldId) -> Option<HoldSlot> {
+    pub(in crate::inventory::commands) fn named_block(&self, block: HoldId) -> Option<HoldSlot> {
         self.holds.find(block).filter(|&ix| self.holds.get(ix).kind == HoldKind::Block)
     }
 
     /// Books `lines` of a report at `time`, and returns their movements. One that `has_waited` cannot be refused any more.
-    pub(crate) fn book_unfiled(
+    pub(in crate::inventory::commands) fn book_unfiled(
         &mut self,
         step: &mut Step,
         report: &Report,
@@ -52,7 +52,7 @@ impl Inventory {
 
     /// Books goods without a document. A report is checked when it arrives. If its row has reached the largest total by the time that
     /// it takes over from another, its units are left to the next count.
-    pub(crate) fn book_plain(
+    pub(in crate::inventory::commands) fn book_plain(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

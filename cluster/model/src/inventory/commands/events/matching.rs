@@ -33,7 +33,12 @@ pub const MATCHED_REASON: &str = "matched with its document";
 
 impl Inventory {
     /// Stores an event, and closes its notice if its conflict is over.
-    pub(crate) fn track_event(&mut self, step: &mut Step, id: u128, mut event: TrackedEvent) {
+    pub(in crate::inventory::commands) fn track_event(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        mut event: TrackedEvent,
+    ) {
         debug_assert!(
             !event.is_pending || (event.report.is_some() && event.voids == 0),
             "only a standing report waits: {event:?}"
@@ -59,7 +64,13 @@ impl Inventory {
 
     /// Books what a command, whose records start at position `first`, has made possible for earlier reports.
     #[inline]
-    pub(crate) fn settle_after(&mut self, step: &mut Step, first: usize, op: &Op<'_>, subject: Subject) {
+    pub(in crate::inventory::commands) fn settle_after(
+        &mut self,
+        step: &mut Step,
+        first: usize,
+        op: &Op<'_>,
+        subject: Subject,
+    ) {
         if !self.rules().filed_reports {
             return self.settle_tracked_after(step, first, op, subject);
         }
@@ -89,7 +100,7 @@ impl Inventory {
     }
 
     /// Books what a change of a document has made possible for its other reports.
-    pub(crate) fn settle_document(&mut self, step: &mut Step, document: ArchiveId) {
+    pub(super) fn settle_document(&mut self, step: &mut Step, document: ArchiveId) {
         if !self.rules().filed_reports {
             return self.settle_tracked_after_void(step, document);
         }
@@ -108,7 +119,7 @@ impl Inventory {
     }
 
     /// Books waiting waste on its block, or a waiting receipt on its delivery.
-    pub(crate) fn settle_event(&mut self, step: &mut Step, id: u128) {
+    pub(in crate::inventory::commands) fn settle_event(&mut self, step: &mut Step, id: u128) {
         if !self.rules().filed_reports {
             return self.settle_tracked_event(step, id);
         }
@@ -129,7 +140,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn settle_void(&mut self, step: &mut Step, id: u128, order: OrderId) {
+    pub(in crate::inventory::commands) fn settle_void(&mut self, step: &mut Step, id: u128, order: OrderId) {
         if let Some(ix) = self.orders.find(order) {
             self.review_returns(ix);
         }
@@ -139,7 +150,7 @@ impl Inventory {
     }
 
     /// Takes back the bookings of some events, and then books them again in this order.
-    pub(crate) fn rebook_events(&mut self, step: &mut Step, ids: &[u128]) {
+    pub(in crate::inventory::commands) fn rebook_events(&mut self, step: &mut Step, ids: &[u128]) {
         let (mut unbooked, reason) = (Vec::new(), Reason::new(MATCHED_REASON).ok());
         for &id in ids {
             let Some(event @ TrackedEvent { report: Some(report), .. }) = self.recent.events().get(id) else {
@@ -159,7 +170,7 @@ impl Inventory {
     }
 
     /// Reverses an event's booking, for a `void` or else for a match. A refusal changes nothing.
-    pub(crate) fn unbook(
+    pub(in crate::inventory::commands) fn unbook(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -185,7 +196,7 @@ impl Inventory {
     }
 
     /// Books an event that is not booked, and whose report has passed [`Self::check_report`].
-    pub(crate) fn book_again(&mut self, step: &mut Step, id: u128, event: TrackedEvent) -> Option<Conflict> {
+    pub(super) fn book_again(&mut self, step: &mut Step, id: u128, event: TrackedEvent) -> Option<Conflict> {
         debug_assert_eq!(event.voids, 0, "a voided event is not booked");
         debug_assert!(event.standing().next().is_none(), "an event is booked once: {event:?}");
         if !self.rules().filed_reports {
@@ -201,7 +212,7 @@ impl Inventory {
     }
 
     /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
-    pub(crate) fn drop_reversed(&mut self, step: &mut Step, reversed: &[Original]) {
+    pub(in crate::inventory::commands) fn drop_reversed(&mut self, step: &mut Step, reversed: &[Original]) {
         let seqs = set_of(reversed.iter().map(|it| it.seq));
         // The shop's return is tracked store by store.
         for id in set_of(seqs.iter().filter_map(|&seq| Some(self.recent.event_with(seq)?.0))) {
@@ -234,7 +245,7 @@ impl Inventory {
     }
 
     /// Whether more has come back than the order's fulfillments say has left.
-    pub(crate) fn has_early_returns(&self, order: OrderId) -> bool {
+    pub(super) fn has_early_returns(&self, order: OrderId) -> bool {
         let Some(ix) = self.orders.find(order) else { return false };
         let mut left = map_of(
             self.holds.get(self.hold_of(ix)).lines.iter().map(|line| (Some(line.row), line.confirmed)),
@@ -246,7 +257,7 @@ impl Inventory {
     }
 
     /// The goods that have left for an order without being booked on it, whether they are filed or still wait.
-    pub(crate) fn uncovered_hand_overs(
+    pub(in crate::inventory::commands) fn uncovered_hand_overs(
         &self,
         order: Option<OrderId>,
         reference: Option<&Reference>,

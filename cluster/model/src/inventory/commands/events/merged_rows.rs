@@ -8,7 +8,7 @@ use crate::{MergeBalances, MovementKind, Original, RowKey};
 impl Inventory {
     /// The leader cannot search a removed row for an earlier reversal, and only within the event window is the state sure to
     /// remember one. A count cannot be withdrawn, because that needs the history of its row.
-    pub(crate) fn merged_row_of(&self, original: &Original) -> Option<LiveRow> {
+    pub(super) fn merged_row_of(&self, original: &Original) -> Option<LiveRow> {
         let RowKey { store, item } = &original.row;
         let oldest = self.clock.utc().0.0.saturating_sub_unsigned(self.config.event_window_ms);
         let can_follow = original.kind != MovementKind::Counted && original.committed_at.0 >= oldest;
@@ -17,12 +17,12 @@ impl Inventory {
     }
 
     /// Whether a merge has kept its target's balance, which the movements of `row` have then never changed.
-    pub(crate) fn was_balance_dropped(&self, row: &RowKey) -> bool {
+    pub(super) fn was_balance_dropped(&self, row: &RowKey) -> bool {
         self.merges_of(&row.store, &row.item).any(|merge| merge.balances == Some(MergeBalances::Keep))
     }
 
     /// Follows the booking of a reversal on row `ix`. If the original was on another row, the audit must not expect it in these totals.
-    pub(crate) fn account_for_merged_reversal(&mut self, step: &mut Step, ix: LiveRow, original: &Original) {
+    pub(super) fn account_for_merged_reversal(&mut self, step: &mut Step, ix: LiveRow, original: &Original) {
         let row = self.rows.get(ix.slot());
         if original.row_number == Some(row.number.get()) {
             return;

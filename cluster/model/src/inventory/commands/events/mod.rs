@@ -3,11 +3,11 @@
 pub mod documents;
 pub mod matching;
 mod merged_rows;
-pub mod occurrence;
-pub mod prepaid;
+mod occurrence;
+mod prepaid;
 pub mod reopening;
-pub mod reports;
+mod reports;
 pub mod reversal;
 pub mod store_events;
-pub mod substitution;
+mod substitution;
 pub mod voids;

@@ -20,7 +20,12 @@ type Origins = BTreeMap<ItemId, BTreeMap<StoreId, Outstanding>>;
 
 impl Inventory {
     /// Notes the time of the payment or the fulfillment in `step.records[first..]`.
-    pub(crate) fn note_occurrence(&mut self, step: &Step, first: usize, occurred_at: UtcMillis) {
+    pub(in crate::inventory::commands) fn note_occurrence(
+        &mut self,
+        step: &Step,
+        first: usize,
+        occurred_at: UtcMillis,
+    ) {
         if !self.rules().pending_matches || occurred_at > self.clock.utc().0 {
             return;
         }
@@ -39,7 +44,12 @@ impl Inventory {
     }
 
     /// Notes the time of a fulfillment, or of a return that does not say where its units left, by its order event.
-    pub(crate) fn note_part(&mut self, ix: OrderSlot, event: Seq, occurred_at: UtcMillis) {
+    pub(in crate::inventory::commands) fn note_part(
+        &mut self,
+        ix: OrderSlot,
+        event: Seq,
+        occurred_at: UtcMillis,
+    ) {
         if self.has_split_item(ix) {
             self.recent_mut().part_times().set(event, occurred_at);
         }
@@ -55,7 +65,7 @@ impl Inventory {
     }
 
     /// Brings an order's returns in line with its fulfillments. No goods move.
-    pub(crate) fn review_returns(&mut self, ix: OrderSlot) {
+    pub(in crate::inventory::commands) fn review_returns(&mut self, ix: OrderSlot) {
         let returns = self.attributed_returns(ix);
         if returns != self.orders.get(ix).returns() {
             self.change_order(ix, |order| order.detail.get_or_insert_default().returns = returns);

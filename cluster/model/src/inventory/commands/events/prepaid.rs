@@ -18,7 +18,7 @@ use crate::{Cause, CountTime, MovementKind, Original, ReasonCode, Seq, UtcMillis
 
 impl Inventory {
     /// Returns [`TrackedEvent::handed_over`] for the covered `units` of `lines`.
-    pub(crate) fn date_prepaid(
+    pub(in crate::inventory::commands) fn date_prepaid(
         &mut self,
         step: &mut Step,
         report: &Report,
@@ -58,7 +58,7 @@ impl Inventory {
     }
 
     /// Moves the sales whose goods the counts in `step.records[first..]` have missed.
-    pub(crate) fn date_missed_goods(&mut self, step: &mut Step, first: usize) {
+    pub(in crate::inventory::commands) fn date_missed_goods(&mut self, step: &mut Step, first: usize) {
         let counts = Vec::from_iter(step.records[first..].iter().filter_map(|record| {
             let movement = record.movement()?;
             Some((movement.tagged()?.count?.time, self.find_row(&movement.store, &movement.item)?))
@@ -100,7 +100,11 @@ impl Inventory {
     }
 
     /// Undoes [`Self::redate`].
-    pub(crate) fn undate_prepaid(&mut self, step: &mut Step, event: &mut TrackedEvent) {
+    pub(in crate::inventory::commands) fn undate_prepaid(
+        &mut self,
+        step: &mut Step,
+        event: &mut TrackedEvent,
+    ) {
         let Some(report) = &event.report else { return };
         for line in event.handed_over.drain(..) {
             if let Some(sale) = &line.sale

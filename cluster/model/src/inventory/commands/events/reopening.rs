@@ -54,7 +54,7 @@ pub type BookedReversal<'a> = (&'a Planned<'a>, Seq);
 
 impl Inventory {
     /// Finds the record that the reversal of `original`, a movement of `row`, changes.
-    pub(crate) fn reopening(
+    pub(super) fn reopening(
         &self,
         original: &Original,
         row: RowSlot,
@@ -156,7 +156,7 @@ impl Inventory {
     }
 
     /// The cause of a reversal of `qty` units on `row`. If they are reserved again, also returns what their hold then reserves there.
-    pub(crate) fn cause_of_reversal(
+    pub(super) fn cause_of_reversal(
         &self,
         reopening: Reopening,
         row: RowSlot,
@@ -176,7 +176,7 @@ impl Inventory {
     }
 
     /// Updates the document of the reversal that was just booked. An order is left to `reopen_orders`.
-    pub(crate) fn reopen_document(
+    pub(super) fn reopen_document(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -321,7 +321,10 @@ impl Inventory {
     }
 
     /// Removes a fulfillment or return that has no lines left. Returns its order.
-    pub(crate) fn remove_emptied_part(&mut self, reopening: Reopening) -> Option<OrderSlot> {
+    pub(in crate::inventory::commands) fn remove_emptied_part(
+        &mut self,
+        reopening: Reopening,
+    ) -> Option<OrderSlot> {
         let (Reopening::Fulfillment { order, part } | Reopening::Return { order, part }) = reopening else {
             return None;
         };
@@ -355,7 +358,7 @@ impl Inventory {
     }
 
     /// Changes each reversed fulfillment or return once, however many movements it has, and emits an order event for it.
-    pub(crate) fn reopen_orders(
+    pub(super) fn reopen_orders(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -385,7 +388,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn is_part_of(&self, kit: &ItemId, item: &ItemId) -> bool {
+    fn is_part_of(&self, kit: &ItemId, item: &ItemId) -> bool {
         self.rules().dated_catalog
             && self.catalog.components(kit).is_some_and(|parts| parts.iter().any(|(part, _)| part == item))
     }

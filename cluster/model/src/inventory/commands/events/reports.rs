@@ -28,7 +28,11 @@ impl Report {
     }
 
     /// The report that has booked `originals`, or `None` if they do not say enough.
-    pub fn of_originals(event: &EventId, actor: Option<&Actor>, originals: &[Original]) -> Option<Self> {
+    pub(super) fn of_originals(
+        event: &EventId,
+        actor: Option<&Actor>,
+        originals: &[Original],
+    ) -> Option<Self> {
         let first = originals.first()?;
         let mut occurred_at = first.occurred_at.or(Some(first.committed_at));
         let what = match (first.kind, first.document) {
@@ -96,7 +100,7 @@ fn standing_goods(originals: &[Original]) -> Vec<(ItemId, Quantity)> {
 }
 
 impl Inventory {
-    pub(crate) fn report_of_fact(
+    pub(in crate::inventory::commands) fn report_of_fact(
         &self,
         by: Attribution<'_>,
         fact: &FactRef<'_>,
@@ -120,7 +124,7 @@ impl Inventory {
         Ok(self.with_named_order(by, Report { goods, occurred_at: fact.occurred_at, ..report }))
     }
 
-    pub(crate) fn report_of_event(
+    pub(super) fn report_of_event(
         &self,
         by: Attribution<'_>,
         event: &StoreEvent,
@@ -159,7 +163,10 @@ impl Inventory {
     }
 
     /// The goods for which an event stands, whoever has booked them.
-    pub(crate) fn reported_goods(&self, event: &TrackedEvent) -> Vec<(ItemId, Quantity)> {
+    pub(in crate::inventory::commands) fn reported_goods(
+        &self,
+        event: &TrackedEvent,
+    ) -> Vec<(ItemId, Quantity)> {
         let prepaid = event.handed_over.iter().map(|line| (line.row, line.qty));
         let unbooked =
             prepaid.chain(event.paired.iter().copied()).filter_map(|(row, qty)| self.line_on(row, qty));
@@ -167,7 +174,7 @@ impl Inventory {
     }
 
     /// The item that was scanned, and what happened in units of it.
-    pub(crate) fn resolve_scan(
+    pub(super) fn resolve_scan(
         &self,
         by: Attribution<'_>,
         event: &StoreEvent,
@@ -189,7 +196,12 @@ impl Inventory {
     }
 
     /// The movements that have counted or moved goods from position `first` up to the record `last`, as a look-up would find them.
-    pub(crate) fn originals_in(&self, step: &Step, first: usize, last: Seq) -> Vec<Original> {
+    pub(in crate::inventory::commands) fn originals_in(
+        &self,
+        step: &Step,
+        first: usize,
+        last: Seq,
+    ) -> Vec<Original> {
         let original = |movement: &Movement| {
             let row = self.find_row(&movement.store, &movement.item);
             Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false).tagged_as(movement)
@@ -198,7 +210,7 @@ impl Inventory {
     }
 }
 
-pub fn scanned_fact<'a>(event: &'a StoreEvent, item: &'a ItemId, kind: FactKind) -> FactRef<'a> {
+pub(super) fn scanned_fact<'a>(event: &'a StoreEvent, item: &'a ItemId, kind: FactKind) -> FactRef<'a> {
     FactRef {
         store: &event.store,
         item,

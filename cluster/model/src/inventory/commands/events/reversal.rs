@@ -41,7 +41,12 @@ pub struct Planned<'a> {
 }
 
 impl Inventory {
-    pub(crate) fn reverse(&mut self, step: &mut Step, by: Attribution<'_>, request: &Reverse) -> Decision {
+    pub(in crate::inventory::commands) fn reverse(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        request: &Reverse,
+    ) -> Decision {
         let originals = match &request.lookup {
             Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) => originals,
             Some(ReversalLookup::NotYet) => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
@@ -86,7 +91,7 @@ impl Inventory {
     }
 
     /// Books what the leader's look-up has worked out, and returns the row.
-    pub(crate) fn withdraw_count(
+    pub(super) fn withdraw_count(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -136,18 +141,21 @@ impl Inventory {
         Ok(ix.slot())
     }
 
-    pub(crate) fn is_reversed(&self, step: &Step, original: &Original) -> bool {
+    pub(in crate::inventory::commands) fn is_reversed(&self, step: &Step, original: &Original) -> bool {
         original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some()
     }
 
-    pub(crate) fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
+    pub(in crate::inventory::commands) fn row_of_original(
+        &self,
+        original: &Original,
+    ) -> Result<LiveRow, Refusal> {
         let row = self.find_live_row(&original.row.store, &original.row.item);
         let row = row.filter(|&ix| Some(self.rows.get(ix.slot()).number.get()) == original.row_number);
         row.or_else(|| self.merged_row_of(original)).ok_or(irreversible(Irreversible::RowRemoved))
     }
 
     /// Checks the originals that are not reversed yet.
-    pub(crate) fn plan_reversals<'a>(
+    pub(in crate::inventory::commands) fn plan_reversals<'a>(
         &self,
         step: &Step,
         originals: &'a [Original],
@@ -191,7 +199,7 @@ impl Inventory {
         Ok(planned)
     }
 
-    pub(crate) fn book_reversals(
+    pub(in crate::inventory::commands) fn book_reversals(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -225,7 +233,7 @@ impl Inventory {
     }
 
     /// Books one reversal on its row. Returns whether the row's latest count includes the original.
-    pub(crate) fn book_reversal(
+    pub(super) fn book_reversal(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -19,7 +19,7 @@ use crate::{
 pub const WASTE: &str = "waste";
 
 impl Inventory {
-    pub(crate) fn apply_store_event(
+    pub(in crate::inventory::commands) fn apply_store_event(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -70,7 +70,7 @@ impl Inventory {
         Ok(Success { last, ..Success::applied(Outcome::Booked(Booked { first_seq, conflict })) })
     }
 
-    pub(crate) fn check_lookup_row(
+    pub(in crate::inventory::commands) fn check_lookup_row(
         &self,
         store: &StoreId,
         item: &ItemId,
@@ -85,7 +85,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn book_new_report(
+    pub(in crate::inventory::commands) fn book_new_report(
         &mut self,
         step: &mut Step,
         report: Report,
@@ -102,13 +102,13 @@ impl Inventory {
         self.file_event(step, id, report, None)
     }
 
-    pub(crate) fn check_new_report(&self, report: &Report) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_new_report(&self, report: &Report) -> Result<(), Refusal> {
         self.check_hold_limits(merge(&report.lines())?.len(), None)?;
         self.check_report(report)
     }
 
     /// Refuses unknown items, and goods that would take a total of their row beyond the limit.
-    pub(crate) fn check_report(&self, report: &Report) -> Result<(), Refusal> {
+    pub(super) fn check_report(&self, report: &Report) -> Result<(), Refusal> {
         let lines = self.without_kits(report.lines())?;
         let merged = merge(&lines)?;
         self.check_items_are_known(&merged)?;
@@ -119,7 +119,7 @@ impl Inventory {
     }
 
     /// Refuses the lines of items that no store has ever had, unless the catalog vouches for them.
-    pub(crate) fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+    fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
         let unknown = lines.iter().filter(|merged| {
             self.items.find(merged.line.item.as_str()).is_none()
                 && !self.fact_creates_row(&merged.line.store, &merged.line.item)

@@ -28,7 +28,7 @@ const MAX_LATE_SUBSTITUTES: usize = 256;
 impl Inventory {
     /// Puts the goods of `report` in place of the `replaced` units, even if those have moved to another store or were rung up first.
     /// Returns `None` if the order does not have them.
-    pub(crate) fn substitute(
+    pub(super) fn substitute(
         &mut self,
         step: &mut Step,
         report: &Report,
@@ -177,12 +177,7 @@ impl Inventory {
         Some(())
     }
 
-    pub(crate) fn record_substitution(
-        &mut self,
-        ix: OrderSlot,
-        packed: &[(ItemId, Quantity)],
-        replaced: &Line,
-    ) {
+    fn record_substitution(&mut self, ix: OrderSlot, packed: &[(ItemId, Quantity)], replaced: &Line) {
         // The first component of a kit stands for all of it.
         let paid = [replaced.qty.get()].into_iter().chain(std::iter::repeat(0));
         let records = packed.iter().zip(paid).map(|((item, qty), paid)| Substitution {

@@ -31,7 +31,7 @@ fn reinstated_conflict(letter: DeadLetterId, store: StoreId, seq: Seq) -> Notice
 }
 
 impl Inventory {
-    pub(crate) fn void(
+    pub(super) fn void(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -102,7 +102,7 @@ impl Inventory {
     }
 
     /// The movements of an event, or `None` if it has not arrived. Its id is then used up.
-    pub(crate) fn voided_originals(
+    pub(in crate::inventory::commands) fn voided_originals(
         &mut self,
         step: &Step,
         void: &StoreEvent,
@@ -236,7 +236,7 @@ impl Inventory {
 
     /// Keeps an event that arrives after its void, in case that is voided. One with an unknown code is refused, as it
     /// would be on time.
-    pub(crate) fn set_aside(&mut self, id: u128, request: &Request) -> Result<(), Refusal> {
+    pub(in crate::inventory) fn set_aside(&mut self, id: u128, request: &Request) -> Result<(), Refusal> {
         let Operation { op, by, tagged, .. } = Operation::of(request, self.clock.model_version);
         let (report, voided_id) = match op {
             Op::Report(fact) => (self.report_of_fact(by, &fact, tagged.seq_is_last_seen), None),
@@ -260,7 +260,7 @@ impl Inventory {
 
     /// Notes the movements of a new event if a void needs them: a later one in the entry, which the leader could not look up, or
     /// one that was voided before the event arrived.
-    pub(crate) fn note_booked_event(
+    pub(in crate::inventory) fn note_booked_event(
         &mut self,
         step: &mut Step,
         id: u128,

@@ -15,7 +15,7 @@ use crate::inventory::tables::undo::Undo;
 use crate::{Cause, ClusterTime, HoldId, HoldKind, MAX_TOTAL, MovementKind, Reason, Refusal, ShortLine};
 
 impl Inventory {
-    pub(crate) fn block(
+    pub(in crate::inventory::commands) fn block(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -32,7 +32,10 @@ impl Inventory {
     }
 
     /// The row slot and quantity of each line. The refusal lists every missing row.
-    pub(crate) fn units_on_rows(&self, lines: &[MergedLine<'_>]) -> Result<Vec<(RowSlot, u64)>, Refusal> {
+    pub(in crate::inventory::commands) fn units_on_rows(
+        &self,
+        lines: &[MergedLine<'_>],
+    ) -> Result<Vec<(RowSlot, u64)>, Refusal> {
         let (mut units, mut missing) = (Vec::with_capacity(lines.len()), Vec::new());
         for merged in lines {
             match self.find_row(&merged.line.store, &merged.line.item) {
@@ -44,7 +47,11 @@ impl Inventory {
     }
 
     /// Refuses to take a row's balances beyond [`MAX_TOTAL`]. A lack of stock is no reason to refuse: the units are unsellable anyway.
-    pub(crate) fn check_blockable(&self, ix: RowSlot, qty: u64) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_blockable(
+        &self,
+        ix: RowSlot,
+        qty: u64,
+    ) -> Result<(), Refusal> {
         let row = self.rows.get(ix);
         let fits =
             row.reserved + qty <= MAX_TOTAL && (row.available - signed(qty)).unsigned_abs() <= MAX_TOTAL;
@@ -52,7 +59,7 @@ impl Inventory {
     }
 
     /// Creates a block and returns its slot. `content` is the request's hash, by which retries are recognised.
-    pub(crate) fn make_block(
+    pub(in crate::inventory::commands) fn make_block(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -96,7 +103,7 @@ impl Inventory {
         })
     }
 
-    pub(crate) fn block_on_row(
+    pub(in crate::inventory::commands) fn block_on_row(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -109,7 +116,7 @@ impl Inventory {
     }
 
     /// Releases or writes off blocked units.
-    pub(crate) fn unblock(
+    pub(in crate::inventory::commands) fn unblock(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -148,7 +155,7 @@ impl Inventory {
     }
 
     /// Removes blocked units from on hand. They count as an adjustment, so that a row's released totals still add up to on hand.
-    pub(crate) fn write_off(
+    pub(in crate::inventory::commands) fn write_off(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -20,7 +20,7 @@ use crate::{
 const LINES_REPLACED: &str = "the hold's lines were replaced";
 
 impl Inventory {
-    pub(crate) fn replace_hold_lines(
+    pub(in crate::inventory::commands) fn replace_hold_lines(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -83,7 +83,11 @@ impl Inventory {
     }
 
     /// Whether hold `ix` reserves these quantities and nothing else.
-    pub(crate) fn reserves_exactly(&self, ix: HoldSlot, lines: &[MergedLine<'_>]) -> bool {
+    pub(in crate::inventory::commands) fn reserves_exactly(
+        &self,
+        ix: HoldSlot,
+        lines: &[MergedLine<'_>],
+    ) -> bool {
         let open: BTreeMap<RowSlot, u64> = map_of(self.holds.get(ix).reserved_lines());
         let reserved = |merged: &MergedLine<'_>| {
             open.get(&self.find_row(&merged.line.store, &merged.line.item)?).copied()
@@ -95,7 +99,11 @@ impl Inventory {
     ///
     /// # Errors
     /// If a combined line would exceed [`MAX_TOTAL`].
-    pub(crate) fn with_history(&self, old: HoldSlot, claims: &[Claim]) -> Result<Vec<HoldLine>, Refusal> {
+    pub(in crate::inventory::commands) fn with_history(
+        &self,
+        old: HoldSlot,
+        claims: &[Claim],
+    ) -> Result<Vec<HoldLine>, Refusal> {
         let mut lines: Vec<HoldLine> = claims.iter().map(Claim::line).collect();
         let positions: BTreeMap<RowSlot, usize> =
             map_of(lines.iter().enumerate().map(|(position, line)| (line.row, position)));
@@ -124,7 +132,7 @@ impl Inventory {
 
     /// Remembers the kits among a cart's new lines until its checkout.
     #[inline]
-    pub(crate) fn keep_cart_kits<'a>(
+    pub(super) fn keep_cart_kits<'a>(
         &mut self,
         hold: HoldId,
         items: impl Iterator<Item = (&'a ItemId, u64)>,

@@ -25,7 +25,7 @@ pub struct LinePart {
 }
 
 impl Inventory {
-    pub(crate) fn confirm(
+    pub(in crate::inventory::commands) fn confirm(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -52,7 +52,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn release(
+    pub(in crate::inventory::commands) fn release(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -67,7 +67,7 @@ impl Inventory {
         self.release_parts(step, by, ix, lines, EndedBy::Release)
     }
 
-    pub(crate) fn extend(
+    pub(in crate::inventory::commands) fn extend(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -84,7 +84,7 @@ impl Inventory {
     }
 
     /// Refuses a hold that has ended.
-    pub(crate) fn check_open(&self, ix: HoldSlot) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_open(&self, ix: HoldSlot) -> Result<(), Refusal> {
         let hold = self.holds.get(ix).id;
         match self.holds.get(ix).ended_by {
             Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold }),
@@ -95,7 +95,13 @@ impl Inventory {
     }
 
     /// Moves the deadline of an open hold to `ttl_ms` from now, unless it has a later one or none.
-    pub(crate) fn postpone(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot, ttl_ms: u64) {
+    pub(in crate::inventory::commands) fn postpone(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        ttl_ms: u64,
+    ) {
         let deadline = self.clock.now.plus(ttl_ms);
         if self.holds.get(ix).deadline().is_some_and(|old| old < deadline) {
             self.set_deadline(step, by, ix, deadline);
@@ -105,7 +111,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn set_deadline(
+    pub(in crate::inventory::commands) fn set_deadline(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -128,7 +134,11 @@ impl Inventory {
     }
 
     /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.
-    pub(crate) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<HoldSlot> {
+    pub(in crate::inventory::commands) fn find_and_expire_hold(
+        &mut self,
+        step: &mut Step,
+        id: HoldId,
+    ) -> Option<HoldSlot> {
         let ix = self.holds.find(id)?;
         self.expire_if_due(step, ix);
         Some(ix)
@@ -136,7 +146,7 @@ impl Inventory {
 
     /// Refuses a hold that belongs to an order, which only the order may change so that the two always agree. Also refuses a block,
     /// which a caller with the sell role must not put back on sale.
-    pub(crate) fn check_is_cart(&self, ix: HoldSlot) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_is_cart(&self, ix: HoldSlot) -> Result<(), Refusal> {
         let hold = self.holds.get(ix);
         match hold.order {
             Some(order) => Err(Refusal::HoldOfOrder { hold: hold.id, order }),
@@ -147,7 +157,7 @@ impl Inventory {
 
     /// Matches the requested `lines` to the lines of hold `ix`, or selects the whole hold if `lines` is `None`. `open` returns how
     /// much of a hold line can be used. The refusal lists every requested line that exceeds that quantity.
-    pub(crate) fn parts(
+    pub(in crate::inventory::commands) fn parts(
         &self,
         ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,
@@ -182,7 +192,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn sell_parts(
+    pub(in crate::inventory::commands) fn sell_parts(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -212,7 +222,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
-    pub(crate) fn release_parts(
+    pub(in crate::inventory::commands) fn release_parts(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -234,7 +244,7 @@ impl Inventory {
     }
 
     /// Reserves the expired quantities of a hold again and sells them in the same step.
-    pub(crate) fn reacquire(
+    pub(in crate::inventory::commands) fn reacquire(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -256,7 +266,7 @@ impl Inventory {
     }
 
     /// Reserves all expired quantities of a hold again, and reopens it. Its deadline has passed, so the caller must remove that.
-    pub(crate) fn reopen(
+    pub(in crate::inventory::commands) fn reopen(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -329,7 +339,7 @@ impl Inventory {
     }
 
     /// Applies `change` to the given lines of a hold, and ends the hold if it no longer reserves anything.
-    pub(crate) fn settle(
+    pub(super) fn settle(
         &mut self,
         ix: HoldSlot,
         parts: &[LinePart],
@@ -419,14 +429,14 @@ impl Inventory {
         short
     }
 
-    pub(crate) fn cause_of_hold(&self, ix: HoldSlot) -> Cause {
+    pub(in crate::inventory::commands) fn cause_of_hold(&self, ix: HoldSlot) -> Cause {
         let hold = self.holds.get(ix);
         Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order: hold.order }
     }
 
     /// Refuses a command on the hold of a request, which only the request may change so that the two always agree.
     #[inline]
-    pub(crate) fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
+    fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
         if self.is_request_hold(hold) { Err(Refusal::UnknownHold { hold }) } else { Ok(()) }
     }
 }

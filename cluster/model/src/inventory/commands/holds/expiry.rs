@@ -13,7 +13,7 @@ const SWEPT_RECORDS_PER_ENTRY: usize = 5000;
 
 impl Inventory {
     /// Expires overdue holds, oldest first, up to the per-entry limit.
-    pub(crate) fn sweep(&mut self, step: &mut Step) {
+    pub(in crate::inventory) fn sweep(&mut self, step: &mut Step) {
         for _ in 0..self.config.expiries_per_entry {
             match self.holds.next_due() {
                 _ if self.rules().bounded_sweep && step.records.len() >= SWEPT_RECORDS_PER_ENTRY => return,
@@ -25,13 +25,18 @@ impl Inventory {
     }
 
     /// The units of a row that are reserved by holds past their deadline. Expiry will free them, so they must never cause a refusal.
-    pub(crate) fn due_on(&mut self, row: RowSlot) -> u64 {
+    pub(in crate::inventory::commands) fn due_on(&mut self, row: RowSlot) -> u64 {
         self.holds.due_on(row)
     }
 
     /// Expires overdue holds on a row, oldest first, until `fits` returns true for the row. Stopping there keeps a command from
     /// spending time on more of the expiry backlog than it needs.
-    pub(crate) fn expire_due_on(&mut self, step: &mut Step, row: RowSlot, fits: impl Fn(&Row) -> bool) {
+    pub(in crate::inventory::commands) fn expire_due_on(
+        &mut self,
+        step: &mut Step,
+        row: RowSlot,
+        fits: impl Fn(&Row) -> bool,
+    ) {
         while !fits(self.rows.get(row))
             && let Some(ix) = self.holds.next_due_on(row)
         {
@@ -40,7 +45,7 @@ impl Inventory {
     }
 
     /// Expires a hold if it is open and overdue.
-    pub(crate) fn expire_if_due(&mut self, step: &mut Step, ix: HoldSlot) {
+    pub(in crate::inventory::commands) fn expire_if_due(&mut self, step: &mut Step, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         if hold.ended_by.is_none() && hold.deadline().is_some_and(|deadline| deadline <= self.clock.now) {
             self.expire(step, ix);
@@ -82,7 +87,7 @@ impl Inventory {
     }
 
     /// Moves `qty` of a row from reserved back to available.
-    pub(crate) fn unreserve(
+    pub(in crate::inventory::commands) fn unreserve(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -1,9 +1,9 @@
 //! The rules for holds: reservations, carts and blocks.
 
-pub mod block;
-pub mod cart;
-pub mod ending;
-pub mod expiry;
-pub mod preorders;
+mod block;
+mod cart;
+mod ending;
+mod expiry;
+mod preorders;
 pub mod reserve;
-pub mod sourcing;
+mod sourcing;

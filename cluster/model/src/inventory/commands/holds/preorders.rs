@@ -20,7 +20,7 @@ use crate::{Cause, HoldId, MovementKind, Record, Refusal, Seq, ShortLine};
 impl Inventory {
     /// The incoming units of a row that a request with `terms` may be promised.
     #[inline]
-    pub(crate) fn acceptable_incoming(&self, terms: &Terms<'_>, row: RowSlot) -> u64 {
+    pub(super) fn acceptable_incoming(&self, terms: &Terms<'_>, row: RowSlot) -> u64 {
         let Some(until) = terms.accept_until.filter(|_| !self.rows.get(row).retired) else { return 0 };
         // A payment would take the goods off the books before they are there, and the next count would put them on sale again.
         let is_immediate = |(order, is_immediate)| {
@@ -34,7 +34,7 @@ impl Inventory {
 
     /// What a row's pre-ordered units will be once a request with `terms` has reserved `more`.
     #[inline]
-    pub(crate) fn preordered_after(&self, terms: &Terms<'_>, row: RowSlot, more: u64) -> u64 {
+    pub(super) fn preordered_after(&self, terms: &Terms<'_>, row: RowSlot, more: u64) -> u64 {
         let before = self.extras.get(row).preordered;
         match self.acceptable_incoming(terms, row) {
             0 => before,
@@ -47,7 +47,12 @@ impl Inventory {
 
     /// Follows the correction that has just cancelled movement `seq`. That movement brought no goods after all, so the promises that
     /// it seemed to supply rest on deliveries again.
-    pub(crate) fn restore_preorders(&mut self, step: &mut Step, row: RowSlot, seq: Seq) {
+    pub(in crate::inventory::commands) fn restore_preorders(
+        &mut self,
+        step: &mut Step,
+        row: RowSlot,
+        seq: Seq,
+    ) {
         let booked =
             step.records.iter().rev().find(|record| record.seq() <= seq).filter(|record| record.seq() == seq);
         let Some(supplied @ 1..) = booked.and_then(Record::movement).map(crate::Movement::supplied_preorders)
@@ -65,7 +70,12 @@ impl Inventory {
 
     /// Caps the pre-ordered units of the destination of transfer `ix`, which has just changed. A mistaken receipt that is undone
     /// had supplied `restored` pre-ordered units.
-    pub(crate) fn recheck_preorders(&mut self, step: &mut Step, ix: TransferSlot, restored: u64) {
+    pub(in crate::inventory::commands) fn recheck_preorders(
+        &mut self,
+        step: &mut Step,
+        ix: TransferSlot,
+        restored: u64,
+    ) {
         let (row, transfer) = (self.transfers.get(ix).to, self.transfers.get(ix).id);
         let mut extra = self.extras.get(row);
         if extra.preordered + restored == 0 {
@@ -99,7 +109,7 @@ impl Inventory {
     }
 
     /// Keeps a cart's distance from the front of the queue when a merge moves its line to another row.
-    pub(crate) fn move_preorder(&mut self, cart: HoldId, old: RowSlot, new: RowSlot) {
+    pub(in crate::inventory::commands) fn move_preorder(&mut self, cart: HoldId, old: RowSlot, new: RowSlot) {
         if let Some(&ahead) = self.recent.preorder_places().get((cart, old)) {
             let ahead = ahead - self.arrived(old) + self.arrived(new);
             self.recent_mut().preorder_places().set((cart, new), ahead);
@@ -112,7 +122,7 @@ impl Inventory {
 
     /// Refuses to sell units of a cart that have yet to arrive, by a confirm or through an immediate order. They would leave the books
     /// before they are there, and the next count would put them on sale again.
-    pub(crate) fn check_arrived(
+    pub(in crate::inventory::commands) fn check_arrived(
         &self,
         ix: HoldSlot,
         lines: Option<&[MergedLine<'_>]>,

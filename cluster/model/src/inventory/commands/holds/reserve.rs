@@ -49,7 +49,7 @@ impl Claim {
 }
 
 impl Inventory {
-    pub(crate) fn reserve(
+    pub(in crate::inventory::commands) fn reserve(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -67,7 +67,7 @@ impl Inventory {
 
     /// Decides what a new hold is granted.
     #[inline]
-    pub(crate) fn claim_basket(
+    pub(in crate::inventory::commands) fn claim_basket(
         &mut self,
         step: &mut Step,
         request: &HoldRequest<'_>,
@@ -87,7 +87,11 @@ impl Inventory {
         Ok(claims)
     }
 
-    pub(crate) fn check_hold_limits(&self, lines: usize, ttl_ms: Option<u64>) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_hold_limits(
+        &self,
+        lines: usize,
+        ttl_ms: Option<u64>,
+    ) -> Result<(), Refusal> {
         let (got, limit) = (lines as u64, self.config.max_hold_lines);
         if got > limit {
             return Err(Refusal::TooManyLines { got, limit });
@@ -95,14 +99,14 @@ impl Inventory {
         ttl_ms.map_or(Ok(()), |ttl_ms| self.check_ttl(ttl_ms))
     }
 
-    pub(crate) fn check_ttl(&self, ttl_ms: u64) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_ttl(&self, ttl_ms: u64) -> Result<(), Refusal> {
         let max_ms = self.config.max_ttl_ms;
         if ttl_ms == 0 || ttl_ms > max_ms { Err(Refusal::TtlOutOfRange { max_ms }) } else { Ok(()) }
     }
 
     /// Finds the stock row of each requested line. The refusal lists every missing row or, if none is missing, every retired one.
     /// When an order's lines are replaced, `old` is the slot of its previous hold.
-    pub(crate) fn claims(
+    pub(in crate::inventory::commands) fn claims(
         &self,
         merged: &[MergedLine<'_>],
         old: Option<HoldSlot>,
@@ -145,7 +149,7 @@ impl Inventory {
     }
 
     /// Decides how much each line is granted, and expires the overdue holds whose stock it needs. A refusal expires no holds.
-    pub(crate) fn grant(
+    pub(in crate::inventory::commands) fn grant(
         &mut self,
         step: &mut Step,
         terms: &Terms<'_>,
@@ -179,7 +183,7 @@ impl Inventory {
     }
 
     /// Refuses a request that accepts only live stores, if one of `stores` is silent.
-    pub(crate) fn check_live<'a>(
+    pub(in crate::inventory::commands) fn check_live<'a>(
         &self,
         terms: &Terms<'_>,
         mut stores: impl Iterator<Item = &'a StoreId>,
@@ -204,7 +208,7 @@ impl Inventory {
 
     /// How much a line may have of its row, of which its old hold reserves `own`.
     #[inline]
-    pub(crate) fn available_to(
+    pub(super) fn available_to(
         &mut self,
         terms: &Terms<'_>,
         forced: &ForcedRows,
@@ -237,7 +241,7 @@ impl Inventory {
 
     /// The quantity of a row that a command may reserve or sell. Stock reserved by holds past their deadline counts too, but
     /// summing it is costly, so it is added only when the row would otherwise have less than `wanted`.
-    pub(crate) fn sellable_for(&mut self, row: RowSlot, wanted: u64) -> i64 {
+    pub(super) fn sellable_for(&mut self, row: RowSlot, wanted: u64) -> i64 {
         let sellable = self.rows.get(row).sellable();
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::RefusedForAHoldThatIsOver) {
@@ -247,7 +251,7 @@ impl Inventory {
     }
 
     /// Whether a row can reserve `qty` more without a balance exceeding `MAX_TOTAL`. Overdue holds do not count.
-    pub(crate) fn reserved_total_fits(&mut self, row: RowSlot, qty: u64) -> bool {
+    pub(in crate::inventory::commands) fn reserved_total_fits(&mut self, row: RowSlot, qty: u64) -> bool {
         let mut total = self.rows.get(row).reserved + qty;
         // A forced line or a pre-order is not bounded by the backorder limit.
         if self.rules().bounded_shortage && qty > 0 {
@@ -256,13 +260,13 @@ impl Inventory {
         total <= MAX_TOTAL || total - self.due_on(row) <= MAX_TOTAL
     }
 
-    pub(crate) fn deadline_of(&self, ttl_ms: Option<u64>) -> Option<ClusterTime> {
+    pub(in crate::inventory::commands) fn deadline_of(&self, ttl_ms: Option<u64>) -> Option<ClusterTime> {
         ttl_ms.map(|ttl_ms| self.clock.now.plus(ttl_ms))
     }
 
     /// Creates a hold that reserves each line's granted quantity, and returns its slot. `content` is the request's hash, by which
     /// retries are recognised.
-    pub(crate) fn make_hold(
+    pub(in crate::inventory::commands) fn make_hold(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -294,7 +298,7 @@ impl Inventory {
 
     /// Moves the granted units of a line from available to reserved.
     #[inline]
-    pub(crate) fn reserve_claim(
+    pub(super) fn reserve_claim(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -318,7 +322,7 @@ impl Inventory {
     /// The units of a row that have been handed over for an order which cannot take them yet. They are the order's own, so their
     /// absence must not make it or its payment fail.
     #[inline]
-    pub(crate) fn handed_over_early(
+    pub(super) fn handed_over_early(
         &self,
         order: Option<OrderId>,
         reference: Option<&Reference>,
@@ -334,7 +338,7 @@ impl Inventory {
     }
 
     /// [`Self::handed_over_early`] for all rows, by their numbers.
-    pub(crate) fn early_hand_overs(
+    pub(super) fn early_hand_overs(
         &self,
         order: Option<OrderId>,
         reference: Option<&Reference>,

@@ -10,7 +10,7 @@ use crate::types::stores::fact::FactRef;
 use crate::{Cause, CountBasis, FactKind, MAX_TOTAL, MovementKind, Refusal};
 
 impl Inventory {
-    pub(crate) fn report_on_arrival(
+    pub(in crate::inventory::commands) fn report_on_arrival(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

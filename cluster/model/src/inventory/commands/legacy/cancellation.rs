@@ -12,7 +12,7 @@ use crate::inventory::tables::slots::OrderSlot;
 use crate::{RefundId, Refusal};
 
 impl Inventory {
-    pub(crate) fn cancel_before_holds(
+    pub(in crate::inventory::commands) fn cancel_before_holds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -18,7 +18,7 @@ use crate::{
 };
 
 impl Inventory {
-    pub(crate) fn cover(
+    pub(super) fn cover(
         &mut self,
         step: &mut Step,
         report: &Report,
@@ -51,7 +51,7 @@ impl Inventory {
     }
 
     /// Whether a report's document would now cover a unit on one of `rows`.
-    pub(crate) fn can_cover(&self, report: &Report, rows: &[RowSlot]) -> bool {
+    pub(super) fn can_cover(&self, report: &Report, rows: &[RowSlot]) -> bool {
         let item = |row: RowSlot| self.rows.get(row).item;
         match report.what {
             EventKind::Sale(Some(order)) => self
@@ -83,7 +83,7 @@ impl Inventory {
     }
 
     /// By row, what the buyer has yet to get, if the order is at that stage.
-    pub(crate) fn units_to_hand_over(&self, ix: OrderSlot) -> Option<BTreeMap<RowSlot, u64>> {
+    pub(super) fn units_to_hand_over(&self, ix: OrderSlot) -> Option<BTreeMap<RowSlot, u64>> {
         let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
         if order.awaits_fulfillment() {
             return Some(hold.reserved_lines().collect());
@@ -233,12 +233,12 @@ pub struct Cover {
     pub prepaid: Option<OrderSlot>,
 }
 
-pub const fn covering(units: Vec<u64>, conflict: Conflict) -> Cover {
+const fn covering(units: Vec<u64>, conflict: Conflict) -> Cover {
     Cover { units, conflict: Some(conflict), prepaid: None }
 }
 
 impl Inventory {
-    pub(crate) fn discard(
+    fn discard(
         &mut self,
         step: &mut Step,
         report: &Report,
@@ -257,7 +257,7 @@ impl Inventory {
 
 /// Books each line on the event's document. There are several only for a kit. Once one is booked the event cannot be refused any more,
 /// so a later line that the document refuses is not covered.
-pub fn cover_each(
+fn cover_each(
     lines: &[MergedLine<'_>],
     mut cover: impl FnMut(&MergedLine<'_>) -> Result<Cover, Refusal>,
 ) -> Result<Cover, Refusal> {

@@ -16,7 +16,7 @@ use crate::{ArchiveId, RowKey};
 const MAX_SETTLING_WORK: usize = 100_000;
 
 impl Inventory {
-    pub(crate) fn settle_tracked_after(
+    pub(in crate::inventory::commands) fn settle_tracked_after(
         &mut self,
         step: &mut Step,
         first: usize,
@@ -38,14 +38,18 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn settle_tracked_after_void(&mut self, step: &mut Step, document: ArchiveId) {
+    pub(in crate::inventory::commands) fn settle_tracked_after_void(
+        &mut self,
+        step: &mut Step,
+        document: ArchiveId,
+    ) {
         if let ArchiveId::Order(order) = document {
             self.review_pairs(step, order);
         }
         self.settle_tracked(step, document);
     }
 
-    pub(crate) fn settle_tracked(&mut self, step: &mut Step, document: ArchiveId) {
+    fn settle_tracked(&mut self, step: &mut Step, document: ArchiveId) {
         let mut keys = vec![IndexKey::document(document)];
         if let ArchiveId::Transfer(id) = document
             && let Some(transfer) = self.transfers.find(id).map(|ix| self.transfers.get(ix))
@@ -75,7 +79,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn settle_tracked_event(&mut self, step: &mut Step, id: u128) {
+    pub(in crate::inventory::commands) fn settle_tracked_event(&mut self, step: &mut Step, id: u128) {
         let Some(event @ TrackedEvent { report: Some(report), .. }) = self.recent.events().get(id) else {
             return;
         };

@@ -9,7 +9,7 @@ use crate::{Line, Refusal, StoreId};
 
 impl Inventory {
     /// Makes a cart the hold of a new order. Its released units count as cancelled, and its deadline may become earlier.
-    pub(crate) fn adopt_cart_as_it_is(
+    pub(in crate::inventory::commands) fn adopt_cart_as_it_is(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -29,7 +29,7 @@ impl Inventory {
     }
 
     /// Refuses a return to a store that has no row for an item. The refusal of an over-return takes precedence.
-    pub(crate) fn check_return_has_rows(
+    pub(in crate::inventory::commands) fn check_return_has_rows(
         &self,
         ix: OrderSlot,
         lines: &[Line],

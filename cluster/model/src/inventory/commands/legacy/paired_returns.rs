@@ -17,7 +17,11 @@ use crate::{Line, OrderId, Reference, StoreId};
 
 impl Inventory {
     /// The oldest order with `reference` that has any of a report's goods, from whichever store.
-    pub(crate) fn order_of_return(&self, report: &Report, reference: Option<&Reference>) -> Option<OrderId> {
+    pub(in crate::inventory::commands) fn order_of_return(
+        &self,
+        report: &Report,
+        reference: Option<&Reference>,
+    ) -> Option<OrderId> {
         let returned = set_of(report.goods.iter().map(|(item, _)| self.final_id(item)));
         self.oldest_order(&report.store, reference, |ix| {
             self.ordered_units(ix)
@@ -39,7 +43,7 @@ impl Inventory {
     }
 
     /// Splits returned `lines` into those to book, and [`TrackedEvent::paired`].
-    pub(crate) fn pair_return(
+    pub(super) fn pair_return(
         &self,
         order: OrderId,
         reporter: Sender,
@@ -75,7 +79,7 @@ impl Inventory {
 
     /// Moves the booking to the paired return `id` if that knows better where or when the goods came back. A count in between
     /// would otherwise have them added again.
-    pub(crate) fn prefer_first_return(&mut self, step: &mut Step, id: u128) {
+    pub(super) fn prefer_first_return(&mut self, step: &mut Step, id: u128) {
         let Some(TrackedEvent { report: Some(report), paired, .. }) = self.recent.events().get(id) else {
             return;
         };
@@ -100,7 +104,7 @@ impl Inventory {
     }
 
     /// Records the shop's return on order `ix`, and follows it like a store's.
-    pub(crate) fn record_return(
+    pub(in crate::inventory::commands) fn record_return(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

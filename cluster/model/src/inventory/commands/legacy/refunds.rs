@@ -9,7 +9,7 @@ use crate::{Amount, Refusal};
 
 impl Inventory {
     /// A deposit of unknown amount gets no second refund.
-    pub(crate) fn refund_deposits_before_accounts(
+    pub(in crate::inventory::commands) fn refund_deposits_before_accounts(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -23,7 +23,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn plan_edit_refund_before_accounts(
+    pub(in crate::inventory::commands) fn plan_edit_refund_before_accounts(
         &self,
         ix: OrderSlot,
         amount: Amount,
@@ -32,7 +32,11 @@ impl Inventory {
     }
 
     /// Withdraws the refunds that model version 7 has left due after a chargeback, and tells of those that a cap now limits.
-    pub(crate) fn review_older_refunds(&mut self, step: &mut Step, by: Attribution<'_>) {
+    pub(in crate::inventory::commands) fn review_older_refunds(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+    ) {
         for (_, ix) in Vec::from_iter(self.orders.refund_due_after(0)) {
             let accounts = self.orders.get(ix).accounts();
             if accounts.len() > 1 && accounts.iter().any(|account| account.has_unpriced) {

@@ -8,7 +8,7 @@ use crate::inventory::tables::slots::OrderSlot;
 
 impl Inventory {
     /// Gives the sent hash of `op` to each fulfillment and return after the record `last` that has the content of its renamed form.
-    pub(crate) fn share_sent_hash(&mut self, ix: OrderSlot, op: &OrderOp<'_>, last: Seq) {
+    pub(super) fn share_sent_hash(&mut self, ix: OrderSlot, op: &OrderOp<'_>, last: Seq) {
         let request: &dyn Content = match op {
             OrderOp::Fulfil(request) => request,
             OrderOp::Return(request) => request,

@@ -9,7 +9,11 @@ use crate::{Amount, Payment, Refusal};
 ///
 /// Holdfast has no prices, so it cannot add a refund without an amount to one with an amount. An order has only one of the two kinds,
 /// and the sum of either stays within the payments.
-pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> Result<Vec<Share>, Refusal> {
+pub(super) fn plan_refunds(
+    order: &Order,
+    stated: Option<Amount>,
+    ends_order: bool,
+) -> Result<Vec<Share>, Refusal> {
     let deposits = order.accepted().rev().filter(|payment| order.progress().deposits.contains(&payment.id));
     let mut payments: Vec<&Payment> = order.final_payments().chain(deposits).collect();
     let (is_shared, charged_back) = (payments.len() > 1, &order.progress().charged_back);
@@ -59,7 +63,11 @@ pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> 
 }
 
 /// Decides the refund for a cancellation under model versions 5 and 6. Nothing can be checked unless both amounts are known.
-pub fn plan_single_refund(order: &Order, stated: Option<Amount>, takes_all: bool) -> Result<Share, Refusal> {
+pub(super) fn plan_single_refund(
+    order: &Order,
+    stated: Option<Amount>,
+    takes_all: bool,
+) -> Result<Share, Refusal> {
     let paid = order.accepted().next().expect("a paid order has an accepted payment");
     if let (Some(remaining), Some(refund)) = (order.account(paid).rest, stated)
         && (refund.currency() != remaining.currency() || refund > remaining)

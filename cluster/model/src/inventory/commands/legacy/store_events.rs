@@ -13,18 +13,14 @@ use crate::{Conflict, Line, Reason, Refusal};
 
 impl Inventory {
     /// Books a new report under model version 7, which never revises a booking.
-    pub(crate) fn book_for_good(
-        &mut self,
-        step: &mut Step,
-        report: Report,
-    ) -> Result<Option<Conflict>, Refusal> {
+    fn book_for_good(&mut self, step: &mut Step, report: Report) -> Result<Option<Conflict>, Refusal> {
         self.check_new_report(&report)?;
         let (_, conflict) = self.book_report(step, report, false)?;
         Ok(conflict)
     }
 
     /// Books a new report, and follows it if its booking may have to change.
-    pub(crate) fn book_and_track(
+    pub(in crate::inventory::commands) fn book_and_track(
         &mut self,
         step: &mut Step,
         report: Report,
@@ -47,7 +43,7 @@ impl Inventory {
         Ok(conflict)
     }
 
-    pub(crate) fn book_tracked_again(
+    pub(in crate::inventory::commands) fn book_tracked_again(
         &mut self,
         step: &mut Step,
         id: u128,
@@ -60,7 +56,7 @@ impl Inventory {
     }
 
     /// Books a report that has passed [`Self::check_report`]. `has_waited` tells that it arrived before the current command.
-    pub(crate) fn book_report(
+    fn book_report(
         &mut self,
         step: &mut Step,
         mut report: Report,

@@ -35,7 +35,7 @@ fn add_units(units: &mut BTreeMap<RowSlot, u64>, row: RowSlot, qty: u64) {
 impl Inventory {
     /// Makes a sale the hand-over of the oldest order with its reference that has units of its goods left to ring up, and a
     /// return that order's return.
-    pub(crate) fn with_rung_up_order(&self, report: Report) -> Report {
+    pub(in crate::inventory::commands) fn with_rung_up_order(&self, report: Report) -> Report {
         let reporter = |order: Option<OrderId>| order.map_or(Sender::Document, |_| Sender::Till);
         if report.what == EventKind::Return(None) && report.event.is_some() {
             let order = self.order_of_return(&report, report.reference.as_ref());
@@ -67,7 +67,7 @@ impl Inventory {
     }
 
     /// Splits a report into the lines that it must book, and [`TrackedEvent::paired`].
-    pub(crate) fn without_paired(&self, report: &Report) -> (Vec<Line>, Vec<(RowSlot, u64)>) {
+    pub(super) fn without_paired(&self, report: &Report) -> (Vec<Line>, Vec<(RowSlot, u64)>) {
         let lines = report.lines();
         if let EventKind::Return(Some(order)) = report.what {
             return self.pair_return(order, report.reporter, report.stated_store(), &lines);
@@ -109,7 +109,7 @@ impl Inventory {
     }
 
     /// The standing reports of an order that are or may be paired.
-    pub(crate) fn pairable_reports(
+    pub(super) fn pairable_reports(
         &self,
         order: OrderId,
     ) -> impl Iterator<Item = (u128, &TrackedEvent, &Report)> {
@@ -118,7 +118,7 @@ impl Inventory {
     }
 
     /// Books the reports of an order that were paired with one which has been voided or reversed.
-    pub(crate) fn review_pairs(&mut self, step: &mut Step, order: OrderId) {
+    pub(in crate::inventory::commands) fn review_pairs(&mut self, step: &mut Step, order: OrderId) {
         let paired = self.pairable_reports(order).filter(|(_, event, _)| !event.paired.is_empty());
         let turn = |(id, _, it): (u128, &TrackedEvent, &Report)| {
             (matches!(it.what, EventKind::Return(_)), it.occurred_at, id)
@@ -150,7 +150,7 @@ impl Inventory {
     }
 
     /// By row, the units that an order has reserved or sold.
-    pub(crate) fn ordered_units(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
+    pub(super) fn ordered_units(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
         let hold = self.holds.get(self.hold_of(ix));
         let mut units = map_of(hold.reserved_lines());
         for line in hold.lines.iter().filter(|line| line.confirmed > 0) {

@@ -9,7 +9,7 @@ use crate::{Conflict, EventId, Irreversible, Reason, ReasonCode, Refusal, StoreE
 
 impl Inventory {
     /// A void that cannot be voided itself.
-    pub(crate) fn void_for_good(
+    pub(in crate::inventory::commands) fn void_for_good(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

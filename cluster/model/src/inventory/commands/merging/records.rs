@@ -18,7 +18,7 @@ enum RecordCopy {
 impl Inventory {
     /// Runs `rule` while the records that `command` needs, and those `marked` for it, are up to date with the merges. Those that it does not change get their
     /// old rows back, so that a refusal or a retry leaves the state as it was.
-    pub(crate) fn with_merged_records<T>(
+    pub(in crate::inventory::commands) fn with_merged_records<T>(
         &mut self,
         command: &Command,
         marked: Vec<ArchiveId>,
@@ -46,7 +46,7 @@ impl Inventory {
         result
     }
 
-    pub(crate) fn follow_merges(&mut self, id: ArchiveId) {
+    pub(in crate::inventory::commands) fn follow_merges(&mut self, id: ArchiveId) {
         self.repoint_record(id);
     }
 
@@ -132,7 +132,7 @@ impl Inventory {
     }
 
     /// The order whose current hold is in slot `ix`.
-    pub(crate) fn order_with_hold(&self, ix: HoldSlot) -> Option<OrderSlot> {
+    pub(in crate::inventory::commands) fn order_with_hold(&self, ix: HoldSlot) -> Option<OrderSlot> {
         let hold = self.holds.get(ix);
         self.orders.find(hold.order.filter(|_| hold.is_retained_by_order())?)
     }

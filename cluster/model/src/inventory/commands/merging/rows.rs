@@ -182,7 +182,7 @@ impl Inventory {
     }
 
     /// Lets receipts on row `new` find the ended deliveries of a row that was merged into it.
-    pub(crate) fn keep_merged_row(&mut self, old: RowSlot, new: RowSlot) {
+    fn keep_merged_row(&mut self, old: RowSlot, new: RowSlot) {
         if self.rules().filed_reports {
             let mut rows =
                 [&[old], self.recent.merged_rows().list(old), self.recent.merged_rows().list(new)].concat();

@@ -11,7 +11,7 @@ use crate::{OrderEventKind, OrderStatus, Owed, PaymentId, PaymentState, Refund, 
 const DOUBLE_REFUND_NOTICE: &str = "refunded_and_charged_back";
 
 impl Inventory {
-    pub(crate) fn charge_back(
+    pub(in crate::inventory::commands) fn charge_back(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -35,7 +35,7 @@ impl Inventory {
     }
 
     /// Records that a payment has come back after its chargeback.
-    pub(crate) fn reverse_chargeback(
+    pub(in crate::inventory::commands) fn reverse_chargeback(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -87,7 +87,7 @@ impl Inventory {
     }
 
     /// Withdraws the refunds that are due from a payment which has been charged back.
-    pub(crate) fn withdraw_refunds(
+    pub(in crate::inventory::commands) fn withdraw_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -130,7 +130,7 @@ impl Inventory {
     }
 
     /// Follows the payment of a refund, which may have been on its way when it was withdrawn or held.
-    pub(crate) fn note_if_withdrawn(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
+    pub(super) fn note_if_withdrawn(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
         self.note_if_held(step, ix, paid);
         if self.orders.get(ix).tagged.withdrawn.contains(paid) {
             self.change_order(ix, |order| order.tagged.withdrawn.retain(|owed| owed != paid));

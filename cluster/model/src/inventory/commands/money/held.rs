@@ -103,7 +103,7 @@ impl Inventory {
     }
 
     /// Holds the due refunds whose goods have left, and makes those due again whose hand-over no longer stands.
-    pub(crate) fn review_held_refunds(&mut self, step: &mut Step, ix: OrderSlot) {
+    pub(in crate::inventory::commands) fn review_held_refunds(&mut self, step: &mut Step, ix: OrderSlot) {
         let concerned = self.refunds_for_left_goods(ix);
         let order = self.orders.get(ix);
         let to_hold = Vec::from_iter(
@@ -132,7 +132,7 @@ impl Inventory {
     }
 
     /// Follows a change of the goods that have left, which may come too late to hold their refund.
-    pub(crate) fn review_paid_refunds(&self, step: &mut Step, ix: OrderSlot) {
+    pub(in crate::inventory::commands) fn review_paid_refunds(&self, step: &mut Step, ix: OrderSlot) {
         let order = self.orders.get(ix);
         let concerned = self.refunds_for_left_goods(ix);
         if concerned.iter().any(|owed| !is_unpaid(order, owed) && order.hold_of(owed).is_none()) {
@@ -143,7 +143,7 @@ impl Inventory {
     }
 
     /// Lets the refund that is about to be recorded under `id` wait for an amount.
-    pub(crate) fn hold_for_amount(&mut self, ix: OrderSlot, id: &RefundId) {
+    pub(in crate::inventory::commands) fn hold_for_amount(&mut self, ix: OrderSlot, id: &RefundId) {
         self.set_hold(ix, &Owed::Refund(id.clone()), Some(AMOUNT_NEEDED));
     }
 
@@ -192,7 +192,7 @@ impl Inventory {
         must_wait
     }
 
-    pub(crate) fn release_refund(
+    pub(in crate::inventory::commands) fn release_refund(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -243,7 +243,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    pub(crate) fn dismiss_refund(&mut self, ix: OrderSlot, owed: &Owed) -> Decision {
+    pub(in crate::inventory::commands) fn dismiss_refund(&mut self, ix: OrderSlot, owed: &Owed) -> Decision {
         check_undecided(self.orders.get(ix), owed)?;
         self.set_hold(ix, owed, Some(RefundHold::Dismissed));
         self.raise_version(ix);

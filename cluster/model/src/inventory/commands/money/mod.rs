@@ -2,6 +2,6 @@
 
 pub mod chargebacks;
 pub mod held;
-pub mod payments;
+mod payments;
 pub mod refunds;
 pub mod sharing;

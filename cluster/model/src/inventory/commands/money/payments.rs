@@ -16,7 +16,7 @@ impl PaymentReport<'_> {
 }
 
 impl Inventory {
-    pub(crate) fn pay_order(
+    pub(in crate::inventory::commands) fn pay_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -117,7 +117,7 @@ impl Inventory {
         Ok(())
     }
 
-    pub(crate) fn refund(
+    pub(in crate::inventory::commands) fn refund(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -189,7 +189,12 @@ impl Inventory {
     }
 
     /// Makes what is left of the deposits of an order due for a refund, because it has ended unpaid.
-    pub(crate) fn refund_deposits(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
+    pub(in crate::inventory::commands) fn refund_deposits(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+    ) {
         if !self.rules().payment_accounts {
             return self.refund_deposits_before_accounts(step, by, ix);
         }
@@ -198,7 +203,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn refund_rest_of_deposit(
+    pub(in crate::inventory::commands) fn refund_rest_of_deposit(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -228,7 +233,7 @@ impl Inventory {
     }
 
     /// Commits a deferred order without a payment.
-    pub(crate) fn commit_order(
+    pub(in crate::inventory::commands) fn commit_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

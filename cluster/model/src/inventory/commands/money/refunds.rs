@@ -56,7 +56,12 @@ fn is_funded(order: &Order, refund: &Refund) -> bool {
 
 impl Inventory {
     /// Gives a refund a key of its own, because its id is not unique enough. `content` is the hash of its request.
-    pub(crate) fn assign_refund_key(&mut self, ix: OrderSlot, of: Owed, content: u64) {
+    pub(in crate::inventory::commands) fn assign_refund_key(
+        &mut self,
+        ix: OrderSlot,
+        of: Owed,
+        content: u64,
+    ) {
         let hash = xxh3_128(&codec::encode(&(&of, content)));
         self.change_order(ix, |order| {
             order.extension.get_or_insert_default().refund_keys.push(RefundKey { of, hash });
@@ -64,7 +69,7 @@ impl Inventory {
     }
 
     /// Claims a payment's id as the key of its refund. If another order has claimed it, the refund gets a key of its own.
-    pub(crate) fn claim_payment_key(&mut self, step: &Step, ix: OrderSlot, payment: &PaymentId) {
+    pub(super) fn claim_payment_key(&mut self, step: &Step, ix: OrderSlot, payment: &PaymentId) {
         let (id, order) = (payment_refund_id(payment), xxh3_64(self.orders.get(ix).id.uuid().as_bytes()));
         match self.known_event(step, id) {
             None => self.remember_event(id, order, StoredOutcome::default()),
@@ -73,7 +78,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn record_refunds(
+    pub(in crate::inventory::commands) fn record_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -101,7 +106,7 @@ impl Inventory {
     }
 
     /// Records that a refund has been paid, and for one without an amount what was `paid`. That may follow later.
-    pub(crate) fn refund_lines(
+    pub(in crate::inventory::commands) fn refund_lines(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -143,7 +148,7 @@ impl Inventory {
     }
 
     /// Makes a refund due that belongs to no cancellation and no edit.
-    pub(crate) fn request_refund(
+    pub(in crate::inventory::commands) fn request_refund(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -169,7 +174,7 @@ impl Inventory {
     }
 
     /// Does what a cancellation needs besides its own refunds, which start at position `first`.
-    pub(crate) fn follow_up_refunds(
+    pub(in crate::inventory::commands) fn follow_up_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -239,12 +244,12 @@ impl Inventory {
         });
     }
 
-    pub(crate) fn notify_of_cap(&self, step: &mut Step, ix: OrderSlot) {
+    pub(in crate::inventory::commands) fn notify_of_cap(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has several payments, and a refund without an amount draws on one. If its lines cost more than its cap, refund the difference";
         self.notify(step, ix, CAP_NOTICE, text);
     }
 
-    pub(crate) fn emit_refund_event(
+    pub(super) fn emit_refund_event(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -266,7 +271,7 @@ impl Inventory {
     }
 
     /// Tells a person about the money of order `ix`. Neither `code` nor `text` needs escaping in JSON.
-    pub(crate) fn notify(&self, step: &mut Step, ix: OrderSlot, code: &'static str, text: &str) {
+    pub(super) fn notify(&self, step: &mut Step, ix: OrderSlot, code: &'static str, text: &str) {
         let (order, seq) = (self.orders.get(ix).id, self.clock.last_seq);
         let reason = Reason::new(format!("{code}: order {order} {text}"));
         let (Some(store), Ok(reason)) = (self.stores_of(&[self.hold_of(ix)]).into_iter().next(), reason)

@@ -52,13 +52,13 @@ impl LineOrder {
 impl Inventory {
     /// The hash to store for a request.
     #[inline]
-    pub(crate) fn content(&self, request: &impl Content) -> u64 {
+    pub(in crate::inventory::commands) fn content(&self, request: &impl Content) -> u64 {
         let order = if self.rules().line_order_ignored { LineOrder::Sorted } else { LineOrder::AsSent };
         request.sent_hash().unwrap_or_else(|| request.hash(order))
     }
 
     /// Gives an operation whose aliases have been replaced the hashes of its `sent` form, as far as they cover item ids.
-    pub(crate) fn keep_sent_content(&self, renamed: &mut Op<'_>, sent: &Op<'_>) {
+    pub(in crate::inventory::commands) fn keep_sent_content(&self, renamed: &mut Op<'_>, sent: &Op<'_>) {
         match (renamed, sent) {
             (Op::Reserve(_, basket), Op::Reserve(request, sent)) => {
                 basket.sent_hash = Some(self.content(&(request, sent)));
@@ -90,7 +90,7 @@ impl Inventory {
     }
 
     /// Whether a request repeats the one that stored the hash `known`, perhaps under older rules.
-    pub(crate) fn has_content(&self, known: u64, request: &impl Content) -> bool {
+    pub(in crate::inventory::commands) fn has_content(&self, known: u64, request: &impl Content) -> bool {
         known == self.content(request) || known == request.hash(LineOrder::AsSent)
     }
 }

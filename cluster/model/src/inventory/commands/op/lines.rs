@@ -74,7 +74,7 @@ pub fn merge(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
 
 impl Inventory {
     /// The row slots of several lines, or `None` if any row is missing. It prefetches the rows so that their cache misses overlap.
-    pub(crate) fn find_rows(&self, lines: &[MergedLine<'_>]) -> Option<Vec<RowSlot>> {
+    pub(in crate::inventory::commands) fn find_rows(&self, lines: &[MergedLine<'_>]) -> Option<Vec<RowSlot>> {
         let rows: Vec<RowSlot> =
             lines.iter().map(|merged| self.glance_row(merged.line)).collect::<Option<_>>()?;
         self.prefetch_rows(rows.iter().copied());
@@ -85,7 +85,7 @@ impl Inventory {
     }
 
     /// Whether slot `ix` contains the row of `line`, and that row has not been removed.
-    pub(crate) fn is_row_of(&self, ix: RowSlot, line: &Line) -> bool {
+    fn is_row_of(&self, ix: RowSlot, line: &Line) -> bool {
         let row = self.rows.get(ix);
         !row.removed && self.items.text(row.item) == &line.item && self.stores.text(row.store) == &line.store
     }

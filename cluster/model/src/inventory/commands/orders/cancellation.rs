@@ -63,7 +63,7 @@ pub struct RefundedCancellation<'a> {
 }
 
 impl Inventory {
-    pub(crate) fn cancel(
+    pub(in crate::inventory::commands) fn cancel(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -87,7 +87,7 @@ impl Inventory {
     }
 
     /// Decides a cancellation. If money is owed, `plan_refunded` gets the order as it is after the request's chargebacks.
-    pub(crate) fn plan_cancellation<'a>(
+    pub(in crate::inventory::commands) fn plan_cancellation<'a>(
         &self,
         ix: OrderSlot,
         request: CancelRequest<'a>,
@@ -134,7 +134,7 @@ impl Inventory {
         })
     }
 
-    pub(crate) fn plan_refunded<'a>(
+    pub(in crate::inventory::commands) fn plan_refunded<'a>(
         &self,
         order: &Order,
         request: CancelRequest<'_>,
@@ -149,7 +149,7 @@ impl Inventory {
     }
 
     /// Gives the refund for `units` its id and its key.
-    pub(crate) fn refunded_cancellation<'a>(
+    pub(in crate::inventory::commands) fn refunded_cancellation<'a>(
         &self,
         order: &Order,
         request: CancelRequest<'_>,
@@ -166,13 +166,17 @@ impl Inventory {
         request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, lines))
     }
 
-    pub(crate) fn record_chargebacks(&mut self, ix: OrderSlot, payments: &[PaymentId]) {
+    pub(in crate::inventory::commands) fn record_chargebacks(
+        &mut self,
+        ix: OrderSlot,
+        payments: &[PaymentId],
+    ) {
         if !payments.is_empty() {
             self.change_order(ix, |order| order.progress_mut().charged_back.extend_from_slice(payments));
         }
     }
 
-    pub(crate) fn apply_cancellation(
+    pub(in crate::inventory::commands) fn apply_cancellation(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -296,12 +300,7 @@ impl Inventory {
 
     /// An unused refund id, which is also the refund's key. The same request gets the same id after a restore, whichever units
     /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
-    pub(crate) fn generated_refund_id(
-        &self,
-        order: &Order,
-        request: CancelRequest<'_>,
-        lines: &[Line],
-    ) -> RefundId {
+    fn generated_refund_id(&self, order: &Order, request: CancelRequest<'_>, lines: &[Line]) -> RefundId {
         let key = request.key.filter(|_| request.lines.is_some());
         unused_refund_id(order, hash_of(&(request.merged_hash(lines), key)))
     }

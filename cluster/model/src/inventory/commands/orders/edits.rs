@@ -12,7 +12,7 @@ use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{Amount, Edit, EditId, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId, Refusal};
 
 impl Inventory {
-    pub(crate) fn edit_order(
+    pub(in crate::inventory::commands) fn edit_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -49,12 +49,12 @@ impl Inventory {
     }
 
     /// By row, the open units of order `ix`.
-    pub(crate) fn open_rows(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
+    pub(in crate::inventory::commands) fn open_rows(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
         self.holds.get(self.hold_of(ix)).reserved_lines().collect()
     }
 
     /// Records how the open units of order `ix` differ from those `before`.
-    pub(crate) fn record_edit(
+    pub(in crate::inventory::commands) fn record_edit(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

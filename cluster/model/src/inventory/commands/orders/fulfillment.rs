@@ -16,7 +16,12 @@ use crate::{
 
 impl Inventory {
     /// Commits the units of an open hold: it loses its deadline, and they stay on hand and reserved.
-    pub(crate) fn commit(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot) {
+    pub(in crate::inventory::commands) fn commit(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+    ) {
         let hold = self.holds.get(ix);
         debug_assert!(
             hold.order.is_some() && hold.ended_by.is_none(),
@@ -35,7 +40,7 @@ impl Inventory {
         });
     }
 
-    pub(crate) fn fulfil(
+    pub(in crate::inventory::commands) fn fulfil(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -67,13 +72,16 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    pub(crate) fn check_awaits_fulfillment(&self, ix: OrderSlot) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_awaits_fulfillment(
+        &self,
+        ix: OrderSlot,
+    ) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
         if order.awaits_fulfillment() { Ok(()) } else { Err(order.conflict()) }
     }
 
     /// The requested open units of order `ix`, or all of them. `recorded` is the number of lines in the list that they will join.
-    pub(crate) fn open_units(
+    pub(super) fn open_units(
         &self,
         ix: OrderSlot,
         requested: Option<&[MergedLine<'_>]>,
@@ -97,7 +105,7 @@ impl Inventory {
     }
 
     /// Ends the order if it has no open units. `seq` is the event that will record the change.
-    pub(crate) fn end_if_settled(&mut self, ix: OrderSlot, seq: Seq) {
+    pub(super) fn end_if_settled(&mut self, ix: OrderSlot, seq: Seq) {
         debug_assert!(self.orders.get(ix).awaits_fulfillment(), "an order ends once");
         let status = match self.holds.get(self.hold_of(ix)).status() {
             HoldStatus::Held => return,

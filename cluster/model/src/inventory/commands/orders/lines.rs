@@ -25,7 +25,7 @@ const LINES_REPLACED: &str = "the order's lines were replaced";
 const REROUTED: &str = "rerouted";
 
 impl Inventory {
-    pub(crate) fn replace_lines(
+    pub(in crate::inventory::commands) fn replace_lines(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -62,7 +62,7 @@ impl Inventory {
     }
 
     /// Moves the lines that [`Self::rerouted_lines`] can place elsewhere.
-    pub(crate) fn reroute(
+    pub(in crate::inventory::commands) fn reroute(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -86,7 +86,7 @@ impl Inventory {
 
     /// A caller who names a store or another group has chosen where the goods come from, perhaps because the buyer collects them.
     /// Returns whether the rerouting has ended.
-    pub(crate) fn end_rerouting_unless_covering(&mut self, ix: OrderSlot, lines: &[SourcedLine]) -> bool {
+    pub(super) fn end_rerouting_unless_covering(&mut self, ix: OrderSlot, lines: &[SourcedLine]) -> bool {
         let rerouting = self.orders.get(ix).progress().rerouting.as_ref();
         let ends = rerouting.is_some_and(|known| lines.is_empty() || !known.covers(lines));
         if ends {
@@ -96,7 +96,7 @@ impl Inventory {
     }
 
     /// Refuses to change the lines of an order that has ended, or has `recorded` too many such changes.
-    pub(crate) fn check_changeable(
+    pub(in crate::inventory::commands) fn check_changeable(
         &self,
         ix: OrderSlot,
         conditions: Conditions,
@@ -167,7 +167,7 @@ impl Inventory {
     }
 
     /// Releases the order's hold and reserves `lines` in a new one, with the same owner and deadline.
-    pub(crate) fn swap_hold(
+    pub(in crate::inventory::commands) fn swap_hold(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -272,7 +272,7 @@ impl Inventory {
     }
 
     /// Records the kits among an order's new lines.
-    pub(crate) fn keep_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
+    pub(super) fn keep_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
         let new = self.ordered_kits(items);
         if !new.is_empty() {
             self.change_order(ix, |order| {
@@ -283,7 +283,7 @@ impl Inventory {
     }
 
     /// Refuses a hold that has units on a row which `is_unavailable`, as if that row were empty.
-    pub(crate) fn check_rows_of(
+    pub(super) fn check_rows_of(
         &self,
         ix: HoldSlot,
         is_unavailable: impl Fn(RowSlot) -> bool,

@@ -15,7 +15,7 @@ type Units = BTreeMap<RowSlot, u64>;
 
 impl Inventory {
     /// Sets the picked units on the rows of `lines`, or on all rows to their open units. The `cleared` rows then have none.
-    pub(crate) fn pick(
+    pub(in crate::inventory::commands) fn pick(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -54,7 +54,7 @@ impl Inventory {
     }
 
     /// Follows a change of an order's open units. Picked units are the first to be `fulfilled`, and the last to be cancelled.
-    pub(crate) fn update_picks(
+    pub(in crate::inventory::commands) fn update_picks(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

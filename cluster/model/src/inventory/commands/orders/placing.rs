@@ -12,7 +12,7 @@ use crate::inventory::tables::undo::Undo;
 use crate::{ClusterTime, OrderDetail, OrderEventKind, OrderStatus, Refusal};
 
 impl Inventory {
-    pub(crate) fn place_order(
+    pub(in crate::inventory::commands) fn place_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -78,7 +78,7 @@ impl Inventory {
         Ok(place)
     }
 
-    pub(crate) fn find_cart_to_adopt(
+    pub(in crate::inventory::commands) fn find_cart_to_adopt(
         &mut self,
         step: &mut Step,
         ask: &HoldRequest<'_>,
@@ -106,7 +106,11 @@ impl Inventory {
     }
 
     /// The deadline that a checkout asks for. The default applies only to a cart that has none.
-    pub(crate) fn checkout_deadline(&self, cart: HoldSlot, ttl_ms: Option<u64>) -> Option<ClusterTime> {
+    pub(in crate::inventory::commands) fn checkout_deadline(
+        &self,
+        cart: HoldSlot,
+        ttl_ms: Option<u64>,
+    ) -> Option<ClusterTime> {
         if self.holds.get(cart).deadline().is_some() {
             self.deadline_of(ttl_ms)
         } else {
@@ -114,7 +118,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn extend_order(
+    pub(in crate::inventory::commands) fn extend_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -128,7 +132,7 @@ impl Inventory {
     }
 
     /// Creates an order, with this `place` in the queues for its goods.
-    pub(crate) fn add_order(
+    fn add_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -10,7 +10,11 @@ use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 
 impl Inventory {
     /// Moves an order to the end of the queues of the rows that `is_claimed` selects. It keeps its place on its other rows.
-    pub(crate) fn queue_order(&mut self, ix: OrderSlot, is_claimed: impl Fn(RowSlot) -> bool) {
+    pub(in crate::inventory::commands) fn queue_order(
+        &mut self,
+        ix: OrderSlot,
+        is_claimed: impl Fn(RowSlot) -> bool,
+    ) {
         if !self.rules().orders_queue {
             return;
         }
@@ -29,7 +33,7 @@ impl Inventory {
     }
 
     /// The places of a new order on those rows of its `hold` on which holds without an order are ahead of it.
-    pub(crate) fn waiting_places(&self, hold: HoldId, place: u64) -> Vec<RowPlace> {
+    pub(super) fn waiting_places(&self, hold: HoldId, place: u64) -> Vec<RowPlace> {
         let lines = self.holds.find(hold).into_iter().flat_map(|ix| self.holds.get(ix).reserved_lines());
         let places = lines.map(|(row, own)| self.new_place(row, own, place));
         let mut places: Vec<RowPlace> = places.filter(|known| known.holds_ahead > 0).collect();
@@ -48,7 +52,7 @@ impl Inventory {
     }
 
     /// Brings the queues up to date with an order and its hold.
-    pub(crate) fn index_claims(&mut self, ix: OrderSlot) {
+    pub(in crate::inventory) fn index_claims(&mut self, ix: OrderSlot) {
         let order = self.orders.get(ix);
         let claims = self.claims_of(order, self.holds.get(self.hold_of(ix)));
         self.claims.set(ix, claims);

@@ -15,7 +15,11 @@ use crate::{
 
 impl Inventory {
     /// Refuses a hold id that is already in use.
-    pub(crate) fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_new_hold(
+        &mut self,
+        step: &mut Step,
+        id: HoldId,
+    ) -> Result<(), Refusal> {
         match self.find_and_expire_hold(step, id) {
             Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
             None => Ok(()),
@@ -23,7 +27,7 @@ impl Inventory {
     }
 
     /// Marks an order as expired after its hold has expired.
-    pub(crate) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
+    pub(in crate::inventory::commands) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
         if let Some(ix) = self.orders.find(id) {
             debug_assert_eq!(self.orders.get(ix).status, OrderStatus::Placed, "only an unpaid order expires");
             self.set_status(ix, OrderStatus::Expired);
@@ -34,7 +38,11 @@ impl Inventory {
 
     /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
     /// open.
-    pub(crate) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<OrderSlot> {
+    pub(in crate::inventory::commands) fn find_and_expire_order(
+        &mut self,
+        step: &mut Step,
+        id: OrderId,
+    ) -> Option<OrderSlot> {
         let ix = self.orders.find(id)?;
         self.expire_if_due(step, self.hold_of(ix));
         Some(ix)
@@ -44,24 +52,24 @@ impl Inventory {
     ///
     /// # Panics
     /// If the hold is missing. That cannot happen, because it is evicted only together with the order.
-    pub(crate) fn hold_of(&self, ix: OrderSlot) -> HoldSlot {
+    pub(in crate::inventory::commands) fn hold_of(&self, ix: OrderSlot) -> HoldSlot {
         self.holds.find(self.orders.get(ix).hold).expect("an order keeps its hold")
     }
 
-    pub(crate) fn check_placed(&self, ix: OrderSlot) -> Result<(), Refusal> {
+    pub(super) fn check_placed(&self, ix: OrderSlot) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
         if order.status == OrderStatus::Placed { Ok(()) } else { Err(order.conflict()) }
     }
 
     /// Sets an order's status. The caller must emit the matching event next, because this records that event's sequence number.
-    pub(crate) fn set_status(&mut self, ix: OrderSlot, status: OrderStatus) {
+    pub(super) fn set_status(&mut self, ix: OrderSlot, status: OrderStatus) {
         let (now, seq) = (self.clock.now, self.clock.last_seq.next());
         self.change_order(ix, |order| order.set_status(status, now, seq));
     }
 
     /// Appends an order event that shows the order's current state. Every change of an order ends with one, so this also updates
     /// the queues for its goods.
-    pub(crate) fn emit_order_event(
+    pub(in crate::inventory::commands) fn emit_order_event(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -99,7 +107,7 @@ impl Inventory {
     }
 
     /// The stores in which any of `holds` has a line, sorted.
-    pub(crate) fn stores_of(&self, holds: &[HoldSlot]) -> Vec<StoreId> {
+    pub(in crate::inventory::commands) fn stores_of(&self, holds: &[HoldSlot]) -> Vec<StoreId> {
         let lines = holds.iter().flat_map(|&hold| self.holds.get(hold).lines.iter());
         let mut stores: Vec<&StoreId> =
             lines.map(|line| self.stores.text(self.rows.get(line.row).store)).collect();
@@ -109,7 +117,7 @@ impl Inventory {
     }
 
     /// Appends an order event about a fulfillment, refund or return.
-    pub(crate) fn emit_part_event(
+    pub(in crate::inventory::commands) fn emit_part_event(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -125,7 +133,11 @@ impl Inventory {
     }
 
     /// Changes an order and updates the digest.
-    pub(crate) fn change_order(&mut self, ix: OrderSlot, change: impl FnOnce(&mut Order)) {
+    pub(in crate::inventory::commands) fn change_order(
+        &mut self,
+        ix: OrderSlot,
+        change: impl FnOnce(&mut Order),
+    ) {
         let before = self.orders.get(ix).digest();
         self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
         self.orders.change(ix, change);
@@ -134,7 +146,11 @@ impl Inventory {
     }
 
     /// Like [`Self::change_order`], without hashing the rest of the order.
-    pub(crate) fn change_order_tags(&mut self, ix: OrderSlot, change: impl FnOnce(&mut OrderTags)) {
+    pub(in crate::inventory::commands) fn change_order_tags(
+        &mut self,
+        ix: OrderSlot,
+        change: impl FnOnce(&mut OrderTags),
+    ) {
         let before = self.orders.get(ix).tagged_digest();
         self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
         self.orders.change(ix, |order| change(&mut order.tagged));
@@ -143,7 +159,7 @@ impl Inventory {
     }
 
     /// The final ids of the items that an order has, that an edit has removed from it, or that were packed for it.
-    pub(crate) fn items_of_order(&self, ix: OrderSlot) -> BTreeSet<&ItemId> {
+    pub(in crate::inventory::commands) fn items_of_order(&self, ix: OrderSlot) -> BTreeSet<&ItemId> {
         let lines = self
             .holds
             .get(self.hold_of(ix))
@@ -159,7 +175,7 @@ impl Inventory {
         )
     }
 
-    pub(crate) fn raise_version(&mut self, ix: OrderSlot) {
+    pub(in crate::inventory::commands) fn raise_version(&mut self, ix: OrderSlot) {
         if self.rules().order_versions {
             let before = self.orders.get(ix).tagged_digest();
             self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));

@@ -29,7 +29,7 @@ fn with_paired(mut units: Vec<(RowSlot, u64)>, paired: &[(RowSlot, u64)]) -> Vec
 
 impl Inventory {
     /// Books `lines`. The rest of the request is `paired`: it is back on those rows already, and is only blocked.
-    pub(crate) fn take_back(
+    pub(in crate::inventory::commands) fn take_back(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -102,13 +102,17 @@ impl Inventory {
     }
 
     /// Returned `lines` on the rows that they come back to.
-    pub(crate) fn arriving_lines(&self, lines: &[Line], to: Option<&StoreId>) -> Result<Vec<Line>, Refusal> {
+    pub(in crate::inventory::commands) fn arriving_lines(
+        &self,
+        lines: &[Line],
+        to: Option<&StoreId>,
+    ) -> Result<Vec<Line>, Refusal> {
         let arriving = |line: &Line| Line { store: to.unwrap_or(&line.store).clone(), ..line.clone() };
         self.without_kits(lines.iter().map(arriving).collect())
     }
 
     /// For each row of order `ix`, the units that have left it with the order and not come back.
-    pub(crate) fn returnable(&self, ix: OrderSlot) -> Vec<(RowSlot, u64)> {
+    pub(in crate::inventory::commands) fn returnable(&self, ix: OrderSlot) -> Vec<(RowSlot, u64)> {
         let mut returned: BTreeMap<Option<RowSlot>, u64> = BTreeMap::new();
         for line in self.orders.get(ix).returns().iter().flat_map(|known| &known.lines) {
             *returned.entry(self.row_slot(&line.store, &line.item)).or_default() += line.qty.get();
@@ -140,7 +144,7 @@ impl Inventory {
     }
 
     /// Blocks returned goods that are back on their rows already.
-    pub(crate) fn block_returned(
+    pub(in crate::inventory::commands) fn block_returned(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -158,7 +162,11 @@ impl Inventory {
     }
 
     /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
-    pub(crate) fn check_returnable(&self, ix: OrderSlot, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_returnable(
+        &self,
+        ix: OrderSlot,
+        lines: &[MergedLine<'_>],
+    ) -> Result<(), Refusal> {
         let returnable: BTreeMap<RowSlot, u64> = map_of(self.returnable(ix));
         let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| returnable[&line.row]);
         outstanding.map_err(|refusal| match refusal {

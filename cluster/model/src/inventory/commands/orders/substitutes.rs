@@ -9,7 +9,7 @@ use crate::inventory::tables::slots::OrderSlot;
 
 impl Inventory {
     /// Records what was paid for the units of a cancellation. Substitutes are the first units of their item to be cancelled.
-    pub(crate) fn price_substitutes(&mut self, ix: OrderSlot, effect: &CancelEffect<'_>) {
+    pub(super) fn price_substitutes(&mut self, ix: OrderSlot, effect: &CancelEffect<'_>) {
         let mut substitutions = self.orders.get(ix).tagged.rare.substitutions.clone();
         let (cancelled, refund) = match effect {
             CancelEffect::Refunded(plan) if !substitutions.is_empty() => {

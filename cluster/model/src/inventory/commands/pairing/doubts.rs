@@ -46,7 +46,7 @@ impl Inventory {
     }
 
     /// A store has reported only part of what the shop's fulfillment, or the payment of an immediate order, has booked.
-    pub(crate) fn short_hand_over(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
+    pub(super) fn short_hand_over(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
         let reports = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
         if reports.clone().any(|it| !it.is_stated) || !self.is_comparable(ix, file) {
             return None;
@@ -77,7 +77,7 @@ impl Inventory {
 
     /// A till that names itself has rung up other goods under the order's number, and the store has not reported all of the order's
     /// own. They are a substitute or a further purchase, and only a person can tell which.
-    pub(crate) fn possible_substitute(
+    pub(super) fn possible_substitute(
         &self,
         ix: OrderSlot,
         file: &OpenFile,
@@ -106,7 +106,7 @@ impl Inventory {
 
     /// A return within minutes of its sale usually corrects a scan. Such lines moved no goods, so a report of another day that has
     /// paired with one may be of a further act.
-    pub(crate) fn paired_correction(&self, file: &OpenFile, lines: &[TalliedLine<'_>]) -> Option<Finding> {
+    pub(super) fn paired_correction(&self, file: &OpenFile, lines: &[TalliedLine<'_>]) -> Option<Finding> {
         let till_times = |line: &TalliedLine<'_>| {
             let claims = line.tally.allotments.iter().map(|it| it.claim);
             Vec::from_iter(
@@ -132,14 +132,14 @@ impl Inventory {
         Some(finding)
     }
 
-    pub(crate) fn unsettled_deposit(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
+    pub(super) fn unsettled_deposit(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
         let line = self.orders.get(ix).progress().cancellations.first()?.lines.first()?;
         self.finding_on(file, &row_of(line), Doubt::DepositUnsettled, false)
             .filter(|_| self.may_owe_deposit(ix))
     }
 
     /// Whether a deposit may exceed the price of the goods that have left, which the cluster does not know.
-    pub(crate) fn may_owe_deposit(&self, ix: OrderSlot) -> bool {
+    pub(super) fn may_owe_deposit(&self, ix: OrderSlot) -> bool {
         let order = self.orders.get(ix);
         !order.progress().cancellations.is_empty()
             && order.status == OrderStatus::Fulfilled

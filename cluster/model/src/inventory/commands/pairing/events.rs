@@ -19,7 +19,7 @@ pub struct EventResult {
 impl Inventory {
     /// Books a report that has passed [`Self::check_report`]. One that has been booked before has its `first_booked`, and is never
     /// refused.
-    pub(crate) fn file_event(
+    pub(in crate::inventory::commands) fn file_event(
         &mut self,
         step: &mut Step,
         id: u128,

@@ -49,7 +49,7 @@ pub struct IncomingReport {
 
 impl OpenFile {
     /// By row, what `reporter` has reported.
-    pub fn reported_by(&self, reporter: Reporter, act: Act) -> Units {
+    pub(super) fn reported_by(&self, reporter: Reporter, act: Act) -> Units {
         let mut units = Units::default();
         for report in self.content.reports.iter().filter(|it| it.reporter == reporter && it.act == act) {
             for line in &report.goods {
@@ -68,13 +68,13 @@ impl OpenFile {
         units
     }
 
-    pub fn report_mut(&mut self, id: u128) -> Option<&mut FiledReport> {
+    pub(super) fn report_mut(&mut self, id: u128) -> Option<&mut FiledReport> {
         self.content.reports.iter_mut().rfind(|report| report.id == id)
     }
 }
 
 impl FiledReport {
-    pub fn by(&self) -> Attribution<'_> {
+    pub(super) fn by(&self) -> Attribution<'_> {
         Attribution {
             actor: self.actor.as_ref(),
             reason: self.reason.as_ref(),
@@ -84,7 +84,7 @@ impl FiledReport {
     }
 
     /// A store's report without its goods, or `None` if no order or transfer keeps its kind.
-    pub fn of_event(id: u128, report: &Report, now: UtcMillis) -> Option<Self> {
+    pub(super) fn of_event(id: u128, report: &Report, now: UtcMillis) -> Option<Self> {
         let (act, by_form) = match report.what {
             EventKind::Sale(_) | EventKind::NamedSale(_) => (Act::HandOver, Reporter::Staff),
             EventKind::Return(_) => (Act::Return, Reporter::System),
@@ -119,7 +119,7 @@ impl FiledReport {
     }
 
     /// The inverse of [`Self::of_event`].
-    pub fn as_event(&self, store: &StoreId, document: ArchiveId) -> Report {
+    pub(super) fn as_event(&self, store: &StoreId, document: ArchiveId) -> Report {
         let what = match (document, self.act) {
             (ArchiveId::Order(order), Act::Return) => EventKind::Return(Some(order)),
             (ArchiveId::Order(order), _) => EventKind::Sale(Some(order)),
@@ -145,7 +145,7 @@ impl FiledReport {
 }
 
 impl Inventory {
-    pub(crate) fn find_document(&self, id: ArchiveId) -> Option<DocumentSlot> {
+    pub(in crate::inventory) fn find_document(&self, id: ArchiveId) -> Option<DocumentSlot> {
         match id {
             ArchiveId::Order(order) => self.orders.find(order).map(DocumentSlot::Order),
             // A receipt that overtakes the shipment of a request waits for it.
@@ -158,14 +158,14 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn document_id(&self, document: DocumentSlot) -> ArchiveId {
+    pub(super) fn document_id(&self, document: DocumentSlot) -> ArchiveId {
         match document {
             DocumentSlot::Order(ix) => ArchiveId::Order(self.orders.get(ix).id),
             DocumentSlot::Transfer(ix) => ArchiveId::Transfer(self.transfers.get(ix).id),
         }
     }
 
-    pub(crate) fn packed_reports(&self, document: DocumentSlot) -> &PackedReports {
+    pub(in crate::inventory) fn packed_reports(&self, document: DocumentSlot) -> &PackedReports {
         match document {
             DocumentSlot::Order(ix) => &self.orders.get(ix).tagged.reports,
             DocumentSlot::Transfer(ix) => &self.transfers.get(ix).tagged.reports,
@@ -173,7 +173,7 @@ impl Inventory {
     }
 
     /// The reports that a document has stored, on their current rows.
-    pub(crate) fn stored_file(&self, document: DocumentSlot) -> OpenFile {
+    pub(super) fn stored_file(&self, document: DocumentSlot) -> OpenFile {
         let mut content = self.packed_reports(document).unpack();
         if self.catalog.has_aliases() {
             for report in &mut content.reports {
@@ -196,7 +196,7 @@ impl Inventory {
     }
 
     /// Whether a file can take another report with this many lines.
-    pub(crate) fn has_room(&self, file: &OpenFile, lines: usize) -> bool {
+    pub(super) fn has_room(&self, file: &OpenFile, lines: usize) -> bool {
         let reports = &file.content.reports;
         let document_lines = match file.document {
             DocumentSlot::Order(ix) => self.holds.get(self.hold_of(ix)).lines.len(),
@@ -208,7 +208,7 @@ impl Inventory {
     }
 
     /// Brings a document's bookings in line with its reports. The caller then closes the file.
-    pub(crate) fn reconcile(&mut self, step: &mut Step, file: &mut OpenFile) {
+    pub(in crate::inventory::commands) fn reconcile(&mut self, step: &mut Step, file: &mut OpenFile) {
         self.finish_adoption(step, file);
         match file.document {
             DocumentSlot::Order(ix) => self.reconcile_order(step, ix, file),
@@ -218,7 +218,7 @@ impl Inventory {
     }
 
     /// Follows a change of a document that may let it take other units of its reports.
-    pub(crate) fn review_reports(&mut self, step: &mut Step, document: DocumentSlot) {
+    pub(in crate::inventory::commands) fn review_reports(&mut self, step: &mut Step, document: DocumentSlot) {
         let mut file = self.open_file(document);
         if file.content.if_any().is_some() {
             // A merge has not moved the lines that reserve nothing.
@@ -231,7 +231,11 @@ impl Inventory {
     }
 
     /// Stores a file with its document. Returns the last record of the incoming report's own booking.
-    pub(crate) fn close_file(&mut self, step: &mut Step, mut file: OpenFile) -> Option<Seq> {
+    pub(in crate::inventory::commands) fn close_file(
+        &mut self,
+        step: &mut Step,
+        mut file: OpenFile,
+    ) -> Option<Seq> {
         debug_assert!(file.adopted.is_empty(), "an event is either filed or waiting");
         debug_assert!(file.content.reports.len() <= MAX_REPORTS, "a file stays within its limit");
         let document = file.document;
@@ -262,7 +266,7 @@ impl Inventory {
     }
 
     /// A marker is a record in the table of store events, so it is archived like the event's own id.
-    pub(crate) fn mark_document(&mut self, marker: u128, document: DocumentSlot) {
+    pub(super) fn mark_document(&mut self, marker: u128, document: DocumentSlot) {
         if self.events.find(marker).is_none() {
             self.remember_event(marker, 0, StoredOutcome::pointing_to(self.document_id(document)));
         }

@@ -44,7 +44,7 @@ pub struct Finding {
     pub is_urgent: bool,
 }
 
-pub fn disagreement_in(document: ArchiveId, lines: &[TalliedLine<'_>]) -> Option<Finding> {
+pub(super) fn disagreement_in(document: ArchiveId, lines: &[TalliedLine<'_>]) -> Option<Finding> {
     let apart = lines.iter().find(|it| it.tally.apart_ms > if it.is_open { APART_MS } else { FAR_APART_MS });
     let line =
         apart.or_else(|| lines.iter().filter(|it| it.tally.differs).min_by_key(|it| it.tally.latest_ms))?;
@@ -96,7 +96,7 @@ impl Inventory {
     }
 
     /// Raises, schedules or closes the notice that two reporters may each have seen a different part.
-    pub(crate) fn review_agreement(
+    pub(super) fn review_agreement(
         &mut self,
         step: &mut Step,
         document: ArchiveId,
@@ -107,7 +107,7 @@ impl Inventory {
     }
 
     /// Replaces a document's `known` finding, and its notice.
-    pub(crate) fn schedule_review(
+    pub(super) fn schedule_review(
         &mut self,
         step: &mut Step,
         document: ArchiveId,
@@ -134,7 +134,7 @@ impl Inventory {
     }
 
     /// Raises the notices of reports that have differed for a day.
-    pub(crate) fn raise_due_reviews(&mut self, step: &mut Step) {
+    pub(in crate::inventory) fn raise_due_reviews(&mut self, step: &mut Step) {
         for _ in 0..REVIEWS_PER_ENTRY {
             let Some(since) = self.recent.oldest(Class::Reviews) else { return };
             let is_crowded = self.recent.weight(Class::Reviews) > Class::Reviews.limit() / 2;
@@ -181,7 +181,7 @@ impl Inventory {
     }
 
     /// Tells of goods that have left one store while the order has them in another, which may ship them too, or has their substitute.
-    pub(crate) fn review_stray_goods(
+    pub(super) fn review_stray_goods(
         &self,
         step: &mut Step,
         ix: OrderSlot,
@@ -218,7 +218,7 @@ impl Inventory {
         file.content.stray_goods = found;
     }
 
-    pub(crate) fn notify_of_full_file(&self, step: &mut Step, document: DocumentSlot, report: &FiledReport) {
+    pub(super) fn notify_of_full_file(&self, step: &mut Step, document: DocumentSlot, report: &FiledReport) {
         if let Some(line) = report.goods.first() {
             let text =
                 "has too many reports to pair, so further ones are booked as further goods. Count its items";
@@ -232,7 +232,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn notify_of_early_sale(&self, step: &mut Step, order: OrderId, report: &Report) {
+    pub(super) fn notify_of_early_sale(&self, step: &mut Step, order: OrderId, report: &Report) {
         if let Some((item, _)) = report.goods.first() {
             let text = "has the number of a receipt from hours before it, which was booked as a plain sale. Check the till's clock";
             self.notify_about(

@@ -29,7 +29,11 @@ enum Fit {
 
 impl Inventory {
     /// Makes a sale or a return one of the order that it names.
-    pub(crate) fn with_named_order(&self, by: Attribution<'_>, mut report: Report) -> Report {
+    pub(in crate::inventory::commands) fn with_named_order(
+        &self,
+        by: Attribution<'_>,
+        mut report: Report,
+    ) -> Report {
         if !self.rules().filed_reports {
             return self.with_rung_up_order(report);
         }
@@ -54,14 +58,18 @@ impl Inventory {
         report
     }
 
-    pub(crate) fn named_sale(&self, report: &Report, reference: &Reference) -> EventKind {
+    pub(super) fn named_sale(&self, report: &Report, reference: &Reference) -> EventKind {
         let found = self.best_order(report, reference, Fit::None, i64::MAX);
         let order = found.or_else(|| reference.as_str().trim().parse().ok());
         order.map_or_else(|| EventKind::NamedSale(reference.clone()), |order| EventKind::Sale(Some(order)))
     }
 
     /// The order of a return that names one, whichever store the goods left from.
-    pub(crate) fn order_taken_back(&self, report: &Report, reference: &Reference) -> Option<OrderId> {
+    pub(in crate::inventory::commands) fn order_taken_back(
+        &self,
+        report: &Report,
+        reference: &Reference,
+    ) -> Option<OrderId> {
         if !self.rules().filed_reports {
             return self.order_of_return(report, Some(reference));
         }
@@ -134,7 +142,7 @@ impl Inventory {
     }
 
     /// Tells a person about a sale that only its time keeps from being an order's hand-over.
-    pub(crate) fn review_plain_sale(&self, step: &mut Step, report: &Report) {
+    pub(in crate::inventory::commands) fn review_plain_sale(&self, step: &mut Step, report: &Report) {
         if self.rules().filed_reports
             && report.what == EventKind::Sale(None)
             && let Some(receipt) = &report.reference

@@ -30,7 +30,7 @@ pub struct ReceiptRequest {
 }
 
 impl Inventory {
-    pub(crate) fn report_fulfillment(
+    pub(in crate::inventory::commands) fn report_fulfillment(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -135,7 +135,7 @@ impl Inventory {
         Ok(!report.goods.is_empty() && report.goods.iter().all(|line| line.qty.get() <= limit_of(line)))
     }
 
-    pub(crate) fn report_return(
+    pub(in crate::inventory::commands) fn report_return(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -187,7 +187,7 @@ impl Inventory {
         Ok(Success { last: self.close_file(step, file), ..Success::applied(OutcomeRef::Order(ix)) })
     }
 
-    pub(crate) fn report_receipt(
+    pub(in crate::inventory::commands) fn report_receipt(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -42,7 +42,7 @@ impl Inventory {
     }
 
     /// The record from which a void tracks event `id`, if that is filed.
-    pub(crate) fn filed_event(
+    pub(in crate::inventory::commands) fn filed_event(
         &self,
         step: &Step,
         store: &StoreId,
@@ -56,7 +56,7 @@ impl Inventory {
     }
 
     /// Takes back a voided event. `event` gets all that is needed to book it again.
-    pub(crate) fn unfile_event(
+    pub(in crate::inventory::commands) fn unfile_event(
         &mut self,
         step: &mut Step,
         (by, void): (Attribution<'_>, &EventId),
@@ -103,7 +103,12 @@ impl Inventory {
     }
 
     /// The filed reports that a reversal would change, each with only the goods concerned.
-    pub(crate) fn reports_named(&self, step: &Step, named: Seq, originals: &[Original]) -> Vec<FiledReport> {
+    pub(in crate::inventory::commands) fn reports_named(
+        &self,
+        step: &Step,
+        named: Seq,
+        originals: &[Original],
+    ) -> Vec<FiledReport> {
         let files = self.files_with_record(step, named, originals);
         let reports = files.iter().filter_map(|file| {
             let selection = self.select(file, named, originals)?;
@@ -161,7 +166,7 @@ impl Inventory {
     }
 
     /// Reverses what a record stands for if that is a filed report, or else returns `None`.
-    pub(crate) fn reverse_filed(
+    pub(in crate::inventory::commands) fn reverse_filed(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -39,7 +39,7 @@ impl OpenFile {
     }
 
     /// By row, the units that only others have reported, and with which the next report of `reporter` is paired.
-    pub(crate) fn reported_by_others(&self, reporter: Reporter, act: Act) -> Units {
+    pub(super) fn reported_by_others(&self, reporter: Reporter, act: Act) -> Units {
         let mut largest = Units::default();
         let mut own = Units::default();
         for total in self.pairable_totals(act) {
@@ -54,7 +54,7 @@ impl OpenFile {
 
 impl Inventory {
     /// If the totals of an open document change and nothing else does, an empty record tells the feed.
-    pub(crate) fn store_file(&mut self, step: &mut Step, file: &OpenFile) {
+    pub(super) fn store_file(&mut self, step: &mut Step, file: &OpenFile) {
         let packed = PackedReports::of(&file.content);
         match file.document {
             document if packed == *self.packed_reports(document) => {}
@@ -123,7 +123,7 @@ impl Inventory {
     }
 
     /// Writes a record on a transfer that changes no balance.
-    pub(crate) fn announce_report(&mut self, step: &mut Step, by: Attribution<'_>, ix: TransferSlot) {
+    pub(super) fn announce_report(&mut self, step: &mut Step, by: Attribution<'_>, ix: TransferSlot) {
         let transfer = self.transfers.get(ix);
         self.book_transfer(step, by, transfer.id, transfer.to, MovementKind::Expected, 0);
         self.annotate_incoming(step, ix);

@@ -14,7 +14,7 @@ use crate::{ArchiveId, RowKey};
 
 impl Inventory {
     /// The stored reports of a document, and those that wait for it.
-    pub(crate) fn open_file(&self, document: DocumentSlot) -> OpenFile {
+    pub(in crate::inventory::commands) fn open_file(&self, document: DocumentSlot) -> OpenFile {
         let mut file = self.stored_file(document);
         if !self.recent.has_indexed_events() {
             return file;
@@ -96,7 +96,7 @@ impl Inventory {
     }
 
     /// Takes what a file has adopted out of the table of recent records.
-    pub(crate) fn finish_adoption(&mut self, step: &mut Step, file: &mut OpenFile) {
+    pub(super) fn finish_adoption(&mut self, step: &mut Step, file: &mut OpenFile) {
         let document = file.document;
         for id in std::mem::take(&mut file.adopted) {
             let (Some(mut event), Some(report)) =
@@ -123,7 +123,7 @@ impl Inventory {
     }
 
     /// Closes the notice of each event that its document now covers.
-    pub(crate) fn close_conflicts(&mut self, step: &mut Step, file: &mut OpenFile) {
+    pub(super) fn close_conflicts(&mut self, step: &mut Step, file: &mut OpenFile) {
         let document = self.document_id(file.document);
         for report in file
             .content

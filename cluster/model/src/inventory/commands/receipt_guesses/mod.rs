@@ -28,7 +28,7 @@ use crate::{MovementKind, Record};
 impl Inventory {
     /// Follows each command, also within an atomic batch.
     #[inline]
-    pub(crate) fn review_arrivals(&mut self, step: &mut Step) {
+    pub(in crate::inventory) fn review_arrivals(&mut self, step: &mut Step) {
         if step.arrival_changes.is_empty() {
             return;
         }

@@ -83,7 +83,7 @@ impl Inventory {
     }
 
     /// The cause of an open notice. It includes what the earlier commands of an atomic batch have raised or closed.
-    pub(crate) fn open_notice<'a>(&'a self, step: &'a Step, id: DeadLetterId) -> Option<&'a LetterCause> {
+    pub(super) fn open_notice<'a>(&'a self, step: &'a Step, id: DeadLetterId) -> Option<&'a LetterCause> {
         for notice in step.notices.iter().rev() {
             match notice {
                 Notice::Raise(raised, _, cause) if *raised == id => return Some(cause),

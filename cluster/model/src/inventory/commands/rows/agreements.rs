@@ -15,7 +15,11 @@ use crate::{
 
 impl Inventory {
     /// Records those of the rows that still agree. The caller learns which from the state, and counts the others.
-    pub(crate) fn record_agreement(&mut self, by: Attribution<'_>, request: &AgreedRows) -> Success {
+    pub(in crate::inventory::commands) fn record_agreement(
+        &mut self,
+        by: Attribution<'_>,
+        request: &AgreedRows,
+    ) -> Success {
         let done = Success::applied(OutcomeRef::Ticked);
         let is_past = request.occurred_at <= self.clock.utc().0;
         let Some(store) = self.stores.find(request.store.as_str()).filter(|_| is_past) else { return done };
@@ -79,7 +83,12 @@ impl Inventory {
     }
 
     /// Withdraws the entries of `run` that are their rows' latest counts. No balance changes, or they would have been materialised.
-    pub(crate) fn withdraw_agreement(&mut self, run: RunId, store: &StoreId, items: &[ItemId]) -> Success {
+    pub(in crate::inventory::commands) fn withdraw_agreement(
+        &mut self,
+        run: RunId,
+        store: &StoreId,
+        items: &[ItemId],
+    ) -> Success {
         let rows =
             set_of(items.iter().take(MAX_AGREEMENT_ROWS).filter_map(|item| self.find_row(store, item)));
         let store = self.stores.find(store.as_str());

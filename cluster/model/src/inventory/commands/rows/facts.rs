@@ -35,7 +35,7 @@ pub enum Placement {
 
 impl Inventory {
     /// With `may_match`, a receipt settles the delivery that its reference names.
-    pub(crate) fn report_fact(
+    pub(in crate::inventory::commands) fn report_fact(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -169,7 +169,7 @@ impl Inventory {
 
     /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
     /// correcting movement cancels it.
-    pub(crate) fn book_change(
+    fn book_change(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -203,7 +203,7 @@ impl Inventory {
     }
 
     /// Refuses a sale or receipt that would take a total beyond the limit. Returns whether the row's latest count includes it.
-    pub(crate) fn check_change(
+    fn check_change(
         &self,
         ix: RowSlot,
         fact: &FactRef<'_>,
@@ -228,7 +228,7 @@ impl Inventory {
         Ok(is_counted)
     }
 
-    pub(crate) fn book_count(
+    pub(in crate::inventory::commands) fn book_count(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -310,7 +310,11 @@ impl Inventory {
 
     /// Determines where a past stock count falls in the history of row `ix`. It combines `past`, which the leader read from the
     /// ledger before proposing the count, with the movements that were committed after that read.
-    pub(crate) fn place_count(&self, ix: RowSlot, past: &PastCount) -> Result<Placement, Refusal> {
+    pub(in crate::inventory::commands) fn place_count(
+        &self,
+        ix: RowSlot,
+        past: &PastCount,
+    ) -> Result<Placement, Refusal> {
         let (row, clock) = (self.rows.get(ix), self.clock.utc());
         let history = match past.time {
             _ if past.row_number == Some(row.number.get()) => past.history,
@@ -364,7 +368,7 @@ impl Inventory {
     }
 
     /// Follows the booking or the withdrawal of a count. If the latest stays the same, a look-up that is in flight learns of it by a mark.
-    pub(crate) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
+    pub(in crate::inventory::commands) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
         let time = time.map(|time| self.not_in_future(time));
         if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
             let number = self.rows.get(ix).number.get();

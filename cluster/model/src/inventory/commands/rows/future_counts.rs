@@ -22,7 +22,7 @@ const NOTICE_CODE: &str = "count_in_future";
 
 impl Inventory {
     #[inline]
-    pub(crate) fn follow_clock_step(&mut self, old_offset_ms: i64) {
+    pub(in crate::inventory) fn follow_clock_step(&mut self, old_offset_ms: i64) {
         let step_ms = self.clock.utc().1.saturating_sub(old_offset_ms);
         if step_ms.saturating_abs() <= MAX_CLOCK_STEP_MS || !self.rules().clock_corrections {
             return;
@@ -72,7 +72,7 @@ impl Inventory {
     }
 
     /// Repairs what earlier model versions have left. Balances may be wrong already, so each store is asked to count again.
-    pub(crate) fn repair_future_counts(&mut self, step: &mut Step) {
+    pub(in crate::inventory::commands) fn repair_future_counts(&mut self, step: &mut Step) {
         let assumed = UtcMillis(self.clock.utc().0.0.saturating_sub(ASSUMED_AGE_MS));
         let mut doubtful: BTreeMap<StoreId, BTreeSet<ItemId>> = BTreeMap::new();
         for (ix, times) in self.timeline.rows() {
@@ -91,7 +91,7 @@ impl Inventory {
     }
 
     /// A count that is about to become its row's latest, dated now if its own time is in the future.
-    pub(crate) fn not_in_future(&self, count: CountTime) -> CountTime {
+    pub(super) fn not_in_future(&self, count: CountTime) -> CountTime {
         if self.rules().clock_corrections && self.is_in_future(count) {
             self.redated(count, self.clock.utc().0)
         } else {

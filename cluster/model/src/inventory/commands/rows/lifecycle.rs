@@ -10,7 +10,7 @@ use crate::inventory::tables::undo::Undo;
 use crate::{Cause, MAX_TOTAL, MovementKind, Outcome, Policy, Refusal, RowView};
 
 impl Inventory {
-    pub(crate) fn set_policy(
+    pub(in crate::inventory::commands) fn set_policy(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -48,7 +48,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
-    pub(crate) fn retire_sku(
+    pub(in crate::inventory::commands) fn retire_sku(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -67,7 +67,12 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
-    pub(crate) fn reactivate_sku(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow) -> Decision {
+    pub(in crate::inventory::commands) fn reactivate_sku(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: LiveRow,
+    ) -> Decision {
         self.book(step, by, ix, (MovementKind::Reactivated, 0, Cause::Row));
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
@@ -114,7 +119,7 @@ impl Inventory {
         view
     }
 
-    pub(crate) fn row_digest(&self, ix: RowSlot) -> u128 {
+    pub(super) fn row_digest(&self, ix: RowSlot) -> u128 {
         self.rows.get(ix).digest(self.row_names(ix))
     }
 }

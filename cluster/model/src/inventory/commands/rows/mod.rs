@@ -2,8 +2,8 @@
 
 mod agreements;
 pub mod facts;
-pub mod future_counts;
-pub mod lifecycle;
-pub mod repair;
+mod future_counts;
+mod lifecycle;
+mod repair;
 pub mod stock;
-pub mod store_records;
+mod store_records;

@@ -17,7 +17,11 @@ use crate::{Cause, CountTime, HoldKind, MovementKind, Reason, ReasonCode, RowKey
 const REASON: &str = "restored: a cancelled transfer had returned these units to a removed row";
 
 impl Inventory {
-    pub(crate) fn restore_stranded_units(&mut self, step: &mut Step, by: Attribution<'_>) {
+    pub(in crate::inventory::commands) fn restore_stranded_units(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+    ) {
         let (rows, (transfers, sums)) = (self.rows.frozen(), self.transfers.frozen());
         let stranded = unbalanced_items(&rows, &transfers, &sums);
         if stranded.is_empty() {
@@ -128,7 +132,7 @@ impl Inventory {
 
     /// Moves the units on the rows that version 7 has given to kits to their components, and removes those rows. One with holds or
     /// transfers stays for an operator, and facts pass it by.
-    pub(crate) fn dissolve_kit_rows(&mut self, step: &mut Step, by: Attribution<'_>) {
+    pub(in crate::inventory::commands) fn dissolve_kit_rows(&mut self, step: &mut Step, by: Attribution<'_>) {
         let reason = Reason::new("a kit has no stock of its own").ok();
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Repair), ..by };
         for kit in self.catalog.frozen().iter() {

@@ -10,7 +10,7 @@ use crate::inventory::tables::slots::RowSlot;
 use crate::{CatalogRefusal, Cause, MAX_TOTAL, MovementKind, Refusal, RowKey};
 
 impl Inventory {
-    pub(crate) fn create_sku(
+    pub(in crate::inventory::commands) fn create_sku(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -31,7 +31,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(self.create_row(step, by, name, opening).slot())))
     }
 
-    pub(crate) fn adjust(
+    pub(in crate::inventory::commands) fn adjust(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -61,7 +61,11 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
-    pub(crate) fn check_version(&self, ix: RowSlot, expected: Option<u64>) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_version(
+        &self,
+        ix: RowSlot,
+        expected: Option<u64>,
+    ) -> Result<(), Refusal> {
         let current_version = self.rows.get(ix).version.get();
         match expected {
             Some(expected) if expected != current_version => {

@@ -13,7 +13,7 @@ use crate::{
 };
 
 impl Inventory {
-    pub(crate) fn put_store(
+    pub(in crate::inventory::commands) fn put_store(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -29,7 +29,12 @@ impl Inventory {
         Ok(Success::applied(Outcome::Store(Box::new(self.store(store)))))
     }
 
-    pub(crate) fn delete_store(&mut self, step: &mut Step, by: Attribution<'_>, store: &StoreId) -> Success {
+    pub(in crate::inventory::commands) fn delete_store(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        store: &StoreId,
+    ) -> Success {
         if self.store_record(store).is_some() {
             self.set_store_record(step, by, store, None);
         }
@@ -38,7 +43,7 @@ impl Inventory {
 
     /// Begins and ends the pauses that are due.
     #[inline]
-    pub(crate) fn sweep_pauses(&mut self, step: &mut Step) {
+    pub(in crate::inventory) fn sweep_pauses(&mut self, step: &mut Step) {
         while let Some((_, store)) = self.store_records.next_change().filter(|it| it.0 <= self.clock.utc().0)
         {
             let store = store.clone();
@@ -76,7 +81,10 @@ impl Inventory {
 
     /// Under `requireKnownStores`, refuses a command that would create a store.
     #[inline]
-    pub(crate) fn check_store_is_known(&self, command: &Command) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn check_store_is_known(
+        &self,
+        command: &Command,
+    ) -> Result<(), Refusal> {
         if !self.config.retention.require_known_stores {
             return Ok(());
         }

@@ -182,7 +182,7 @@ impl Inventory {
 
     /// Frees the lines of one expired stocktake. Openings alone would take months to free those of a count in every store.
     #[inline]
-    pub(crate) fn sweep_stocktakes(&mut self) {
+    pub(in crate::inventory) fn sweep_stocktakes(&mut self) {
         if self.stocktakes.line_records() > MAX_STOCKTAKE_RECORDS
             && self.rules().large_chains
             && let Some(&(ended_at, id)) = self.stocktakes.ended_with_lines().first()

@@ -13,7 +13,7 @@ use crate::inventory::tables::transfers::Transfer;
 use crate::{BlockedGoods, HoldId, MovementKind, Quantity, Refusal, Seq, TransferId, TransferStatus, codec};
 
 impl Inventory {
-    pub(crate) fn receive_transfer(
+    pub(in crate::inventory::commands) fn receive_transfer(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -81,14 +81,14 @@ impl Inventory {
     }
 
     /// Refuses an arrival from transfer `ix` that would take a total of `row` beyond the limit.
-    pub(crate) fn check_arrival(&self, ix: TransferSlot, row: RowSlot, qty: u64) -> Result<(), Refusal> {
+    pub(super) fn check_arrival(&self, ix: TransferSlot, row: RowSlot, qty: u64) -> Result<(), Refusal> {
         self.check_bookable(row, MovementKind::TransferIn, signed(qty))?;
         self.transfers.get(ix).blocked().map_or(Ok(()), |_| self.check_blockable(row, qty))
     }
 
     /// If the goods of transfer `ix` travel blocked, puts those that arrive on a row into a new block. Called before their arrival is
     /// booked, no movement shows them as available.
-    pub(crate) fn block_arrival(
+    pub(in crate::inventory::commands) fn block_arrival(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -103,7 +103,7 @@ impl Inventory {
         });
     }
 
-    pub(crate) fn block_units(
+    pub(super) fn block_units(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

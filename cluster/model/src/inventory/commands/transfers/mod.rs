@@ -1,6 +1,6 @@
 //! The rules for transfers between stores and for expected deliveries.
 
 pub mod arrival;
-pub mod requests;
-pub mod shipping;
+mod requests;
+mod shipping;
 pub mod transit;

@@ -66,7 +66,7 @@ impl Inventory {
 
     /// Ships `qty` units of a request, or all of them, and frees the rest. Goods that have left are booked even if the request
     /// was cancelled in the meantime.
-    pub(crate) fn ship_request(
+    pub(in crate::inventory::commands) fn ship_request(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -112,7 +112,7 @@ impl Inventory {
         Ok(Success { last: Some(crate::Seq(seq)), ..Success::applied(OutcomeRef::Transfer(ix)) })
     }
 
-    pub(crate) fn cancel_request(
+    pub(in crate::inventory::commands) fn cancel_request(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -20,7 +20,7 @@ const MAX_BLOCKED_PER_REFERENCE: usize = 64;
 
 impl Inventory {
     /// Starts a transfer, or announces a delivery.
-    pub(crate) fn ship(
+    pub(in crate::inventory::commands) fn ship(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -82,7 +82,7 @@ impl Inventory {
     }
 
     /// Blocked goods are not incoming, so a receipt cannot find their transfer through its row.
-    pub(crate) fn index_blocked_transfer(&mut self, ix: TransferSlot) {
+    pub(in crate::inventory::commands) fn index_blocked_transfer(&mut self, ix: TransferSlot) {
         let transfer = self.transfers.get(ix);
         if let (Some(_), Some(reference)) = (transfer.blocked(), &transfer.tagged.reference) {
             let to = self.row_key(transfer.to);

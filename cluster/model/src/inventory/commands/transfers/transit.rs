@@ -12,7 +12,7 @@ use crate::{Cause, MAX_TOTAL, MovementKind, Refusal, TransferId, TransferStatus,
 impl Inventory {
     /// Records on the movement that was just booked what transfer `ix` has left in transit. The feed's consumers need it, because
     /// shipping books nothing on the destination row.
-    pub(crate) fn annotate_incoming(&self, step: &mut Step, ix: TransferSlot) {
+    pub(in crate::inventory::commands) fn annotate_incoming(&self, step: &mut Step, ix: TransferSlot) {
         let transfer = self.transfers.get(ix);
         if self.rules().incoming_on_movements && transfer.blocked().is_none() {
             step.annotate(|detail| {
@@ -26,7 +26,7 @@ impl Inventory {
     }
 
     /// Changes when an open transfer is expected. Its movement tells the feed, and changes no balance.
-    pub(crate) fn reschedule(
+    pub(in crate::inventory::commands) fn reschedule(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -44,7 +44,7 @@ impl Inventory {
     }
 
     /// Changes how many units a supplier delivers. What a store has sent is a movement of goods, and is reversed instead.
-    pub(crate) fn amend_delivery(
+    pub(in crate::inventory::commands) fn amend_delivery(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -74,7 +74,7 @@ impl Inventory {
         }))
     }
 
-    pub(crate) fn close_transfer(
+    pub(in crate::inventory::commands) fn close_transfer(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -103,7 +103,7 @@ impl Inventory {
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
     }
 
-    pub(crate) fn cancel_transfer(
+    pub(in crate::inventory::commands) fn cancel_transfer(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -127,7 +127,7 @@ impl Inventory {
     }
 
     /// Updates a transfer after its movement was booked. If nothing is left in transit, the transfer ends with status `end`.
-    pub(crate) fn advance_transfer(
+    pub(in crate::inventory::commands) fn advance_transfer(
         &mut self,
         step: &mut Step,
         ix: TransferSlot,
@@ -161,7 +161,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn book_transfer(
+    pub(in crate::inventory::commands) fn book_transfer(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -101,7 +101,7 @@ impl Inventory {
     }
 
     /// The slots of the open blocks and orders' holds that reserve units of a row, in the order of the list.
-    pub(crate) fn indexed_holds_on(&self, row: RowSlot) -> impl Iterator<Item = HoldSlot> {
+    pub(in crate::inventory) fn indexed_holds_on(&self, row: RowSlot) -> impl Iterator<Item = HoldSlot> {
         let (open, on_row) = (HoldFilter::default().classes(), vec![self.row_facet(row).only()]);
         let slots =
             merge(self.holds.lists.candidates(open, &[on_row]), (ClusterTime(0), 0)).map(|(_, ix)| ix);
@@ -180,7 +180,7 @@ impl Inventory {
         Some(lists)
     }
 
-    pub(crate) fn hold_listing(&self, hold: &Hold) -> Listing<HoldListKey> {
+    pub(in crate::inventory) fn hold_listing(&self, hold: &Hold) -> Listing<HoldListKey> {
         Listing::new(
             hold.list_key(),
             class(hold.status(), hold.kind),

@@ -194,7 +194,7 @@ impl Inventory {
     }
 
     /// The creation number and slot of each order after number `after` that is in the classes of `selection`.
-    pub(crate) fn orders_after(
+    pub(in crate::inventory) fn orders_after(
         &self,
         selection: OrderSelection,
         after: u64,
@@ -202,7 +202,7 @@ impl Inventory {
         merge(self.orders.lists.candidates(selection.classes(), &[]), after)
     }
 
-    pub(crate) fn order_listing(&self, order: &Order, hold: &Hold) -> Listing<u64> {
+    pub(in crate::inventory) fn order_listing(&self, order: &Order, hold: &Hold) -> Listing<u64> {
         let only_if = |is_member: bool, class: Classes| if is_member { class } else { 0 };
         let classes = class(order.status, order.ended_at.is_none())
             | only_if(order.is_refund_due(), REFUND_DUE)

@@ -99,7 +99,7 @@ impl Inventory {
     }
 
     /// The creation numbers and slots of a store's rows that were created after the row with the number `after`.
-    pub(crate) fn store_rows_after(
+    pub(in crate::inventory::state) fn store_rows_after(
         &self,
         store: &StoreId,
         after: Option<u64>,
@@ -135,7 +135,7 @@ impl Inventory {
     }
 
     /// The sort key is the slot plus one, because a list starts after 0. A rollback may have removed the slot.
-    pub(crate) fn oversold_listing(&self, ix: RowSlot) -> Option<Listing<u64>> {
+    pub(in crate::inventory) fn oversold_listing(&self, ix: RowSlot) -> Option<Listing<u64>> {
         let row = (u64::from(ix) < self.rows.slot_count()).then(|| self.rows.get(ix))?;
         row.is_oversold(self.extras.get(ix).preordered).then(|| {
             let has_movable = self.orders.lists.count(MOVABLE, self.row_facet(ix)) > 0;

@@ -125,7 +125,7 @@ impl Inventory {
     }
 
     /// The slots of the open transfers and requests to or from a row, in creation order.
-    pub(crate) fn open_transfers_on(&self, row: RowSlot) -> impl Iterator<Item = TransferSlot> {
+    pub(in crate::inventory) fn open_transfers_on(&self, row: RowSlot) -> impl Iterator<Item = TransferSlot> {
         let lists = self
             .transfers
             .lists
@@ -151,7 +151,7 @@ impl Inventory {
         conditions.into_iter().flatten().collect()
     }
 
-    pub(crate) fn transfer_listing(&self, transfer: &Transfer) -> Listing<u64> {
+    pub(in crate::inventory) fn transfer_listing(&self, transfer: &Transfer) -> Listing<u64> {
         let Transfer { from, to, .. } = *transfer;
         // While a merge has reached only one end, the transfer shows the item of its destination.
         let shown = Facet::Row { item: self.rows.get(to).item, store: self.rows.get(from).store };

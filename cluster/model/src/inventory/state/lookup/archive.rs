@@ -37,7 +37,7 @@ impl Inventory {
     }
 
     /// Whether records wait to be archived because they exceed a limit on memory.
-    pub(crate) fn has_eviction_backlog(&self) -> bool {
+    pub(in crate::inventory::state) fn has_eviction_backlog(&self) -> bool {
         let has_evictable = || {
             self.keys.len() + self.events.len() > 0
                 || self.holds.first_ended().is_some()
@@ -115,21 +115,21 @@ impl Inventory {
     }
 
     /// The id in the table of store events under which the state remembers that `sender` has sent the refused `event`.
-    pub(crate) fn sender_marker(&self, event: u128, sender: Option<&Actor>) -> Option<u128> {
+    pub(in crate::inventory) fn sender_marker(&self, event: u128, sender: Option<&Actor>) -> Option<u128> {
         sender
             .filter(|_| self.rules().refused_events_have_senders)
             .map(|sender| refused_event_id(event, sender))
     }
 
     /// The id in the table of store events that deleting a dead letter uses up.
-    pub(crate) fn discarded_event(&self, id: DeadLetterId) -> Option<u128> {
+    pub(in crate::inventory) fn discarded_event(&self, id: DeadLetterId) -> Option<u128> {
         let ix = self.letters.find(id.uuid()).filter(|_| self.rules().discards_use_event_ids)?;
         let letter = self.letters.get(ix);
         Some(event_id(&letter.store, &letter.summary().discarded_event()?))
     }
 
     /// Whether a record is open or recent, so that its archived versions do not matter.
-    pub(crate) fn is_in_tables(&self, id: ArchiveId) -> bool {
+    pub(in crate::inventory) fn is_in_tables(&self, id: ArchiveId) -> bool {
         match id {
             ArchiveId::Hold(hold) => self.holds.find(hold).is_some(),
             ArchiveId::Order(order) => self.orders.find(order).is_some(),
@@ -141,7 +141,7 @@ impl Inventory {
 
     /// The records that a command names by id or by reference, and for a void the document of the event at the end of its chain.
     #[inline]
-    pub(crate) fn needed_records<'a>(
+    pub(in crate::inventory) fn needed_records<'a>(
         &self,
         command: &'a Command,
     ) -> impl Iterator<Item = ArchiveId> + use<'a> {
@@ -156,7 +156,11 @@ impl Inventory {
     }
 
     /// The orders that a sale or a return with `reference` may belong to.
-    pub(crate) fn orders_to_ring_up(&self, store: &StoreId, reference: Option<&Reference>) -> Vec<OrderId> {
+    pub(in crate::inventory) fn orders_to_ring_up(
+        &self,
+        store: &StoreId,
+        reference: Option<&Reference>,
+    ) -> Vec<OrderId> {
         let Some(reference) = reference.filter(|_| self.rules().sales_match_orders) else {
             return Vec::new();
         };

@@ -11,7 +11,7 @@ use crate::{
 impl Inventory {
     /// The markers that may name the document of what a void or a reversal takes back.
     #[inline]
-    pub(crate) fn document_markers(&self, command: &Command) -> Vec<u128> {
+    pub(in crate::inventory) fn document_markers(&self, command: &Command) -> Vec<u128> {
         match command.plain() {
             _ if !self.rules().filed_reports => Vec::new(),
             Command::Reverse(request) => command
@@ -28,7 +28,7 @@ impl Inventory {
     }
 
     /// The documents that a tracked event names by id or by reference.
-    pub(crate) fn documents_of_event(&self, event: &TrackedEvent) -> Vec<ArchiveId> {
+    pub(in crate::inventory) fn documents_of_event(&self, event: &TrackedEvent) -> Vec<ArchiveId> {
         let Some(report) = &event.report else { return Vec::new() };
         match (&report.what, &report.reference) {
             (EventKind::NamedSale(order), _) => {
@@ -45,7 +45,7 @@ impl Inventory {
 
     /// The deliveries that share a reference with the receipt or the transfer of a command.
     #[inline]
-    pub(crate) fn deliveries_of(&self, command: &Command) -> Vec<ArchiveId> {
+    pub(super) fn deliveries_of(&self, command: &Command) -> Vec<ArchiveId> {
         let is_delivery = |kind| matches!(kind, FactKind::Receipt(_, ReceiptKind::Delivery));
         let found = match command.plain() {
             Command::Ship { to, item, reference, .. } | Command::Transfer { to, item, reference, .. } => {
@@ -79,7 +79,7 @@ impl Inventory {
     }
 
     /// The deliveries with the destination and the reference of transfer `id`.
-    pub(crate) fn deliveries_beside(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
+    pub(in crate::inventory) fn deliveries_beside(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
         let (to, reference) = match self.transfers.find(id).map(|ix| self.transfers.get(ix)) {
             Some(transfer) => (transfer.to, transfer.tagged.reference.as_ref()?),
             None => self.recent.shared_references().get(id).map(|(to, reference)| (*to, reference))?,
@@ -89,7 +89,10 @@ impl Inventory {
     }
 
     /// Some documents, and the deliveries that share a reference with any of them.
-    pub(crate) fn with_deliveries_beside(&self, mut documents: Vec<ArchiveId>) -> Vec<ArchiveId> {
+    pub(in crate::inventory) fn with_deliveries_beside(
+        &self,
+        mut documents: Vec<ArchiveId>,
+    ) -> Vec<ArchiveId> {
         for position in 0..documents.len() {
             if let ArchiveId::Transfer(id) = documents[position] {
                 documents.extend(self.deliveries_beside(id).unwrap_or_default());

@@ -61,7 +61,7 @@ impl Inventory {
     }
 
     /// What an order reserves on each row, and how much of that is still to be picked.
-    pub(crate) fn claims_of(&self, order: &Order, hold: &Hold) -> RowClaims {
+    pub(in crate::inventory) fn claims_of(&self, order: &Order, hold: &Hold) -> RowClaims {
         let picks = order.progress().picks.iter();
         let picked: BTreeMap<RowSlot, u64> =
             map_of(picks.filter_map(|line| Some((self.row_slot(&line.store, &line.item)?, line.qty.get()))));
@@ -75,7 +75,7 @@ impl Inventory {
     }
 
     /// The units of a row that carts and other holds without an order reserve.
-    pub(crate) fn held_without_order(&self, row: RowSlot) -> u64 {
+    pub(in crate::inventory) fn held_without_order(&self, row: RowSlot) -> u64 {
         (self.rows.get(row).reserved - self.extras.get(row).blocked).saturating_sub(self.claims.total(row))
     }
 }

@@ -36,13 +36,19 @@ impl Sum for Penalty {
 
 impl Inventory {
     /// A group's strategy, or the default if there is no such group.
-    pub(crate) fn strategy_of(&self, group: &GroupId) -> Strategy {
+    pub(in crate::inventory) fn strategy_of(&self, group: &GroupId) -> Strategy {
         self.groups.get(group).map(|known| known.strategy).unwrap_or_default()
     }
 
     /// The penalty for taking `qty` units from a row whose shelf has `free` units above its safety stock. Units that do not come
     /// from the shelf have none.
-    pub(crate) fn penalty(&self, strategy: Strategy, row: RowSlot, free: u64, qty: u64) -> Penalty {
+    pub(in crate::inventory) fn penalty(
+        &self,
+        strategy: Strategy,
+        row: RowSlot,
+        free: u64,
+        qty: u64,
+    ) -> Penalty {
         if free == 0 {
             return Penalty::NONE;
         }

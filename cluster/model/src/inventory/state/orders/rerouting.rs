@@ -95,7 +95,7 @@ impl RerouteSearches {
 
 impl Inventory {
     /// The open units of `order` after rerouting, or `None` if nothing may or can move.
-    pub(crate) fn rerouted_lines(&self, order: &Order, hold: &Hold) -> Option<Units> {
+    pub(in crate::inventory) fn rerouted_lines(&self, order: &Order, hold: &Hold) -> Option<Units> {
         let (rerouting, short) = self.rows_to_leave(order, hold)?;
         let before: Units = hold.reserved_lines().collect();
         let (mut stores, mut after) = (self.live_stores(&rerouting.group), before.clone());
@@ -237,7 +237,7 @@ impl Inventory {
         row.shortage().saturating_sub(row.backorder_limit.get() + self.extras.get(ix).preordered)
     }
 
-    pub(in crate::inventory::state) fn store_of(&self, row: RowSlot) -> &StoreId {
+    pub(super) fn store_of(&self, row: RowSlot) -> &StoreId {
         self.stores.text(self.rows.get(row).store)
     }
 }

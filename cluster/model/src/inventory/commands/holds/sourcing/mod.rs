@@ -145,7 +145,7 @@ impl Inventory {
     /// Returns lines that all name a store. It changes nothing. When a hold's lines are replaced, `old` is its slot.
     ///
     /// With `allow_partial`, a line that is short is bound to the best store that has a row, where it will be granted in part.
-    pub(crate) fn source(
+    pub(in crate::inventory::commands) fn source(
         &mut self,
         terms: &Terms<'_>,
         lines: &[SourcedLine],
@@ -276,7 +276,7 @@ impl Inventory {
     }
 
     /// Replaces the forced kits with their components, because they need no stock.
-    pub(crate) fn open_forced_kits<'a>(
+    fn open_forced_kits<'a>(
         &self,
         terms: &Terms<'_>,
         lines: &'a [SourcedLine],

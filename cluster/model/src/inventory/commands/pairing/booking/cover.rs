@@ -28,7 +28,7 @@ pub struct SuspendedPicks {
 
 impl Inventory {
     /// Returns the units of `lines` that the document has taken.
-    pub(crate) fn cover_lines(
+    pub(super) fn cover_lines(
         &mut self,
         step: &mut Step,
         document: DocumentSlot,
@@ -144,7 +144,7 @@ impl Inventory {
         Some(vec![line.clone()])
     }
 
-    pub(crate) fn returnable_units(&self, ix: OrderSlot) -> Units {
+    pub(in crate::inventory::commands::pairing) fn returnable_units(&self, ix: OrderSlot) -> Units {
         let mut units = Units::default();
         for (row, qty) in self.returnable(ix) {
             units.add(&self.row_key(row), qty);
@@ -153,7 +153,11 @@ impl Inventory {
     }
 
     /// Leaves one fulfillment or return under the id of a request, with that request's content hash.
-    pub(crate) fn keep_request_id(&mut self, ix: OrderSlot, report: &FiledReport) {
+    pub(in crate::inventory::commands::pairing) fn keep_request_id(
+        &mut self,
+        ix: OrderSlot,
+        report: &FiledReport,
+    ) {
         let Some((part, content)) = &report.part else { return };
         macro_rules! keep_newest {
             ($parts:expr, $id:expr) => {{
@@ -178,7 +182,7 @@ impl Inventory {
     }
 
     /// Lets the sale of an immediate order move to the time of its hand-over.
-    pub(crate) fn date_prepaid_share(
+    pub(super) fn date_prepaid_share(
         &mut self,
         step: &mut Step,
         ix: OrderSlot,
@@ -197,7 +201,7 @@ impl Inventory {
         self.track_prepaid(step, report.id, event, handed_over);
     }
 
-    pub(crate) fn suspend_picks(
+    pub(in crate::inventory::commands) fn suspend_picks(
         &mut self,
         document: DocumentSlot,
         is_needed: bool,
@@ -212,7 +216,11 @@ impl Inventory {
         Some(SuspendedPicks { order, picks, fulfilled: self.order_units(order, |line| line.confirmed) })
     }
 
-    pub(crate) fn resume_picks(&mut self, step: &mut Step, suspended: Option<SuspendedPicks>) {
+    pub(in crate::inventory::commands) fn resume_picks(
+        &mut self,
+        step: &mut Step,
+        suspended: Option<SuspendedPicks>,
+    ) {
         let Some(SuspendedPicks { order, picks, fulfilled }) = suspended else { return };
         self.change_order(order, |order| order.progress_mut().picks = picks);
         let more = self.order_units(order, |line| line.confirmed).less(&fulfilled);
@@ -220,7 +228,7 @@ impl Inventory {
     }
 
     /// Keeps the hand-over of the report `id`, in case a late count misses its goods or the report is taken back.
-    pub(crate) fn track_prepaid(
+    pub(in crate::inventory::commands::pairing) fn track_prepaid(
         &mut self,
         step: &mut Step,
         id: u128,
@@ -238,7 +246,7 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn untrack_prepaid(&mut self, step: &mut Step, id: u128) {
+    pub(super) fn untrack_prepaid(&mut self, step: &mut Step, id: u128) {
         let id = DerivedId::Prepaid(id).get();
         if let Some(mut event) = self.recent.events().get(id).cloned() {
             self.undate_prepaid(step, &mut event);

@@ -19,7 +19,7 @@ use crate::inventory::tables::transfers::Transfer;
 use crate::{Reference, RowKey, Seq, TransferStatus, UtcMillis};
 
 /// After this time, a paired receipt may as well be of the next delivery with its reference.
-pub const NEXT_DELIVERY_MS: u64 = 36 * 60 * 60_000;
+pub(super) const NEXT_DELIVERY_MS: u64 = 36 * 60 * 60_000;
 
 /// The deliveries to one row that share a reference, oldest first.
 pub type DeliveryFiles = Vec<(TransferSlot, OpenFile)>;
@@ -31,12 +31,20 @@ pub fn expected_units(transfer: &Transfer) -> u64 {
 
 impl Inventory {
     /// The received units for which a transfer has no report.
-    pub(crate) fn unfiled_receipts(&self, ix: TransferSlot, file: &OpenFile) -> u64 {
+    pub(in crate::inventory::commands::pairing) fn unfiled_receipts(
+        &self,
+        ix: TransferSlot,
+        file: &OpenFile,
+    ) -> u64 {
         let transfer = self.transfers.get(ix);
         transfer.received.saturating_sub(file.covered(Act::Receipt).of(&self.row_key(transfer.to)))
     }
 
-    pub(crate) fn tally_receipts(&self, ix: TransferSlot, file: &OpenFile) -> Tallies {
+    pub(in crate::inventory::commands::pairing) fn tally_receipts(
+        &self,
+        ix: TransferSlot,
+        file: &OpenFile,
+    ) -> Tallies {
         let transfer = self.transfers.get(ix);
         let delivery = DeliveryLine {
             destination: self.row_key(transfer.to),
@@ -47,7 +55,12 @@ impl Inventory {
         tally_receipts(&file.content.reports, &delivery)
     }
 
-    pub(crate) fn reconcile_transfer(&mut self, step: &mut Step, ix: TransferSlot, file: &mut OpenFile) {
+    pub(in crate::inventory::commands::pairing) fn reconcile_transfer(
+        &mut self,
+        step: &mut Step,
+        ix: TransferSlot,
+        file: &mut OpenFile,
+    ) {
         let tallies = self.tally_receipts(ix, file);
         let transfer = self.transfers.get(ix);
         let destination = self.row_key(transfer.to);
@@ -83,14 +96,18 @@ impl Inventory {
     }
 
     /// Whether a receipt without the transfer's id may be of its goods.
-    pub(crate) fn can_have_brought(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
+    pub(in crate::inventory::commands::pairing) fn can_have_brought(
+        &self,
+        ix: TransferSlot,
+        receipt: &FiledReport,
+    ) -> bool {
         let transfer = self.transfers.get(ix);
         transfer.status != TransferStatus::Cancelled
             && self.recent.departure_times().get(transfer.id) <= Some(&UtcMillis(receipt.occurred_at_ms))
     }
 
     /// Opens the files of the deliveries to `row` with `reference`. `opened` is one of them that the caller has already.
-    pub(crate) fn open_deliveries(
+    pub(in crate::inventory::commands::pairing) fn open_deliveries(
         &mut self,
         step: &mut Step,
         (row, reference): (RowSlot, &Reference),
@@ -112,7 +129,7 @@ impl Inventory {
     }
 
     /// Reconciles a transfer that has changed at `at_ms`. That can change which delivery another receipt belongs to.
-    pub(crate) fn reconcile_delivery(
+    pub(in crate::inventory::commands::pairing) fn reconcile_delivery(
         &mut self,
         step: &mut Step,
         (ix, file): (TransferSlot, OpenFile),
@@ -129,17 +146,27 @@ impl Inventory {
     }
 
     /// Follows the announcement or a change of a delivery, whose goods may have been reported already.
-    pub(crate) fn review_deliveries(&mut self, step: &mut Step, ix: TransferSlot) {
+    pub(in crate::inventory::commands) fn review_deliveries(&mut self, step: &mut Step, ix: TransferSlot) {
         self.review_deliveries_at(step, ix, self.clock.utc().0.0);
     }
 
-    pub(crate) fn review_deliveries_at(&mut self, step: &mut Step, ix: TransferSlot, at_ms: i64) {
+    pub(in crate::inventory::commands::pairing) fn review_deliveries_at(
+        &mut self,
+        step: &mut Step,
+        ix: TransferSlot,
+        at_ms: i64,
+    ) {
         let file = self.open_file(DocumentSlot::Transfer(ix));
         let files = self.reconcile_delivery(step, (ix, file), at_ms);
         self.close_deliveries(step, files);
     }
 
-    pub(crate) fn reconcile_deliveries(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
+    pub(in crate::inventory::commands::pairing) fn reconcile_deliveries(
+        &mut self,
+        step: &mut Step,
+        files: &mut DeliveryFiles,
+        at_ms: i64,
+    ) {
         if files.len() > 1 {
             self.divide_receipts(step, files, at_ms);
         }
@@ -148,7 +175,11 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn close_deliveries(&mut self, step: &mut Step, files: DeliveryFiles) -> Option<Seq> {
+    pub(in crate::inventory::commands::pairing) fn close_deliveries(
+        &mut self,
+        step: &mut Step,
+        files: DeliveryFiles,
+    ) -> Option<Seq> {
         files.into_iter().filter_map(|(_, file)| self.close_file(step, file)).max()
     }
 

@@ -2,7 +2,7 @@
 //! the times of their reports, so counts in between stay right.
 
 mod cover;
-pub mod deliveries;
+pub(super) mod deliveries;
 pub mod moved;
 mod orders;
 mod unannounced;
@@ -31,13 +31,7 @@ pub enum Unbooking<'a> {
 
 impl Inventory {
     /// Gives each report of `act` its `wanted` shares.
-    pub(crate) fn rebook_reports(
-        &mut self,
-        step: &mut Step,
-        file: &mut OpenFile,
-        act: Act,
-        mut wanted: Vec<Shares>,
-    ) {
+    fn rebook_reports(&mut self, step: &mut Step, file: &mut OpenFile, act: Act, mut wanted: Vec<Shares>) {
         let document = file.document;
         let is_reversible = |report: &FiledReport| self.check_unbookable(step, report).is_ok();
         let mut changed = changed_shares(&file.content.reports, act, &mut wanted, &is_reversible);
@@ -64,14 +58,14 @@ impl Inventory {
         self.resume_picks(step, picks);
     }
 
-    pub(crate) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
+    pub(super) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
         reversible_groups(report.act, &report.booked)
             .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Reopen).map(drop))
     }
 
     /// Plans a reversal that was checked before others were booked. Only a total at its limit can refuse it now, and the next count then
     /// corrects the row.
-    pub(crate) fn plan_checked_reversals<'a>(
+    pub(super) fn plan_checked_reversals<'a>(
         &self,
         step: &Step,
         originals: &'a [Original],
@@ -86,7 +80,7 @@ impl Inventory {
     }
 
     /// Takes back all that is booked for a report which has passed [`Self::check_unbookable`].
-    pub(crate) fn unbook_report(
+    pub(super) fn unbook_report(
         &mut self,
         step: &mut Step,
         document: DocumentSlot,
@@ -135,7 +129,7 @@ impl Inventory {
     }
 
     /// Books the shares of a report at `time`, and lowers `covered` to what the document has taken.
-    pub(crate) fn book_shares(
+    pub(super) fn book_shares(
         &mut self,
         step: &mut Step,
         document: DocumentSlot,
@@ -175,7 +169,7 @@ impl Inventory {
     }
 
     /// Dates the movements from position `first` on, and records them as the booking of `report`.
-    pub(crate) fn date_report(
+    pub(super) fn date_report(
         &mut self,
         step: &mut Step,
         first: usize,
@@ -191,6 +185,6 @@ impl Inventory {
 }
 
 /// The movements of a booking that are reversed together. A transfer takes back one at a time, and its excess first.
-pub fn reversible_groups(act: Act, booked: &[Original]) -> impl Iterator<Item = &[Original]> {
+pub(super) fn reversible_groups(act: Act, booked: &[Original]) -> impl Iterator<Item = &[Original]> {
     booked.rchunks(if act == Act::Receipt { 1 } else { usize::MAX })
 }

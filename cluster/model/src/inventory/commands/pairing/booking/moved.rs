@@ -18,7 +18,7 @@ pub type Move = (Line, RowKey);
 
 impl Inventory {
     /// Records which of an order's open units have changed stores since it had those `before`.
-    pub(crate) fn record_moves(&mut self, ix: OrderSlot, before: &Units) {
+    pub(in crate::inventory::commands) fn record_moves(&mut self, ix: OrderSlot, before: &Units) {
         let after = self.order_units(ix, |line| line.reserved);
         let lost = before.less(&after);
         let gained = after.less(before);
@@ -44,7 +44,7 @@ impl Inventory {
     }
 
     /// The moves back that give each row as many of its `needed` open units as it once had.
-    pub(crate) fn moves_back(&self, ix: OrderSlot, needed: &Units) -> Vec<Move> {
+    pub(in crate::inventory::commands) fn moves_back(&self, ix: OrderSlot, needed: &Units) -> Vec<Move> {
         let order = self.orders.get(ix);
         if order.tagged.rare.moved_out.is_empty() || !order.awaits_fulfillment() {
             return Vec::new();
@@ -72,7 +72,7 @@ impl Inventory {
         moves
     }
 
-    pub(crate) fn reclaim_for_hand_over(&mut self, step: &mut Step, ix: OrderSlot, needed: &Units) {
+    pub(super) fn reclaim_for_hand_over(&mut self, step: &mut Step, ix: OrderSlot, needed: &Units) {
         let moves = self.moves_back(ix, needed);
         let earlier = self.orders.get(ix).tagged.rare.reclaimed.clone();
         if self.move_units(step, ix, &moves, "handed over by the earlier store") {
@@ -81,7 +81,7 @@ impl Inventory {
     }
 
     /// Moves reclaimed units away again if their hand-over no longer stands. Returns whether any have moved.
-    pub(crate) fn give_back_reclaimed(&mut self, step: &mut Step, ix: OrderSlot) -> bool {
+    pub(super) fn give_back_reclaimed(&mut self, step: &mut Step, ix: OrderSlot) -> bool {
         let reclaimed = &self.orders.get(ix).tagged.rare.reclaimed;
         if reclaimed.is_empty() {
             return false;
@@ -104,7 +104,7 @@ impl Inventory {
     }
 
     /// Moves open units whatever is available. Returns whether the order has changed.
-    pub(crate) fn move_units(
+    pub(in crate::inventory::commands) fn move_units(
         &mut self,
         step: &mut Step,
         ix: OrderSlot,

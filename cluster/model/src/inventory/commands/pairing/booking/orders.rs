@@ -17,7 +17,12 @@ use crate::inventory::tables::slots::OrderSlot;
 use crate::{ArchiveId, HoldKind, OrderId, OrderStatus, Reporter, RowKey};
 
 impl Inventory {
-    pub(crate) fn reconcile_order(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile) {
+    pub(in crate::inventory::commands::pairing) fn reconcile_order(
+        &mut self,
+        step: &mut Step,
+        ix: OrderSlot,
+        file: &mut OpenFile,
+    ) {
         let returns = self.tally_returns(&file.content.reports);
         let mut hand_overs = self.tally_hand_overs(ix, file, &returns);
         let unbooked = ordered_goods(&hand_overs).less(&file.covered(Act::HandOver));
@@ -75,19 +80,28 @@ impl Inventory {
         self.settle_early_returns(step, self.orders.get(ix).id);
     }
 
-    pub(crate) fn is_committed(&self, ix: OrderSlot) -> bool {
+    pub(in crate::inventory::commands::pairing) fn is_committed(&self, ix: OrderSlot) -> bool {
         self.holds.get(self.hold_of(ix)).kind == HoldKind::Committed
     }
 
     /// The fulfilled units for which the order has no report.
-    pub(crate) fn unfiled_hand_overs(&self, ix: OrderSlot, file: &OpenFile) -> Units {
+    pub(in crate::inventory::commands::pairing) fn unfiled_hand_overs(
+        &self,
+        ix: OrderSlot,
+        file: &OpenFile,
+    ) -> Units {
         if !self.is_committed(ix) {
             return Units::default();
         }
         self.order_units(ix, |line| line.confirmed).less(&file.covered(Act::HandOver))
     }
 
-    pub(crate) fn tally_hand_overs(&self, ix: OrderSlot, file: &OpenFile, returns: &Tallies) -> Tallies {
+    pub(in crate::inventory::commands::pairing) fn tally_hand_overs(
+        &self,
+        ix: OrderSlot,
+        file: &OpenFile,
+        returns: &Tallies,
+    ) -> Tallies {
         let order = self.orders.get(ix);
         let lines = OrderLines {
             ordered: self.order_units(ix, |line| line.reserved + line.confirmed),
@@ -98,7 +112,7 @@ impl Inventory {
         tally_hand_overs(&file.content.reports, &lines, returns, &|item| self.final_id(item).clone())
     }
 
-    pub(crate) fn tally_returns(&self, reports: &[FiledReport]) -> Tallies {
+    pub(in crate::inventory::commands::pairing) fn tally_returns(&self, reports: &[FiledReport]) -> Tallies {
         tally_returns(reports, &|item| self.final_id(item).clone())
     }
 
@@ -169,7 +183,12 @@ impl Inventory {
     }
 
     /// Takes back the hand-overs on `row`, so that its line can change before they are booked again.
-    pub(crate) fn unbook_hand_overs(&mut self, step: &mut Step, file: &mut OpenFile, row: &RowKey) {
+    pub(in crate::inventory::commands) fn unbook_hand_overs(
+        &mut self,
+        step: &mut Step,
+        file: &mut OpenFile,
+        row: &RowKey,
+    ) {
         self.finish_adoption(step, file);
         for report in file.content.reports.iter_mut().rev() {
             if report.act == Act::HandOver
@@ -182,7 +201,7 @@ impl Inventory {
     }
 
     /// Ends the conflicts of voids that left an order with returns of goods which had not left.
-    pub(crate) fn settle_early_returns(&mut self, step: &mut Step, order: OrderId) {
+    fn settle_early_returns(&mut self, step: &mut Step, order: OrderId) {
         let waiting = self.recent.events_under(IndexKey::document(ArchiveId::Order(order)));
         for id in Vec::from_iter(waiting.filter_map(|(id, event)| event.voided_event().map(|_| id))) {
             self.settle_void(step, id, order);

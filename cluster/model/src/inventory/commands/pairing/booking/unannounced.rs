@@ -19,7 +19,7 @@ use crate::{Original, Reason, ReasonCode};
 
 impl Inventory {
     /// Follows the arrival or the removal of a receipt that has only a reference.
-    pub(crate) fn review_unannounced(&mut self, step: &mut Step, receipt: &Report) {
+    pub(in crate::inventory::commands) fn review_unannounced(&mut self, step: &mut Step, receipt: &Report) {
         let (EventKind::Delivery(None), Some(reference), Some(time)) =
             (&receipt.what, &receipt.reference, receipt.occurred_at)
         else {

@@ -12,7 +12,7 @@ use crate::{HoldKind, MovementKind, OrderStatus, Reason, Refusal};
 
 impl Inventory {
     /// Lets an unpaid order reserve all of its units except those that were `sold`.
-    pub(crate) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
+    pub(super) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
         if self.orders.get(ix).status != OrderStatus::Placed {
             return;
         }
@@ -57,14 +57,18 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn has_sold_units(&self, ix: OrderSlot) -> bool {
+    pub(in crate::inventory::commands) fn has_sold_units(&self, ix: OrderSlot) -> bool {
         let order = self.orders.get(ix);
         order.status == OrderStatus::Placed
             && self.holds.get(self.hold_of(ix)).lines.iter().any(|line| line.confirmed > 0)
     }
 
     /// Reserves all units of an unpaid order that is about to be paid or committed.
-    pub(crate) fn reserve_sold_units(&mut self, step: &mut Step, ix: OrderSlot) -> Result<(), Refusal> {
+    pub(in crate::inventory::commands) fn reserve_sold_units(
+        &mut self,
+        step: &mut Step,
+        ix: OrderSlot,
+    ) -> Result<(), Refusal> {
         if self.has_sold_units(ix) {
             for line in self.holds.get(self.hold_of(ix)).lines.iter() {
                 self.check_blockable(line.row, line.confirmed)?;
@@ -75,7 +79,7 @@ impl Inventory {
     }
 
     /// The hold of an unpaid order has sold nothing itself, so all of its units end as expired or released.
-    pub(crate) fn end_sold_units(&mut self, hold: HoldSlot, is_expiry: bool) {
+    pub(in crate::inventory::commands) fn end_sold_units(&mut self, hold: HoldSlot, is_expiry: bool) {
         if self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0) {
             return;
         }

@@ -3,10 +3,10 @@
 //!
 //! [`hand_overs`], [`returns`] and [`receipts`] prepare one [`mod@tally`] for each row, and [`shares_of`] turns those into shares.
 
-pub mod hand_overs;
-pub mod receipts;
-pub mod returns;
-pub mod tally;
+pub(super) mod hand_overs;
+pub(super) mod receipts;
+pub(super) mod returns;
+pub(super) mod tally;
 pub mod units;
 
 use self::tally::Tallies;
