@@ -9,7 +9,7 @@ use bincode::error::{DecodeError, EncodeError};
 
 use crate::codec::{BorrowDecode, Encode};
 
-/// Implements bincode's native traits through serde, for rare types that can appear inside a value that [`encode_fast`] writes.
+/// Implements bincode's native traits through serde, for rare types that can appear inside a value that [`crate::codec::encode_fast`] writes.
 macro_rules! by_serde {
     ($($name:ty),*) => { $(
         impl Encode for $name {
