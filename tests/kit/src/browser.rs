@@ -1,5 +1,8 @@
 //! Drives headless Chromium through the W3C WebDriver protocol and the Chrome DevTools Protocol. With `HOLDFAST_GECKODRIVER`, it drives
 //! Firefox instead, where everything but [`Browser::command`] and Chromium's flags works.
+//!
+//! Short runs use Chromium's headless shell if it is installed. It has the same engine without the browser around it, and takes half the
+//! processor time to start and load a page. Runs at full length use the whole browser.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -13,7 +16,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::webdriver::{Engine, WebDriver};
-use crate::{Requirement, WAIT_LIMIT, eventually, firefox, skip};
+use crate::{Requirement, WAIT_LIMIT, by_length, eventually, firefox, scratch_dir, skip};
 
 const FLAGS: [&str; 5] = [
     "--headless=new",
@@ -25,9 +28,17 @@ const FLAGS: [&str; 5] = [
     "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PreloadTopChromeWebUI,SpareRendererForSitePerProcess",
 ];
 
+/// Where Debian's package `chromium-headless-shell` puts the program.
+const HEADLESS_SHELL: &str = "/usr/lib/chromium/chromium-headless-shell";
+
 /// The driver's messages for a script that a page load interrupted. WebDriver has no error code of its own for that.
-const NAVIGATION_ERRORS: [&str; 4] =
-    ["Document was unloaded", "document unloaded", "aborted by navigation", "execution context"];
+const NAVIGATION_ERRORS: [&str; 5] = [
+    "Document was unloaded",
+    "document unloaded",
+    "aborted by navigation",
+    "execution context",
+    "target navigated",
+];
 
 /// The member under which WebDriver returns a reference to an element.
 const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
@@ -57,6 +68,18 @@ impl Browser {
     /// # Panics
     /// If chromedriver is installed but cannot create a session.
     pub async fn start_with(more: &[String]) -> Option<Self> {
+        Self::launch(more, by_length(Path::new(HEADLESS_SHELL).exists(), false)).await
+    }
+
+    /// Like [`Self::start_with`], but never the headless shell. That has no background tabs, back-forward cache or installable apps.
+    ///
+    /// # Panics
+    /// If chromedriver is installed but cannot create a session.
+    pub async fn start_whole(more: &[String]) -> Option<Self> {
+        Self::launch(more, false).await
+    }
+
+    async fn launch(more: &[String], is_shell: bool) -> Option<Self> {
         let driver = match WebDriver::start().await {
             Ok(driver) => driver,
             Err(error) => {
@@ -65,21 +88,22 @@ impl Browser {
             }
         };
         let client = reqwest::Client::builder().no_proxy().timeout(5 * WAIT_LIMIT).build().expect("a client");
-        let profile = TempDir::with_prefix("holdfast-browser-").expect("a temporary directory");
-        let mut browser = Self { driver, session: String::new(), client, profile };
+        let mut browser = Self { driver, session: String::new(), client, profile: scratch_dir() };
         let profile = format!("--user-data-dir={}", browser.profile.path().display());
         let flags: Vec<&str> =
             FLAGS.into_iter().chain([profile.as_str()]).chain(more.iter().map(String::as_str)).collect();
         let millis = (4 * WAIT_LIMIT).as_millis();
-        let (vendor, options) = match browser.driver.engine {
-            Engine::Chromium => ("goog:chromeOptions", json!({"args": flags})),
-            Engine::Firefox => ("moz:firefoxOptions", firefox::options(browser.profile.path())),
+        let mut required = match browser.driver.engine {
+            Engine::Chromium if is_shell => json!({
+                "browserName": "chrome-headless-shell",
+                "goog:chromeOptions": {"args": flags, "binary": HEADLESS_SHELL},
+            }),
+            Engine::Chromium => json!({"goog:chromeOptions": {"args": flags}}),
+            Engine::Firefox => json!({"moz:firefoxOptions": firefox::options(browser.profile.path())}),
         };
-        let capabilities = json!({"capabilities": {"alwaysMatch": {
-            vendor: options,
-            // An accessibility scan of a whole page can be slow while other tests load the machine.
-            "timeouts": {"script": millis, "pageLoad": millis},
-        }}});
+        // An accessibility scan of a whole page can be slow while other tests load the machine.
+        required["timeouts"] = json!({"script": millis, "pageLoad": millis});
+        let capabilities = json!({"capabilities": {"alwaysMatch": required}});
         let created = browser.call(Method::POST, "/session", Some(capabilities)).await;
         browser.session = created["sessionId"].as_str().expect("a session").to_owned();
         Some(browser)
@@ -170,17 +194,24 @@ impl Browser {
 
     /// Waits until a JavaScript expression is truthy. A navigation that the page starts meanwhile is tolerated.
     pub async fn until(&self, what: &str, script: &str) {
-        let script = format!("return !!({script});");
-        let path = format!("/session/{}/execute/sync", self.session);
-        let began = std::time::Instant::now();
+        let (route, body) = match self.driver.engine {
+            // This takes a third of the processor time of WebDriver's own command.
+            Engine::Chromium => (
+                "goog/cdp/execute",
+                json!({"cmd": "Runtime.evaluate", "params": {"expression": format!("!!({script})")}}),
+            ),
+            Engine::Firefox => {
+                ("execute/sync", json!({"script": format!("return !!({script});"), "args": []}))
+            }
+        };
+        let path = format!("/session/{}/{route}", self.session);
         eventually(what, || async {
-            // A poll costs Chromium about 8 ms of CPU, so a long wait backs off.
-            tokio::time::sleep((began.elapsed() / 4).min(Duration::from_millis(120))).await;
-            let value = self.send(Method::POST, &path, Some(json!({"script": script, "args": []}))).await;
+            let value = self.send(Method::POST, &path, Some(body.clone())).await;
             let message = value["message"].as_str().unwrap_or_default();
             let is_navigating = NAVIGATION_ERRORS.iter().any(|error| message.contains(error));
             assert!(value["error"].is_null() || is_navigating, "{what}: {value}");
-            (value == true).then_some(())
+            assert!(value["exceptionDetails"].is_null(), "{what}: {value}");
+            (value == true || value["result"]["value"] == true).then_some(())
         })
         .await;
     }

@@ -13,6 +13,7 @@ pub mod external;
 mod firefox;
 mod http;
 pub mod jvm;
+mod length;
 mod mirror;
 mod mock_server;
 mod network;
@@ -35,6 +36,7 @@ pub use databases::{
     session::TillSession,
 };
 pub use http::{Http, HttpResponse};
+pub use length::by_length;
 pub use mirror::{Mirror, balances};
 pub use mock_server::MockServer;
 pub use network::faults::{LinkState, Links};
@@ -75,13 +77,15 @@ pub const WAIT_LIMIT: Duration = Duration::from_secs(60);
 /// # Panics
 /// After [`WAIT_LIMIT`], with a message that contains `what`.
 pub async fn eventually<T, F: Future<Output = Option<T>>>(what: &str, mut condition: impl FnMut() -> F) -> T {
+    let began = tokio::time::Instant::now();
     let waiting = async {
         loop {
             if let Some(value) = condition().await {
                 return value;
             }
-            // No test depends on the length of this polling interval.
-            tokio::time::sleep(Duration::from_millis(20)).await;
+            // No test depends on the polling interval. A poll takes processor time on both sides, so a long wait backs off.
+            let interval = (began.elapsed() / 8).clamp(Duration::from_millis(20), Duration::from_millis(120));
+            tokio::time::sleep(interval).await;
         }
     };
     tokio::time::timeout(WAIT_LIMIT, waiting)

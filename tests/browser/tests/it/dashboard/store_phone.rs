@@ -123,10 +123,18 @@ pub struct Phone {
 impl Phone {
     /// Returns `None` if this machine has no browser.
     pub async fn start(nodes: &[String], round_trip: Duration, flags: &[String]) -> Option<Self> {
-        let browser = Browser::start_with(flags).await?;
+        Some(Self::with_browser(Browser::start_with(flags).await?, nodes, round_trip).await)
+    }
+
+    /// Like [`Self::start`], without a delay, in a [whole browser](Browser::start_whole).
+    pub async fn start_whole(nodes: &[String], flags: &[String]) -> Option<Self> {
+        Some(Self::with_browser(Browser::start_whole(flags).await?, nodes, Duration::ZERO).await)
+    }
+
+    async fn with_browser(browser: Browser, nodes: &[String], round_trip: Duration) -> Self {
         let phone = Self { browser, link: Link::to(nodes, round_trip).await, effort: Cell::default() };
         phone.emulate().await;
-        Some(phone)
+        phone
     }
 
     /// Gives the current tab a phone's screen.

@@ -17,6 +17,8 @@ const WATCH: &str = "
     addEventListener('unhandledrejection', (event) => record(event.reason?.stack ?? event.reason));
     addEventListener('securitypolicyviolation', (event) => record(event.violatedDirective));";
 
+/// The identity provider has a CA of its own.
+const ANY_CERTIFICATE: &str = "--ignore-certificate-errors";
 const IS_IDLE: &str = "document.querySelector('h1') && !document.querySelector('[aria-busy]')";
 
 pub struct Desk {
@@ -37,13 +39,20 @@ pub fn visible(selector: &str, text: &str) -> String {
 
 impl Desk {
     pub async fn start(origin: &str) -> Option<Self> {
-        // The identity provider has a CA of its own.
-        let browser = Browser::start_with(&["--ignore-certificate-errors".to_owned()]).await?;
+        Some(Self::with_browser(Browser::start_with(&[ANY_CERTIFICATE.to_owned()]).await?, origin).await)
+    }
+
+    /// Like [`Self::start`], in a [whole browser](Browser::start_whole).
+    pub async fn start_whole(origin: &str) -> Option<Self> {
+        Some(Self::with_browser(Browser::start_whole(&[ANY_CERTIFICATE.to_owned()]).await?, origin).await)
+    }
+
+    async fn with_browser(browser: Browser, origin: &str) -> Self {
         browser.resize(1280, 800, false).await;
         browser.run_in_every_page(WATCH).await;
         let desk = Self { browser, origin: origin.to_owned(), clicks: Cell::new(0) };
         desk.browser.prefer("en-GB").await;
-        Some(desk)
+        desk
     }
 
     pub async fn open(&self, path: &str) {

@@ -84,7 +84,7 @@ async fn start_with_provider() -> (SignInProvider, Cluster, Office) {
 #[tokio::test]
 async fn a_tab_that_was_at_another_site_replays_no_token_and_stays_signed_out() {
     let (provider, cluster, office) = start_with_provider().await;
-    let Some(desk) = Desk::start(&office.url("")).await else { return };
+    let Some(desk) = Desk::start_whole(&office.url("")).await else { return };
     let browser = &desk.browser;
     let other_site = format!("http://{}/livez", cluster.endpoints()[0]);
     desk.open("/items").await;
@@ -124,7 +124,7 @@ async fn a_tab_that_was_at_another_site_replays_no_token_and_stays_signed_out() 
 #[tokio::test]
 async fn a_form_survives_an_outage_and_an_ended_session_and_is_saved_only_by_its_author() {
     let (provider, cluster, office) = start_with_provider().await;
-    let Some(desk) = Desk::start(&office.url("")).await else { return };
+    let Some(desk) = Desk::start_whole(&office.url("")).await else { return };
     let browser = &desk.browser;
     let admin = cluster.http(0);
     desk.open("/items").await;

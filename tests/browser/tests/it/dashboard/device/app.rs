@@ -1,7 +1,5 @@
 //! Tests the store view as an app on an enrolled phone: its outbox, revocation, failover behind a load balancer, and the camera.
 
-use std::time::Duration;
-
 use holdfast_browser_tests::camera_showing;
 use holdfast_kit::{Cluster, Http};
 use holdfast_model::Code;
@@ -33,7 +31,7 @@ const DROP_LATE_SAVES: &str = "
 /// Returns `None` if this machine has no browser.
 async fn start(nodes: u64, flags: &[String]) -> Option<(Cluster, Http, Phone)> {
     let mut cluster = Cluster::start_with_auth(nodes, &[]).await;
-    let phone = Phone::start(&cluster.endpoints(), Duration::ZERO, flags).await?;
+    let phone = Phone::start_whole(&cluster.endpoints(), flags).await?;
     let admin = cluster.leader_http().await;
     stock(&admin, &[20, 20]).await;
     phone.enrol(&admin, "phone").await;

@@ -1,7 +1,5 @@
 //! The back office's link opens the store view, signed in as the viewer.
 
-use std::time::Duration;
-
 use holdfast_kit::{Cluster, Office, SignInProvider};
 use serde_json::json;
 
@@ -13,7 +11,7 @@ const COLA: Item = Item(0);
 #[tokio::test]
 async fn the_link_signs_a_manager_in_until_sign_out_and_leaves_the_device_its_key_and_queue() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
-    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
+    let Some(phone) = Phone::start_whole(&cluster.endpoints(), &[]).await else { return };
     let browser = &phone.browser;
     let admin = cluster.leader_http().await;
     let office = Office::start(&cluster, &["--node-url", &phone.url("")]).await;
@@ -75,7 +73,7 @@ async fn the_store_view_uses_renewed_tokens_and_queues_its_work_while_the_provid
     let mut cluster = Cluster::start_with_auth(1, &arguments(&node_flags)).await;
     // The identity provider has a CA of its own.
     let flags = ["--ignore-certificate-errors".to_owned()];
-    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &flags).await else { return };
+    let Some(phone) = Phone::start_whole(&cluster.endpoints(), &flags).await else { return };
     let browser = &phone.browser;
     let admin = cluster.leader_http().await;
     let mut settings = provider.office_flags().to_vec();

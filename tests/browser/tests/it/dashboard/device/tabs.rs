@@ -1,8 +1,5 @@
 //! Tests more tabs of the store view than a browser has connections to a node.
 
-use std::time::Duration;
-
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{Cluster, Http};
 use serde_json::json;
 
@@ -43,7 +40,7 @@ async fn tabs_follow_a_sale(phone: &Phone, admin: &Http) {
 async fn tabs_share_one_stream_over_plain_http_and_replace_a_leader_that_closes() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let flags = ["--host-resolver-rules=MAP shop.test 127.0.0.1".to_owned(), "--no-proxy-server".to_owned()];
-    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &flags).await else { return };
+    let Some(phone) = Phone::start_whole(&cluster.endpoints(), &flags).await else { return };
     let admin = cluster.leader_http().await;
     stock(&admin, &[20]).await;
     phone.browser.open(&phone.enrolment_link(&admin, "phone").await.replace("127.0.0.1", "shop.test")).await;
@@ -67,7 +64,7 @@ async fn tabs_share_one_stream_over_plain_http_and_replace_a_leader_that_closes(
 #[tokio::test]
 async fn tabs_of_different_stores_leave_connections_for_each_other() {
     let mut cluster = Cluster::start(1).await;
-    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
+    let Some(phone) = Phone::start_whole(&cluster.endpoints(), &[]).await else { return };
     let admin = cluster.leader_http().await;
     let stores = || (0..TABS).map(|at| format!("S{at}"));
     let row = |store| json!({"op": "createSku", "storeId": store, "itemId": COLA.id(), "available": 20});
@@ -81,13 +78,21 @@ async fn tabs_of_different_stores_leave_connections_for_each_other() {
     all_show(&phone, 19).await;
 }
 
-#[tokio::test]
-async fn tabs_stay_live_below_model_version_8() {
-    let (_fixture, cluster) = upgraded_cluster().await;
-    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
-    let admin = cluster.http(0);
-    admin.post("/cluster/model-version", json!({"to": 7})).await.expect(200);
-    stock(&admin, &[20]).await;
-    phone.enrol(&admin, "phone").await;
-    tabs_follow_a_sale(&phone, &admin).await;
+mod full_length {
+    use holdfast_kit::scenario::upgrade::upgraded_cluster;
+    use serde_json::json;
+
+    use super::tabs_follow_a_sale;
+    use crate::dashboard::store_phone::{Phone, stock};
+
+    #[tokio::test]
+    async fn tabs_stay_live_below_model_version_8() {
+        let (_fixture, cluster) = upgraded_cluster().await;
+        let Some(phone) = Phone::start_whole(&cluster.endpoints(), &[]).await else { return };
+        let admin = cluster.http(0);
+        admin.post("/cluster/model-version", json!({"to": 7})).await.expect(200);
+        stock(&admin, &[20]).await;
+        phone.enrol(&admin, "phone").await;
+        tabs_follow_a_sale(&phone, &admin).await;
+    }
 }
