@@ -88,14 +88,14 @@ impl Day {
 
     /// Saves a screenshot, and checks that the texts fit. Both languages have the same markup, so axe-core runs in one.
     pub async fn inspect(&self, phone: &Phone, name: &str) {
-        if self.language == Language::English {
+        if self.language == Language::Spanish {
             phone.audit(name).await;
         } else {
             phone
                 .browser
                 .until("all animations have finished", "document.getAnimations().length === 0")
                 .await;
-            phone.browser.screenshot_of_viewport(&format!("phone-es-{name}")).await;
+            phone.browser.screenshot_of_viewport(&format!("phone-en-{name}")).await;
         }
         let overflowing = "return [...document.querySelectorAll('html, dialog, .s-actions > *, .s-tabs a')]
             .filter((box) => box.scrollWidth > box.clientWidth + 1).map((box) => box.innerText);";

@@ -1,4 +1,4 @@
-//! Plays a store's working day in English and in Spanish. Two `floor` phones and a supervisor's work through slow links and outages,
+//! Plays a store's working day in Spanish, and at full length in English too. Two `floor` phones and a supervisor's work through slow links and outages,
 //! while a till sells and head office edits orders. The oracle is a simulated shelf, which the test changes only where a person would
 //! move goods. `--nocapture` prints the effort of each task.
 
@@ -14,17 +14,22 @@ use std::time::Duration;
 use holdfast_kit::Cluster;
 use serde_json::{Value, json};
 
-use crate::dashboard::store_phone::{ONE_SECOND, STORE};
+use crate::dashboard::store_phone::STORE;
 use day::{Day, Language};
-
-#[tokio::test]
-async fn a_working_day_in_english_leaves_every_row_equal_to_the_shelf() {
-    Box::pin(play(Language::English, ONE_SECOND)).await;
-}
 
 #[tokio::test]
 async fn a_working_day_in_spanish_leaves_every_row_equal_to_the_shelf() {
     Box::pin(play(Language::Spanish, Duration::from_millis(50))).await;
+}
+
+mod full_length {
+    use super::{Language, play};
+    use crate::dashboard::store_phone::ONE_SECOND;
+
+    #[tokio::test]
+    async fn a_working_day_in_english_leaves_every_row_equal_to_the_shelf() {
+        Box::pin(play(Language::English, ONE_SECOND)).await;
+    }
 }
 
 async fn play(language: Language, round_trip: Duration) {
@@ -37,7 +42,7 @@ async fn play(language: Language, round_trip: Duration) {
         tokio::join!(goods::receive(&day), goods::move_goods(&day));
         goods::read_the_lists(&day).await;
         let order = orders::pick(&day).await;
-        tokio::join!(orders::hand_over_and_take_back(&day, &order), orders::weigh_while_six_tabs_watch(&day));
+        tokio::join!(orders::hand_over_and_take_back(&day, &order), orders::weigh_while_tabs_watch(&day));
         outage::work_offline(&day).await;
         outage::dismiss_conflicts(&day).await;
         // Holding the shelf stops the till between two sales.

@@ -1,7 +1,7 @@
 //! Staff pick, hand over and take back web orders, which head office and the shop work on too.
 
 use holdfast_browser_tests::ean13;
-use holdfast_kit::Http;
+use holdfast_kit::{Http, by_length};
 use serde_json::{Value, json};
 
 use super::day::{ALSO_IN_YORK, CHEESE, Day, report};
@@ -93,7 +93,7 @@ pub async fn hand_over_and_take_back(day: &Day, path: &str) {
     report(&[bob], "take back a unit of a web order", 2);
 }
 
-pub async fn weigh_while_six_tabs_watch(day: &Day) {
+pub async fn weigh_while_tabs_watch(day: &Day) {
     let (ann, office) = (&day.ann, &day.supervisor.browser);
     let all_show = async |digits: &str| {
         let script = format!(
@@ -102,7 +102,7 @@ pub async fn weigh_while_six_tabs_watch(day: &Day) {
         );
         office.until(&format!("every tab is live and shows {digits} g"), &script).await;
     };
-    for _ in 0..6 {
+    for _ in 0..by_length(2, 6) {
         office
             .run(&format!(
                 "(window.tabs ??= []).push(open('/#view=store&store={STORE}&item={}'));",

@@ -77,7 +77,9 @@ pub async fn count(day: &Day) {
         ann.save(day.text("Saved: submitted Aisle 4", "Guardado: se envió Pasillo 4")).await;
     };
     tokio::join!(submit, day.step_back());
-    assert_eq!(ann.browser.text("[data-action=post]").await, "", "staff cannot post");
+    ann.shows(".s-heading", day.text("Submitted", "En revisión")).await;
+    let endings = ann.browser.text("[data-action=post], [data-action=discard]").await;
+    assert_eq!(endings, "", "staff can neither post nor discard");
     report(&[ann, bob], "finish on both phones, and submit the stocktake", 4);
 }
 

@@ -119,12 +119,15 @@ async fn picks_survive_a_stale_pick_and_an_undone_hand_over() {
     let own = order(&admin, "WEB-2", &[(TEA, 3)]).await;
     phone.has_stored("WEB-2").await;
     go_offline(&phone).await;
-    for (reference, item) in [("WEB-2", TEA), ("WEB-1", COLA)] {
-        phone.scan(reference).await;
-        phone.scan(&item.ean()).await;
-        phone.scan(&item.ean()).await;
-        phone.shows(".s-heading", "2 of 3").await;
+    for code in ["WEB-2", &TEA.ean(), &TEA.ean()] {
+        phone.scan(code).await;
     }
+    phone.shows(".s-heading", "2 of 3").await;
+    phone.scan("WEB-1").await;
+    phone.scan(&COLA.ean()).await;
+    phone.tap("[data-digit='2']").await;
+    phone.shows(".s-heading", "2 of 3").await;
+    phone.audit("pick-keypad").await;
     admin.post(&format!("{contested}/picks"), json!({})).await.expect(200);
     reconnect(&phone).await;
     phone.shows("[data-key=refused]", "1 change was refused").await;

@@ -1,4 +1,4 @@
-//! Tests hand-overs, substitutes, weights and returns in the store view while head office works on the same orders, in a real browser.
+//! Tests hand-overs, weights and returns in the store view while others work on the same orders, in a real browser.
 
 use holdfast_browser_tests::ean13;
 use holdfast_kit::Http;
@@ -9,7 +9,6 @@ use crate::dashboard::store_phone::{Item, Phone, STORE, apply, order};
 
 const COLA: Item = Item(0);
 const TEA: Item = Item(1);
-const OATS: Item = Item(2);
 
 fn line(store: &str, item: Item, qty: i64) -> Value {
     json!({"storeId": store, "itemId": item.id(), "qty": qty})
@@ -26,56 +25,6 @@ async fn status(admin: &Http, order: &str) -> Value {
 
 async fn notices(admin: &Http) -> usize {
     admin.get("/dead-letters").await.expect(200).body["deadLetters"].as_array().expect("a list").len()
-}
-
-#[tokio::test]
-async fn offline_hand_overs_and_substitutes_are_booked_whatever_head_office_does() {
-    let Some((mut cluster, admin, phone)) = start().await else { return };
-    apply(&admin, [json!({"op": "createSku", "storeId": "York", "itemId": TEA.id(), "available": 20})]).await;
-    let mut orders = Vec::new();
-    for reference in ["WEB-1", "WEB-2", "WEB-3"] {
-        orders.push(order(&admin, reference, &[(COLA, 2), (TEA, 1)]).await);
-    }
-    let move_tea = |path: &String| {
-        let lines = [line(STORE, COLA, 2), line("York", TEA, 1)];
-        json!({"op": "replaceOrderLines", "orderId": path.rsplit('/').next(), "lines": lines})
-    };
-    apply(&admin, orders[1..].iter().map(move_tea)).await;
-    order(&admin, "WEB-LAST", &[(TEA, 1)]).await;
-    phone.has_stored("WEB-LAST").await;
-    go_offline(&phone).await;
-
-    phone.scan("WEB-1").await;
-    phone.scan(&COLA.ean()).await;
-    phone.tap("[data-digit='2']").await;
-    phone.shows(".s-heading", "2 of 3").await;
-    phone.audit("pick-keypad").await;
-    hand_over(&phone, "WEB-1").await;
-    for reference in ["WEB-2", "WEB-3"] {
-        phone.scan(reference).await;
-        phone.shows(".s-heading", reference).await;
-        phone.act("substitute").await;
-        phone.scan(&OATS.ean()).await;
-        phone.save(&format!("for {reference}")).await;
-        phone.act("ready").await;
-        phone.shows("#store-toast", "as ready").await;
-        hand_over(&phone, reference).await;
-    }
-    apply(&admin, [move_tea(&orders[0])]).await;
-    for (path, cancelled) in [(&orders[1], line("York", TEA, 1)), (&orders[2], line(STORE, COLA, 2))] {
-        admin
-            .post(&format!("{path}/cancel"), json!({"refundId": "r", "lines": [cancelled]}))
-            .await
-            .expect(200);
-    }
-    reconnect(&phone).await;
-
-    assert_eq!([COLA.on_hand(&admin).await, OATS.on_hand(&admin).await], [18, 16]);
-    assert_eq!(status(&admin, &orders[1]).await, "FULFILLED");
-    assert!(admin.get(&orders[2]).await.body["edits"][0].is_null());
-    assert_eq!(notices(&admin).await, 2, "the substitute and the hand-over of WEB-3");
-    assert_eq!(phone.browser.run("return document.querySelector('[data-key=refused]');").await, Value::Null);
-    cluster.audit().await;
 }
 
 #[tokio::test]

@@ -80,30 +80,6 @@ async fn a_supervisor_is_told_of_an_offline_phone_and_its_late_tallies_are_kept(
 }
 
 #[tokio::test]
-async fn shelves_and_cases_add_up_and_staff_submit_the_stocktake() {
-    let (cluster, admin) = start().await;
-    let Some(phone) = join(&cluster, &admin, "bob", "floor").await else { return };
-    scan_and_key(&phone, &COLA.ean(), "14").await;
-    scan_and_key(&phone, &COLA.ean(), "6").await;
-    phone.shows("#store-tally", "14 + 6").await;
-    scan_and_key(&phone, &TEA.case_code(), "2").await;
-    phone.shows("#store-tally", "2 × 12").await;
-    phone.audit("stocktake-cases").await;
-    phone.tap("[data-open=review]").await;
-    phone.act("submit").await;
-    phone.save("Saved: submitted Aisle 4").await;
-    phone.shows(".s-heading", "Submitted").await;
-    let offers_ending =
-        "return document.querySelector('[data-action=post], [data-action=discard]') !== null;";
-    assert_eq!(phone.browser.run(offers_ending).await, false);
-
-    let submitted = admin.get("/stocktakes?submitted=true").await.expect(200).body;
-    let id = submitted["stocktakes"][0]["stocktakeId"].as_str().expect("an id");
-    admin.post(&format!("/stocktakes/{id}/post"), json!({"uncounted": "KEEP"})).await;
-    balances_become(&admin, [20, 24, 20]).await;
-}
-
-#[tokio::test]
 async fn zeroing_most_of_a_store_is_in_the_headline_and_takes_a_typed_confirmation() {
     let (cluster, admin) = start().await;
     let Some(phone) = join(&cluster, &admin, "ann", "stock").await else { return };
