@@ -29,6 +29,7 @@ pub struct Link {
 struct Traffic {
     bytes: u64,
     requests: Vec<String>,
+    round_trip: Duration,
     bits_per_second: Option<u64>,
     /// When a link with a limited rate has sent all that it has accepted.
     busy_until: Option<Instant>,
@@ -58,9 +59,9 @@ impl Link {
     pub async fn to(servers: &[String], round_trip: Duration) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let allowance_bytes = watch::Sender::new(UNLIMITED);
-        let traffic = watch::Sender::new(Traffic::default());
+        let traffic = watch::Sender::new(Traffic { round_trip, ..Traffic::default() });
         let (allowance, shared) = (allowance_bytes.clone(), traffic.clone());
-        let relay = move |near, server| relay(near, server, round_trip, allowance.clone(), shared.clone());
+        let relay = move |near, server| relay(near, server, allowance.clone(), shared.clone());
         let proxy = Proxy::start(listener, servers.to_vec(), relay);
         Self { address: proxy.address.clone(), allowance_bytes, traffic, _proxy: proxy }
     }
@@ -73,6 +74,11 @@ impl Link {
     /// The bytes so far, counting both directions.
     pub fn delivered_bytes(&self) -> u64 {
         self.traffic.borrow().bytes
+    }
+
+    /// Changes the delay of new and open connections.
+    pub fn set_round_trip(&self, round_trip: Duration) {
+        self.traffic.send_modify(|traffic| traffic.round_trip = round_trip);
     }
 
     /// Limits the rate of all connections together. The link buffers the excess, so a sender feels no backpressure.
@@ -95,22 +101,21 @@ impl Link {
 async fn relay(
     near: TcpStream,
     server: String,
-    round_trip: Duration,
     allowance: watch::Sender<u64>,
     traffic: watch::Sender<Traffic>,
 ) -> io::Result<()> {
+    let round_trip = traffic.borrow().round_trip;
     sleep(round_trip).await;
     let far = connect(&near, server).await?;
     let ((near_read, near_write), (far_read, far_write)) = (near.into_split(), far.into_split());
-    let outbound = pipe(near_read, far_write, round_trip / 2, allowance.clone(), &traffic);
-    tokio::try_join!(outbound, pipe(far_read, near_write, round_trip / 2, allowance, &traffic)).map(drop)
+    let outbound = pipe(near_read, far_write, allowance.clone(), &traffic);
+    tokio::try_join!(outbound, pipe(far_read, near_write, allowance, &traffic)).map(drop)
 }
 
 /// Copies one direction. Reading continues while data is delayed, so that the delay does not limit throughput.
 async fn pipe(
     mut from: OwnedReadHalf,
     mut to: OwnedWriteHalf,
-    delay: Duration,
     allowance: watch::Sender<u64>,
     traffic: &watch::Sender<Traffic>,
 ) -> io::Result<()> {
@@ -118,6 +123,7 @@ async fn pipe(
     let read = async move {
         let mut buffer = vec![0; 16 << 10];
         while let Ok(length @ 1..) = from.read(&mut buffer).await {
+            let delay = traffic.borrow().round_trip / 2;
             let _ = sender.send((Instant::now() + delay, buffer[..length].to_vec()));
         }
         Ok(())

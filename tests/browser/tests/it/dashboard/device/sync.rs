@@ -5,7 +5,7 @@ use std::time::Duration;
 use holdfast_browser_tests::ean13;
 use holdfast_kit::devices::Device;
 use holdfast_kit::scenario::upgrade::upgraded_cluster;
-use holdfast_kit::{Cluster, Http, eventually};
+use holdfast_kit::{Cluster, Http, by_length, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -13,8 +13,7 @@ use crate::dashboard::store_phone::{Item, Phone, STORE, announce, apply, order, 
 
 const COLA: Item = Item(0);
 const TEA: Item = Item(1);
-const LARGE_STORE_ROWS: usize = 30_000;
-/// What the page of release 0.3 loads for a store of that size: 10 MB of rows and 3.7 MB of names.
+/// What the page of release 0.3 loads for 30,000 rows: 10 MB of rows and 3.7 MB of names.
 const RELEASED_LOAD_BYTES: u64 = 13_700_000;
 const FEW_KILOBYTES: u64 = 4000;
 const NEXT_MORNING: &str = "{ const now = Date.now; Date.now = () => now() + 14 * 3600 * 1000; }";
@@ -89,8 +88,17 @@ fn rename(item: Item, name: &str) -> Value {
     json!({"op": "putCatalogItem", "itemId": item.id(), "name": name})
 }
 
+/// Scales a figure for a store of 30,000 rows to the large store of this run.
+fn scaled(figure: u64) -> u64 {
+    figure / by_length(3, 1)
+}
+
+fn large_store_rows() -> usize {
+    scaled(30_000).try_into().expect("small")
+}
+
 fn safety_stocks(units: u64) -> impl Iterator<Item = Value> {
-    (0..21).map(move |at| json!({"op": "policy", "storeId": STORE, "itemId": Item(at * 1000).id(), "safetyStock": units}))
+    (0..21).map(move |at| json!({"op": "policy", "storeId": STORE, "itemId": Item(at * large_store_rows() / 30).id(), "safetyStock": units}))
 }
 
 /// Brands, weights, barcodes and balances are random, so that they compress no better than a real store's.
@@ -98,7 +106,7 @@ async fn stock_large_store(admin: &Http) {
     let mut random = fastrand::Rng::with_seed(1);
     let brands: Vec<String> = (0..800).map(|_| (0..8).map(|_| random.lowercase()).collect()).collect();
     let mut commands = Vec::new();
-    for at in 0..LARGE_STORE_ROWS {
+    for at in 0..large_store_rows() {
         let (id, brand) = (Item(at).id(), &brands[random.usize(..brands.len())]);
         let name = format!("{brand} {} {} g", Item(random.usize(..60)).name(), 5 * random.u32(1..200));
         let codes = json!([{"code": ean13(random.u64(4_000_000..8_000_000) * 100_000 + at as u64)}]);
@@ -126,13 +134,13 @@ async fn a_large_store_loads_once_over_a_slow_link_that_breaks_and_then_costs_on
 
     let before = link.delivered_bytes();
     link.limit_rate(1_000_000);
-    link.cut_after(150_000);
+    link.cut_after(scaled(150_000));
     browser.open(&phone.url(&format!("#view=store&store={STORE}"))).await;
-    phone.shows("[data-key=progress]", "of 30,000 items").await;
-    copy_has(&phone, "copy.staged.length > 4").await;
+    phone.shows("[data-key=progress]", &format!("of {},000 items", scaled(30))).await;
+    copy_has(&phone, &format!("copy.staged.length > {}", scaled(4))).await;
     phone.audit("loading").await;
     save_and_reload(&phone).await;
-    link.cut_after(500_000);
+    link.cut_after(scaled(500_000));
     phone.shows("[data-key=progress]", "Loading names").await;
     // These change what the phone has already loaded.
     apply(&admin, safety_stocks(1).chain([rename(COLA, "Cherry cola")])).await;
@@ -140,9 +148,10 @@ async fn a_large_store_loads_once_over_a_slow_link_that_breaks_and_then_costs_on
     link.cut(false);
     phone.in_sync().await;
     phone.shows("#store-rows", "Cherry cola").await;
+    let rows = large_store_rows();
     let is_whole = |units: u64| {
         format!(
-            "copy.rows.size === {LARGE_STORE_ROWS} && copy.catalog.items.size === {LARGE_STORE_ROWS}
+            "copy.rows.size === {rows} && copy.catalog.items.size === {rows}
             && [...copy.rows.values()].filter((row) => row.safetyStock === {units}).length === 21"
         )
     };
@@ -154,7 +163,7 @@ async fn a_large_store_loads_once_over_a_slow_link_that_breaks_and_then_costs_on
         println!("{what}: {bytes} bytes");
         assert!(bytes <= limit, "{what}: {bytes} bytes");
     };
-    assert_cost("the first load", RELEASED_LOAD_BYTES / 8);
+    assert_cost("the first load", scaled(RELEASED_LOAD_BYTES) / 8);
 
     apply(&admin, safety_stocks(2)).await;
     copy_has(&phone, &is_whole(2)).await;

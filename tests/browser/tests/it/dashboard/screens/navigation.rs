@@ -3,8 +3,8 @@
 
 use holdfast_api::path_segment;
 use holdfast_browser_tests::axe_findings;
-use holdfast_kit::ADMIN_KEY;
 use holdfast_kit::scenario::unicode::{ids, longest_id};
+use holdfast_kit::{ADMIN_KEY, by_length};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -211,12 +211,13 @@ async fn the_item_screen_shows_a_consistent_balance_and_stays_live_across_a_rest
     assert!(!activity.contains("elsewhere"), "{activity}");
 }
 
-/// Checks the current screen's accessibility with axe-core in both colour themes. Also checks its width and the size of its touch
-/// targets.
+/// Checks the current screen's accessibility with axe-core, at full length in both colour themes. Also checks its width and the
+/// size of its touch targets.
 async fn audit(page: &StorePage, name: &str) {
     let browser = &page.browser;
     browser.until("all animations have finished", "document.getAnimations().length === 0").await;
-    for theme in ["light", "dark"] {
+    // The working day checks most of these screens in the light theme.
+    for theme in by_length(&["dark"][..], &["light", "dark"]) {
         browser.run(&format!("document.documentElement.dataset.theme = '{theme}';")).await;
         assert_eq!(axe_findings(browser).await, Vec::<Value>::new(), "{name}, {theme}");
     }

@@ -1,6 +1,8 @@
 //! Tests that the store view does not write wrong stock on a slow network: an action applies to what is on screen, and a large
 //! correction is shown first and can be undone.
 
+use std::time::Duration;
+
 use holdfast_kit::{Cluster, Http};
 use serde_json::json;
 
@@ -16,11 +18,12 @@ const ELSEWHERE: Item = Item(3);
 #[tokio::test]
 async fn with_a_second_of_delay_actions_follow_the_screen_and_large_corrections_can_be_undone() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
-    let Some(phone) = Phone::start(&cluster.endpoints(), ONE_SECOND, &[]).await else { return };
+    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
     let admin = cluster.leader_http().await;
     stock(&admin, &[22, 40, 32]).await;
     apply(&admin, [ELSEWHERE.catalog_entry()]).await;
     phone.enrol(&admin, "phone").await;
+    phone.link.set_round_trip(ONE_SECOND);
     count_at_once_after_a_scan(&phone, &admin).await;
     scan_while_saving(&phone, &admin).await;
     large_count(&phone, &admin).await;

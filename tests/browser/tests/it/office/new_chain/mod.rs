@@ -20,7 +20,7 @@ use super::sample::Sample;
 const STORES: [(&str, &str); 5] =
     [("MAD", "Madrid"), ("BCN", "Barcelona"), ("VLC", "Valencia"), ("SEV", "Sevilla"), ("BIO", "Bilbao")];
 const ITEMS: u32 = 1500;
-/// What every store has of every item after the opening.
+/// What every store has of each of its items after the opening.
 const OPENING_UNITS: i64 = 20;
 const SUPPLIER: &str = "Cerámicas del Norte";
 

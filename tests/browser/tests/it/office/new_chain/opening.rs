@@ -1,7 +1,9 @@
 //! Signs in, adds the stores and uploads their opening stock.
 
 use std::fmt::Write;
+use std::ops::RangeInclusive;
 
+use holdfast_kit::by_length;
 use serde_json::json;
 
 use super::{Chain, ITEMS, OPENING_UNITS, STORES, SUPPLIER, cost_cents, item_id, item_name};
@@ -33,17 +35,29 @@ pub async fn run(Chain { desk, cluster }: &Chain) {
     desk.sees(".o-banner[data-state=good]", "").await;
 
     let stores = cluster.get("/inventory").await;
-    let rows =
-        Vec::from_iter(stores["stores"].as_array().unwrap().iter().map(|store| store["rows"].as_u64()));
-    assert_eq!(rows, [Some(ITEMS.into()); STORES.len()]);
+    let stores = stores["stores"].as_array().unwrap();
+    assert_eq!(stores.len(), STORES.len());
+    for store in stores {
+        assert_eq!(store["rows"], items_of(store["storeId"].as_str().unwrap()).count(), "{store}");
+    }
     assert_eq!(cluster.on_hand("BIO", &item_id(ITEMS)).await, OPENING_UNITS);
     assert_eq!(cluster.get("/catalog/K-0007").await["cost"]["amountMinor"], cost_cents(7));
+}
+
+/// The numbers of the items that a store opens with. Only Madrid's stocktake and Bilbao's lists need more than a page of them.
+fn items_of(store: &str) -> RangeInclusive<u32> {
+    let used = match store {
+        "BCN" | "VLC" => 501..=510,
+        "SEV" => 1201..=1210,
+        _ => 1..=ITEMS,
+    };
+    by_length(used, 1..=ITEMS)
 }
 
 fn stock_file() -> String {
     let mut file = "Tienda;SKU;Nombre;Cantidad;Categoría;Proveedor;Coste;Moneda\n".to_owned();
     for (store, _) in STORES {
-        for number in 1..=ITEMS {
+        for number in items_of(store) {
             let item = format!("{};{}", item_id(number), item_name(number));
             let category = if number % 3 == 1 { "Mesa" } else { "Cocina" };
             let cost = format!("{},{}", cost_cents(number) / 100, cost_cents(number) % 100);
