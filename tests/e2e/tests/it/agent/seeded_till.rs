@@ -7,7 +7,7 @@
 use std::time::{Duration, Instant};
 
 use holdfast_kit::scenario::store::{OPENING, Store, now_ms, time, until};
-use holdfast_kit::{Engine, TillDatabase, WAIT_LIMIT};
+use holdfast_kit::{Engine, TillDatabase, WAIT_LIMIT, by_length};
 use reqwest::Method;
 use serde_json::json;
 use uuid::Uuid;
@@ -18,7 +18,7 @@ use super::write_back::{WRITE_BACK, collect, paid_order};
 /// Each item, and how many of Holdfast's units make one of the till's.
 const ITEMS: [(&str, f64); 3] = [("A", 1.0), ("B", 1.0), ("CHEESE", 1000.0)];
 const HOUR_MS: i64 = 3_600_000;
-const STEPS: usize = 96;
+const STEP_KINDS: usize = 16;
 
 struct Receipt {
     id: Uuid,
@@ -242,10 +242,11 @@ async fn trade_on(engine: Engine) {
     shop.until_all_agree().await;
 
     until(&shop.store.centre, "/stores/S1", |status| status["agreesSince"].is_string()).await;
-    let mut kinds = Vec::from_iter((0..STEPS).map(|step| step % 16));
+    let steps = STEP_KINDS * by_length(2, 6);
+    let mut kinds = Vec::from_iter((0..steps).map(|step| step % STEP_KINDS));
     shop.random.shuffle(&mut kinds);
     for (step, kind) in kinds.into_iter().enumerate() {
-        if step == STEPS / 2 {
+        if step == steps / 2 {
             shop.till
                 .execute(&format!("DELETE FROM receipts WHERE opened_at < '{}'", sql_time(48 * HOUR_MS)))
                 .await;

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use holdfast_kit::{Cluster, Http, eventually};
+use holdfast_kit::{Cluster, Http, by_length, eventually};
 use serde_json::{Value, json};
 
 /// Rows per batch. About a dozen batches grow the log enough to trigger the next snapshot.
@@ -42,7 +42,7 @@ async fn a_node_killed_during_snapshots_keeps_every_acknowledged_write() {
     let mut cluster = Cluster::start_on_disk(1, &["--snapshot-min-log-mib", "1"]).await;
     let http = cluster.http(0);
     let acknowledged = AtomicU64::new(0);
-    for more in BATCHES_BEFORE_KILL {
+    for more in BATCHES_BEFORE_KILL.into_iter().take(by_length(3, 5)) {
         let enough = acknowledged.load(Ordering::SeqCst) + more;
         let kill = async {
             eventually("enough batches are acknowledged", || async {

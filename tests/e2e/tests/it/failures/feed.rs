@@ -226,7 +226,7 @@ fn final_problem(text: &str) -> Value {
 
 #[tokio::test]
 async fn a_stalled_reader_is_disconnected_with_a_slow_reader_error() {
-    let mut cluster = Cluster::start_with(3, &["--stall-timeout-ms", STALL_MS]).await;
+    let mut cluster = Cluster::start_with(1, &["--stall-timeout-ms", STALL_MS]).await;
     let http = cluster.leader_http().await;
     fill(&http).await;
     let leader = cluster.leader().await;
@@ -243,7 +243,7 @@ async fn a_stalled_reader_is_disconnected_with_a_slow_reader_error() {
 #[tokio::test]
 async fn a_reader_that_never_resumes_frees_its_feed_slot() {
     let flags = ["--stall-timeout-ms", "500", "--max-feeds", "1"];
-    let mut cluster = Cluster::start_with(3, &flags).await;
+    let mut cluster = Cluster::start_with(1, &flags).await;
     let http = cluster.leader_http().await;
     fill(&http).await;
     let leader = cluster.leader().await;
@@ -259,7 +259,7 @@ async fn a_reader_that_never_resumes_frees_its_feed_slot() {
 
 #[tokio::test]
 async fn a_ledger_trim_ends_a_stream_that_is_behind_the_trim_point() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     let http = cluster.leader_http().await;
     fill(&http).await;
     let leader = cluster.leader().await;

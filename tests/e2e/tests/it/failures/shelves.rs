@@ -319,9 +319,12 @@ async fn deliver(sync: &Http, reports: &[Report], shop: &mut Shop) {
     }
 }
 
-#[tokio::test]
-async fn balances_match_the_simulated_shelves_after_late_reports_and_leader_kills() {
-    run_day(DAY).await;
+/// The day with online orders has late reports and leader kills too.
+mod full_length {
+    #[tokio::test]
+    async fn balances_match_the_simulated_shelves_after_late_reports_and_leader_kills() {
+        super::run_day(super::DAY).await;
+    }
 }
 
 #[tokio::test]

@@ -119,18 +119,11 @@ async fn status_field(http: &Http, name: &str) -> u64 {
     http.get("/cluster").await.expect(200).body[name].as_u64().expect("a number")
 }
 
-async fn assert_transfer_restarts(target: KillTarget) {
+#[tokio::test]
+async fn a_snapshot_transfer_restarts_after_its_receiver_or_its_sender_is_killed() {
     let mut fixture = Fixture::start().await;
-    fixture.interrupt_transfer(target).await;
+    for target in [KillTarget::Receiver, KillTarget::Sender] {
+        fixture.interrupt_transfer(target).await;
+    }
     fixture.cluster.audit().await;
-}
-
-#[tokio::test]
-async fn a_snapshot_transfer_restarts_after_the_receiver_is_killed() {
-    assert_transfer_restarts(KillTarget::Receiver).await;
-}
-
-#[tokio::test]
-async fn the_next_leader_resends_a_snapshot_after_the_sender_is_killed() {
-    assert_transfer_restarts(KillTarget::Sender).await;
 }

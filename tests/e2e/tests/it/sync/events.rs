@@ -1,7 +1,7 @@
 //! Store events apply exactly once despite duplicates, reordering and interrupted requests. An event that cannot be applied becomes
 //! a dead letter.
 
-use holdfast_kit::{Cluster, Http, Sync, eventually};
+use holdfast_kit::{Cluster, Http, Sync, by_length, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt;
@@ -46,7 +46,7 @@ fn statuses(body: &Value) -> Vec<String> {
 
 #[tokio::test]
 async fn a_maximum_size_request_of_invalid_events_is_fully_dead_lettered() {
-    let fixture = start(3).await;
+    let fixture = start(by_length(1, 3)).await;
     let events: Vec<Value> =
         (0..10_000).map(|number| fixture.event(&format!("e{number}"), "SALE", &json!({}))).collect();
     let body = fixture.sync.http().post("/stores/S1/events", json!(events)).await.expect(207).body;

@@ -4,18 +4,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use holdfast_kit::{Behaviour, Cluster, Http, Mirror, Receiver, Stream, Sync, binary, eventually};
+use holdfast_kit::{Behaviour, Cluster, Http, Mirror, Receiver, Stream, Sync, binary, by_length, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;
 
-/// How many times the service is killed. Set `HOLDFAST_SYNC_KILLS=50` for a longer run.
-const KILLS: u32 = 12;
 /// Baskets to replay per kill, chosen so that the replay lasts about as long as the kills.
 const BASKETS_PER_KILL: u32 = 40;
 
+/// How many times the service is killed. Set `HOLDFAST_SYNC_KILLS=50` for a longer run.
 fn kills() -> u32 {
-    std::env::var("HOLDFAST_SYNC_KILLS").ok().and_then(|text| text.parse().ok()).unwrap_or(KILLS)
+    std::env::var("HOLDFAST_SYNC_KILLS").ok().and_then(|text| text.parse().ok()).unwrap_or(by_length(6, 12))
 }
 
 async fn create(http: &Http, store: &str, item: &str, available: u64) {

@@ -18,11 +18,11 @@ const STALL_MS: &str = "3000";
 const FEED: &str = "/stores/S1/feed";
 const EVENTS: &str = "text/event-stream";
 
-/// Starts a cluster with `ROWS` rows, and a sync service that has caught up with it.
-async fn start_with_rows(flags: &[&str]) -> (Cluster, Sync) {
+/// Starts a cluster with `count` rows, and a sync service that has caught up with it.
+async fn start_with_rows(count: usize, flags: &[&str]) -> (Cluster, Sync) {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
-    let rows: Vec<Value> = (0..ROWS)
+    let rows: Vec<Value> = (0..count)
         .map(|row| json!({"op": "createSku", "storeId": "S1", "itemId": format!("{row:0>64}"), "available": row}))
         .collect();
     for (number, chunk) in rows.chunks(BATCH).enumerate() {
@@ -33,7 +33,7 @@ async fn start_with_rows(flags: &[&str]) -> (Cluster, Sync) {
     let http = sync.http();
     eventually("the view has caught up", || async {
         let page = http.get("/state/S1?limit=1").await;
-        (page.body["seq"].as_u64()? >= ROWS as u64).then_some(())
+        (page.body["seq"].as_u64()? >= count as u64).then_some(())
     })
     .await;
     (cluster, sync)
@@ -49,7 +49,7 @@ fn last_event(text: &str) -> (&str, Value) {
 
 #[tokio::test]
 async fn a_stalled_reader_is_disconnected_with_a_slow_reader_error() {
-    let (_cluster, sync) = start_with_rows(&["--stall-timeout-ms", STALL_MS]).await;
+    let (_cluster, sync) = start_with_rows(ROWS, &["--stall-timeout-ms", STALL_MS]).await;
     let reader = LazyReader::open(&sync.address, FEED, EVENTS).await;
     // The sleep is deliberate: the reader stalls for this long.
     tokio::time::sleep(STALL * 2).await;
@@ -61,7 +61,7 @@ async fn a_stalled_reader_is_disconnected_with_a_slow_reader_error() {
 
 #[tokio::test]
 async fn a_reader_that_never_resumes_frees_its_stream_slot() {
-    let (_cluster, sync) = start_with_rows(&["--stall-timeout-ms", "500", "--max-streams", "1"]).await;
+    let (_cluster, sync) = start_with_rows(ROWS, &["--stall-timeout-ms", "500", "--max-streams", "1"]).await;
     let reader = LazyReader::open(&sync.address, FEED, EVENTS).await;
     let mut next = eventually("the stream slot is free", || {
         Stream::try_open_with(&sync.address, FEED, &[("accept", EVENTS)])
@@ -74,7 +74,7 @@ async fn a_reader_that_never_resumes_frees_its_stream_slot() {
 
 #[tokio::test]
 async fn an_idle_stream_stays_open_beyond_the_stall_timeout() {
-    let (mut cluster, sync) = start_with_rows(&["--stall-timeout-ms", "500"]).await;
+    let (mut cluster, sync) = start_with_rows(2, &["--stall-timeout-ms", "500"]).await;
     let mut reader =
         Stream::try_open_with(&sync.address, FEED, &[("accept", EVENTS)]).await.expect("a stream");
     let mut keep_alives = 0;

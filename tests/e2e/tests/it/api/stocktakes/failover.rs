@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use holdfast_kit::{Cluster, Link, eventually};
+use holdfast_kit::{Cluster, Link, by_length, eventually};
 use serde_json::{Value, json};
 
 use super::{all_pages, create_rows, open, posted};
 
-const ROWS: u64 = 50_000;
 const ON_THE_BOOKS: u64 = 20;
 
 /// Replication stalls after this many bytes. They hold several log entries of counts, but fewer than 8,000 counts.
@@ -56,16 +55,17 @@ const fn shelf(number: u64) -> u64 {
 }
 
 #[tokio::test]
-async fn a_stocktake_of_50_000_rows_is_posted_once_through_a_leader_kill() {
+async fn a_large_stocktake_is_posted_once_through_a_leader_kill() {
+    let size: u64 = by_length(10_000, 50_000);
     let mut cluster = Cluster::prepare(3, &[]);
     let links = cluster.start_behind_links().await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
     let (http, survivor) = (cluster.http(leader), cluster.http(follower));
-    create_rows(&http, (0..ROWS).map(|number| (item(number), ON_THE_BOOKS))).await;
+    create_rows(&http, (0..size).map(|number| (item(number), ON_THE_BOOKS))).await;
     let path = open(&http).await;
     let tally =
         |number| json!({"tallyId": format!("t{number}"), "itemId": item(number), "qty": shelf(number)});
-    let tallies: Vec<Value> = (0..ROWS).filter(|&number| shelf(number) > 0).map(tally).collect();
+    let tallies: Vec<Value> = (0..size).filter(|&number| shelf(number) > 0).map(tally).collect();
     for (position, tallies) in tallies.chunks(1000).enumerate() {
         cluster
             .write(leader, &format!("{path}/tallies"), &format!("tallies-{position}"), &json!(tallies))
@@ -79,26 +79,26 @@ async fn a_stocktake_of_50_000_rows_is_posted_once_through_a_leader_kill() {
             cluster.write(follower, &sale, &item(number), &json!({"qty": 1})).await.expect(200);
         }
     };
-    sell(&cluster, 0..ROWS / 2).await;
+    sell(&cluster, 0..size / 2).await;
 
     // The client is gone when the leader dies, and nobody repeats its request.
     let (started, post) = (Instant::now(), format!("{path}/post"));
     let post = || tokio::spawn(async move { http.post(&post, json!({"uncounted": "ZERO"})).await });
     kill_leader_while_posting(&mut cluster, &links, &path, post).await.abort();
-    sell(&cluster, ROWS / 2..ROWS).await;
+    sell(&cluster, size / 2..size).await;
     let result = posted(&survivor, &path).await;
-    println!("posted {ROWS} counts after {:.1?}", started.elapsed());
-    assert_eq!((&result["bookedItems"], &result["failedItems"]), (&json!(ROWS), &json!(0)));
+    println!("posted {size} counts after {:.1?}", started.elapsed());
+    assert_eq!((&result["bookedItems"], &result["failedItems"]), (&json!(size), &json!(0)));
 
     let rows = all_pages(&survivor, "/inventory/S1/items?limit=5000", "rows").await;
-    assert_eq!(rows.len() as u64, ROWS);
+    assert_eq!(rows.len() as u64, size);
     for (number, row) in (0..).zip(&rows) {
         assert_eq!(row["onHand"], shelf(number) - u64::from(is_sold(number)), "{row}");
     }
     let mut movements = all_pages(&survivor, "/movements?limit=5000", "movements").await;
     movements.retain(|movement| movement["kind"] == "COUNTED");
     let items: BTreeSet<&str> = movements.iter().map(|count| count["itemId"].as_str().unwrap()).collect();
-    assert_eq!((movements.len() as u64, items.len() as u64), (ROWS, ROWS));
+    assert_eq!((movements.len() as u64, items.len() as u64), (size, size));
     cluster.start_node(leader);
     cluster.equal_digests().await;
     cluster.audit().await;

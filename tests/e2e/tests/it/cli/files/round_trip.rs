@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
+use holdfast_kit::by_length;
 use holdfast_kit::scenario::requests::put;
 use serde_json::json;
 
@@ -10,7 +11,6 @@ use super::edited_exports::Sheet;
 use super::import_export::Fixture;
 use crate::cli::support::text_of;
 
-const SEEDS: u64 = 12;
 const ITEMS: [&str; 8] = ["A", "B", "C", "D", "007", "0042", "ñandú", "x;y"];
 const FIELDS: [&str; 4] = ["onHand", "safetyStock", "backorderLimit", "lowStockAt"];
 
@@ -85,7 +85,7 @@ impl Day<'_> {
 #[tokio::test]
 async fn an_edited_export_and_its_undo_keep_all_trade() {
     let shop = Fixture::start().await;
-    let seeds = std::env::var("HOLDFAST_FILE_SEEDS").map_or(SEEDS, |count| count.parse().unwrap());
+    let seeds = std::env::var("HOLDFAST_FILE_SEEDS").map_or(by_length(3, 12), |count| count.parse().unwrap());
     for seed in 0..seeds {
         let (store, mut rng) = (format!("seed{seed}"), Rng::with_seed(seed));
         let shelf = Shelf::from(ITEMS.map(|item| (item, [rng.i64(-5..50), 0, 0, 0])));
