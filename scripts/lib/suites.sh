@@ -15,7 +15,7 @@ install_tools_of() {
       install_tools_of sdks
       ;;
     e2e) $system curl ip mariadbd postgres; quietly $tool moto; quietly $tool promtool ;;
-    browser) $system chromedriver nginx; quietly $tool axe ;;
+    browser) $system chromedriver chromium-headless-shell nginx; quietly $tool axe ;;
     brokers) $system kcat nats-server rabbitmq-server ;;
     chaos) $system ip libfaketime ;;
     sdks) $system curl javac mvn; for language in typescript python java; do quietly "scripts/sdk-$language" install; done ;;
