@@ -149,6 +149,17 @@ run_tests() {
   fi
 }
 
+# These need their whole length to reach every case, which takes minutes in the quick build.
+long_default_tests=(lists::generated:: archive::twin:: sequences_reach_every_outcome _takes_at_most_ the_files_stop_growing)
+
+run_default_tests() {
+  local test skips=()
+  if [ "$profile" = dev ]; then
+    for test in "${long_default_tests[@]}"; do skips+=(--skip "$test"); done
+  fi
+  run_tests "${default_packages[@]}" --tests -- ${skips[@]+"${skips[@]}"}
+}
+
 # Runs the Rust tests of one suite as a step of its own.
 run_rust_tests_of() {
   local package packages=(--package holdfast-workspace-hack) filter=()

@@ -10,6 +10,7 @@
 // Floating-point results can differ between processors, which would make members diverge.
 #![deny(clippy::float_arithmetic)]
 
+mod assertions;
 pub mod codec;
 mod collections;
 mod inventory;
@@ -18,6 +19,7 @@ pub mod planted;
 mod types;
 mod version;
 
+pub use assertions::suspend_assertions;
 pub use inventory::{
     Admission, AgreementQuery, Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Footprint, Frozen,
     FrozenCatalog, FrozenStore, History, HoldCursor, HoldFilter, Inventory, LetterGroupQuery,

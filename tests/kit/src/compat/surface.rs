@@ -16,6 +16,11 @@ const SERVICES: [&str; 3] = ["node", "order", "sync"];
 const FACTS: &str = "surface.txt";
 const REQUIRED: &str = "required-arguments.json";
 
+/// The quick build of `scripts/test` has no brokers, and so no metrics of sinks. Every other build must have them.
+fn has_brokers() -> bool {
+    std::env::var_os("HOLDFAST_QUICK_BUILD").is_none()
+}
+
 /// Everything that a program written against a build may rely on, apart from the Rust API.
 #[derive(Clone, Default)]
 pub struct Surface {
@@ -80,8 +85,9 @@ impl Surface {
     /// Lists the parts of the `released` interfaces that this build has removed or changed incompatibly.
     #[must_use]
     pub fn breaking_changes(&self, released: &Self) -> Vec<String> {
-        let mut changes =
-            Vec::from_iter(released.facts.difference(&self.facts).map(|fact| format!("removed: {fact}")));
+        let is_built = |fact: &&String| has_brokers() || !fact.starts_with("metric sync holdfast_sync_sink_");
+        let removed = released.facts.difference(&self.facts).filter(is_built);
+        let mut changes = Vec::from_iter(removed.map(|fact| format!("removed: {fact}")));
         for (command, before) in &released.required {
             if let Some(now) = self.required.get(command).filter(|now| *now > before) {
                 changes.push(format!("{command} requires {now} arguments instead of {before}"));
@@ -106,8 +112,8 @@ impl Surface {
         let mut order = OrderService::prepare(&cluster, &[]);
         // The sync service exports its broker metrics only if `--sink` is set. The broker need not exist, and nothing listens at this
         // address.
-        let mut sync =
-            Sync::prepare(&cluster, &["--sink", &format!("nats://{}:4222/holdfast", own_address())]);
+        let sink = ["--sink", &format!("nats://{}:4222/holdfast", own_address())];
+        let mut sync = Sync::prepare(&cluster, if has_brokers() { &sink } else { &[] });
         for service in [&mut *order, &mut *sync] {
             service.run_from(bin);
             service.run();

@@ -53,9 +53,6 @@ const MAX_NAME_BYTES: usize = 200;
 /// # Errors
 /// Fails if a URL is invalid, a file cannot be used, or two sinks would share a cursor. The error never contains credentials.
 pub fn parse_all(urls: &[String], ca: Option<&Path>) -> Result<Vec<Target>, String> {
-    if !cfg!(feature = "brokers") && !urls.is_empty() {
-        return Err("a sink needs the Cargo feature `brokers`, which this build lacks; install Holdfast with its default features".to_owned());
-    }
     let mut targets: Vec<Target> = Vec::new();
     for url in urls {
         let mut target: Target = url
@@ -72,6 +69,9 @@ pub fn parse_all(urls: &[String], ca: Option<&Path>) -> Result<Vec<Target>, Stri
             ));
         }
         targets.push(target);
+    }
+    if !cfg!(feature = "brokers") && !urls.is_empty() {
+        return Err("a sink needs the Cargo feature `brokers`, which this build lacks; install Holdfast with its default features".to_owned());
     }
     Ok(targets)
 }

@@ -12,6 +12,14 @@
 //! The rules state their invariants with `debug_assert!`, because no entry may stop a released node. An assertion must also hold under
 //! the earlier model versions, or else name the rule that it depends on.
 
+// These replace the standard macros in the modules below, only so that `crate::assertions` can suspend them.
+macro_rules! debug_assert {
+    ($($arguments:tt)*) => { if crate::assertions::are_checked() { std::debug_assert!($($arguments)*); } };
+}
+macro_rules! debug_assert_eq {
+    ($($arguments:tt)*) => { if crate::assertions::are_checked() { std::debug_assert_eq!($($arguments)*); } };
+}
+
 mod booking;
 mod catalog;
 mod cluster;

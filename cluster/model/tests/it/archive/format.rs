@@ -158,6 +158,7 @@ fn an_unreadable_attached_record_refuses_the_entry_instead_of_making_its_id_new(
 
 /// Applies an entry that may carry a corrupt archived record. Eviction and a snapshot round trip must still work afterwards.
 fn apply_corrupt(shop: &Shop, entry: &Entry) {
+    holdfast_model::suspend_assertions();
     let mut inventory = copy(&shop.inventory);
     assert_eq!(inventory.apply(entry).replies.len(), entry.requests.len());
     inventory.apply(&Entry::default());

@@ -33,5 +33,5 @@ fn parquet_rows_are_read_with_their_nulls() {
 #[test]
 #[cfg(not(feature = "parquet"))]
 fn a_build_without_parquet_names_the_feature() {
-    assert_refused(b"PAR1\0\0\0\0PAR1", "Cargo feature `parquet`");
+    assert_refused(b"PAR1\x15\0\0\0PAR1", "Cargo feature `parquet`");
 }
