@@ -297,7 +297,7 @@ impl Inventory {
     }
 }
 
-/// What is true of a hold after every change, even within a command.
+/// The invariants of a hold, which hold after every change, even within a command.
 fn debug_assert_hold(hold: &Hold) {
     debug_assert!(
         hold.lines.iter().all(|line| line.is_consistent()),
@@ -314,7 +314,7 @@ fn debug_assert_hold(hold: &Hold) {
     );
 }
 
-/// What is true of a transfer after every change, even within a command.
+/// The invariants of a transfer, which hold after every change, even within a command.
 fn debug_assert_transfer(transfer: &Transfer) {
     debug_assert!(transfer.is_consistent(), "no more units end than were shipped: {transfer:?}");
     debug_assert!(transfer.excess() <= transfer.received, "an excess has been received: {transfer:?}");

@@ -162,7 +162,7 @@ impl Inventory {
         Ok(report)
     }
 
-    /// The goods for which an event stands, whoever has booked them.
+    /// The goods for which an event stands, under any report.
     pub(in crate::inventory::commands) fn reported_goods(
         &self,
         event: &TrackedEvent,

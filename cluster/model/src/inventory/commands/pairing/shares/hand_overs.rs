@@ -7,7 +7,7 @@ use super::units::Units;
 use crate::ItemId;
 use crate::inventory::tables::reports::{Act, FiledReport};
 
-/// What a tally needs to know about an order.
+/// The state of an order that a tally reads.
 #[derive(Default)]
 pub struct OrderLines {
     /// The units that are open or fulfilled.

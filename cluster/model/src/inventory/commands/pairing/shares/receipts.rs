@@ -5,7 +5,7 @@ use crate::RowKey;
 use crate::inventory::tables::arrivals::SAME_ARRIVAL_MS;
 use crate::inventory::tables::reports::{Act, FiledReport};
 
-/// What a tally needs to know about a transfer or an expected delivery.
+/// The state of a transfer or an expected delivery that a tally reads.
 pub struct DeliveryLine {
     pub destination: RowKey,
     pub expected: u64,
@@ -35,7 +35,7 @@ pub fn tally_receipts(reports: &[FiledReport], delivery: &DeliveryLine) -> Talli
     tallies
 }
 
-/// What one of several deliveries can take of a receipt.
+/// The units of a receipt that one of several deliveries can take.
 pub struct Vacancy {
     pub expected: u64,
     pub booked: u64,
