@@ -162,7 +162,7 @@ impl Inventory {
         Ok(report)
     }
 
-    /// The goods for which an event stands, under any report.
+    /// The goods for which an event stands, whichever report has booked them.
     pub(in crate::inventory::commands) fn reported_goods(
         &self,
         event: &TrackedEvent,

@@ -79,7 +79,7 @@ pub fn booked_returns(returns: &Tallies, final_id: FinalId<'_>) -> BTreeMap<Item
     by_item
 }
 
-/// The rows that the goods of one report have come back to, under any report.
+/// The rows that the goods of one report have come back to, whichever report has booked them.
 pub fn returned_to(returns: &Tallies, position: usize) -> Units {
     let mut units = Units::default();
     for (row, tally) in returns {

@@ -55,7 +55,7 @@ pub fn claims_of(reports: &[FiledReport], is_selected: impl Fn(&FiledReport) -> 
     claims
 }
 
-/// What a tally needs to know about its line.
+/// The state of the line that a tally reads.
 #[derive(Clone, Copy, Default)]
 pub struct DocumentLine<'a> {
     pub act: Act,
