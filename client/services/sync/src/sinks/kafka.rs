@@ -24,7 +24,6 @@ use tokio::time::{Instant, sleep_until};
 
 use self::leaders::Leader;
 use super::backoff::Backoff;
-use super::partitioner::Partitioner;
 use super::sink::{Message, Sink};
 use super::status::SinkStatus;
 use super::target::Target;
