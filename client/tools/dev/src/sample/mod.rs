@@ -32,6 +32,8 @@ use super::welcome::dev_command;
 
 const HOUR_MS: i64 = 3_600_000;
 const DAY_MS: i64 = 24 * HOUR_MS;
+/// On a busy machine, the leader of an unoptimised build can change during a load.
+const LOAD_ATTEMPTS: u32 = 3;
 
 /// Records that a cluster has been given the sample.
 #[derive(Serialize, Deserialize)]
@@ -67,6 +69,22 @@ pub async fn is_loaded(layout: &Layout) -> Result<bool, Failure> {
 
 /// Loads the sample into an empty cluster, or finishes loading it.
 pub async fn load(layout: &Layout, out: &Output) -> CliResult {
+    let mut result = load_once(layout, out).await;
+    for _ in 1..LOAD_ATTEMPTS {
+        let Err(Failure::Sdk(error)) = &result else { return result };
+        out.note(&format!("loading was interrupted, and continues: {error}"));
+        result = load_once(layout, out).await;
+    }
+    if matches!(result, Err(Failure::Sdk(_))) {
+        out.note(&format!(
+            "the cluster is still running with a part of the sample; load the rest with: {}",
+            dev_command(layout, "up --sample")
+        ));
+    }
+    result
+}
+
+async fn load_once(layout: &Layout, out: &Output) -> CliResult {
     let callers = Callers::new(layout)?;
     let refuse = |why: &str| {
         Failure::Check(format!(
