@@ -6,8 +6,7 @@ mod bucket;
 #[cfg(not(feature = "s3"))]
 mod bucket {
     pub fn open(_: &str) -> object_store::Result<object_store::memory::InMemory> {
-        let cause = "a bucket needs the Cargo feature `s3`, which this build lacks; install Holdfast with its default features";
-        Err(object_store::Error::Generic { store: "S3", source: cause.into() })
+        unreachable!("`Repository::check_support` has refused the bucket")
     }
 
     pub const fn is_full(_: &object_store::Error) -> bool {

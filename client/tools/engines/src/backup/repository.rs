@@ -56,9 +56,20 @@ pub struct LocalFiles {
 }
 
 impl Repository {
+    /// Fails if this build can never open the repository.
+    pub fn check_support(text: &str) -> CliResult {
+        if text.starts_with(S3_SCHEME) && !cfg!(feature = "s3") {
+            return Err(Failure::Usage(format!(
+                "{text}: a bucket needs the Cargo feature `s3`, which this build lacks; install Holdfast with its default features"
+            )));
+        }
+        Ok(())
+    }
+
     /// Opens `s3://BUCKET/PREFIX` or a directory. The directory is never created, because its absence may mean that a disk is not
     /// mounted.
     pub fn open(text: &str) -> Result<Self, Failure> {
+        Self::check_support(text)?;
         let failed = |error: object_store::Error| Failure::Usage(format!("{text}: {error}"));
         let (store, dir): (Arc<dyn ObjectStore>, _) = if text.starts_with(S3_SCHEME) {
             (Arc::new(bucket::open(text).map_err(failed)?), None)

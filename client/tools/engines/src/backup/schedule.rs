@@ -53,6 +53,8 @@ impl ScheduleOptions {
     }
 
     async fn execute(self, client: &Client, out: &Output) -> CliResult {
+        // Every later failure is retried.
+        Repository::check_support(&self.to)?;
         let unheard =
             |error: std::io::Error| Failure::Usage(format!("cannot install the signal handlers: {error}"));
         let mut interrupt = signal(SignalKind::interrupt()).map_err(unheard)?;
