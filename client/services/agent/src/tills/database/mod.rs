@@ -1,6 +1,6 @@
 //! One interface to a till's database: SQLite, PostgreSQL, MySQL or MariaDB, or the output of a command.
 
-#![cfg_attr(not(feature = "till-databases"), allow(dead_code))]
+#![cfg_attr(not(feature = "till-databases"), allow(dead_code, clippy::large_enum_variant))]
 
 pub mod command;
 #[cfg(feature = "till-databases")]
