@@ -2,8 +2,8 @@
 // The minor units of currencies, in which the cluster keeps amounts of money.
 
 /**
- * The ISO 4217 currencies whose minor unit is not a hundredth, as in client/tools/files/src/money.rs. Browsers show fewer decimals for some,
- * such as the Colombian peso.
+ * The ISO 4217 currencies whose minor unit is not a hundredth, as in client/tools/files/src/money.rs. Browsers show fewer decimals for
+ * some, such as the Colombian peso.
  * @type {[decimals: number, codes: string][]}
  */
 const DECIMALS = [
