@@ -300,7 +300,7 @@ impl Inventory {
             .or_else(|| self.catalog.find_code(code).map(|(entry, qty)| (entry.item(), qty)))
     }
 
-    /// What a kit consisted of before each of its recent changes.
+    /// A kit's components before each of its recent changes.
     pub(in crate::inventory) fn past_kits(&self, item: &ItemId) -> &[(UtcMillis, Components)] {
         if self.recent.weight(Class::Catalog) > 0 { self.recent.past_kits().list(item) } else { &[] }
     }

@@ -11,7 +11,7 @@ use crate::{
     spelling_key,
 };
 
-/// What a key is the hash of. The position of each variant and its fields are part of the storage format.
+/// The input of a key's hash. The position of each variant and its fields are part of the storage format.
 #[derive(Serialize)]
 pub(super) enum HashedKey<'a> {
     Code(&'a str),

@@ -1,4 +1,4 @@
-//! What the state remembers so that a late report gets the result that it would have had on time. Each record ends with the event
+//! Recent history, which gives a late report the result that it would have had on time. Each record ends with the event
 //! window, or earlier if it is the oldest of a class that is over its limit.
 //!
 //! All records share one storage, which snapshots, the digest and the undo log see. The rules see only the [`typed`] tables over it, as

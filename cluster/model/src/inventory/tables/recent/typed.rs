@@ -52,9 +52,9 @@ tables! {
 
     // The catalog.
 
-    /// What a code stood for until each time, oldest first.
+    /// A code's earlier items, each with its end time, oldest first.
     past_codes<'k>(&'k str) -> Vec<(UtcMillis, (ItemId, Quantity))> = Code, |code| HashedKey::Code(code).hash();
-    /// What a kit consisted of until each time, oldest first.
+    /// A kit's earlier components, each with their end time, oldest first.
     past_kits<'k>(&'k ItemId) -> Vec<(UtcMillis, Components)> = Kit, |kit| HashedKey::Kit(kit).hash();
     /// By its store and item, a row that a merge has removed.
     merges<'k>((&'k StoreId, &'k ItemId)) -> MergedRow = Merge, |(store, item)| HashedKey::Merge(store, item).hash();
@@ -148,7 +148,7 @@ tagged! {
     }
 }
 
-/// What late reports need to know about a row that a merge has removed.
+/// The history of a row that a merge has removed, kept for late reports.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MergedRow {
     /// When the row was merged, in the form that orders it with counts.

@@ -13,7 +13,7 @@ use crate::dashboard::store_phone::{Item, Phone, STORE, announce, apply, order, 
 
 const COLA: Item = Item(0);
 const TEA: Item = Item(1);
-/// What the page of release 0.3 loads for 30,000 rows: 10 MB of rows and 3.7 MB of names.
+/// The bytes that the page of release 0.3 loads for 30,000 rows: 10 MB of rows and 3.7 MB of names.
 const RELEASED_LOAD_BYTES: u64 = 13_700_000;
 const FEW_KILOBYTES: u64 = 4000;
 const NEXT_MORNING: &str = "{ const now = Date.now; Date.now = () => now() + 14 * 3600 * 1000; }";
