@@ -162,4 +162,24 @@ mod tests {
         assert_eq!(failures.map(|text| retries.is_new(text)), [true, false, true, true]);
         assert_eq!([retries.next_backoff(), retries.next_backoff()], [INITIAL_BACKOFF, 2 * INITIAL_BACKOFF]);
     }
+
+    #[cfg(not(feature = "s3"))]
+    #[tokio::test(start_paused = true)]
+    async fn a_build_without_s3_refuses_a_bucket_instead_of_retrying() {
+        let day = Duration::from_secs(86_400);
+        let options = ScheduleOptions {
+            to: "s3://backups/chain".to_owned(),
+            every: day,
+            full_every: day,
+            self_contained: false,
+            keep: day,
+            accept_data_loss: false,
+            node: None,
+            compression: Compression { no_compress: false },
+        };
+        let client = Client::new(["127.0.0.1:1"], holdfast_sdk::Options::default()).unwrap();
+        let out = Output::new(crate::output::Format::Json);
+        let result = tokio::time::timeout(INITIAL_BACKOFF, options.run(&client, &out)).await;
+        assert!(matches!(&result, Ok(Err(Failure::Usage(text))) if text.contains("`s3`")), "{result:?}");
+    }
 }

@@ -364,6 +364,41 @@ fn quoted_env(install: &Install) -> String {
     format!("'{}'", install.path(".holdfast/env").display().to_string().replace('\'', r"'\''"))
 }
 
+/// Stops a process until it is dropped.
+struct Paused(String);
+
+impl Paused {
+    fn new(pid: &Value) -> Self {
+        succeeds(Command::new("kill").args(["-STOP", &pid.to_string()]));
+        Self(pid.to_string())
+    }
+}
+
+impl Drop for Paused {
+    fn drop(&mut self) {
+        _ = Command::new("kill").args(["-CONT", &self.0]).status();
+    }
+}
+
+#[tokio::test]
+async fn the_sample_resumes_its_load_after_the_cluster_stalls() {
+    let install = Install::new(&PROGRAMS);
+    install.run("up --insecure --nodes 1 --base-port PORT");
+    let status = install.json("status");
+    let mut up = install.dev("up --insecure --sample");
+    let mut up = KillOnDrop(up.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap());
+    let mut notes = BufReader::new(up.0.stderr.take().unwrap()).lines().map(Result::unwrap);
+    assert!(notes.any(|note| note.contains("loading the sample chain")));
+
+    let node = Paused::new(&status["processes"][0]["pid"]);
+    assert!(notes.any(|note| note.contains("loading was interrupted")));
+    drop(node);
+    let rest = Vec::from_iter(notes);
+    assert!(up.0.wait().unwrap().success(), "{rest:?}");
+    let office = Http::new(&format!("127.0.0.1:{}", install.port + 4));
+    assert_sample_shows_head_office_work(&office).await;
+}
+
 #[tokio::test]
 async fn the_sample_is_never_added_to_other_data() {
     let install = Install::new(&PROGRAMS);
