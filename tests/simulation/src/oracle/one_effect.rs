@@ -81,15 +81,15 @@ impl OneEffect {
         entry: &Entry,
         applied: &Applied,
     ) -> Result<Vec<&'static str>, String> {
-        self.reversed.extend(applied.records.iter().filter_map(|record| match record {
+        let reversed = applied.records.iter().filter_map(|record| match record {
             Record::Order(event) if event.kind == OrderEventKind::Reversed => Some(event.order),
             // Units beyond the order's lines are booked on their row, and their reversal has no order event.
             Record::Movement(movement) if movement.reason_code() != Some(ReasonCode::Matched) => {
-                let original = movement.reversal()?.of;
-                self.parts.iter().find(|(seqs, _)| seqs.contains(&original)).map(|&(_, order)| order)
+                self.order_of_part(movement.reversal()?.of)
             }
             _ => None,
-        }));
+        });
+        self.reversed.extend(Vec::from_iter(reversed));
         let (mut retried, mut next_seq) = (Vec::new(), applied.records.first().map_or(Seq(0), Record::seq));
         for (request, reply) in entry.requests.iter().zip(&applied.replies) {
             let is_applied = reply.result.is_ok() && !reply.replayed;
@@ -106,6 +106,12 @@ impl OneEffect {
                     }
                     retried.push(id.kind());
                 }
+            }
+            // If another reporter has booked a report's units, its reversal writes no record at all.
+            if let Command::Reverse(reverse) = request.command.plain()
+                && is_applied
+            {
+                self.reversed.extend(self.order_of_part(reverse.seq));
             }
             // A won dispute emits a record only if it makes a refund due again.
             if let Some(chargeback) = reversed_chargeback(request).filter(|_| is_applied) {
@@ -125,6 +131,11 @@ impl OneEffect {
             next_seq = next_seq.max(reply.seq.next());
         }
         Ok(retried)
+    }
+
+    /// The order whose fulfillment or return wrote the record `seq`.
+    fn order_of_part(&self, seq: Seq) -> Option<OrderId> {
+        self.parts.iter().find(|(seqs, _)| seqs.contains(&seq)).map(|&(_, order)| order)
     }
 
     /// The request with which `id` first took effect. An idempotency key is ignored once it is older than the minimum dedup window; the
