@@ -47,6 +47,7 @@ pub use types::ledger::movement::{Cause, FactCause, Movement, MovementKind, Poli
 pub use types::ledger::record::{OrderEvent, OrderEventKind, Record};
 pub use types::ledger::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
 pub use types::ledger::run_change::{MAX_RUN_CHANGES, Recorded, RowSettings, RunChange, RunChangeView};
+pub use types::orders::checkout::{ExpectedLine, IfShort, RefundCause};
 pub use types::orders::fulfillment::{
     ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
     OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest, TaggedOrder,
@@ -128,5 +129,5 @@ pub use types::values::unit::{
 };
 pub use version::{
     ARCHIVE_VERSION, FULFILLMENT_VERSION, MODEL_VERSION, SHOP_FLOOR_VERSION, UNICODE_IDS_VERSION, VERSION_8,
-    VERSION_9,
+    VERSION_9, VERSION_10,
 };

@@ -75,6 +75,10 @@ pub enum Bug {
     RefundNotHeld,
     /// Planted bug: a book entry that has agreed never gets the movement that a late fact needs.
     AgreedCountStaysUnbooked,
+    /// Planted bug: a payment is accepted although a till has sold its goods, as in release 0.5.
+    PaidForGoodsThatAreGone,
+    /// Planted bug: carts and unpaid orders count against a payment on an oversold row, so it is refunded while its goods are there.
+    RefundedForGoodsThatAreThere,
 }
 
 impl Bug {

@@ -2,7 +2,10 @@
 
 /// The highest model version that this release supports. Version 2 adds API keys, and version 4 Unicode ids. `Rules` has the changes
 /// to existing commands, and [`crate::Properties::model_version`] the version that adds each command.
-pub const MODEL_VERSION: u32 = 9;
+pub const MODEL_VERSION: u32 = 10;
+
+/// The first model version of release 0.6.
+pub const VERSION_10: u32 = 10;
 
 /// The first model version of release 0.5.
 pub const VERSION_9: u32 = 9;
@@ -155,4 +158,10 @@ rules! {
     undo_follows_merges: 9,
     /// A delivery or a transfer creates the row of a catalog item in a store that exists.
     shipments_create_rows: 9,
+    /// Checkout and payment look for short lines, and an oversold row serves committed units before unpaid ones.
+    short_lines_checked: 10,
+    /// A payment that is due for a refund records why, and the dismissal of a held refund has an order event.
+    refunds_explained: 10,
+    /// A movement records its row's sellable quantity.
+    sellable_on_movements: 10,
 }

@@ -1,7 +1,7 @@
 //! Request bodies for holds, carts and blocks, and their conversion into commands.
 
 use holdfast_model::{
-    Command, HoldId, ItemId, Line, OrderAction, OrderId, Owner, Quantity, Reason, Reference, StoreId,
+    Command, HoldId, IfShort, ItemId, Line, OrderAction, OrderId, Owner, Quantity, Reason, Reference, StoreId,
 };
 
 use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
@@ -159,6 +159,10 @@ open_requests! {
         /// Whether the sale may take blocked units.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         force: bool,
+        /// What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+        /// `REFUSE` needs model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_short: Option<IfShort>,
     }
 
     /// Confirms a hold's line as sold. The store and item are in the path.
@@ -179,6 +183,10 @@ open_requests! {
         /// Whether the sale may take blocked units.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         force: bool,
+        /// What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+        /// `REFUSE` needs model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_short: Option<IfShort>,
     }
 
     /// Takes units off sale until they are released or written off. It is never refused for lack of stock.
@@ -304,6 +312,7 @@ impl HoldConfirmation {
     pub fn into_command(self, hold: HoldId) -> Command {
         let mut options = dated(self.occurred_at);
         options.force = self.force;
+        options.tagged.if_short = self.if_short.filter(|&it| it != IfShort::Accept);
         Command::Confirm { hold, lines: self.lines.map(lines_of), reacquire: self.reacquire }
             .with_options(options)
     }
@@ -315,6 +324,7 @@ impl LineConfirmation {
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
         let mut options = dated(self.occurred_at);
         options.force = self.force;
+        options.tagged.if_short = self.if_short.filter(|&it| it != IfShort::Accept);
         let lines = self.qty.map(|qty| vec![Line { store, item, qty }]);
         Command::Confirm { hold: self.hold_id, lines, reacquire: self.reacquire }.with_options(options)
     }

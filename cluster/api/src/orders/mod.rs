@@ -1,11 +1,14 @@
 //! Orders, from checkout to return.
 
+mod filter;
 mod money;
 mod progress;
+mod refund_causes;
 mod requests;
 mod responses;
 pub(crate) mod routes;
 
+pub use filter::*;
 pub use money::*;
 pub use progress::*;
 pub use requests::*;

@@ -6,7 +6,7 @@ use super::requests::amount_of;
 use crate::wire::macros::open_requests;
 
 open_requests! {
-    /// Makes a refund due, in any state of the order.
+    /// Makes a refund due, or records one that was paid already, in any state of the order.
     NewRefund {
         /// The refund's id, unique within the order, which makes retries idempotent.
         refund_id: RefundId,
@@ -22,6 +22,9 @@ open_requests! {
         /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
+        /// Whether the payment provider has paid the refund already. It is then never due. Needs model version 10.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        paid: bool,
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
@@ -95,7 +98,7 @@ impl NewRefund {
         let amount = Amount::new(self.amount_minor, self.currency).map_err(|error| error.to_string())?;
         let Self { refund_id: refund, payment_id: payment, reason, .. } = self;
         Ok(Command::from(Action::Refund { order, refund, amount, payment, reason })
-            .with_tagged(|tagged| tagged.if_version = self.if_version))
+            .with_tagged(|tagged| (tagged.if_version, tagged.paid) = (self.if_version, self.paid)))
     }
 }
 

@@ -1,8 +1,8 @@
 //! Bodies for the steps between checkout and fulfillment: committing without a payment, picking, and the record of edits.
 
 use holdfast_model::{
-    self as model, Command, CommandOptions, HoldId, ItemId, Line, OrderAction, OrderId, Quantity, RowKey,
-    StoreId,
+    self as model, Command, CommandOptions, HoldId, IfShort, ItemId, Line, OrderAction, OrderId, Quantity,
+    RowKey, StoreId,
 };
 
 use super::responses::{OrderUnits, units_of};
@@ -20,6 +20,10 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
+        /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
+        /// Needs model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_short: Option<IfShort>,
     }
 
     /// Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is.
@@ -103,7 +107,8 @@ impl CommitOrder {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, order: OrderId) -> Command {
-        let options = only_if(CommandOptions::default(), self.if_hold_id, None);
+        let mut options = only_if(CommandOptions::default(), self.if_hold_id, None);
+        options.tagged.if_short = self.if_short;
         Command::Order { order, action: OrderAction::Commit }
             .with_options(at_version(options, self.if_version))
     }

@@ -1,16 +1,14 @@
 //! Request bodies that take an order from checkout to fulfillment, cancellation and return, and their conversion into commands.
 
 use holdfast_model::{
-    Amount, Checkout, Command, CommandOptions, Currency, EditId, EditRequest, FulfillmentId, FulfillmentMode,
-    Goods, GroupId, HoldId, Metadata, OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId,
-    PaymentOutcome, PaymentState, Reason, Reference, RefundId, Reporter, Rerouting, ReturnId, ReturnRequest,
-    StoreId,
+    Amount, Checkout, Command, CommandOptions, Currency, EditId, EditRequest, ExpectedLine, FulfillmentId,
+    FulfillmentMode, Goods, GroupId, HoldId, IfShort, Metadata, OrderAction, OrderId, Owner, PaymentId,
+    PaymentOutcome, Reason, Reference, RefundId, Reporter, Rerouting, ReturnId, ReturnRequest, StoreId,
 };
 use uuid::Uuid;
 
 use super::responses::fulfillment_name;
 use crate::holds::Extend;
-use crate::problem::{order_status_name, payment_state_name};
 use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
 use crate::wire::macros::open_requests;
 use crate::wire::parameters::{at_version, dated, only_if, ttl_ms};
@@ -67,6 +65,14 @@ open_requests! {
         /// are shipped: it needs `DEFERRED`, and every line must name this group.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reroute_group_id: Option<GroupId>,
+        /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
+        /// `ACCEPT` places it. Needs model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_short: Option<IfShort>,
+        /// The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        expected_lines: Option<Vec<ExpectedLine>>,
     }
 
     /// Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
@@ -137,6 +143,19 @@ open_requests! {
         /// order ends unpaid.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         partial: bool,
+        /// What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
+        /// `ACCEPT` it buys the order. Needs model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_short: Option<IfShort>,
+        /// The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
+        /// Needs model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        expected_lines: Option<Vec<ExpectedLine>>,
+        /// Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
+        /// amount. Needs model version 10.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        merge: bool,
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
@@ -313,6 +332,8 @@ impl NewOrder {
             self.live_only,
         )?;
         options.metadata = self.metadata.unwrap_or_default();
+        options.tagged.if_short = self.if_short;
+        options.tagged.expected_lines = sorted_basket(self.expected_lines)?;
         if let Some(group) = self.reroute_group_id {
             if fulfillment != FulfillmentMode::Deferred {
                 return Err("rerouteGroupId needs DEFERRED fulfillment".to_owned());
@@ -408,6 +429,9 @@ impl ReportPayment {
         };
         let mut options = CommandOptions::default();
         options.partial = self.partial;
+        options.tagged.if_short = self.if_short;
+        options.tagged.expected_lines = sorted_basket(self.expected_lines)?;
+        options.tagged.merge = self.merge;
         Ok(Command::Order { order, action }.with_options(at_version(options, self.if_version)))
     }
 }
@@ -499,6 +523,16 @@ impl NewReturn {
     }
 }
 
+/// Sorts `expectedLines`, so that their order does not matter for a retry.
+fn sorted_basket(lines: Option<Vec<ExpectedLine>>) -> Result<Vec<ExpectedLine>, String> {
+    let Some(mut lines) = lines else { return Ok(Vec::new()) };
+    if lines.is_empty() {
+        return Err("expectedLines must not be empty; leave it out to accept any basket".to_owned());
+    }
+    lines.sort_unstable();
+    Ok(lines)
+}
+
 pub(crate) fn amount_of(
     minor_units: Option<u64>,
     currency: Option<Currency>,
@@ -510,47 +544,6 @@ pub(crate) fn amount_of(
         }
         _ => Err("amountMinor and currency must be given together".to_owned()),
     }
-}
-
-/// Selects which orders to list.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum OrderFilter {
-    /// All orders.
-    All,
-    /// Orders with this status.
-    Status(OrderStatus),
-    /// Orders with a refund due.
-    RefundDue,
-}
-
-impl OrderFilter {
-    /// Parses the `status` query parameter. `None` selects all orders.
-    ///
-    /// # Errors
-    /// Returns a message if the name is neither an order status nor `REFUND_DUE`.
-    pub fn of(name: Option<&str>) -> Result<Self, String> {
-        let Some(name) = name else { return Ok(Self::All) };
-        if name == payment_state_name(PaymentState::RefundDue) {
-            return Ok(Self::RefundDue);
-        }
-        let known = OrderStatus::all().find(|&status| order_status_name(status) == name);
-        known.map(Self::Status).ok_or_else(|| {
-            format!("status must be PLACED, COMMITTED, PAID, FULFILLED, CANCELLED, EXPIRED or REFUND_DUE, got {name:?}")
-        })
-    }
-}
-
-/// The values of `status` in `GET /orders`, each with the orders that it selects.
-pub fn order_selections() -> impl Iterator<Item = (&'static str, OrderSelection)> {
-    OrderStatus::all().map(|status| (order_status_name(status), OrderSelection::Status(status))).chain([
-        ("REFUND_DUE", OrderSelection::RefundDue),
-        ("AWAITING_FULFILLMENT", OrderSelection::AwaitingFulfillment),
-        ("OPEN", OrderSelection::Open),
-        ("READY_TO_PICK", OrderSelection::ReadyToPick),
-        ("READY", OrderSelection::Ready),
-        ("REROUTABLE", OrderSelection::Reroutable),
-        ("REFUND_HELD", OrderSelection::RefundHeld),
-    ])
 }
 
 #[cfg(test)]
@@ -579,13 +572,5 @@ mod tests {
             assert!(pay(outcome, amount, currency).is_err(), "{outcome} {amount:?} {currency:?}");
         }
         assert!(pay("SUCCEEDED", Some(1 << 53), Some("EUR")).unwrap_err().contains("9007199254740991"));
-    }
-
-    #[test]
-    fn the_order_filter_accepts_a_status_or_refund_due() {
-        assert_eq!(OrderFilter::of(None), Ok(OrderFilter::All));
-        assert_eq!(OrderFilter::of(Some("PAID")), Ok(OrderFilter::Status(OrderStatus::Paid)));
-        assert_eq!(OrderFilter::of(Some("REFUND_DUE")), Ok(OrderFilter::RefundDue));
-        assert!(OrderFilter::of(Some("paid")).is_err());
     }
 }

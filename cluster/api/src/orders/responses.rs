@@ -112,7 +112,7 @@ open_responses! {
 
 extended_response! {
     /// An order as the API returns it, with its lines and payments.
-    Order as "Order" => OrderDetails {
+    Order as "Order" => #[serde(remote = "Self")] OrderDetails {
         /// The id that identifies this order in request paths.
         order_id: String,
         /// `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes
@@ -187,6 +187,9 @@ extended_response! {
         /// True if a read has left out lines of stores that the caller has no access to, and otherwise absent.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         has_other_stores: bool,
+        /// By `payment_id`, why a payment became due for a refund as a whole. In JSON, it is that payment's `cause`.
+        #[serde(skip)]
+        refund_causes: BTreeMap<String, String>,
     }
 }
 
@@ -286,6 +289,9 @@ impl From<&OrderView> for OrderDetails {
         let mut body = Self::from(Order::from(order));
         let Some(detail) = &order.detail else { return body };
         body.held_refunds = detail.tagged.held_refunds.iter().map(HeldRefund::from).collect();
+        let causes = detail.tagged.refund_causes.iter();
+        body.refund_causes =
+            causes.map(|(payment, cause)| (payment.to_string(), cause.name().to_owned())).collect();
         let mut totals = BTreeMap::<_, ReportedTotals>::new();
         for report in &detail.tagged.reported {
             add_report(totals.entry(&report.row).or_default(), report);
@@ -312,7 +318,7 @@ impl From<&model::HeldRefund> for HeldRefund {
 
 /// A payment of an order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema), schemars(transform = super::refund_causes::describe))]
 #[serde(rename_all = "camelCase")]
 pub struct Payment {
     /// The payment provider's id for the payment.

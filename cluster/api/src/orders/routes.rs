@@ -111,7 +111,7 @@ pub(crate) mod openapi {
                     .refuses(RESERVE)
                     .refuses(SOURCE)
                     .refuses(CART)
-                    .refuses(&[Code::OrderExists]),
+                    .refuses(&[Code::OrderExists, Code::TotalsChanged]),
                 OrderRoute::List => document
                     .operation(route, "orders", "List orders")
                     .query_of(
@@ -256,7 +256,7 @@ pub(crate) mod openapi {
                     .may_take::<CommitOrder>()
                     .changes()
                     .answers::<Order>(200, "The order.")
-                    .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::RecordChanged]),
+                    .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::RecordChanged, Code::InsufficientStock]),
             };
             if !matches!(route, OrderRoute::Place | OrderRoute::List | OrderRoute::Get) {
                 operation.refuses(&[Code::VersionConflict]);

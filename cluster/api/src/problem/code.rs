@@ -214,8 +214,9 @@ codes! {
     ExceedsOrder = "exceeds_order", 409, "The quantity exceeds what the order has open";
     /// A return names more units than have left with the order and not come back. `lines` lists each with what can still come back.
     OverReturn = "over_return", 409, "The quantity exceeds what has left";
-    /// The new lines of a paid order do not add up to its open units. `items` lists each item that differs.
-    TotalsChanged = "totals_changed", 409, "A paid order's item totals cannot change";
+    /// The new lines of a paid order do not add up to its open units, or with the `cause` `LINES_CHANGED`, a checkout's basket differs from
+    /// its `expectedLines`. `items` lists each item that differs.
+    TotalsChanged = "totals_changed", 409, "The item totals differ";
     /// The order has a fulfillment with this id and different lines.
     FulfillmentExists = "fulfillment_exists", 409, "The fulfillment id is already in use";
     /// The order has a refund with this id and different lines or a different amount.

@@ -1,9 +1,12 @@
-//! Explains a refusal whose cause is a stop-sale, a store's state, an unknown store or a transfer that is only requested.
+//! Explains a refusal whose cause is a stop-sale, a store's state, an unknown store, a changed basket or a transfer that is only
+//! requested.
 //!
 //! These get the codes that released clients already handle, such as `insufficient_stock`. The refusal's encoding cannot say more, so
 //! the cause is read from the state.
 
-use holdfast_model::{Inventory, ItemId, Refusal, Source, StoreId, TradingState, TransferStatus};
+use holdfast_model::{
+    Inventory, ItemId, OrderStatus, Refusal, Source, StoreId, TradingState, TransferStatus,
+};
 
 use super::Problem;
 use crate::wire::time::rfc3339;
@@ -28,6 +31,13 @@ impl Problem {
                 });
                 self.with_stop_sale(inventory, lines.iter().map(|line| &line.item))
                     .with_store_state(inventory, stores)
+            }
+            // A paid order has the other refusal with this code.
+            Refusal::TotalsChanged { order, .. }
+                if inventory.order(*order).is_none_or(|it| it.status == OrderStatus::Placed) =>
+            {
+                let detail = "the basket differs from expectedLines, so nothing was ordered; read it again and show the buyer its new price";
+                Self { detail: detail.to_owned(), ..self }.with("cause", "LINES_CHANGED")
             }
             Refusal::UnknownItem { rows, .. } if inventory.config().retention.require_known_stores => {
                 match rows.iter().find(|row| !inventory.is_known_store(&row.store)) {

@@ -82,7 +82,7 @@ macro_rules! closed_requests {
 /// sends the successor, so both have its schema under the released name. `=>` gives a list of successors in place of a released list.
 macro_rules! extended_response {
     (
-        $(#[$doc:meta])* $name:ident as $schema:literal => $successor:ident {
+        $(#[$doc:meta])* $name:ident as $schema:literal => $(#[$own:meta])* $successor:ident {
             $($(#[$field_doc:meta])* $field:ident: $type:ty $(=> $list:ty)?,)* ;
             $($(#[$added_doc:meta])* $added:ident: $added_type:ty,)*
         }
@@ -99,6 +99,7 @@ macro_rules! extended_response {
         $crate::wire::macros::open_responses! {
             $(#[$doc])*
             #[cfg_attr(feature = "openapi", schemars(rename = $schema))]
+            $(#[$own])*
             $successor {
                 $($(#[$field_doc])* $field: extended_response!(@type $type $(, $list)?),)*
                 $($(#[$added_doc])* $added: $added_type,)*

@@ -113,7 +113,7 @@ impl Admission<'_> {
         }
     }
 
-    fn kit_parts(&self, item: &ItemId) -> Option<u64> {
+    pub(super) fn kit_parts(&self, item: &ItemId) -> Option<u64> {
         let known = self.inventory.catalog.components(item).map(|parts| parts.len() as u64);
         self.pending().fold(known, |most, it| most.max(it.kit_parts.get(item).copied()))
     }

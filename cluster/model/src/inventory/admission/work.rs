@@ -7,6 +7,7 @@ use super::expansion::Expansion;
 use super::footprint::RecordSize;
 use super::{Admission, BUDGET, too_much_work};
 use crate::inventory::state::Body;
+use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::Stocktake;
@@ -139,7 +140,8 @@ impl Admission<'_> {
             };
             self.footprint.grow(id, growth);
         }
-        Ok((avoidable + inherent + reply + self.consequent_work(command, lines.rows, change))
+        let supplying = self.supplying_work(command, change);
+        Ok((avoidable + inherent + reply + supplying + self.consequent_work(command, lines.rows, change))
             .max(RESERVATION))
     }
 
@@ -223,6 +225,12 @@ impl Admission<'_> {
         let options = command.options();
         let of_options = count(options.if_picked.len()) * LISTED
             + count(options.charged_back.len()) * (LISTED + size.history * COMPARISON)
+            + options
+                .tagged
+                .expected_lines
+                .iter()
+                .map(|it| self.kit_parts(&it.item_id).unwrap_or(1) * LISTED)
+                .sum::<u64>()
             + count(options.metadata.bytes());
         let reversed =
             |movements: u64| movements * (2 * RESERVATION + (size.lines + size.history) * COMPARISON);
@@ -334,6 +342,30 @@ impl Admission<'_> {
                 | Command::StopMonitoring { .. }
                 | Command::Enrolment { .. } => 0,
             }
+    }
+
+    /// The work of taking an order's short lines from its group. It refuses no request, because a payment must be recorded. Pending
+    /// sales do not count, or steady trade would charge every payment for a search.
+    fn supplying_work(&self, command: &Command, change: u64) -> u64 {
+        let Command::Order { order, action } = command.plain() else { return 0 };
+        let id = match (action, command.cart()) {
+            (OrderAction::Pay { .. } | OrderAction::PayForHold { .. } | OrderAction::Commit, _) => {
+                ArchiveId::Order(*order)
+            }
+            (_, Some(cart)) => ArchiveId::Hold(cart),
+            _ => return 0,
+        };
+        let work = self.read_record(id, |hold, order| {
+            let rerouting =
+                order.map_or(&command.options().rerouting, |order| &order.progress().rerouting).as_ref()?;
+            let is_short =
+                |line: &HoldLine| line.expired() > 0 || self.inventory.rows.get(line.row).available < 0;
+            let (short, lines) = (hold.lines.iter().filter(is_short).count() as u64, hold.lines.len() as u64);
+            let pairs =
+                (short * (self.group_stores(&rerouting.group) + lines)).min(self.caps().sourcing_pairs);
+            (short > 0).then_some(2 * pairs * PAIR + change + 5 * lines * BOOKED)
+        });
+        work.flatten().unwrap_or(0)
     }
 
     /// The work on rows that lack units. Below model version 8 a member may run release 0.3, which walks their queues and

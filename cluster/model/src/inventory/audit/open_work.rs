@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::xxh3_128_with_seed;
 
 use super::report::Violation;
-use crate::types::orders::held::REFUND_HELD;
+use crate::types::orders::held::{REFUND_DISMISSED, REFUND_HELD};
 use crate::{
     Cause, HoldId, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, OrderPart,
     OrderStatus, PaymentId, Record, RefundId, Seq,
@@ -31,6 +31,8 @@ pub(super) struct OpenWork {
     committed: BTreeSet<OrderId>,
     /// Refunds that are due for cancelled units.
     pub due_for_lines: BTreeSet<(OrderId, RefundId)>,
+    /// The refunds that were paid without having been due. The state must have recorded each as paid from the start.
+    pub never_due: BTreeSet<(OrderId, RefundId)>,
     /// The refunds that were withdrawn, and may yet turn out to be paid.
     withdrawn: BTreeSet<(OrderId, PaymentId, Option<RefundId>)>,
 }
@@ -119,6 +121,10 @@ impl OpenWork {
             }
             OrderEventKind::Placed => is_placed && !self.placed.contains(&event.order),
             OrderEventKind::LinesReplaced if is_open => may_be_committed,
+            // A late payment has reserved the goods in other stores.
+            OrderEventKind::LinesReplaced if event.status == OrderStatus::Expired => {
+                !self.placed.contains(&event.order)
+            }
             OrderEventKind::LinesReplaced => is_placed && may_be_placed,
             OrderEventKind::Fulfilled | OrderEventKind::LinesCancelled => !is_placed && may_be_committed,
             OrderEventKind::Returned => !is_placed,
@@ -185,13 +191,15 @@ impl OpenWork {
         let is_possible = match (event.kind, due) {
             (OrderEventKind::ChargedBack, Some(_)) => true,
             (OrderEventKind::RefundWithdrawn, Some(due)) => {
-                self.withdrawn.insert(owed(&due));
+                let was_held = !self.withdrawn.insert(owed(&due));
+                let has_reason = |reason| event.reason.as_ref().is_some_and(|it| it.as_str() == reason);
                 let was_due = match &for_lines {
                     Some(due) => self.due_for_lines.remove(due),
                     None => self.due.remove(&due),
                 };
                 was_due
-                    || event.reason.as_ref().is_some_and(|it| it.as_str() == REFUND_HELD)
+                    || has_reason(REFUND_HELD)
+                    || (was_held && has_reason(REFUND_DISMISSED))
                     || self.first > Seq(1)
             }
             (OrderEventKind::LinesRefunded | OrderEventKind::Refunded, Some(due))
@@ -204,7 +212,12 @@ impl OpenWork {
                 for_lines.is_some_and(|due| self.due_for_lines.insert(due))
             }
             (OrderEventKind::LinesRefunded, Some(_)) => {
-                for_lines.is_some_and(|due| self.due_for_lines.remove(&due) || self.first > Seq(1))
+                let has_no_lines = event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty());
+                for_lines.is_some_and(|due| {
+                    self.due_for_lines.remove(&due)
+                        || self.first > Seq(1)
+                        || (has_no_lines && self.never_due.insert(due))
+                })
             }
             (OrderEventKind::RefundDue, Some(due)) => {
                 self.withdrawn.remove(&owed(&due));

@@ -98,6 +98,13 @@ impl Frozen {
             if order.status == OrderStatus::Placed && !is_told && !is_older(order.made_seq) {
                 audit.fault(4, || format!("order {} awaits payment, but the ledger disagrees", order.id));
             }
+            for refund in order.refunds().iter().filter(|refund| refund.refunded_seq != Some(refund.seq)) {
+                if work.never_due.contains(&(order.id, refund.id.clone())) {
+                    audit.fault(4, || {
+                        format!("order {}: the ledger never shows refund {} as due", order.id, refund.id)
+                    });
+                }
+            }
             for known in order.payments.iter().filter(|known| known.payment.state == PaymentState::RefundDue)
             {
                 let owed = Owed::Payment(known.payment.id.clone());

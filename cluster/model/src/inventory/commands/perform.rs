@@ -2,7 +2,7 @@
 
 use super::booking::step::{Attribution, Step};
 use super::booking::success::{Decision, OutcomeRef, Success};
-use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
+use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, RefundRequest, Shipment};
 use super::op::subject::Subject;
 use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use super::pairing::requests::ReceiptRequest;
@@ -43,16 +43,16 @@ impl Inventory {
         let mut operation = Operation::of(current, self.clock.model_version);
         // A retry is recognised by the ids that were sent, because what they stand for changes with each step of a merge.
         if renamed.is_some() {
-            let sent = Operation::of(request, self.clock.model_version).op;
-            let subject = self.find_subject(step, &sent);
+            let sent = Operation::of(request, self.clock.model_version);
+            let subject = self.find_subject(step, &sent.op);
             if let Ok(Some(replayed)) = self.replay_earlier(step, &sent, subject) {
                 return Ok(replayed);
             }
-            self.keep_sent_content(&mut operation.op, &sent);
+            self.keep_sent_content(&mut operation.op, &sent.op);
         }
         let subject = self.find_subject(step, &operation.op);
         self.check_limits(&operation.op, subject)?;
-        if let Some(replayed) = self.replay_earlier(step, &operation.op, subject)? {
+        if let Some(replayed) = self.replay_earlier(step, &operation, subject)? {
             return Ok(replayed);
         }
         self.check_document_version(&operation, subject)?;
@@ -214,7 +214,10 @@ impl Inventory {
             Op::Hold(hold, ref op) => {
                 let ix = subject.hold().ok_or(Refusal::UnknownHold { hold })?;
                 match *op {
-                    HoldOp::Confirm { ref part, reacquire, taking } => {
+                    HoldOp::Confirm { ref part, reacquire, taking, refuses_short } => {
+                        if refuses_short {
+                            self.check_not_short(ix, part.merged()?)?;
+                        }
                         self.confirm(step, by, ix, part.merged()?, reacquire, taking)
                     }
                     HoldOp::Release(ref part) => self.release(step, by, ix, part.merged()?),
@@ -238,7 +241,9 @@ impl Inventory {
                     OrderOp::Edit(ref edit) => self.edit_order(step, by, ix, edit, conditions),
                     OrderOp::Extend { ttl_ms } => self.extend_order(step, by, ix, ttl_ms),
                     OrderOp::Pay(ref report) => self.pay_order(step, by, ix, report),
-                    OrderOp::Commit => self.commit_order(step, by, ix, conditions),
+                    OrderOp::Commit { refuses_short } => {
+                        self.commit_order(step, by, ix, conditions, refuses_short)
+                    }
                     OrderOp::Pick(request) => self.pick(step, by, ix, request, conditions),
                     OrderOp::Fulfil(request) => self.report_fulfillment(step, by, ix, request, conditions),
                     OrderOp::Cancel(request) => self.cancel(step, by, ix, request, conditions),
@@ -272,7 +277,13 @@ impl Inventory {
                 match *action {
                     Action::Refund { order, ref refund, amount, ref payment, ref reason } => {
                         let by = Attribution { reason: reason.as_ref(), ..by };
-                        self.request_refund(step, by, known_order(order)?, refund, amount, payment.as_ref())
+                        let request = RefundRequest {
+                            id: refund,
+                            amount,
+                            payment: payment.as_ref(),
+                            is_paid: tagged.paid,
+                        };
+                        self.request_refund(step, by, known_order(order)?, request)
                     }
                     Action::Chargeback { order, ref payment } => {
                         self.charge_back(step, by, known_order(order)?, payment)
@@ -284,7 +295,7 @@ impl Inventory {
                         self.release_refund(step, by, known_order(order)?, refund, amount)
                     }
                     Action::DismissRefund { order, ref refund } => {
-                        self.dismiss_refund(known_order(order)?, refund)
+                        self.dismiss_refund(step, by, known_order(order)?, refund)
                     }
                     Action::Merge(ref merge) => self.merge_item(step, by, merge, conditions.version),
                     Action::SetScaleLabels { ref rules } => self.set_scale_labels(rules),

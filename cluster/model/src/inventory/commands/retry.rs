@@ -10,7 +10,7 @@ use super::money::held::after_release;
 use super::op::content::{Content, NewLines, Unrefunded, hash_of, refund_hash, stocktake_hash};
 use super::op::requests::{CancelRequest, PaymentReport};
 use super::op::subject::Subject;
-use super::op::{HoldOp, Op, OrderOp, RowOp, TransferOp};
+use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, TransferOp};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, Hold};
 use crate::inventory::tables::orders::held::RefundHold;
@@ -46,7 +46,7 @@ impl Inventory {
     pub(super) fn replay_earlier(
         &self,
         step: &Step,
-        op: &Op<'_>,
+        Operation { op, tagged, .. }: &Operation<'_>,
         subject: Subject,
     ) -> Result<Option<Success>, Refusal> {
         let (earlier, what): (Earlier, OutcomeRef) = match (op, subject) {
@@ -88,7 +88,9 @@ impl Inventory {
                 (by_state(is_reached, 0), OutcomeRef::Ticked)
             }
             (Op::Action(action, _), _) => {
-                let Some(earlier) = self.earlier_action(subject, action) else { return Ok(None) };
+                let Some(earlier) = self.earlier_action(subject, action, tagged.paid) else {
+                    return Ok(None);
+                };
                 earlier
             }
             // The conflict was over before its notice arrived.
@@ -115,10 +117,16 @@ impl Inventory {
                 (by_state(is_reached, 0), Outcome::Group(view).into())
             }
             (&Op::Subscribe(id, request), Subject::Subscription(ix)) => {
-                let Subscription { store, url, description, signals, secrets, .. } =
+                let Subscription { store, url, description, signals, order_events, secrets, .. } =
                     self.subscriptions.get(ix);
-                let is_same = (store, url, description, *signals)
-                    == (request.store, request.url, request.description, request.signals);
+                let is_same = (store, url, description, *signals, *order_events)
+                    == (
+                        request.store,
+                        request.url,
+                        request.description,
+                        request.signals,
+                        request.order_events,
+                    );
                 by_id(is_same, 0, Refusal::SubscriptionExists { subscription: id })?;
                 (by_state(secrets.contains(request.secret), 0), Outcome::Subscribed(id).into())
             }
@@ -153,12 +161,17 @@ impl Inventory {
         Ok(earlier?.map(|seq| Success::unchanged(what, seq)))
     }
 
-    fn earlier_action(&self, subject: Subject, action: &Action) -> Option<(Earlier, OutcomeRef)> {
+    fn earlier_action(
+        &self,
+        subject: Subject,
+        action: &Action,
+        is_paid: bool,
+    ) -> Option<(Earlier, OutcomeRef)> {
         Some(match action {
             Action::Refund { refund, amount, payment, .. } => {
                 let ix = subject.order()?;
                 let (part, content) =
-                    (OrderPart::Refund(refund.clone()), refund_hash(*amount, payment.as_ref()));
+                    (OrderPart::Refund(refund.clone()), refund_hash(*amount, payment.as_ref(), is_paid));
                 (self.made_part(self.orders.get(ix), part, &content), OutcomeRef::Order(ix))
             }
             Action::Chargeback { payment, .. } => {
@@ -264,7 +277,7 @@ impl Inventory {
                 self.made_part(order, OrderPart::Return(returned.request.id.clone()), returned)
             }
             OrderOp::Pay(report) => earlier_payment(order, report),
-            OrderOp::Commit => {
+            OrderOp::Commit { .. } => {
                 let was_committed =
                     order.progress().committed_at.is_some() && order.status != OrderStatus::Cancelled;
                 by_state(was_committed || order.awaits_fulfillment(), order.status_seq)
@@ -351,13 +364,20 @@ fn earlier_payment(order: &Order, report: &PaymentReport<'_>) -> Earlier {
     let is_same = match (payment.state, report.outcome) {
         // A failed payment may succeed later.
         (PaymentState::Failed, PaymentOutcome::Succeeded) => return Ok(None),
+        (_, PaymentOutcome::Failed) if report.merge => return Ok(Some(Seq(*seq))),
         (state, PaymentOutcome::Failed) => state == PaymentState::Failed,
         (_, PaymentOutcome::Succeeded) => {
             order.progress().deposits.contains(&payment.id) == report.is_deposit
         }
     };
+    let has_same_amount = match (payment.amount, report.amount) {
+        // The rule fills in the amount.
+        (None, Some(_)) if report.merge && is_same => return Ok(None),
+        (_, None) if report.merge => true,
+        (known, reported) => known == reported,
+    };
     let exists = Refusal::PaymentExists { payment: payment.id.clone(), state: payment.state };
-    by_id(is_same && payment.amount == report.amount, *seq, exists)
+    by_id(is_same && has_same_amount, *seq, exists)
 }
 
 fn earlier_on_transfer(transfer: &Transfer, op: TransferOp) -> Earlier {

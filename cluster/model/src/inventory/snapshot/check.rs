@@ -120,6 +120,11 @@ impl LargeTables for TableSummary {
         self.holds.find(id.uuid()).map(|ix| self.holds.get_mut(ix).1.kind = kind).is_some()
     }
 
+    fn force_hold(&mut self, _: &mut Inventory, id: HoldId) -> bool {
+        add(&mut self.sums.holds, Hold::forced_digest(id));
+        self.holds.find(id.uuid()).is_some()
+    }
+
     fn add_transfer(&mut self, at: &mut Inventory, transfer: Transfer) -> bool {
         let digest = transfer.digest(|row| self.names(at, row));
         add(&mut self.sums.transfers, digest);

@@ -88,6 +88,10 @@ pub(super) enum Chunk {
     StoreRecords(Vec<(StoreId, crate::StoreRecord)>),
     StoppedRows(Vec<RowSlot>),
     RequireKnownStores,
+    /// This and the following variants have the fields of model version 10.
+    Version10After(crate::Seq),
+    ForcedHolds(Vec<HoldId>),
+    OrderSubscriptions(Vec<SubscriptionId>),
 }
 
 #[derive(Serialize, Deserialize)]

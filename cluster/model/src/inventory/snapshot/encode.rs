@@ -68,6 +68,7 @@ impl Frozen {
             batches(self.archive_tail.iter().cloned(), ArchivedRecord::size_bytes, Chunk::ArchiveTail),
             self.version_7_chunks(),
             self.tagged_chunks(),
+            self.version_10_chunks(),
         ])
         .map(|chunk| codec::encode(&chunk))
     }
@@ -144,6 +145,17 @@ impl Frozen {
                     .map(Chunk::DefaultOrderTtl)
                     .into_iter(),
             ),
+        ])
+    }
+
+    fn version_10_chunks(&self) -> Chunks<'_> {
+        let raise = Some(self.clock.version_10_after).filter(|seq| seq.0 > 0);
+        let forced = self.holds().filter(|hold| hold.is_forced).map(|hold| hold.id);
+        let subscriptions = self.subscriptions().filter(|known| known.order_events).map(|known| known.id);
+        in_turn([
+            Box::new(raise.map(Chunk::Version10After).into_iter()),
+            batches(forced, size_of_val, Chunk::ForcedHolds),
+            batches(subscriptions, size_of_val, Chunk::OrderSubscriptions),
         ])
     }
 

@@ -21,6 +21,7 @@ pub(super) trait LargeTables {
     fn add_hold(&mut self, at: &mut Inventory, hold: Hold) -> bool;
     fn hold(&self, at: &Inventory, id: HoldId) -> Option<HoldLink>;
     fn complete_hold(&mut self, at: &mut Inventory, id: HoldId, kind: HoldKind) -> bool;
+    fn force_hold(&mut self, at: &mut Inventory, id: HoldId) -> bool;
     fn add_transfer(&mut self, at: &mut Inventory, transfer: Transfer) -> bool;
     fn complete_transfer(
         &mut self,
@@ -76,6 +77,10 @@ impl LargeTables for FullTables {
 
     fn complete_hold(&mut self, at: &mut Inventory, id: HoldId, kind: HoldKind) -> bool {
         at.holds.find(id).map(|ix| at.holds.change(ix, |hold| hold.kind = kind)).is_some()
+    }
+
+    fn force_hold(&mut self, at: &mut Inventory, id: HoldId) -> bool {
+        at.holds.find(id).map(|ix| at.holds.change(ix, |hold| hold.is_forced = true)).is_some()
     }
 
     fn add_transfer(&mut self, at: &mut Inventory, transfer: Transfer) -> bool {

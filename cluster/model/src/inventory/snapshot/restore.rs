@@ -276,6 +276,19 @@ impl<T: LargeTables> Restorer<T> {
                 self.inventory.config.retention.require_known_stores = true;
                 Ok(())
             }
+            Chunk::Version10After(seq) => {
+                self.inventory.clock.version_10_after = seq;
+                Ok(())
+            }
+            Chunk::ForcedHolds(holds) => holds.into_iter().try_for_each(|hold| {
+                check(self.tables.force_hold(&mut self.inventory, hold), "a forced hold")
+            }),
+            Chunk::OrderSubscriptions(ids) => ids.into_iter().try_for_each(|id| {
+                let subscriptions = &mut self.inventory.subscriptions;
+                let ix = subscriptions.find(id.uuid()).ok_or_else(|| invalid("a subscription to orders"))?;
+                subscriptions.get_mut(ix).order_events = true;
+                Ok(())
+            }),
             Chunk::DefaultOrderTtl(ttl_ms) => {
                 self.inventory.config.retention.unpaid_order_ms = ttl_ms;
                 Ok(())

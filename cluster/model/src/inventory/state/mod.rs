@@ -122,6 +122,7 @@ impl Inventory {
                 ledger_start: Seq(1),
                 model_version: 1,
                 last_number: 0,
+                version_10_after: Seq(0),
             },
             config: Config::default(),
             stores: Interner::default(),

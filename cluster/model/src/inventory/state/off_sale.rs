@@ -92,7 +92,8 @@ impl Inventory {
             .map(|(kit, _)| kit)
     }
 
-    fn kits_of(&self, hold: &Hold) -> &[(ItemId, Components)] {
+    /// The kits of a cart or an order, as they were ordered.
+    pub(in crate::inventory) fn kits_of(&self, hold: &Hold) -> &[(ItemId, Components)] {
         if let Some(ix) = hold.order.and_then(|order| self.orders.find(order)) {
             return &self.orders.get(ix).tagged.kits;
         }

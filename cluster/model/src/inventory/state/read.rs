@@ -205,6 +205,18 @@ impl Inventory {
         self.subscriptions.find(id.uuid()).map(|ix| subscription_view(self.subscriptions.get(ix)))
     }
 
+    /// Whether a subscription gets order events instead of movements.
+    #[must_use]
+    pub fn subscribes_to_orders(&self, id: SubscriptionId) -> bool {
+        self.subscriptions.find(id.uuid()).is_some_and(|ix| self.subscriptions.get(ix).order_events)
+    }
+
+    /// The last ledger record from before the raise to model version 10, or `None` below that version.
+    #[must_use]
+    pub const fn version_10_after(&self) -> Option<Seq> {
+        if self.rules().sellable_on_movements { Some(self.clock.version_10_after) } else { None }
+    }
+
     /// A page of up to `limit` subscriptions, optionally filtered by store. `after` is the previous page's cursor.
     #[must_use]
     pub fn subscriptions(
@@ -472,5 +484,9 @@ fn config_digest(clock: &Clock, config: &Config, marks: ArchiveMarks) -> u128 {
         0 => codec::encode(&(config.retention, marks)),
         ttl_ms => codec::encode(&(config.retention, marks, ttl_ms)),
     };
-    released.wrapping_add(digest::hash(DigestKind::Retention, &later))
+    let raise = match clock.version_10_after {
+        Seq(0) => 0,
+        seq => digest::hash(DigestKind::Raise, &codec::encode(&seq)),
+    };
+    released.wrapping_add(digest::hash(DigestKind::Retention, &later)).wrapping_add(raise)
 }

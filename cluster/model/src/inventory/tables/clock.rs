@@ -19,6 +19,9 @@ pub struct Clock {
     pub model_version: u32,
     /// The creation number of the newest subscription or dead letter.
     pub last_number: u64,
+    /// The last ledger record from before model version 10. A snapshot stores this apart from the clock, whose encoding predates it.
+    #[serde(skip)]
+    pub version_10_after: Seq,
 }
 
 impl Clock {

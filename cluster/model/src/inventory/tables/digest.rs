@@ -60,6 +60,9 @@ pub enum DigestKind {
     AgreedRows,
     StoreRecord,
     StoppedRow,
+    Raise,
+    ForcedHold,
+    OrderSubscription,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

@@ -11,9 +11,10 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
-    Action, AgentReport, Amount, Command, DeadLetterId, Description, HoldId, ItemDetails, LetterAction,
-    LetterBody, LetterCause, Metadata, PaymentId, QtyCounts, Reference, Reporter, Request, Rerouting, RowKey,
-    RunId, SignalBasis, StoreId, Strategy, Target, Unit, UtcMillis, codec,
+    Action, AgentReport, Amount, Command, DeadLetterId, Description, ExpectedLine, HoldId, IfShort,
+    ItemDetails, LetterAction, LetterBody, LetterCause, Metadata, PaymentId, QtyCounts, Reference, Reporter,
+    Request, Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy, SubscriptionAction, Target, Unit,
+    UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -124,13 +125,30 @@ tagged! {
         26 => pub undoable: bool,
         /// Whether a cancellation's refund waits for a person if its lines would have to be priced.
         27 => pub hold_refund: bool,
+        /// What a checkout, a commit, a payment or a confirm does about short lines. Only a confirm accepts them by default.
+        28 => pub if_short: Option<IfShort>,
+        /// If not empty, the basket that a checkout or a payment was priced for. Sort it, so that its order does not matter for a retry.
+        29 => pub expected_lines: Vec<ExpectedLine>,
+        /// Whether the reports of a payment may arrive in any order, and only some of them with its amount.
+        30 => pub merge: bool,
+        /// Whether the payment provider has paid a requested refund already.
+        31 => pub paid: bool,
+        /// Whether a new subscription gets order events instead of movements.
+        32 => pub order_events: bool,
     }
 }
 
 impl TaggedOptions {
     /// The model version that the options need, if any is set.
     pub(crate) const fn model_version(&self) -> u32 {
-        if self.reporter.is_some()
+        if self.if_short.is_some()
+            || !self.expected_lines.is_empty()
+            || self.merge
+            || self.paid
+            || self.order_events
+        {
+            10
+        } else if self.reporter.is_some()
             || self.order_reference.is_some()
             || self.qty_counts.is_some()
             || self.letter_cause.is_some()
@@ -316,11 +334,11 @@ impl Command {
         if let Self::Qualified(qualified) = self { Some(qualified) } else { None }
     }
 
-    /// A node of model version 8 cannot decode these commands with options, so each has them only together with the one of version 9
-    /// that concerns it.
+    /// An older node cannot decode these commands with options, so each has them only together with the later option that concerns it.
     const fn is_qualified_by(&self, tagged: &TaggedOptions) -> bool {
         match self {
             Self::DeadLetter { .. } => self.takes_tagged_options() && tagged.letter_cause.is_some(),
+            Self::Subscription { .. } => self.takes_tagged_options() && tagged.order_events,
             Self::Configure { .. } => tagged.require_known_stores.is_some(),
             Self::RetireSku { .. } | Self::ReactivateSku { .. } => tagged.undoable,
             _ => self.takes_tagged_options(),
@@ -341,6 +359,7 @@ impl Command {
                 | Self::StoreEvent(_)
                 | Self::Heartbeat(_)
                 | Self::DeadLetter { action: LetterAction::Keep { .. }, .. }
+                | Self::Subscription { action: SubscriptionAction::Subscribe { .. }, .. }
                 | Self::SetGroup { .. }
                 | Self::PutCatalogItem(_)
                 | Self::DeleteCatalogItem { .. }

@@ -42,6 +42,8 @@ tagged! {
         16 => pub deficit: u64,
         /// The name that the person at the actor's device gave.
         20 => pub staff: Option<Description>,
+        /// The row's sellable quantity after the movement, if that differs from its available one.
+        21 => pub sellable: Option<i64>,
     }
 }
 
@@ -245,6 +247,14 @@ impl Movement {
     #[must_use]
     pub fn is_of_negative_balance(&self) -> bool {
         self.deficit() > 0 || self.reason.as_ref().is_some_and(|reason| reason.as_str() == NEGATIVE_BALANCE)
+    }
+
+    /// The row's sellable quantity after the movement. It is unknown for a movement from before model version 10, so pass
+    /// [`crate::Inventory::version_10_after`].
+    #[must_use]
+    pub fn sellable(&self, version_10_after: Option<Seq>) -> Option<i64> {
+        let recorded = self.tagged().and_then(|tagged| tagged.sellable);
+        (self.seq > version_10_after?).then(|| recorded.unwrap_or(self.available))
     }
 
     /// Whether the row's item is under a stop-sale after the movement.

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::codec::tagged::tagged;
 use crate::{
     Amount, Backorder, EditId, FulfillmentId, HeldRefund, HoldId, ItemId, Line, OrderProgress, Owner,
-    PaymentId, Reason, Reference, RefundId, Reported, ReturnId, Seq, SourcedLine, StoreId, UtcMillis,
+    PaymentId, Reason, Reference, RefundCause, RefundId, Reported, ReturnId, Seq, SourcedLine, StoreId,
+    UtcMillis,
 };
 
 /// The maximum number of lines that an order records in its fulfillments. Its refunds and its returns each have the same limit.
@@ -249,5 +250,7 @@ tagged! {
         5 => pub held_refunds: Vec<HeldRefund>,
         /// The totals of hand-overs with which a report that names its reporter is paired.
         6 => pub reported: Vec<Reported>,
+        /// Why each payment became due for a refund as a whole, from model version 10 on.
+        7 => pub refund_causes: Vec<(PaymentId, RefundCause)>,
     }
 }

@@ -1,5 +1,6 @@
 //! The parts of an order's life.
 
+pub mod checkout;
 pub mod fulfillment;
 pub mod held;
 pub mod progress;

@@ -243,6 +243,7 @@ impl OrderView {
         detail.tagged.withdrawn_refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));
         if self.hold.lines.is_empty() {
             (detail.tagged.withdrawn_payments, detail.tagged.refund_caps) = Default::default();
+            detail.tagged.refund_causes.clear();
         }
         detail.refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));
         detail.returns.retain_mut(|back| {

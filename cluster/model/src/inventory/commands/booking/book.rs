@@ -113,6 +113,8 @@ impl Inventory {
             step.arrival_changes.push((ix, change));
         }
         let at = self.clock.now;
+        let sellable = Some(if extra.sale_stopped { 0 } else { row.offered() })
+            .filter(|&units| units != row.available && self.rules().sellable_on_movements);
         step.records.push(Record::Movement(Movement {
             seq,
             at,
@@ -131,6 +133,9 @@ impl Inventory {
             reference: by.reference.cloned(),
             detail,
         }));
+        if sellable.is_some() {
+            self.tag_last(step, |tagged| tagged.sellable = sellable);
+        }
         if extra.ranking_buffer > 0 {
             self.tag_last(step, |tagged| tagged.ranking_buffer = extra.ranking_buffer);
         }

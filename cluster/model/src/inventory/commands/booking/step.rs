@@ -261,7 +261,10 @@ impl Inventory {
     ) {
         let before = self.hold_digest(self.holds.get(ix));
         self.undo.push(|| Undo::Hold(ix, self.holds.get(ix).clone()));
-        self.holds.change(ix, change);
+        self.holds.change(ix, |hold| {
+            change(hold);
+            hold.is_forced &= hold.ended_by.is_none() && hold.kind == HoldKind::Reservation;
+        });
         debug_assert_hold(self.holds.get(ix));
         let after = self.hold_digest(self.holds.get(ix));
         self.sums.holds = self.sums.holds.wrapping_sub(before).wrapping_add(after);

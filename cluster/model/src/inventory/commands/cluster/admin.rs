@@ -71,6 +71,9 @@ impl Inventory {
         if new.clock_corrections && !old.clock_corrections {
             self.repair_future_counts(step);
         }
+        if new.short_lines_checked && !old.short_lines_checked {
+            self.clock.version_10_after = self.clock.last_seq;
+        }
         Ok(Success::applied(Outcome::ModelVersion(to)))
     }
 }

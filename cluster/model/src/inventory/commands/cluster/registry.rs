@@ -25,7 +25,7 @@ impl Inventory {
         found: Option<u32>,
         request: SubscriptionRequest<'_>,
     ) -> Decision {
-        let SubscriptionRequest { store, url, secret, description, signals } = request;
+        let SubscriptionRequest { store, url, secret, description, signals, order_events } = request;
         if let Some(ix) = found {
             self.change_subscription(ix, |known| {
                 known.secrets.insert(0, secret.clone());
@@ -44,6 +44,7 @@ impl Inventory {
             secrets: vec![secret.clone()],
             description: description.clone(),
             signals,
+            order_events,
             number: self.next_number(),
         };
         self.sums.registry = self.sums.registry.wrapping_add(subscription.digest());

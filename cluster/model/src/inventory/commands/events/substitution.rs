@@ -150,16 +150,8 @@ impl Inventory {
         // The goods are in the picker's hands, whatever the records say.
         let forced =
             Vec::from_iter(report.lines().into_iter().map(|Line { store, item, .. }| RowKey { store, item }));
-        let terms = Terms {
-            accept_until: None,
-            forced: &forced,
-            metadata: &Metadata::default(),
-            live_only: false,
-            rerouting: None,
-            order: Some((order, false)),
-            is_fact: true,
-            reference: None,
-        };
+        let metadata = Metadata::default();
+        let terms = Terms { forced: &forced, is_fact: true, ..Terms::of_order(order, &metadata) };
         let id = unused_id(report.event.as_ref(), EditId::new, |id| {
             known.progress().edits.iter().any(|it| it.id == *id)
         });

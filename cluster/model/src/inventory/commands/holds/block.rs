@@ -100,6 +100,7 @@ impl Inventory {
             ended_at: ClusterTime(0),
             lines: units.iter().map(line).collect(),
             kind: HoldKind::Block,
+            is_forced: false,
         })
     }
 

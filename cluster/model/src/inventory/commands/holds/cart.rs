@@ -35,6 +35,9 @@ impl Inventory {
         let merged =
             if lines.is_empty() && self.rules().carts_can_be_empty { LineVec::new() } else { merge(&bound)? };
         if self.reserves_exactly(ix, &merged) {
+            if self.force_in_place(ix, terms) {
+                return Ok(Success::applied(OutcomeRef::Hold(ix)));
+            }
             return Ok(Success::unchanged(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)));
         }
         self.check_hold_limits(merged.len(), None)?;
@@ -49,6 +52,7 @@ impl Inventory {
         let last_seq = self.clock.last_seq.0;
         self.change_hold(ix, |hold| {
             (hold.lines, hold.last_seq) = (new_lines.into_iter().collect(), last_seq);
+            hold.is_forced = claims.iter().any(|claim| claim.is_forced);
         });
         debug_assert!(self.reserves_exactly(ix, &merged), "a cart reserves its new lines and no others");
         Ok(Success::applied(OutcomeRef::Hold(ix)))

@@ -52,6 +52,23 @@ impl Inventory {
         }
     }
 
+    /// Refuses to confirm short lines of a cart. Any other fault of the request is left to [`Self::confirm`].
+    pub(in crate::inventory::commands) fn check_not_short(
+        &self,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+    ) -> Result<(), Refusal> {
+        if self.check_is_cart(ix).is_err() || !self.may_be_short(ix) {
+            return Ok(());
+        }
+        let parts = self.parts(ix, lines, |line| line.reserved).unwrap_or_default();
+        self.refuse_shortages(&self.shortages(
+            ix,
+            parts.iter().map(|part| (part.row, part.qty)),
+            &BTreeMap::new(),
+        ))
+    }
+
     pub(in crate::inventory::commands) fn release(
         &mut self,
         step: &mut Step,
@@ -418,15 +435,24 @@ impl Inventory {
     fn short_parts(&mut self, order: Option<OrderId>, parts: &[LinePart]) -> Vec<ShortLine> {
         let mut short = Vec::new();
         for part in parts {
-            let free =
-                if self.is_off_sale(part.row) { 0 } else { self.sellable_for(part.row, part.qty).max(0) };
-            let sellable = free.saturating_add_unsigned(self.handed_over_early(order, None, part.row));
+            let sellable = self.reacquirable(order, part.row, part.qty);
             if sellable < signed(part.qty) {
                 let (row, requested) = (self.row_key(part.row), part.qty);
                 short.push(ShortLine { row, requested, available: sellable });
             }
         }
         short
+    }
+
+    /// The units of a row that an expired hold may reserve again, if it wants `qty`.
+    pub(in crate::inventory::commands) fn reacquirable(
+        &mut self,
+        order: Option<OrderId>,
+        row: RowSlot,
+        qty: u64,
+    ) -> i64 {
+        let free = if self.is_off_sale(row) { 0 } else { self.sellable_for(row, qty).max(0) };
+        free.saturating_add_unsigned(self.handed_over_early(order, None, row))
     }
 
     pub(in crate::inventory::commands) fn cause_of_hold(&self, ix: HoldSlot) -> Cause {

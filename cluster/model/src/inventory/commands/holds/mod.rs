@@ -6,4 +6,5 @@ mod ending;
 mod expiry;
 mod preorders;
 pub mod reserve;
+pub mod shortage;
 mod sourcing;

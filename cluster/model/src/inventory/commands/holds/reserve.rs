@@ -26,6 +26,8 @@ pub struct Claim {
     /// The row's pre-ordered units once the line is reserved. They are fixed in advance, because releasing an old hold lowers them.
     preordered: u64,
     takes_incoming: bool,
+    /// Whether the line makes its hold a forced one.
+    pub is_forced: bool,
 }
 
 impl Claim {
@@ -140,6 +142,7 @@ impl Inventory {
                 granted: 0,
                 preordered: 0,
                 takes_incoming: false,
+                is_forced: own > 0 && old.is_some_and(|old| self.stays_forced(old, row)),
             });
         }
         if !retired.is_empty() {
@@ -199,6 +202,7 @@ impl Inventory {
             let requested = claim.requested;
             let available = self.available_to(terms, &forced, requested, claim.row, claim.own);
             claim.granted = requested.min(available.unsigned_abs());
+            claim.is_forced |= !terms.forced.is_empty() && self.is_recorded_as_forced(&forced, claim.row);
             if claim.granted < requested {
                 short.push(ShortLine { row: self.row_key(claim.row), requested, available });
             }
@@ -292,6 +296,7 @@ impl Inventory {
             ended_at: ClusterTime(0),
             lines: claims.iter().map(Claim::line).collect(),
             kind: HoldKind::Reservation,
+            is_forced: claims.iter().any(|claim| claim.is_forced),
         };
         self.add_hold(hold)
     }

@@ -15,7 +15,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::orders::held::RefundHold;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::types::orders::held::REFUND_HELD;
+use crate::types::orders::held::{REFUND_DISMISSED, REFUND_HELD};
 use crate::{
     Amount, HoldCause, ItemId, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Owed,
     PaymentId, PaymentState, Reason, Refund, RefundId, Refusal, notice_id,
@@ -243,10 +243,22 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    pub(in crate::inventory::commands) fn dismiss_refund(&mut self, ix: OrderSlot, owed: &Owed) -> Decision {
+    pub(in crate::inventory::commands) fn dismiss_refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        owed: &Owed,
+    ) -> Decision {
         check_undecided(self.orders.get(ix), owed)?;
         self.set_hold(ix, owed, Some(RefundHold::Dismissed));
-        self.raise_version(ix);
+        if self.rules().refunds_explained {
+            let reason = Reason::new(REFUND_DISMISSED).ok();
+            let by = Attribution { reason: reason.as_ref(), ..by };
+            self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
+        } else {
+            self.raise_version(ix);
+        }
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 

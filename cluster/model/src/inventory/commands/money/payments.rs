@@ -7,7 +7,10 @@ use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::op::requests::{Conditions, PaymentReport};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{OrderEventKind, OrderStatus, Owed, Payment, PaymentId, PaymentOutcome, PaymentState, Refusal};
+use crate::{
+    OrderEventKind, OrderStatus, Owed, Payment, PaymentId, PaymentOutcome, PaymentState, RefundCause,
+    Refusal, Seq, Target,
+};
 
 impl PaymentReport<'_> {
     fn in_state(&self, state: PaymentState) -> Payment {
@@ -23,78 +26,178 @@ impl Inventory {
         ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) -> Decision {
+        let known = self.orders.get(ix).payment(paying.payment).map(|known| known.payment.state);
+        let is_full = self.orders.get(ix).payments.len() as u64 >= self.config.max_order_payments;
         match paying.outcome {
+            PaymentOutcome::Succeeded if known.is_some_and(|state| state != PaymentState::Failed) => {
+                self.fill_in_amount(ix, paying);
+            }
             PaymentOutcome::Succeeded if paying.is_deposit => self.record_deposit(step, by, ix, paying),
-            PaymentOutcome::Succeeded => self.record_successful_payment(step, by, ix, paying),
-            PaymentOutcome::Failed => self.record_failed_payment(step, by, ix, paying)?,
+            PaymentOutcome::Succeeded => match self.buy_goods(step, by, ix, paying) {
+                Ok(()) => self.accept_payment(step, by, ix, paying),
+                Err(cause) => self.reject_payment(step, by, ix, paying, cause),
+            },
+            PaymentOutcome::Failed if is_full && paying.merge => {
+                return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
+            }
+            PaymentOutcome::Failed if is_full => {
+                return Err(Refusal::TooManyPayments { limit: self.config.max_order_payments });
+            }
+            PaymentOutcome::Failed => self.record_failed_payment(step, by, ix, paying),
         }
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Sells or commits the order's goods, or marks the payment for a refund if it cannot. It never refuses, because the buyer has
-    /// already paid.
-    fn record_successful_payment(
+    /// Records the amount that an earlier report of the same success lacked. The payment's refunds stay as they are.
+    fn fill_in_amount(&mut self, ix: OrderSlot, paying: &PaymentReport<'_>) {
+        self.change_order(ix, |order| {
+            for known in order.payments.iter_mut().filter(|known| known.payment.id == *paying.payment) {
+                debug_assert!(paying.merge && known.payment.amount.is_none(), "an amount never changes");
+                known.payment.amount = paying.amount;
+            }
+        });
+        self.raise_version(ix);
+    }
+
+    /// Sells or commits the goods of an order for its final payment. The error is no refusal, because the buyer has already paid.
+    fn buy_goods(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+    ) -> Result<(), RefundCause> {
+        let order = self.orders.get(ix);
+        let is_outdated = || {
+            paying.hold.is_some_and(|seen| seen != order.hold)
+                || self.check_expected_hold(order.id, paying.checks.expected, self.hold_of(ix)).is_err()
+        };
+        let has_goods = match order.status {
+            // The buyer gets committed goods whatever happens to this payment, even if they have been moved since.
+            OrderStatus::Committed => true,
+            OrderStatus::Fulfilled if !order.is_paid() => true,
+            OrderStatus::Fulfilled | OrderStatus::Paid => return Err(RefundCause::AlreadyPaid),
+            OrderStatus::Cancelled => return Err(RefundCause::OrderCancelled),
+            // If it had deposits, they were given back, so the rest of the price cannot buy the order.
+            OrderStatus::Expired if !paying.reacquire || !order.progress().deposits.is_empty() => {
+                return Err(RefundCause::OrderExpired);
+            }
+            OrderStatus::Placed | OrderStatus::Expired if is_outdated() => {
+                return Err(RefundCause::LinesChanged);
+            }
+            OrderStatus::Placed => self.take_reserved_goods(step, by, ix, paying).is_ok(),
+            OrderStatus::Expired => self.take_expired_goods(step, by, ix, paying),
+        };
+        if has_goods {
+            return Ok(());
+        }
+        let is_stopped = !self.stopped_items_of(Target::Order(self.orders.get(ix).id)).is_empty();
+        Err(if is_stopped { RefundCause::SaleStopped } else { RefundCause::InsufficientStock })
+    }
+
+    fn take_reserved_goods(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+    ) -> Result<(), Refusal> {
+        if paying.checks.refuses_short {
+            self.supply_short_lines(step, by, ix)?;
+        }
+        self.reserve_sold_units(step, ix)?;
+        if self.commits_at_payment(ix) {
+            self.commit(step, by, self.hold_of(ix));
+        } else {
+            self.sell_parts(step, by, self.hold_of(ix), None, paying.taking)?;
+        }
+        Ok(())
+    }
+
+    /// Returns whether the goods were still there.
+    fn take_expired_goods(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+    ) -> bool {
+        let (hold, timing) = (self.hold_of(ix), paying.taking.timing);
+        if !self.commits_at_payment(ix) {
+            return self.reacquire(step, by, hold, None, timing).is_ok();
+        }
+        let is_reserved = self.reopen(step, by, hold, timing).is_ok()
+            || (paying.checks.refuses_short && self.reacquire_from_group(step, by, ix));
+        if is_reserved {
+            self.commit(step, by, self.hold_of(ix));
+        }
+        is_reserved
+    }
+
+    fn commits_at_payment(&self, ix: OrderSlot) -> bool {
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment) {
+            return false;
+        }
+        self.orders.get(ix).is_deferred()
+    }
+
+    fn accept_payment(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) {
-        let hold = self.hold_of(ix);
-        let order = self.orders.get(ix);
-        let is_deferred = order.is_deferred();
-        #[cfg(feature = "planted-bugs")]
-        let is_deferred = is_deferred && !crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment);
-        let (status, timing) = (order.status, paying.taking.timing);
-        let is_outdated = paying.hold.is_some_and(|seen| seen != order.hold);
-        let has_deposits = !order.progress().deposits.is_empty();
-        let is_sold = match status {
-            // The buyer gets committed goods whatever happens to this payment, even if they have been moved since.
-            OrderStatus::Committed => true,
-            OrderStatus::Fulfilled => !order.is_paid(),
-            _ if is_outdated => false,
-            // The deposits were given back, so the rest of the price cannot buy the order.
-            OrderStatus::Expired if has_deposits => false,
-            OrderStatus::Placed if self.reserve_sold_units(step, ix).is_err() => false,
-            OrderStatus::Placed if is_deferred => true,
-            OrderStatus::Expired if is_deferred && paying.reacquire => {
-                self.reopen(step, by, hold, timing).is_ok()
-            }
-            OrderStatus::Placed => self.sell_parts(step, by, hold, None, paying.taking).is_ok(),
-            OrderStatus::Expired if paying.reacquire => self.reacquire(step, by, hold, None, timing).is_ok(),
-            OrderStatus::Expired | OrderStatus::Paid | OrderStatus::Cancelled => false,
-        };
-        if is_sold {
-            if is_deferred && matches!(status, OrderStatus::Placed | OrderStatus::Expired) {
-                self.commit(step, by, hold);
-            }
-            if status == OrderStatus::Expired {
-                self.queue_order(ix, |_| true);
-            }
-            let paid_at = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
-            let payment = paying.in_state(PaymentState::Accepted);
-            debug_assert!(!self.orders.get(ix).is_paid(), "a second payment is refunded");
-            let (now, seq) = (self.clock.now, self.clock.last_seq.next());
-            self.change_order(ix, |order| {
-                if status == OrderStatus::Fulfilled {
-                    order.ended_at = Some(now);
-                } else {
-                    order.set_status(OrderStatus::Paid, now, seq);
-                    order.ended_at.take_if(|_| is_deferred);
-                }
-                if paid_at.is_some() {
-                    order.extension.get_or_insert_default().paid_at = paid_at;
-                }
-                order.upsert_payment(payment.clone(), seq);
-            });
-            self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
-        } else {
-            if self.rules().derived_refund_keys {
-                self.claim_payment_key(step, ix, paying.payment);
-            }
-            let payment = paying.in_state(PaymentState::RefundDue);
-            self.record_payment(step, by, ix, payment, OrderEventKind::RefundDue);
+        let (status, is_deferred) = (self.orders.get(ix).status, self.commits_at_payment(ix));
+        if status == OrderStatus::Expired {
+            self.queue_order(ix, |_| true);
         }
+        let paid_at = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
+        let payment = paying.in_state(PaymentState::Accepted);
+        debug_assert!(!self.orders.get(ix).is_paid(), "a second payment is refunded");
+        let (now, seq) = (self.clock.now, self.clock.last_seq.next());
+        self.change_order(ix, |order| {
+            if status == OrderStatus::Fulfilled {
+                order.ended_at = Some(now);
+            } else {
+                order.set_status(OrderStatus::Paid, now, seq);
+                order.ended_at.take_if(|_| is_deferred);
+            }
+            if paid_at.is_some() {
+                order.extension.get_or_insert_default().paid_at = paid_at;
+            }
+            order.upsert_payment(payment.clone(), seq);
+        });
+        self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
+    }
+
+    fn reject_payment(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+        cause: RefundCause,
+    ) {
+        if self.rules().derived_refund_keys {
+            self.claim_payment_key(step, ix, paying.payment);
+        }
+        self.record_refund_due(step, by, ix, paying.in_state(PaymentState::RefundDue), cause);
+    }
+
+    fn record_refund_due(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        payment: Payment,
+        cause: RefundCause,
+    ) {
+        if self.rules().refunds_explained {
+            self.change_order_tags(ix, |tags| tags.rare.refund_causes.push((payment.id.clone(), cause)));
+        }
+        self.record_payment(step, by, ix, payment, OrderEventKind::RefundDue);
     }
 
     fn record_failed_payment(
@@ -103,18 +206,14 @@ impl Inventory {
         by: Attribution<'_>,
         ix: OrderSlot,
         paying: &PaymentReport<'_>,
-    ) -> Result<(), Refusal> {
+    ) {
         debug_assert!(
             self.orders.get(ix).payment(paying.payment).is_none(),
             "a failure does not replace a known payment"
         );
-        let limit = self.config.max_order_payments;
-        if self.orders.get(ix).payments.len() as u64 >= limit {
-            return Err(Refusal::TooManyPayments { limit });
-        }
-        let payment = paying.in_state(PaymentState::Failed);
+        let amount = paying.amount.filter(|_| !paying.merge);
+        let payment = Payment { amount, ..paying.in_state(PaymentState::Failed) };
         self.record_payment(step, by, ix, payment, OrderEventKind::PaymentFailed);
-        Ok(())
     }
 
     pub(in crate::inventory::commands) fn refund(
@@ -229,7 +328,9 @@ impl Inventory {
             "the payment is a deposit"
         );
         self.assign_refund_key(ix, Owed::Payment(deposit.id.clone()), 0);
-        self.record_payment(step, by, ix, deposit, OrderEventKind::RefundDue);
+        let is_expired = self.orders.get(ix).status == OrderStatus::Expired;
+        let cause = if is_expired { RefundCause::OrderExpired } else { RefundCause::OrderCancelled };
+        self.record_refund_due(step, by, ix, deposit, cause);
     }
 
     /// Commits a deferred order without a payment.
@@ -239,14 +340,18 @@ impl Inventory {
         by: Attribution<'_>,
         ix: OrderSlot,
         conditions: Conditions,
+        refuses_short: bool,
     ) -> Decision {
         let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
         if order.status != OrderStatus::Placed || !order.is_deferred() {
             return Err(order.conflict());
         }
         self.check_conditions(conditions, hold, None)?;
+        if refuses_short {
+            self.supply_short_lines(step, by, ix)?;
+        }
         self.reserve_sold_units(step, ix)?;
-        self.commit(step, by, hold);
+        self.commit(step, by, self.hold_of(ix));
         let (seq, (now, _)) = (self.clock.last_seq.next(), self.clock.utc());
         self.change_order(ix, |order| {
             (order.status, order.status_seq) = (OrderStatus::Committed, seq.0);

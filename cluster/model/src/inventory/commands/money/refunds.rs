@@ -10,6 +10,7 @@ use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::content::{hash_of, refund_hash};
+use crate::inventory::commands::op::requests::RefundRequest;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
@@ -85,6 +86,17 @@ impl Inventory {
         ix: OrderSlot,
         refund: NewRefund,
     ) {
+        self.add_refunds(step, by, ix, refund, false);
+    }
+
+    fn add_refunds(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        refund: NewRefund,
+        is_paid: bool,
+    ) {
         let NewRefund { id: first, content, mut lines, shares } = refund;
         for (position, (payment, amount)) in shares.into_iter().enumerate() {
             let id = match position {
@@ -92,14 +104,20 @@ impl Inventory {
                 _ => unused_refund_id(self.orders.get(ix), hash_of(&(&first, content, &payment))),
             };
             let (lines, seq) = (std::mem::take(&mut lines), self.clock.last_seq.next());
-            let refund = Refund { id, payment, lines, amount, seq, refunded_seq: None, content };
+            let refund =
+                Refund { id, payment, lines, amount, seq, refunded_seq: is_paid.then_some(seq), content };
             debug_assert!(self.orders.get(ix).refund(&refund.id).is_none(), "a refund id is used once");
             debug_assert!(
                 !self.rules().payment_accounts || is_funded(self.orders.get(ix), &refund),
                 "no payment gives back more than it brought: {refund:?}"
             );
             self.change_order(ix, |order| order.detail.get_or_insert_default().refunds.push(refund.clone()));
-            if !self.hold_new_refund(step, by, ix, &refund) {
+            if is_paid {
+                // No event may show it as due, or a reader of the feed would pay it again.
+                let now = self.clock.now;
+                self.change_order(ix, |order| order.ended_at = order.ended_at.map(|_| now));
+                self.emit_refund_event(step, by, ix, OrderEventKind::LinesRefunded, refund);
+            } else if !self.hold_new_refund(step, by, ix, &refund) {
                 self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);
             }
         }
@@ -147,17 +165,15 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Makes a refund due that belongs to no cancellation and no edit.
+    /// Records a refund that belongs to no cancellation and no edit. It is due unless the provider has paid it already.
     pub(in crate::inventory::commands) fn request_refund(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        id: &RefundId,
-        amount: Amount,
-        payment: Option<&PaymentId>,
+        RefundRequest { id, amount, payment, is_paid }: RefundRequest<'_>,
     ) -> Decision {
-        let (order, content) = (self.orders.get(ix), refund_hash(amount, payment));
+        let (order, content) = (self.orders.get(ix), refund_hash(amount, payment, is_paid));
         if amount.minor_units() == 0 {
             return Err(Refusal::QuantityOutOfRange { row: None });
         }
@@ -169,7 +185,13 @@ impl Inventory {
         }
         let shares = share_amount(order, amount, payment)?;
         self.assign_refund_key(ix, Owed::Refund(id.clone()), content);
-        self.record_refunds(step, by, ix, NewRefund { id: id.clone(), content, lines: Vec::new(), shares });
+        self.add_refunds(
+            step,
+            by,
+            ix,
+            NewRefund { id: id.clone(), content, lines: Vec::new(), shares },
+            is_paid,
+        );
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 

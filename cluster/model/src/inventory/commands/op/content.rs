@@ -155,7 +155,7 @@ impl Content for OrderRequest<'_> {
 
     fn hash(&self, order: LineOrder) -> u64 {
         let Self { hold, basket, reference, .. } = self;
-        basket.terms.mix(if let Some(goods) = basket.fixed_hash(hold, order) {
+        let content = basket.terms.mix(if let Some(goods) = basket.fixed_hash(hold, order) {
             let mut hash = Xxh3::new();
             hash.update(&goods.to_le_bytes());
             hash.update(reference.map_or("", Reference::as_str).as_bytes());
@@ -163,7 +163,9 @@ impl Content for OrderRequest<'_> {
         } else {
             let goods = if self.is_cart { Err(hold.hold) } else { Ok(order.of(basket.sourced)) };
             hash_of(&(goods, self.fulfillment.unwrap_or_default(), hold.ttl_ms, hold.owner, reference))
-        })
+        });
+        // A checkout that was priced for another basket is no retry.
+        if self.checks.expected.is_empty() { content } else { hash_of(&(content, self.checks.expected)) }
     }
 }
 
@@ -286,8 +288,8 @@ impl Content for Shipment<'_> {
     }
 }
 
-pub fn refund_hash(amount: Amount, payment: Option<&PaymentId>) -> u64 {
-    hash_of(&("refund", amount, payment))
+pub fn refund_hash(amount: Amount, payment: Option<&PaymentId>, is_paid: bool) -> u64 {
+    hash_of(&(if is_paid { "paid refund" } else { "refund" }, amount, payment))
 }
 
 pub fn stocktake_hash(store: &StoreId, scope: &StocktakeScope, reference: Option<&Reference>) -> u128 {

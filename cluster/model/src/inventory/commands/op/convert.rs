@@ -1,17 +1,17 @@
 //! Converts the wire forms of all releases into operations. No rule reads a [`Command`] or its options.
 
 use super::requests::{
-    Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, HoldRequest, OrderEdit, OrderRequest,
-    OrderReturn, Part, PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest, Taking,
-    Terms,
+    Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, GoodsChecks, HoldRequest, OrderEdit,
+    OrderRequest, OrderReturn, Part, PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest,
+    Taking, Terms,
 };
 use super::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use crate::inventory::commands::booking::step::{Attribution, RowName};
 use crate::inventory::tables::holds::EndedBy;
 use crate::version::{Rules, TIMED_FACTS_VERSION};
 use crate::{
-    Command, CommandOptions, FulfillmentMode, Goods, Line, OrderAction, OrderId, Origin, Reason, Reference,
-    Refusal, Request, Signals, SubscriptionAction,
+    Command, CommandOptions, FulfillmentMode, Goods, IfShort, Line, OrderAction, OrderId, Origin, Reason,
+    Reference, Refusal, Request, Signals, SubscriptionAction,
 };
 
 impl<'a> Operation<'a> {
@@ -126,7 +126,16 @@ impl<'a> Converter<'a> {
                 Op::Reserve(request, self.basket(command))
             }
             Command::Confirm { hold, ref lines, reacquire } => {
-                Op::Hold(hold, HoldOp::Confirm { part: self.part(lines), reacquire, taking: self.taking() })
+                let refuses_short = self.refuses_short(IfShort::Accept);
+                Op::Hold(
+                    hold,
+                    HoldOp::Confirm {
+                        part: self.part(lines),
+                        reacquire,
+                        taking: self.taking(),
+                        refuses_short,
+                    },
+                )
             }
             Command::Release { hold, ref lines, ref reason } => {
                 self.note(reason, None);
@@ -239,8 +248,11 @@ impl<'a> Converter<'a> {
             Command::StopMonitoring { ref store } => Op::StopMonitoring(store),
             Command::Subscription { subscription: id, ref action } => match *action {
                 SubscriptionAction::Subscribe { ref store, ref url, ref secret, ref description } => {
-                    let signals = Signals::default();
-                    Op::Subscribe(id, SubscriptionRequest { store, url, secret, description, signals })
+                    let (signals, order_events) = (Signals::default(), self.options.tagged.order_events);
+                    Op::Subscribe(
+                        id,
+                        SubscriptionRequest { store, url, secret, description, signals, order_events },
+                    )
                 }
                 SubscriptionAction::SubscribeToSignals {
                     ref store,
@@ -248,7 +260,10 @@ impl<'a> Converter<'a> {
                     ref secret,
                     ref description,
                     signals,
-                } => Op::Subscribe(id, SubscriptionRequest { store, url, secret, description, signals }),
+                } => Op::Subscribe(
+                    id,
+                    SubscriptionRequest { store, url, secret, description, signals, order_events: false },
+                ),
                 SubscriptionAction::Unsubscribe => Op::Unsubscribe(id),
             },
             Command::DeadLetter { letter, ref action } => Op::DeadLetter(letter, action),
@@ -268,6 +283,10 @@ impl<'a> Converter<'a> {
         let cancel =
             CancelRequest { no_refund, hold_refund, charged_back, key: self.key, ..CancelRequest::default() };
         let taking = self.taking();
+        let checks = GoodsChecks {
+            refuses_short: self.refuses_short(IfShort::Refuse),
+            expected: &self.options.tagged.expected_lines,
+        };
         let is_immediate = match action {
             OrderAction::Checkout(checkout) => checkout.fulfillment == FulfillmentMode::Immediate,
             action => matches!(action, OrderAction::Place { .. }),
@@ -277,7 +296,7 @@ impl<'a> Converter<'a> {
             let mut basket = self.basket(command);
             basket.terms.reference = reference;
             let is_cart = command.cart().is_some();
-            Op::Place(OrderRequest { id, hold, basket, is_cart, fulfillment, reference })
+            Op::Place(OrderRequest { id, hold, basket, is_cart, fulfillment, checks, reference })
         };
         let op = match *action {
             OrderAction::Place { hold, ttl_ms, ref owner, ref reference, .. } => {
@@ -301,9 +320,20 @@ impl<'a> Converter<'a> {
             OrderAction::Pay { ref payment, outcome, amount, reacquire }
             | OrderAction::PayForHold { ref payment, outcome, amount, reacquire, .. } => {
                 let hold = if let OrderAction::PayForHold { hold, .. } = *action { Some(hold) } else { None };
-                OrderOp::Pay(PaymentReport { payment, outcome, amount, is_deposit, reacquire, hold, taking })
+                let merge = self.options.tagged.merge;
+                OrderOp::Pay(PaymentReport {
+                    payment,
+                    outcome,
+                    amount,
+                    is_deposit,
+                    reacquire,
+                    hold,
+                    taking,
+                    checks,
+                    merge,
+                })
             }
-            OrderAction::Commit => OrderOp::Commit,
+            OrderAction::Commit => OrderOp::Commit { refuses_short: checks.refuses_short },
             OrderAction::Pick { ref lines, ref cleared } => {
                 OrderOp::Pick(PickRequest { lines: lines.as_deref(), cleared, if_picked })
             }
@@ -375,6 +405,13 @@ impl<'a> Converter<'a> {
             open_qty: self.options.if_open_qty,
             version: self.options.tagged.if_version,
         }
+    }
+
+    /// Goods that have left, or that the caller has in hand, are never short.
+    fn refuses_short(&self, default: IfShort) -> bool {
+        self.options.tagged.if_short.unwrap_or(default) == IfShort::Refuse
+            && !self.timing.is_fact()
+            && !self.options.force
     }
 
     const fn taking(&self) -> Taking {

@@ -113,6 +113,7 @@ pub enum HoldOp<'a> {
         part: Part<'a>,
         reacquire: bool,
         taking: Taking,
+        refuses_short: bool,
     },
     Release(Part<'a>),
     /// A block that ends with a confirm is written off.
@@ -129,7 +130,7 @@ pub enum OrderOp<'a> {
     Edit(OrderEdit<'a>),
     Extend { ttl_ms: u64 },
     Pay(PaymentReport<'a>),
-    Commit,
+    Commit { refuses_short: bool },
     Pick(PickRequest<'a>),
     Fulfil(FulfilRequest<'a>),
     Cancel(CancelRequest<'a>),

@@ -5,10 +5,10 @@ use serde::Serialize;
 use super::Timing;
 use super::lines::{LineVec, MergedLine, merge};
 use crate::{
-    Amount, Description, EditRequest, FulfillmentId, FulfillmentMode, HoldId, ItemId, Line, Metadata,
-    OrderId, Origin, Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, RefundId, Refusal,
-    Rerouting, ReturnRequest, RowKey, Secret, SignalBasis, Signals, SourcedLine, StoreId, TransferId,
-    UtcMillis, WebhookUrl,
+    Amount, Description, EditRequest, ExpectedLine, FulfillmentId, FulfillmentMode, HoldId, ItemId, Line,
+    Metadata, OrderId, Origin, Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, RefundId,
+    Refusal, Rerouting, ReturnRequest, RowKey, Secret, SignalBasis, Signals, SourcedLine, StoreId,
+    TransferId, UtcMillis, WebhookUrl,
 };
 
 /// If a request's aliases have been replaced, the content hash of the form that was sent.
@@ -39,6 +39,14 @@ pub struct Taking {
     pub force: bool,
 }
 
+/// What a checkout or a payment requires of its goods.
+#[derive(Clone, Copy)]
+pub struct GoodsChecks<'a> {
+    pub refuses_short: bool,
+    /// The basket that was priced, if it is not empty.
+    pub expected: &'a [ExpectedLine],
+}
+
 /// What a hold or an order asks for besides its lines. The encoding is part of its content hash.
 #[derive(Clone, Copy, Serialize)]
 pub struct Terms<'a> {
@@ -56,6 +64,22 @@ pub struct Terms<'a> {
     /// Whether the forced goods have left already, so that no stop-sale can keep them.
     #[serde(skip)]
     pub is_fact: bool,
+}
+
+impl<'a> Terms<'a> {
+    /// The terms on which Holdfast itself changes the lines of an order.
+    pub const fn of_order(order: OrderId, metadata: &'a Metadata) -> Self {
+        Self {
+            accept_until: None,
+            forced: &[],
+            metadata,
+            live_only: false,
+            rerouting: None,
+            order: Some((order, false)),
+            reference: None,
+            is_fact: false,
+        }
+    }
 }
 
 /// Lines with fixed stores, or `None` for all that a hold reserves.
@@ -130,6 +154,7 @@ pub struct OrderRequest<'a> {
     pub is_cart: bool,
     /// `None` if the request does not choose, which makes the order immediate.
     pub fulfillment: Option<FulfillmentMode>,
+    pub checks: GoodsChecks<'a>,
     pub reference: Option<&'a Reference>,
 }
 
@@ -155,6 +180,16 @@ pub struct PaymentReport<'a> {
     /// The hold that the buyer saw, if the report names one.
     pub hold: Option<HoldId>,
     pub taking: Taking,
+    pub checks: GoodsChecks<'a>,
+    pub merge: bool,
+}
+
+#[derive(Clone, Copy)]
+pub struct RefundRequest<'a> {
+    pub id: &'a RefundId,
+    pub amount: Amount,
+    pub payment: Option<&'a PaymentId>,
+    pub is_paid: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -224,4 +259,5 @@ pub struct SubscriptionRequest<'a> {
     pub secret: &'a Secret,
     pub description: &'a Option<Description>,
     pub signals: Signals,
+    pub order_events: bool,
 }

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::basket::compare_totals;
 use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
@@ -15,8 +16,8 @@ use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Replacement;
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::{
-    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, ReasonCode, Record,
-    Refusal, RowKey, Seq, ShortLine, SourcedLine,
+    HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, ReasonCode, Record, Refusal, RowKey,
+    Seq, ShortLine, SourcedLine,
 };
 
 /// The reason on the movements that release an order's replaced lines.
@@ -78,8 +79,21 @@ impl Inventory {
             })?;
             return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
         };
+        self.move_lines(step, by, ix, hold, lines, terms)
+    }
+
+    /// Gives an order the new `hold`, with its units on other rows.
+    pub(in crate::inventory::commands) fn move_lines(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        hold: HoldId,
+        lines: BTreeMap<RowSlot, u64>,
+        terms: &Terms<'_>,
+    ) -> Decision {
         let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));
-        let (content, reason) = (hash_of(&(order.id, hold)), Reason::new(REROUTED).ok());
+        let (content, reason) = (hash_of(&(self.orders.get(ix).id, hold)), Reason::new(REROUTED).ok());
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Rerouted), ..by };
         self.replace_and_record(step, by, ix, (hold, &content), &lines, terms)
     }
@@ -138,32 +152,9 @@ impl Inventory {
         ix: OrderSlot,
         requested: impl Iterator<Item = (&'a ItemId, u64)>,
     ) -> Result<(), Refusal> {
-        let mut totals: BTreeMap<ItemId, (u128, u128)> = BTreeMap::new();
-        for (item, qty) in requested {
-            match self.stocked_components(item) {
-                Some(parts) => parts.iter().for_each(|(part, per)| {
-                    totals.entry(part.clone()).or_default().0 += u128::from(qty) * u128::from(per.get());
-                }),
-                None => totals.entry(item.clone()).or_default().0 += u128::from(qty),
-            }
-        }
-        for (row, qty) in self.holds.get(self.hold_of(ix)).reserved_lines() {
-            totals.entry(self.row_key(row).item).or_default().1 += u128::from(qty);
-        }
-        let capped = |total: u128| u64::try_from(total).unwrap_or(u64::MAX);
-        let changed = totals.into_iter().filter(|(_, (requested, open))| requested != open);
-        let items: Vec<ChangedTotal> = changed
-            .map(|(item, (requested, open))| ChangedTotal {
-                item,
-                requested: capped(requested),
-                open: capped(open),
-            })
-            .collect();
-        if items.is_empty() {
-            Ok(())
-        } else {
-            Err(Refusal::TotalsChanged { order: self.orders.get(ix).id, items, omitted: 0 })
-        }
+        let open = self.holds.get(self.hold_of(ix)).reserved_lines();
+        let open = open.map(|(row, qty)| (self.row_key(row).item, u128::from(qty)));
+        compare_totals(self.orders.get(ix).id, self.stocked_units(requested, &[]), open)
     }
 
     /// Releases the order's hold and reserves `lines` in a new one, with the same owner and deadline.
@@ -183,10 +174,9 @@ impl Inventory {
         let may_keep = order.detail.is_some()
             || (self.rules().replacements_recorded && self.has_content(had.content, request));
         if may_keep && self.reserves_exactly(old, &merged) && !self.has_sold_units(ix) {
-            return Ok(Success::unchanged(
-                OutcomeRef::Order(ix),
-                Seq(had.made_seq.max(order.made_seq - 1)).next(),
-            ));
+            let seq = Seq(had.made_seq.max(order.made_seq - 1)).next();
+            self.force_in_place(old, terms);
+            return Ok(Success::unchanged(OutcomeRef::Order(ix), seq));
         }
         let (owner, deadline) = (had.owner.clone(), had.deadline());
         self.check_new_hold(step, hold)?;

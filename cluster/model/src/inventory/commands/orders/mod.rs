@@ -1,5 +1,6 @@
 //! The rules for an order's goods. Each keeps the order and its hold consistent in one step.
 
+mod basket;
 pub mod cancellation;
 mod edits;
 mod fulfillment;
@@ -10,3 +11,4 @@ mod queue;
 mod records;
 mod returns;
 mod substitutes;
+mod supply;

@@ -3,7 +3,7 @@
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::content::OrderedLines;
-use crate::inventory::commands::op::requests::{HoldRequest, OrderRequest, Terms};
+use crate::inventory::commands::op::requests::{Basket, HoldRequest, OrderRequest, Terms};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
@@ -26,8 +26,9 @@ impl Inventory {
             }
         }
         let place = if request.is_cart {
-            self.adopt_cart(step, by, hold, &basket.terms)?
+            self.adopt_cart(step, by, request)?
         } else {
+            self.check_expected_basket(*id, request.checks.expected, basket)?;
             self.check_new_hold(step, hold.hold)?;
             let claims = self.claim_basket(step, hold, basket)?;
             let made = (self.content(&OrderedLines(*id, basket)), self.order_deadline(hold.ttl_ms));
@@ -49,13 +50,17 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ask: &HoldRequest<'_>,
-        terms: &Terms<'_>,
+        request: &OrderRequest<'_>,
     ) -> Result<u64, Refusal> {
+        let OrderRequest { id, hold: ask, basket: Basket { terms, .. }, checks, .. } = request;
         if !self.rules().checkout_keeps_cart {
             return self.adopt_cart_as_it_is(step, by, ask, terms);
         }
         let ix = self.find_cart_to_adopt(step, ask, terms)?;
+        self.check_expected_hold(*id, checks.expected, ix)?;
+        if checks.refuses_short {
+            self.check_cart_is_supplied(ix, terms)?;
+        }
         let place = self.holds.get(ix).last_seq;
         let old_deadline = self.holds.get(ix).deadline();
         self.change_hold(ix, |hold| {

@@ -58,6 +58,7 @@ impl Inventory {
             ended_at: ClusterTime(0),
             lines: [line].into_iter().collect(),
             kind: HoldKind::Reservation,
+            is_forced: false,
         });
         let mut request = Transfer::shipped((id, content), (from, to), 0, seq);
         (request.tagged.requested, request.tagged.reference) = (Some(qty), by.reference.cloned());

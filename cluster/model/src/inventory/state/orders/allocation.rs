@@ -3,16 +3,18 @@
 //! Unblocked units on hand go to picked units, and then to the open claims in the order in which they were made. So the last
 //! claims wait. Holds without an order have no place in the queue. They count as behind an
 //! order, except for as many units as they had when that order began to wait.
+//!
+//! On an oversold row the first buyer to pay wins, so there all committed units come before all unpaid ones.
 
 use std::collections::BTreeMap;
 
-use crate::Backorder;
 use crate::collections::btree::map_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
+use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::orders::claims::{RowClaim, RowClaims};
-use crate::inventory::tables::orders::{Order, RowPlace};
 use crate::inventory::tables::slots::RowSlot;
+use crate::{Backorder, HoldKind};
 
 impl Inventory {
     /// The open units of `order` for which there are no goods.
@@ -21,7 +23,7 @@ impl Inventory {
             return Vec::new();
         }
         let waiting = self.claims_of(order, hold).into_iter().filter_map(|claim| {
-            let missing = self.missing_through(order, claim.row);
+            let missing = self.missing_through(order, &claim);
             let qty = missing.min(claim.unpicked);
             (qty > 0).then(|| Backorder {
                 row: self.row_key(claim.row),
@@ -42,22 +44,26 @@ impl Inventory {
         let mut stores: BTreeMap<u32, bool> = BTreeMap::new();
         for claim in self.claims_of(order, hold) {
             if claim.unpicked > 0 && is_wanted(claim.row) {
-                let has_goods = self.missing_through(order, claim.row) == 0;
+                let has_goods = self.missing_through(order, &claim) == 0;
                 *stores.entry(self.rows.get(claim.row).store).or_insert(true) &= has_goods;
             }
         }
         stores.into_values().any(|has_goods| has_goods)
     }
 
-    /// The units that `row` lacks for the claims up to and including that of `order`.
-    fn missing_through(&self, order: &Order, row: RowSlot) -> u64 {
-        let RowPlace { place, holds_ahead, .. } = order.place_on(row);
+    /// The units that a row lacks for the claims up to and including the `claim` of `order`.
+    fn missing_through(&self, order: &Order, claim: &RowClaim) -> u64 {
+        let row = claim.row;
+        let committed_first = self.rules().short_lines_checked
+            && self.rows.get(row).is_oversold(self.extras.get(row).preordered);
+        let holds_ahead =
+            if committed_first && !claim.is_unpaid { 0 } else { order.place_on(row).holds_ahead };
         let short = self.rows.get(row).shortage();
         let holds_behind = self.held_without_order(row).saturating_sub(holds_ahead);
         if short <= holds_behind {
             return 0;
         }
-        (short - holds_behind).saturating_sub(self.claims.behind(row, place))
+        (short - holds_behind).saturating_sub(self.claims.behind(claim, committed_first))
     }
 
     /// What an order reserves on each row, and how much of that is still to be picked.
@@ -68,6 +74,7 @@ impl Inventory {
         let claim = |(row, reserved): (RowSlot, u64)| RowClaim {
             row,
             place: order.place_on(row).place,
+            is_unpaid: hold.kind == HoldKind::Reservation,
             reserved,
             unpicked: reserved.saturating_sub(picked.get(&row).copied().unwrap_or_default()),
         };

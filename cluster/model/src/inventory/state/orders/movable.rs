@@ -10,16 +10,16 @@ use crate::inventory::tables::slots::RowSlot;
 use crate::{ItemId, StoreId};
 
 /// By row slot, units of an order.
-pub(in crate::inventory::state) type Units = BTreeMap<RowSlot, u64>;
+pub(in crate::inventory) type Units = BTreeMap<RowSlot, u64>;
 
 /// The row slots and units that move together.
-pub(in crate::inventory::state) type Bundle = Vec<(RowSlot, u64)>;
+pub(in crate::inventory) type Bundle = Vec<(RowSlot, u64)>;
 
 /// The row slots of a kit's components in one store, and the units of each in one kit.
 type KitRows = Vec<(RowSlot, u64)>;
 
 /// What ties the units of one order to their stores and to each other.
-pub(in crate::inventory::state) struct MovableUnits<'a> {
+pub(in crate::inventory) struct MovableUnits<'a> {
     inventory: &'a Inventory,
     /// The units that a store has picked, or packed as a substitute.
     picked: Units,
@@ -48,16 +48,21 @@ impl<'a> MovableUnits<'a> {
             *units = (*units).max(claim.reserved - claim.unpicked);
         }
         *work += order.tagged.substitutes.len();
+        *work += order.tagged.kits.iter().map(|(_, kit)| kit.len()).sum::<usize>();
+        Self { infers_kits: !order.tagged.records_all_kits, ..Self::unpaid(inventory, hold, picked) }
+    }
+
+    /// The same for a cart or an unpaid order, of which only the `picked` units must stay.
+    pub(in crate::inventory) fn unpaid(inventory: &'a Inventory, hold: &Hold, picked: Units) -> Self {
         let mut kits: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for (_, kit) in &order.tagged.kits {
-            *work += kit.len();
+        for (_, kit) in inventory.kits_of(hold) {
             kit.iter().for_each(|(item, _)| kits.entry(inventory.final_id(item)).or_default().push(kit));
         }
-        Self { inventory, picked, kits, infers_kits: !order.tagged.records_all_kits }
+        Self { inventory, picked, kits, infers_kits: false }
     }
 
     /// The units that may leave `row`, with the other components of their kits. A kit with a picked component stays whole.
-    pub(in crate::inventory::state) fn bundle(&self, row: RowSlot, open: &Units, work: &mut usize) -> Bundle {
+    pub(in crate::inventory) fn bundle(&self, row: RowSlot, open: &Units, work: &mut usize) -> Bundle {
         let (mut bundle, mut pending) = (Units::new(), vec![row]);
         while let Some(next) = pending.pop() {
             let Some(&qty) = open.get(&next).filter(|_| !bundle.contains_key(&next)) else { continue };

@@ -78,9 +78,10 @@ impl RerouteSearches {
             let can_move = *results.entry((items, rerouting.allow_split)).or_insert_with(|| {
                 let offer = |from, store| {
                     *work += 1;
-                    inventory.offer(from, store, &open, &open)
+                    inventory.offer(from, store, (&open, &open), &Units::new())
                 };
-                !inventory.moves(&bundle, rerouting.allow_split, stores, offer).is_empty()
+                let shared = rerouting.allow_split.then(|| inventory.oversold_by(row));
+                !Inventory::moves(&bundle, shared, stores, offer).is_empty()
             });
             // Stopping only after a new result lets every call make progress.
             *is_interrupted =
@@ -98,9 +99,25 @@ impl Inventory {
     pub(in crate::inventory) fn rerouted_lines(&self, order: &Order, hold: &Hold) -> Option<Units> {
         let (rerouting, short) = self.rows_to_leave(order, hold)?;
         let before: Units = hold.reserved_lines().collect();
-        let (mut stores, mut after) = (self.live_stores(&rerouting.group), before.clone());
         let movable = MovableUnits::of(self, order, hold, &mut 0);
-        for row in short {
+        let missing = Vec::from_iter(short.into_iter().map(|row| (row, self.oversold_by(row))));
+        let after = self.moved_lines(rerouting, &movable, (&before, before.clone()), &missing, &Units::new());
+        debug_assert_eq!(after != before, RerouteSearches::default().would_move(self, order, hold));
+        (after != before).then_some(after)
+    }
+
+    /// Moves as many as possible of the wanted lines that have `missing` units. Of the wanted units, those `before` are reserved
+    /// already. The `overdue` units of other holds count as free.
+    pub(in crate::inventory) fn moved_lines(
+        &self,
+        rerouting: &Rerouting,
+        movable: &MovableUnits<'_>,
+        (before, wanted): (&Units, Units),
+        missing: &[(RowSlot, u64)],
+        overdue: &Units,
+    ) -> Units {
+        let (mut stores, mut after) = (self.live_stores(&rerouting.group), wanted);
+        for &(row, missing) in missing {
             let bundle = movable.bundle(row, &after, &mut 0);
             if bundle.is_empty() {
                 continue;
@@ -108,16 +125,17 @@ impl Inventory {
             // A store that ships a part of the order anyway adds no parcel.
             let used: BTreeSet<u32> = set_of(after.keys().map(|&row| self.rows.get(row).store));
             stores.sort_by_cached_key(|store| !used.contains(store));
-            let offer = |from, store| self.offer(from, store, &before, &after);
+            let offer = |from, store| self.offer(from, store, (before, &after), overdue);
             let ranked = self.ranked_targets(&bundle, &rerouting.group, &stores, &used, offer);
-            for (from, to, qty) in self.moves(&bundle, rerouting.allow_split, &ranked, offer) {
+            for (from, to, qty) in
+                Self::moves(&bundle, rerouting.allow_split.then_some(missing), &ranked, offer)
+            {
                 *after.entry(from).or_default() -= qty;
                 *after.entry(to).or_default() += qty;
             }
             after.retain(|_, qty| *qty > 0);
         }
-        debug_assert_eq!(after != before, RerouteSearches::default().would_move(self, order, hold));
-        (after != before).then_some(after)
+        after
     }
 
     /// The order's permission and its oversold rows, if it has any and may leave them.
@@ -133,7 +151,7 @@ impl Inventory {
     }
 
     /// The interned numbers of a group's stores that are open and not silent, in order of preference.
-    fn live_stores(&self, group: &GroupId) -> Vec<u32> {
+    pub(in crate::inventory) fn live_stores(&self, group: &GroupId) -> Vec<u32> {
         let live = self.group(group).unwrap_or_default().iter().filter(|store| !self.is_silent(store));
         let numbers = live.filter_map(|store| self.stores.find(store.as_str()));
         numbers.filter(|&store| self.store_records.state(store) == TradingState::Open).collect()
@@ -160,11 +178,11 @@ impl Inventory {
         ranked.into_iter().map(|(_, store)| store).collect()
     }
 
-    /// Moves `bundle` to the first of `stores` that offers all of it. Failing that, a single line may share out what its row lacks.
+    /// Moves `bundle` to the first of `stores` that offers all of it. Failing that, a single line may share out the `shared` units
+    /// that its row lacks.
     fn moves(
-        &self,
         bundle: &[(RowSlot, u64)],
-        allow_split: bool,
+        shared: Option<u64>,
         stores: &[u32],
         mut offer: impl FnMut(RowSlot, u32) -> Option<(RowSlot, u64)>,
     ) -> Vec<Move> {
@@ -174,10 +192,10 @@ impl Inventory {
             });
             moves.collect::<Option<Vec<_>>>()
         });
-        match (whole, bundle) {
-            (Some(moves), _) => moves,
-            (None, &[(row, qty)]) if allow_split => {
-                let mut missing = qty.min(self.oversold_by(row));
+        match (whole, bundle, shared) {
+            (Some(moves), ..) => moves,
+            (None, &[(row, qty)], Some(shared)) => {
+                let mut missing = qty.min(shared);
                 let share = |(to, free): (RowSlot, u64)| {
                     let taken = free.min(missing);
                     missing -= taken;
@@ -185,16 +203,22 @@ impl Inventory {
                 };
                 stores.iter().filter_map(|&store| offer(row, store)).filter_map(share).collect()
             }
-            (None, _) => Vec::new(),
+            (None, ..) => Vec::new(),
         }
     }
 
     /// The row that `store` has for the item of `from`, and the units on its shelf that the moves so far have left.
-    fn offer(&self, from: RowSlot, store: u32, before: &Units, after: &Units) -> Option<(RowSlot, u64)> {
+    fn offer(
+        &self,
+        from: RowSlot,
+        store: u32,
+        (before, after): (&Units, &Units),
+        overdue: &Units,
+    ) -> Option<(RowSlot, u64)> {
         let to = self.find_interned_row(store, self.rows.get(from).item)?;
         let (row, units) = (self.rows.get(to), |lines: &Units| lines.get(&to).copied().unwrap_or(0));
-        let free =
-            row.sendable().max(0).unsigned_abs().saturating_sub(units(after).saturating_sub(units(before)));
+        let on_shelf = row.sendable().saturating_add_unsigned(units(overdue));
+        let free = on_shelf.max(0).unsigned_abs().saturating_sub(units(after).saturating_sub(units(before)));
         (to != from && !row.retired && !self.is_row_stopped(to)).then_some((to, free))
     }
 

@@ -109,9 +109,12 @@ pub struct Hold {
     /// The start of the hold's retention window, or 0 while it is open.
     pub ended_at: ClusterTime,
     pub lines: HoldLines,
-    /// A snapshot stores this apart from the hold, whose encoding predates it.
+    /// A snapshot stores this and the following field apart from the hold, whose encoding predates them.
     #[serde(skip)]
     pub kind: HoldKind,
+    /// Whether the caller has the goods of a line in hand, so that no line counts as short. Only an open reservation has this.
+    #[serde(skip)]
+    pub is_forced: bool,
 }
 
 impl Identified for Hold {
@@ -192,6 +195,11 @@ impl Hold {
         }
     }
 
+    /// The part of a forced hold's digest that says so.
+    pub fn forced_digest(id: HoldId) -> u128 {
+        DigestInput::new().wide(id.uuid().as_u128()).hash(DigestKind::ForcedHold)
+    }
+
     /// The hold's contribution to the digest: one hash for the hold and one for each line.
     pub fn digest(&self, names: impl Fn(RowSlot) -> RowNames) -> u128 {
         let id = self.id.uuid().as_u128();
@@ -207,6 +215,7 @@ impl Hold {
             .numbers(&[self.content, self.made_seq, self.last_seq, ended_by, self.ended_at.0])
             .hash(DigestKind::Hold);
         let head = head.wrapping_add(Self::kind_digest(self.id, self.kind));
+        let head = if self.is_forced { head.wrapping_add(Self::forced_digest(self.id)) } else { head };
         (0_u64..).zip(self.lines.iter()).fold(head, |sum, (place, line)| {
             let row = names(line.row);
             let numbers = [place, line.requested, line.granted, line.reserved, line.confirmed, line.released];

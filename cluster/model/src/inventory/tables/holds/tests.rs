@@ -22,6 +22,7 @@ fn hold(id: u128, deadline: u64, rows: &[u32]) -> Hold {
         ended_by: None,
         ended_at: ClusterTime(0),
         lines: rows.iter().map(line).collect(),
+        is_forced: false,
         kind: HoldKind::Reservation,
     }
 }

@@ -16,6 +16,8 @@ pub struct RowClaim {
     pub row: RowSlot,
     /// The order's place in the row's queue.
     pub place: u64,
+    /// Whether the order is neither paid nor committed.
+    pub is_unpaid: bool,
     pub reserved: u64,
     /// The reserved units that are not set aside yet. Picked units have their goods, so they are ahead of the queue.
     pub unpicked: u64,
@@ -25,8 +27,8 @@ pub type RowClaims = SmallVec<[RowClaim; 1]>;
 
 #[derive(Default)]
 pub struct Claims {
-    /// The unpicked units, by row and then by the order's place in the queue.
-    queue: SumTree<(RowSlot, u64)>,
+    /// The unpicked units, by row, then the committed before the unpaid ones, and then by the order's place in the queue.
+    queue: SumTree<(RowSlot, bool, u64)>,
     /// By order slot, its claims.
     of_order: BTreeMap<OrderSlot, RowClaims>,
     /// By row, the units that orders reserve.
@@ -41,7 +43,7 @@ impl Claims {
         }
         self.remove(order);
         for claim in &claims {
-            self.queue.update((claim.row, claim.place), |_| claim.unpicked.into());
+            self.queue.update((claim.row, claim.is_unpaid, claim.place), |_| claim.unpicked.into());
             *self.totals.entry(claim.row).or_default() += claim.reserved;
         }
         if !claims.is_empty() {
@@ -52,7 +54,7 @@ impl Claims {
     pub fn remove(&mut self, order: OrderSlot) {
         let Some(claims) = self.of_order.remove(&order) else { return };
         for claim in claims {
-            self.queue.update((claim.row, claim.place), |_| 0);
+            self.queue.update((claim.row, claim.is_unpaid, claim.place), |_| 0);
             match self.totals.get_mut(&claim.row) {
                 Some(total) if *total > claim.reserved => *total -= claim.reserved,
                 _ => _ = self.totals.remove(&claim.row),
@@ -65,9 +67,19 @@ impl Claims {
         self.totals.get(&row).copied().unwrap_or_default()
     }
 
-    /// The unpicked units of the claims on `row` that are behind `place`.
-    pub fn behind(&self, row: RowSlot, place: u64) -> u64 {
-        let through = |place| self.queue.prefix_sum(|claim| claim <= (row, place));
-        u64::try_from(through(u64::MAX) - through(place)).unwrap_or(u64::MAX)
+    /// The unpicked units of the claims on its row that are behind `claim`. With `committed_first`, all unpaid units are behind all
+    /// committed ones.
+    pub fn behind(&self, claim: &RowClaim, committed_first: bool) -> u64 {
+        let through =
+            |is_unpaid, place| self.queue.prefix_sum(|other| other <= (claim.row, is_unpaid, place));
+        let behind = if committed_first {
+            through(true, u64::MAX) - through(claim.is_unpaid, claim.place)
+        } else {
+            [false, true]
+                .map(|is_unpaid| through(is_unpaid, u64::MAX) - through(is_unpaid, claim.place))
+                .iter()
+                .sum()
+        };
+        u64::try_from(behind).unwrap_or(u64::MAX)
     }
 }

@@ -168,6 +168,7 @@ impl Order {
             let shown = detail.get_or_insert_default();
             shown.tagged.version = Some(self.version());
             shown.tagged.reported.clone_from(&self.tagged.rare.reported);
+            shown.tagged.refund_causes.clone_from(&self.tagged.rare.refund_causes);
             self.show_accounts(&mut payments, shown);
         }
         crate::OrderView {

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::held::RefundHold;
 use crate::codec::tagged::tagged;
-use crate::{ItemId, Line, Owed, PaymentId, RefundId, Reported, RowKey};
+use crate::{ItemId, Line, Owed, PaymentId, RefundCause, RefundId, Reported, RowKey};
 
 tagged! {
     pub struct RareFields {
@@ -30,6 +30,8 @@ tagged! {
         9 => pub disputes_won: Vec<PaymentId>,
         /// The items that were packed in place of others which the order no longer had, each with that other.
         10 => pub late_substitutes: Vec<(ItemId, ItemId)>,
+        /// Why each payment became due for a refund as a whole.
+        11 => pub refund_causes: Vec<(PaymentId, RefundCause)>,
     }
 }
 

@@ -36,9 +36,11 @@ pub struct Subscription {
     pub secrets: Vec<Secret>,
     pub description: Option<Description>,
     pub number: u64,
-    /// A snapshot stores this apart from the subscription, whose encoding predates it.
+    /// A snapshot stores this and the following field apart from the subscription, whose encoding predates them.
     #[serde(skip)]
     pub signals: Signals,
+    #[serde(skip)]
+    pub order_events: bool,
 }
 
 /// A message that could not be delivered or processed.
@@ -120,7 +122,8 @@ impl RegistryRecord for Subscription {
     const KIND: DigestKind = DigestKind::Subscription;
 
     fn digest(&self) -> u128 {
-        let head = digest::hash(Self::KIND, &codec::encode(self));
+        let kind = if self.order_events { DigestKind::OrderSubscription } else { Self::KIND };
+        let head = digest::hash(kind, &codec::encode(self));
         if self.signals.is_empty() {
             return head;
         }

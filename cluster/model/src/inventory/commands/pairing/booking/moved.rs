@@ -122,16 +122,8 @@ impl Inventory {
         }
         let order = self.orders.get(ix).id;
         let forced = Vec::from_iter(moves.iter().map(|(_, to)| to.clone()));
-        let terms = Terms {
-            accept_until: None,
-            forced: &forced,
-            metadata: &Metadata::default(),
-            live_only: false,
-            rerouting: None,
-            order: Some((order, false)),
-            is_fact: true,
-            reference: None,
-        };
+        let metadata = Metadata::default();
+        let terms = Terms { forced: &forced, is_fact: true, ..Terms::of_order(order, &metadata) };
         let hash = xxh3_128(&codec::encode(&(order, self.clock.last_seq)));
         let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
         let reason = Reason::new(reason).ok();

@@ -221,6 +221,7 @@ impl Refused {
 fn takes_lines_from_state(command: &Command) -> bool {
     matches!(
         command.plain(),
-        Command::Action(_) | Command::Order { action: crate::OrderAction::Reroute { .. }, .. }
+        Command::Action(_)
+            | Command::Order { action: crate::OrderAction::Reroute { .. } | crate::OrderAction::Commit, .. }
     )
 }
