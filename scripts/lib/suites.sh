@@ -51,7 +51,7 @@ run_steps_of() {
       ;;
     sdks)
       if [ -n "$short" ]; then
-        step --optional "released Python programs" limited scripts/sdk-python test tests/test_compatibility.py
+        step --optional "released Python programs and the shop" limited scripts/sdk-python test tests/test_{compatibility,shop}.py
         return
       fi
       step --optional "TypeScript SDK" limited scripts/sdk-typescript test

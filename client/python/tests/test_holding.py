@@ -43,6 +43,19 @@ def test_a_hold_that_the_block_ended_is_left_alone(
     assert balances(client, store) == expected
 
 
+def test_the_block_can_refuse_goods_that_are_gone(connect: Any, store: str) -> None:
+    client = connect()
+
+    def sell() -> None:
+        with client.holding(cart(store)) as hold:
+            client.sale(store, "A", {"qty": 8})
+            client.confirm(hold["holdId"], {"ifShort": "REFUSE"})
+
+    with pytest.raises(holdfast.InsufficientStockError):
+        sell()
+    assert balances(client, store) == (2, 0)
+
+
 def test_a_released_hold_does_not_pass_for_a_sale(connect: Any, store: str) -> None:
     client = connect()
     with pytest.raises(holdfast.ConflictError) as raised, client.holding(cart(store)) as hold:

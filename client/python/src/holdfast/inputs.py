@@ -329,33 +329,6 @@ class BatchCommandDeleteGroup(TypedDict):
     op: ReadOnly[Literal["deleteGroup"]]
 
 
-class BatchCommandPayOrder(TypedDict):
-    """Reports the result of a payment attempt."""
-
-    amountMinor: ReadOnly[NotRequired[int | None]]
-    """The amount in the currency's minor units. It requires `currency`."""
-    currency: ReadOnly[NotRequired[Currency | None]]
-    """The currency of the amount."""
-    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
-    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
-    idempotencyKey: ReadOnly[NotRequired[str | None]]
-    ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the order's `version`."""
-    op: ReadOnly[Literal["payOrder"]]
-    orderId: ReadOnly[OrderId | UUID]
-    outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
-    """`SUCCEEDED` or `FAILED`."""
-    partial: ReadOnly[NotRequired[bool]]
-    """
-    Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
-    order ends unpaid.
-    """
-    paymentId: ReadOnly[PaymentId | UUID]
-    """The payment provider's id for the payment."""
-    reacquire: ReadOnly[NotRequired[bool | None]]
-    """Whether an expired order should reserve its stock again, if the stock is still there."""
-
-
 class BatchCommandRefundOrder(TypedDict):
     """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
 
@@ -392,6 +365,11 @@ class BatchCommandCommitOrder(TypedDict):
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
+    Needs model version 10.
+    """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["commitOrder"]]
@@ -411,7 +389,7 @@ class BatchCommandRerouteOrder(TypedDict):
 
 
 class BatchCommandRequestRefund(TypedDict):
-    """Makes a refund due, in any state of the order."""
+    """Makes a refund due, or records one that was paid already, in any state of the order."""
 
     amountMinor: ReadOnly[int]
     """The amount to refund, in minor units."""
@@ -422,6 +400,8 @@ class BatchCommandRequestRefund(TypedDict):
     """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["requestRefund"]]
     orderId: ReadOnly[OrderId | UUID]
+    paid: ReadOnly[NotRequired[bool]]
+    """Whether the payment provider has paid the refund already. It is then never due. Needs model version 10."""
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
     """The payment to refund. Without it, the order's payments share the amount."""
     reason: ReadOnly[NotRequired[Reason | None]]
@@ -741,6 +721,11 @@ class CommitOrder(TypedDict):
 
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
+    Needs model version 10.
+    """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
 
@@ -761,6 +746,11 @@ class Confirm(TypedDict):
     """Whether the sale may take blocked units."""
     holdId: ReadOnly[HoldId | UUID]
     """The hold to confirm."""
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+    `REFUSE` needs model version 10.
+    """
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: ReadOnly[NotRequired[Quantity | None]]
@@ -824,6 +814,15 @@ class EventLine(TypedDict):
     qty: ReadOnly[Quantity]
     storeId: ReadOnly[NotRequired[StoreId | UUID | None]]
     """If given, it must be the reporting store."""
+
+
+class ExpectedLine(TypedDict):
+    """A line of the basket that was priced, whatever its store."""
+
+    itemId: ReadOnly[ItemId | UUID]
+    """The item or the kit, as it was ordered."""
+    qty: ReadOnly[Quantity]
+    """The number of units."""
 
 
 class GroupStores(TypedDict):
@@ -960,7 +959,7 @@ class NewFulfillment(TypedDict):
 
 
 class NewRefund(TypedDict):
-    """Makes a refund due, in any state of the order."""
+    """Makes a refund due, or records one that was paid already, in any state of the order."""
 
     amountMinor: ReadOnly[int]
     """The amount to refund, in minor units."""
@@ -968,6 +967,8 @@ class NewRefund(TypedDict):
     """The currency of the amount."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
+    paid: ReadOnly[NotRequired[bool]]
+    """Whether the payment provider has paid the refund already. It is then never due. Needs model version 10."""
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
     """The payment to refund. Without it, the order's payments share the amount."""
     reason: ReadOnly[NotRequired[Reason | None]]
@@ -1122,10 +1123,25 @@ class PayOrder(TypedDict):
     """The amount in the currency's minor units. It requires `currency`."""
     currency: ReadOnly[NotRequired[Currency | None]]
     """The currency of the amount."""
+    expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
+    """
+    The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
+    Needs model version 10.
+    """
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
+    `ACCEPT` it buys the order. Needs model version 10.
+    """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
+    merge: ReadOnly[NotRequired[bool]]
+    """
+    Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
+    amount. Needs model version 10.
+    """
     outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
     """`SUCCEEDED` or `FAILED`."""
     partial: ReadOnly[NotRequired[bool]]
@@ -1411,6 +1427,11 @@ class BatchCommandConfirm(TypedDict):
     """Whether the sale may take blocked units."""
     holdId: ReadOnly[HoldId | UUID]
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+    `REFUSE` needs model version 10.
+    """
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -1500,6 +1521,8 @@ class BatchCommandPlaceOrder(TypedDict):
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: ReadOnly[NotRequired[bool]]
     """Whether several stores may share a group line that no single store can supply."""
+    expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
+    """The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10."""
     fromHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: ReadOnly[NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]]
@@ -1507,6 +1530,11 @@ class BatchCommandPlaceOrder(TypedDict):
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The id of the order's new hold. Without it, one is generated."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
+    `ACCEPT` places it. Needs model version 10.
+    """
     lines: ReadOnly[NotRequired[Sequence[SourcedLineBody] | None]]
     """The ordered lines."""
     liveOnly: ReadOnly[NotRequired[bool]]
@@ -1566,6 +1594,48 @@ class BatchCommandReplaceOrderLines(TypedDict):
     orderId: ReadOnly[OrderId | UUID]
     reason: ReadOnly[NotRequired[Reason | None]]
     """Why the order was edited. It requires `editId`."""
+
+
+class BatchCommandPayOrder(TypedDict):
+    """Reports the result of a payment attempt."""
+
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount in the currency's minor units. It requires `currency`."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
+    """
+    The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
+    Needs model version 10.
+    """
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
+    `ACCEPT` it buys the order. Needs model version 10.
+    """
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    merge: ReadOnly[NotRequired[bool]]
+    """
+    Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
+    amount. Needs model version 10.
+    """
+    op: ReadOnly[Literal["payOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+    outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
+    """`SUCCEEDED` or `FAILED`."""
+    partial: ReadOnly[NotRequired[bool]]
+    """
+    Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+    order ends unpaid.
+    """
+    paymentId: ReadOnly[PaymentId | UUID]
+    """The payment provider's id for the payment."""
+    reacquire: ReadOnly[NotRequired[bool | None]]
+    """Whether an expired order should reserve its stock again, if the stock is still there."""
 
 
 class BatchCommandCancelOrder(TypedDict):
@@ -1923,6 +1993,11 @@ class ConfirmHold(TypedDict):
 
     force: ReadOnly[NotRequired[bool]]
     """Whether the sale may take blocked units."""
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+    `REFUSE` needs model version 10.
+    """
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -2030,12 +2105,19 @@ class PlaceOrder(TypedDict):
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: ReadOnly[NotRequired[bool]]
     """Whether several stores may share a group line that no single store can supply."""
+    expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
+    """The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10."""
     fromHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: ReadOnly[NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]]
     """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The id of the order's new hold. Without it, one is generated."""
+    ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
+    `ACCEPT` places it. Needs model version 10.
+    """
     lines: ReadOnly[NotRequired[Sequence[SourcedLineBody] | None]]
     """The ordered lines."""
     liveOnly: ReadOnly[NotRequired[bool]]

@@ -267,7 +267,7 @@ request may have taken effect.
 - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`.
 - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity.
 - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back.
-- `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs.
+- `totals_changed`: The new lines of a paid order do not add up to its open units, or with the `cause` `LINES_CHANGED`, a checkout's basket differs from its `expectedLines`. `items` lists each item that differs.
 - `fulfillment_exists`: The order has a fulfillment with this id and different lines.
 - `refund_exists`: The order has a refund with this id and different lines or a different amount.
 - `return_exists`: The order has a return with this id and different content.

@@ -405,7 +405,7 @@ request may have taken effect.
 - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`.
 - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity.
 - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back.
-- `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs.
+- `totals_changed`: The new lines of a paid order do not add up to its open units, or with the `cause` `LINES_CHANGED`, a checkout's basket differs from its `expectedLines`. `items` lists each item that differs.
 - `fulfillment_exists`: The order has a fulfillment with this id and different lines.
 - `refund_exists`: The order has a refund with this id and different lines or a different amount.
 - `return_exists`: The order has a return with this id and different content.
@@ -882,6 +882,8 @@ class Payment(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount in the currency's minor units."""
+    cause: NotRequired[str]
+    """Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED` or `ALREADY_PAID`. Later releases can add causes. Absent before model version 10."""
     chargedBack: NotRequired[bool]
     """Whether the buyer's bank has taken it back. Absent if not."""
     currency: NotRequired[str | None]
@@ -2263,34 +2265,6 @@ class BatchCommandDeleteGroup(TypedDict):
 
 
 @final
-class BatchCommandPayOrder(TypedDict):
-    """Reports the result of a payment attempt."""
-
-    amountMinor: NotRequired[int | None]
-    """The amount in the currency's minor units. It requires `currency`."""
-    currency: NotRequired[Currency | None]
-    """The currency of the amount."""
-    holdId: NotRequired[HoldId | None]
-    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
-    idempotencyKey: NotRequired[str | None]
-    ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the order's `version`."""
-    op: Literal["payOrder"]
-    orderId: OrderId
-    outcome: Literal["SUCCEEDED", "FAILED"]
-    """`SUCCEEDED` or `FAILED`."""
-    partial: NotRequired[bool]
-    """
-    Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
-    order ends unpaid.
-    """
-    paymentId: PaymentId
-    """The payment provider's id for the payment."""
-    reacquire: NotRequired[bool | None]
-    """Whether an expired order should reserve its stock again, if the stock is still there."""
-
-
-@final
 class BatchCommandRefundOrder(TypedDict):
     """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
 
@@ -2329,6 +2303,11 @@ class BatchCommandCommitOrder(TypedDict):
     idempotencyKey: NotRequired[str | None]
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
+    Needs model version 10.
+    """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["commitOrder"]
@@ -2350,7 +2329,7 @@ class BatchCommandRerouteOrder(TypedDict):
 
 @final
 class BatchCommandRequestRefund(TypedDict):
-    """Makes a refund due, in any state of the order."""
+    """Makes a refund due, or records one that was paid already, in any state of the order."""
 
     amountMinor: int
     """The amount to refund, in minor units."""
@@ -2361,6 +2340,8 @@ class BatchCommandRequestRefund(TypedDict):
     """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["requestRefund"]
     orderId: OrderId
+    paid: NotRequired[bool]
+    """Whether the payment provider has paid the refund already. It is then never due. Needs model version 10."""
     paymentId: NotRequired[PaymentId | None]
     """The payment to refund. Without it, the order's payments share the amount."""
     reason: NotRequired[Reason | None]
@@ -2855,6 +2836,11 @@ class CommitOrder(TypedDict):
 
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
+    Needs model version 10.
+    """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
 
@@ -2877,6 +2863,11 @@ class Confirm(TypedDict):
     """Whether the sale may take blocked units."""
     holdId: HoldId
     """The hold to confirm."""
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+    `REFUSE` needs model version 10.
+    """
     occurredAt: NotRequired[str | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: NotRequired[Quantity | None]
@@ -3047,6 +3038,16 @@ class EventLine(TypedDict):
     qty: Quantity
     storeId: NotRequired[StoreId | None]
     """If given, it must be the reporting store."""
+
+
+@final
+class ExpectedLine(TypedDict):
+    """A line of the basket that was priced, whatever its store."""
+
+    itemId: ItemId
+    """The item or the kit, as it was ordered."""
+    qty: Quantity
+    """The number of units."""
 
 
 @final
@@ -3433,7 +3434,7 @@ class NewFulfillment(TypedDict):
 
 @final
 class NewRefund(TypedDict):
-    """Makes a refund due, in any state of the order."""
+    """Makes a refund due, or records one that was paid already, in any state of the order."""
 
     amountMinor: int
     """The amount to refund, in minor units."""
@@ -3441,6 +3442,8 @@ class NewRefund(TypedDict):
     """The currency of the amount."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
+    paid: NotRequired[bool]
+    """Whether the payment provider has paid the refund already. It is then never due. Needs model version 10."""
     paymentId: NotRequired[PaymentId | None]
     """The payment to refund. Without it, the order's payments share the amount."""
     reason: NotRequired[Reason | None]
@@ -3713,10 +3716,25 @@ class PayOrder(TypedDict):
     """The amount in the currency's minor units. It requires `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
+    expectedLines: NotRequired[list[ExpectedLine] | None]
+    """
+    The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
+    Needs model version 10.
+    """
     holdId: NotRequired[HoldId | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
+    `ACCEPT` it buys the order. Needs model version 10.
+    """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
+    merge: NotRequired[bool]
+    """
+    Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
+    amount. Needs model version 10.
+    """
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
     partial: NotRequired[bool]
@@ -4470,6 +4488,11 @@ class BatchCommandConfirm(TypedDict):
     """Whether the sale may take blocked units."""
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+    `REFUSE` needs model version 10.
+    """
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: NotRequired[str | None]
@@ -4564,6 +4587,8 @@ class BatchCommandPlaceOrder(TypedDict):
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
+    expectedLines: NotRequired[list[ExpectedLine] | None]
+    """The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10."""
     fromHoldId: NotRequired[HoldId | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
@@ -4571,6 +4596,11 @@ class BatchCommandPlaceOrder(TypedDict):
     holdId: NotRequired[HoldId | None]
     """The id of the order's new hold. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
+    `ACCEPT` places it. Needs model version 10.
+    """
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
     liveOnly: NotRequired[bool]
@@ -4631,6 +4661,49 @@ class BatchCommandReplaceOrderLines(TypedDict):
     orderId: OrderId
     reason: NotRequired[Reason | None]
     """Why the order was edited. It requires `editId`."""
+
+
+@final
+class BatchCommandPayOrder(TypedDict):
+    """Reports the result of a payment attempt."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount in the currency's minor units. It requires `currency`."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    expectedLines: NotRequired[list[ExpectedLine] | None]
+    """
+    The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
+    Needs model version 10.
+    """
+    holdId: NotRequired[HoldId | None]
+    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    idempotencyKey: NotRequired[str | None]
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
+    `ACCEPT` it buys the order. Needs model version 10.
+    """
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    merge: NotRequired[bool]
+    """
+    Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
+    amount. Needs model version 10.
+    """
+    op: Literal["payOrder"]
+    orderId: OrderId
+    outcome: Literal["SUCCEEDED", "FAILED"]
+    """`SUCCEEDED` or `FAILED`."""
+    partial: NotRequired[bool]
+    """
+    Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+    order ends unpaid.
+    """
+    paymentId: PaymentId
+    """The payment provider's id for the payment."""
+    reacquire: NotRequired[bool | None]
+    """Whether an expired order should reserve its stock again, if the stock is still there."""
 
 
 @final
@@ -4997,6 +5070,11 @@ class ConfirmHold(TypedDict):
 
     force: NotRequired[bool]
     """Whether the sale may take blocked units."""
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+    `REFUSE` needs model version 10.
+    """
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: NotRequired[str | None]
@@ -5299,12 +5377,19 @@ class PlaceOrder(TypedDict):
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
+    expectedLines: NotRequired[list[ExpectedLine] | None]
+    """The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10."""
     fromHoldId: NotRequired[HoldId | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
     """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
     holdId: NotRequired[HoldId | None]
     """The id of the order's new hold. Without it, one is generated."""
+    ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
+    `ACCEPT` places it. Needs model version 10.
+    """
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
     liveOnly: NotRequired[bool]

@@ -134,7 +134,7 @@ export async function checkWorkerd(t: TestContext, shop: string, guideWorker: st
     const message = { method: "POST", ...signedMessage(secret) };
     assert.equal(await text("/", message), "stock.reset");
     assert.equal((await fetch(url, { ...message, body: "{}" })).status, 400);
-    assert.equal(await text("/"), "8");
+    assert.equal(await text("/"), "11");
     assert.equal(await text("/shared"), EXPECTED);
     assert.deepEqual(await Promise.all([text("/shared"), text("/shared")]), [EXPECTED, EXPECTED]);
     assert.deepEqual(JSON.parse(await text("/coalesced")), [EXPECTED, EXPECTED]);

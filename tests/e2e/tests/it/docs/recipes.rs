@@ -30,11 +30,6 @@ async fn the_order_change_recipes_return_the_documented_responses() {
 }
 
 #[tokio::test]
-async fn the_payment_recipes_return_the_documented_responses() {
-    run_recipes("payments.md").await;
-}
-
-#[tokio::test]
 async fn the_barcode_and_kit_recipes_return_the_documented_responses() {
     run_recipes("barcodes-and-kits.md").await;
 }

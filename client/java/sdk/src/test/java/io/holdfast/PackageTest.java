@@ -37,7 +37,7 @@ class PackageTest {
     List<String> poms = blocks("xml");
     List<String> programs = blocks("java");
     String commands = blocks("sh").get(0);
-    assertEquals(5, programs.size());
+    assertEquals(4, programs.size());
     Path sources = Files.createDirectories(project.resolve("src/main/java"));
     for (boolean usesSpring : List.of(false, true)) {
       Files.writeString(project.resolve("pom.xml"), poms.get(0)
