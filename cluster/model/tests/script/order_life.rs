@@ -53,7 +53,7 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
 }
 
 /// Consumes every `key=TEXT` and `key=TEXT*QTY`.
-fn counted(args: &mut Args, key: &str) -> Result<Vec<(String, Quantity)>, Failure> {
+pub fn counted(args: &mut Args, key: &str) -> Result<Vec<(String, Quantity)>, Failure> {
     let parse = |value: String| {
         let (text, qty) = value.split_once('*').unwrap_or((&value, "1"));
         Ok((text.to_owned(), Quantity::new(qty.parse()?)?))

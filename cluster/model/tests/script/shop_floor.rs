@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use holdfast_model::{
-    Command, CommandOptions, FactKind, ItemId, ItemRef, Line, ReceiptKind, Reverse, RowKey, Seq, SignalBasis,
-    StoreEvent, StoreEventKind, StoreId, UtcMillis,
+    Command, CommandOptions, ExpectedLine, FactKind, ItemId, ItemRef, Line, ReceiptKind, Reverse, RowKey,
+    Seq, SignalBasis, StoreEvent, StoreEventKind, StoreId, UtcMillis,
 };
 
 use super::args::{self, Args, Failure};
@@ -128,6 +128,14 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
         args.take("reporter").map(|name| serde_json::from_value(name.to_uppercase().into())).transpose()?;
     options.tagged.order_reference = args.parse("order_ref")?;
     options.tagged.hold_refund = args.flag("hold_refund");
+    options.tagged.if_short =
+        args.take("if_short").map(|name| serde_json::from_value(name.to_uppercase().into())).transpose()?;
+    for (item, qty) in super::order_life::counted(args, "expect")? {
+        options.tagged.expected_lines.push(ExpectedLine::new(item.parse()?, qty));
+    }
+    options.tagged.merge = args.flag("merged");
+    options.tagged.paid = args.flag("already_paid");
+    options.tagged.order_events = args.flag("order_events");
     options.tagged.ranking_buffer = args.parse("ranking")?;
     options.tagged.strategy =
         args.take("strategy").map(|name| serde_json::from_value(name.to_uppercase().into())).transpose()?;

@@ -26,13 +26,16 @@ impl Show for TaggedOrder {
                 " ",
             )
         });
+        let causes =
+            self.refund_causes.iter().map(|(payment, cause)| format!("payment {payment}: {}", cause.name()));
         joined(
             [if_some("version", self.version)]
                 .into_iter()
                 .chain(caps)
                 .chain(refunds)
                 .chain(payments)
-                .chain(held),
+                .chain(held)
+                .chain(causes),
             "\n",
         )
     }
