@@ -31,7 +31,7 @@ pub async fn execute(
     let (advice, record) = (preorder_advice::of(command), held_record(command));
     execute_all(app, buffered, submission, |submitted, ended| {
         let explain = |refusal: &_| {
-            preorder_advice::add(app, advice, with_stopped_kit(app, record, ended.problem(refusal)))
+            preorder_advice::add(app, advice, refusal, with_stopped_kit(app, record, ended.problem(refusal)))
         };
         of_reply_with(app, &submitted.replies[0], created, explain)
     })

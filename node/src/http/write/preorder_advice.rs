@@ -2,7 +2,7 @@
 //! releases, cannot tell that from any other shortage, so the advice follows from the command.
 
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_model::{Command, FulfillmentMode, Goods, Inventory, OrderAction, VERSION_8};
+use holdfast_model::{Command, FulfillmentMode, Goods, Inventory, OrderAction, Refusal, VERSION_8};
 
 use crate::http::App;
 
@@ -24,12 +24,21 @@ pub fn of(command: &Command) -> Option<&'static str> {
     }
 }
 
-/// Adds `advice` to a problem that reports a shortage.
-pub fn add(app: &App, advice: Option<&str>, mut problem: Problem) -> Problem {
+/// Adds `advice` to a problem that reports a shortage, if goods are on their way to one of its rows.
+pub fn add(app: &App, advice: Option<&str>, refusal: &Refusal, mut problem: Problem) -> Problem {
+    let has_incoming = |inventory: &Inventory| match refusal {
+        Refusal::InsufficientStock { lines, .. } => {
+            // A kit has no row of its own.
+            lines.iter().any(|line| {
+                inventory.row(&line.row.store, &line.row.item).is_none_or(|row| row.detail.incoming > 0)
+            })
+        }
+        _ => true,
+    };
     if let Some(advice) = advice
         && problem.code == ErrorCode::InsufficientStock
         && !problem.more.contains_key("cause")
-        && app.replica().read(Inventory::model_version) >= VERSION_8
+        && app.replica().read(|inventory| inventory.model_version() >= VERSION_8 && has_incoming(inventory))
     {
         problem.detail = format!("{}; {advice}", problem.detail);
     }
