@@ -591,6 +591,8 @@ class BatchCommandSubscribe(TypedDict):
     """A human-readable description."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     op: ReadOnly[Literal["subscribe"]]
+    orderEvents: ReadOnly[NotRequired[bool]]
+    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
     secret: ReadOnly[Secret]
     """The secret with which webhook messages are signed."""
     signals: ReadOnly[
@@ -598,7 +600,7 @@ class BatchCommandSubscribe(TypedDict):
     ]
     """If not empty, only movements with one of these signals are sent."""
     storeId: ReadOnly[StoreId | UUID]
-    """The store whose movements are sent."""
+    """The store whose movements or order events are sent. With `orderEvents`, `*` means all stores."""
     subscriptionId: ReadOnly[NotRequired[SubscriptionId | UUID | None]]
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: ReadOnly[WebhookUrl]
@@ -1042,6 +1044,8 @@ class NewSubscription(TypedDict):
 
     description: ReadOnly[NotRequired[Description | None]]
     """A human-readable description."""
+    orderEvents: ReadOnly[NotRequired[bool]]
+    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
     secret: ReadOnly[Secret]
     """The secret with which webhook messages are signed."""
     signals: ReadOnly[
@@ -1049,7 +1053,7 @@ class NewSubscription(TypedDict):
     ]
     """If not empty, only movements with one of these signals are sent."""
     storeId: ReadOnly[StoreId | UUID]
-    """The store whose movements are sent."""
+    """The store whose movements or order events are sent. With `orderEvents`, `*` means all stores."""
     subscriptionId: ReadOnly[NotRequired[SubscriptionId | UUID | None]]
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: ReadOnly[WebhookUrl]

@@ -511,6 +511,8 @@ class Movement(TypedDict):
     """The import or the stocktake that booked the movement."""
     safetyStock: NotRequired[int | None]
     """The safety stock that a policy change set."""
+    sellable: NotRequired[int | None]
+    """The row's sellable quantity after the movement. Absent on movements booked before model version 10."""
     seq: int
     """The record's sequence number in the ledger."""
     signalBasis: NotRequired[str | None]
@@ -566,6 +568,18 @@ class NewCursor(TypedDict):
 
 OrderId: TypeAlias = str
 """An order."""
+
+
+@final
+class OrderUnits(TypedDict):
+    """A quantity of an item in a store, in a fulfillment, refund or return."""
+
+    itemId: str
+    """The item."""
+    qty: int
+    """The number of units."""
+    storeId: str
+    """The store that had the units."""
 
 
 QtyCounts: TypeAlias = Literal["LABELS", "UNITS"]
@@ -813,16 +827,20 @@ class SubscriptionBody(TypedDict):
     """The number of failed attempts since the last successful delivery."""
     lastError: str | None
     """The error from the last delivery attempt, if that attempt failed."""
+    orderEvents: NotRequired[bool]
+    """True if order events are delivered instead of movements. Absent otherwise."""
     secret: NotRequired[str | None]
     """The signing secret. Present only in the response to the request that created or changed it."""
     signals: NotRequired[list[str]]
     """The signals of which a movement must have one to be delivered. Absent if every movement is delivered."""
     storeId: str
-    """The ID of the store whose movements are delivered."""
+    """The ID of the store whose movements or order events are delivered. With `orderEvents`, `*` means all stores."""
     subscriptionId: str
     """The ID that identifies this subscription in requests to rotate its secret or delete it."""
     url: str
     """The URL that messages are posted to."""
+    warning: NotRequired[str | None]
+    """Why a new subscription will stay silent for now: the cluster does not know its store. Absent otherwise."""
 
 
 SubscriptionId: TypeAlias = str
@@ -1037,6 +1055,100 @@ class NewFeedTicket(TypedDict):
     """Restricts the ticket to these of the caller's stores. If absent, the ticket has the caller's scope."""
     ttlSeconds: NotRequired[int | None]
     """How long the ticket can open streams, in seconds. Defaults to 300."""
+
+
+@final
+class NewSubscription(TypedDict):
+    """Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret."""
+
+    description: NotRequired[Description | None]
+    """A human-readable description."""
+    orderEvents: NotRequired[bool]
+    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
+    secret: Secret
+    """The secret with which webhook messages are signed."""
+    signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
+    """If not empty, only movements with one of these signals are sent."""
+    storeId: StoreId
+    """The store whose movements or order events are sent. With `orderEvents`, `*` means all stores."""
+    subscriptionId: NotRequired[SubscriptionId | None]
+    """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
+    url: WebhookUrl
+    """The URL that webhook messages are posted to."""
+
+
+@final
+class OrderEvent(TypedDict):
+    """A ledger record of one change to one order."""
+
+    actor: NotRequired[str | None]
+    """The actor that sent the command."""
+    amountMinor: NotRequired[int | None]
+    """The payment's amount in the currency's minor units."""
+    at: str
+    """When it was committed, in RFC 3339. `seq` gives the order."""
+    currency: NotRequired[str | None]
+    """The ISO 4217 code of the payment's currency, such as `EUR`."""
+    editId: NotRequired[str | None]
+    """The edit that the event records."""
+    fulfillmentId: NotRequired[str | None]
+    """The fulfillment that the event records."""
+    holdId: str
+    """The id of the order's hold after the event."""
+    kind: str
+    """
+    `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
+    `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`,
+    `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED`, `ORDER_READY`,
+    `ORDER_CHARGED_BACK` or `ORDER_REFUND_WITHDRAWN`.
+    """
+    lines: NotRequired[list[OrderUnits]]
+    """
+    The units of that fulfillment, refund or return. An edit has the open units after it, `ORDER_PICKED` all picked units, and
+    `ORDER_READY` those of the store that is ready.
+    """
+    orderId: str
+    """The order that changed."""
+    paymentId: NotRequired[str | None]
+    """The payment that the event concerns, if any."""
+    reason: NotRequired[str | None]
+    """A free-text reason."""
+    reference: NotRequired[str | None]
+    """The order's external reference. It is present only on `ORDER_PLACED` events."""
+    refundId: NotRequired[str | None]
+    """The refund for cancelled units that the event records. The event's amount is then the refund's."""
+    returnId: NotRequired[str | None]
+    """The return that the event records."""
+    seq: int
+    """The record's sequence number in the ledger."""
+    status: str
+    """The order's status after the event: `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`."""
+    storeIds: NotRequired[list[str]]
+    """The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version 7."""
+
+
+@final
+class OrderEventsBody(TypedDict):
+    """The next order events of a store or of the whole chain."""
+
+    after: str
+    """The `cursor` of the previous message. Any other value means that events may be missing."""
+    cursor: str
+    """The feed cursor after this message."""
+    events: list[OrderEvent]
+    """The events, oldest first. Deduplicate them by `seq` and `at`."""
+    storeId: str
+    """The subscription's store, or `*` for the whole chain."""
+
+
+@final
+class OrderEventsMessage(TypedDict):
+    """The `order.events` webhook message."""
+
+    data: OrderEventsBody
+    timestamp: str
+    """When the message was built, in RFC 3339."""
+    type: Literal["order.events"]
 
 
 @final
@@ -1347,6 +1459,11 @@ class Wanted(TypedDict):
 
     description: NotRequired[Description | None]
     """An optional free-text note, returned when subscriptions are listed."""
+    orderEvents: NotRequired[bool]
+    """
+    Whether order events are delivered instead of movements. The store `*` then means all stores. It needs model version 10, and
+    excludes `signals`. Defaults to `false`.
+    """
     secret: NotRequired[Secret | None]
     """The signing secret, generated if omitted. The previous secret stays valid alongside it."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]

@@ -821,6 +821,8 @@ class Movement(TypedDict):
     """The import or the stocktake that booked the movement."""
     safetyStock: NotRequired[int | None]
     """The safety stock that a policy change set."""
+    sellable: NotRequired[int | None]
+    """The row's sellable quantity after the movement. Absent on movements booked before model version 10."""
     seq: int
     """The record's sequence number in the ledger."""
     signalBasis: NotRequired[str | None]
@@ -1195,78 +1197,6 @@ Any role, including the limited roles `browse`, `till` and `floor`.
 
 
 @final
-class Row(TypedDict):
-    """The stock of one item in one store."""
-
-    adjusted: int
-    """The sum of all adjustments."""
-    available: int
-    """The units on hand minus the units reserved."""
-    backorderLimit: int
-    """The units that may be sold beyond the stock on hand."""
-    blocked: int
-    """The part of `reserved` that is blocked."""
-    committed: int
-    """The part of `reserved` that paid orders have yet to fulfil."""
-    counted: int
-    """The sum of all corrections made by stock counts."""
-    incoming: int
-    """The quantity in transit to the row, from other stores and from suppliers."""
-    incomingTransfers: NotRequired[list[IncomingTransfer]]
-    """In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`."""
-    itemId: str
-    """The item that this row counts."""
-    lastSeq: int
-    """The sequence number of the row's last movement."""
-    lowStockAt: NotRequired[int | None]
-    """The sellable quantity at or below which the row is low on stock, if one is set."""
-    onHand: int
-    """The units physically present according to the records. Negative when goods are owed."""
-    opening: int
-    """The quantity on hand when the row was created."""
-    oversold: bool
-    """Whether more is reserved or sold than the stock, the backorder limit and `preordered` cover."""
-    plannedBuffer: NotRequired[int | None]
-    """The part of `safetyStock` that planning has added to what was set directly. Absent if it is 0."""
-    preordered: NotRequired[int | None]
-    """The promised units that rest on dated deliveries. Absent if there are none."""
-    rankingBuffer: NotRequired[int | None]
-    """The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. Absent if it is 0."""
-    received: int
-    """The total received from deliveries and returns."""
-    reserved: int
-    """The units reserved by open holds."""
-    retired: bool
-    """Whether the row is retired. A retired row accepts no new holds."""
-    safetyStock: int
-    """The units that holds can never reserve."""
-    sellable: int
-    """The units that a new hold could reserve now. It is 0 for a retired row, and while the item's sale is stopped."""
-    signalBasis: NotRequired[str | None]
-    """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
-    sold: int
-    """The total units sold since the row was created."""
-    storeId: str
-    """The store that keeps this stock."""
-    transferredIn: int
-    """The total received from other stores."""
-    transferredOut: int
-    """The total shipped to other stores."""
-    version: int
-    """The row's version, which increases with every change."""
-
-
-@final
-class RowPage(TypedDict):
-    """A page of stock rows."""
-
-    next: int | None
-    """The `after` value for the next page, or null on the last page."""
-    rows: list[Row]
-    """The rows, in creation order."""
-
-
-@final
 class RowRef(TypedDict):
     """Identifies a stock row."""
 
@@ -1390,13 +1320,6 @@ class SnapshotLine1(TypedDict):
     """The header, which is the first line."""
 
     snapshot: SnapshotHead
-
-
-@final
-class SnapshotLine2(TypedDict):
-    """A stock row at the time of the snapshot."""
-
-    row: Row
 
 
 @final
@@ -1604,16 +1527,18 @@ Strategy: TypeAlias = Literal["ORDERED", "DEEPEST"]
 
 @final
 class Subscription(TypedDict):
-    """A webhook subscription, which has one store's movements posted to a URL."""
+    """A webhook subscription, which has movements or order events posted to a URL."""
 
     description: str | None
     """A human-readable description."""
+    orderEvents: NotRequired[bool]
+    """True if order events are sent instead of movements. Absent otherwise."""
     secrets: NotRequired[list[Secret] | None]
     """The webhook signing secrets, current one first. Present only if the request asked for them."""
     signals: NotRequired[list[str]]
     """If present, only movements with one of these signals are sent."""
     storeId: str
-    """The store whose movements are sent."""
+    """The store whose movements or order events are sent. With `orderEvents`, `*` means all stores."""
     subscriptionId: str
     """The id that identifies this subscription in request paths."""
     url: str
@@ -1640,6 +1565,8 @@ class SubscriptionRef(TypedDict):
 
     subscriptionId: SubscriptionId
     """The subscription's id."""
+    warning: NotRequired[str | None]
+    """Why a new subscription will stay silent for now: the cluster does not know its store. Absent otherwise."""
 
 
 TallyId: TypeAlias = str
@@ -1811,6 +1738,8 @@ class VersionChange(TypedDict):
     """Its main changes. The changelog lists all of them."""
     version: int
     """The model version."""
+    warning: NotRequired[str | None]
+    """What to change in existing programs before the raise. Absent if there is nothing."""
 
 
 @final
@@ -2555,12 +2484,14 @@ class BatchCommandSubscribe(TypedDict):
     """A human-readable description."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["subscribe"]
+    orderEvents: NotRequired[bool]
+    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
     secret: Secret
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
     """If not empty, only movements with one of these signals are sent."""
     storeId: StoreId
-    """The store whose movements are sent."""
+    """The store whose movements or order events are sent. With `orderEvents`, `*` means all stores."""
     subscriptionId: NotRequired[SubscriptionId | None]
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: WebhookUrl
@@ -3532,12 +3463,14 @@ class NewSubscription(TypedDict):
 
     description: NotRequired[Description | None]
     """A human-readable description."""
+    orderEvents: NotRequired[bool]
+    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
     secret: Secret
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
     """If not empty, only movements with one of these signals are sent."""
     storeId: StoreId
-    """The store whose movements are sent."""
+    """The store whose movements or order events are sent. With `orderEvents`, `*` means all stores."""
     subscriptionId: NotRequired[SubscriptionId | None]
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: WebhookUrl
@@ -4087,6 +4020,73 @@ class ReportStore(TypedDict):
 
 
 @final
+class Row(TypedDict):
+    """The stock of one item in one store."""
+
+    adjusted: int
+    """The sum of all adjustments."""
+    available: int
+    """The units on hand minus the units reserved."""
+    backorderLimit: int
+    """The units that may be sold beyond the stock on hand."""
+    blocked: int
+    """The part of `reserved` that is blocked."""
+    committed: int
+    """The part of `reserved` that paid orders have yet to fulfil."""
+    counted: int
+    """The sum of all corrections made by stock counts."""
+    incoming: int
+    """The quantity in transit to the row, from other stores and from suppliers."""
+    incomingTransfers: NotRequired[list[IncomingTransfer]]
+    """In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`."""
+    itemId: str
+    """The item that this row counts."""
+    lastSeq: int
+    """The sequence number of the row's last movement."""
+    lowStockAt: NotRequired[int | None]
+    """The sellable quantity at or below which the row is low on stock, if one is set."""
+    onHand: int
+    """The units physically present according to the records. Negative when goods are owed."""
+    opening: int
+    """The quantity on hand when the row was created."""
+    oversold: bool
+    """Whether more is reserved or sold than the stock, the backorder limit and `preordered` cover."""
+    plannedBuffer: NotRequired[int | None]
+    """The part of `safetyStock` that planning has added to what was set directly. Absent if it is 0."""
+    preordered: NotRequired[int | None]
+    """The promised units that rest on dated deliveries. Absent if there are none."""
+    rankingBuffer: NotRequired[int | None]
+    """The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. Absent if it is 0."""
+    received: int
+    """The total received from deliveries and returns."""
+    reserved: int
+    """The units reserved by open holds."""
+    retired: bool
+    """Whether the row is retired. A retired row accepts no new holds."""
+    safetyStock: int
+    """The units that holds can never reserve."""
+    sellable: int
+    """The units that a new hold could reserve now. It is 0 for a retired row, and while the item's sale is stopped."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
+    sold: int
+    """The total units sold since the row was created."""
+    storeId: str
+    """The store that keeps this stock."""
+    tradingState: NotRequired[TradingState | None]
+    """
+    `PAUSED` or `CLOSED` if the store takes no new carts or orders, whatever `sellable` says. Absent if it is open. Only reads of
+    a row and lists of rows have it.
+    """
+    transferredIn: int
+    """The total received from other stores."""
+    transferredOut: int
+    """The total shipped to other stores."""
+    version: int
+    """The row's version, which increases with every change."""
+
+
+@final
 class RowAt(TypedDict):
     """A row as of a past sequence number."""
 
@@ -4106,6 +4106,18 @@ class RowAt(TypedDict):
     """The store that the row belongs to."""
     version: int
     """The row's version as of `atSeq`. It increases with every change."""
+
+
+@final
+class RowPage(TypedDict):
+    """A page of stock rows."""
+
+    next: int | None
+    """The `after` value for the next page, or null on the last page."""
+    rows: list[Row]
+    """The rows, in creation order."""
+    tradingState: NotRequired[TradingState | None]
+    """In the list of one store's rows, `PAUSED` or `CLOSED` if that store takes no new carts or orders. Otherwise absent."""
 
 
 @final
@@ -4169,6 +4181,13 @@ class ScaleLabels(TypedDict):
 
     rules: list[ScaleLabel]
     """One rule for each prefix."""
+
+
+@final
+class SnapshotLine2(TypedDict):
+    """A stock row at the time of the snapshot."""
+
+    row: Row
 
 
 @final
@@ -4286,7 +4305,7 @@ class Stocktake(TypedDict):
     uncounted: NotRequired[Uncounted | None]
     """What posting does with uncounted rows. Absent before it is posted."""
     version: NotRequired[int | None]
-    """A number that changes with its tallies and status, for `ifVersion`. Only reads have it, from model version 9."""
+    """A number that changes with its tallies and status, for `ifVersion`. Absent before model version 9."""
 
 
 @final
@@ -5564,7 +5583,7 @@ class StocktakeReport(TypedDict):
     uncounted: NotRequired[Uncounted | None]
     """What posting does with uncounted rows. Absent before it is posted."""
     version: NotRequired[int | None]
-    """A number that changes with its tallies and status, for `ifVersion`. Only reads have it, from model version 9."""
+    """A number that changes with its tallies and status, for `ifVersion`. Absent before model version 9."""
 
 
 @final

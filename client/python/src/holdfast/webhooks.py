@@ -10,7 +10,11 @@ import standardwebhooks
 from holdfast import sync_service_types
 from holdfast.errors import InvalidRequestError, WebhookVerificationError
 
-WebhookMessage: TypeAlias = sync_service_types.MovementsMessage | sync_service_types.ResetMessage
+WebhookMessage: TypeAlias = (
+    sync_service_types.MovementsMessage
+    | sync_service_types.ResetMessage
+    | sync_service_types.OrderEventsMessage
+)
 
 
 class Headers(Protocol):

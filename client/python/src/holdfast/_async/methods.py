@@ -1020,7 +1020,9 @@ class AsyncMethods(AsyncBase):
     async def add_subscription(
         self, body: inputs.NewSubscription, *, idempotency_key: Id | None = None
     ) -> types.SubscriptionRef:
-        """Subscribes a URL to a store's webhooks, or rotates the secret of `subscriptionId`."""
+        """Subscribes a URL to a store's movements or to order events, or rotates the secret of
+        `subscriptionId`.
+        """
         call = write("POST", "/subscriptions", body, idempotency_key, {"subscriptionId": "W"})
         return await self._send(types.SubscriptionRef, call)
 
