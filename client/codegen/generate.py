@@ -35,7 +35,8 @@ def java_files(node: Json, sync: Json) -> dict[Path, str]:
     for name in EXTRA_RESPONSES:
         models.use({"$ref": name})
     models.use({"$ref": "BatchCommand"}, is_request=True)
-    models.use({"oneOf": [{"$ref": "MovementsMessage"}, {"$ref": "ResetMessage"}]}, name="WebhookMessage")
+    messages = [{"$ref": name} for name in ("MovementsMessage", "ResetMessage", "OrderEventsMessage")]
+    models.use({"oneOf": messages}, name="WebhookMessage")
     return {JAVA / name: text for name, text in (java_methods.files(models, node) | models.files()).items()}
 
 

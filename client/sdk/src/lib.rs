@@ -34,7 +34,7 @@ pub use routes::relay::Relay;
 pub use routes::stock_reports::ItemReportQuery;
 pub use routes::sync_service::{SinkState, SyncService, ViewPage, ViewRow};
 pub use streams::backup::Download;
-pub use streams::feed::{FeedError, FeedEvent, FeedFilter};
+pub use streams::feed::{FeedError, FeedEvent, FeedEventDetails, FeedFilter};
 pub use streams::snapshot::Snapshot;
 pub use streams::store_copy::CopyStart;
 pub use transport::attempt::{Answer, RateLimit};

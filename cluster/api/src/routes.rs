@@ -23,7 +23,7 @@ pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
 pub use crate::stocktakes::routes::StocktakeRoute;
 pub use crate::stores::routes::{StoreListRoute, StoreRecordRoute, StoreRoute, WriteBackRoute};
-pub use crate::sync::{DlqRoute, EventRoute, SinkRoute, ViewRoute, WebhookRoute};
+pub use crate::sync::{DlqRoute, EventRoute, SinkRoute, SubscribeRoute, ViewRoute, WebhookRoute};
 pub use crate::transfers::routes::{TransferRequestRoute, TransferRoute};
 pub use crate::wire::route::{Access, Need, Route, Scope};
 
@@ -84,6 +84,7 @@ pub const NODE: &[Access] = routes_of![
 pub const SYNC: &[Access] = routes_of![
     ViewRoute,
     WebhookRoute,
+    SubscribeRoute,
     EventRoute,
     StoreRoute,
     SinkRoute,

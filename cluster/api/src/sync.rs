@@ -20,6 +20,11 @@ families! {
         Unsubscribe: ("DELETE", "/stores/{storeId}/subscriptions/{subscriptionId}", ADMIN, Named),
         Enable: ("POST", "/stores/{storeId}/subscriptions/{subscriptionId}/enable", ADMIN, Named),
     }
+    /// The route with which the sync service creates a subscription from the same request as a node.
+    #[non_exhaustive]
+    SubscribeRoute {
+        Subscribe: ("POST", "/subscriptions", ADMIN, Named),
+    }
     /// Routes through which stores report events to the sync service.
     EventRoute {
         Submit: ("POST", "/stores/{storeId}/events", STOCK, Named),

@@ -83,17 +83,17 @@ impl Format {
         }
     }
 
-    fn write(self, epoch: &Epoch, record: &Record, out: &mut Vec<u8>) {
+    fn write(self, epoch: &Epoch, record: &Record, version_10_after: Option<Seq>, out: &mut Vec<u8>) {
         let (seq, kind) = (record::seq(record), record::kind(record));
         match self {
             Self::Events => {
                 write!(out, "id: {epoch}.{seq}\nevent: {kind}\ndata: ").expect("memory takes it");
-                record::json(record, out);
+                record::json(record, version_10_after, out);
                 out.extend_from_slice(b"\n\n");
             }
             Self::Lines => {
                 write!(out, "{{\"cursor\":\"{epoch}.{seq}\",\"record\":").expect("memory takes it");
-                record::json(record, out);
+                record::json(record, version_10_after, out);
                 out.extend_from_slice(b"}\n");
             }
         }
@@ -144,6 +144,8 @@ fn media_range(text: &str) -> (String, u16) {
 /// A non-empty run of the ledger, or one store's part of it. Each format is encoded on first use and cached.
 pub struct Block {
     records: Vec<Arc<Record>>,
+    /// The last record whose row's sellable quantity is unknown, or `None` if all are.
+    version_10_after: Option<Seq>,
     events: OnceLock<Encoded>,
     lines: OnceLock<Encoded>,
 }
@@ -156,12 +158,12 @@ struct Encoded {
 
 impl Block {
     /// Creates a block, or returns `None` if `records` is empty.
-    pub fn new(records: Vec<Record>) -> Option<Self> {
-        (!records.is_empty()).then(|| Self::of(records.into_iter().map(Arc::new).collect()))
+    pub fn new(records: Vec<Record>, version_10_after: Option<Seq>) -> Option<Self> {
+        (!records.is_empty()).then(|| Self::of(records.into_iter().map(Arc::new).collect(), version_10_after))
     }
 
-    const fn of(records: Vec<Arc<Record>>) -> Self {
-        Self { records, events: OnceLock::new(), lines: OnceLock::new() }
+    const fn of(records: Vec<Arc<Record>>, version_10_after: Option<Seq>) -> Self {
+        Self { records, version_10_after, events: OnceLock::new(), lines: OnceLock::new() }
     }
 
     /// For each wanted store, the records that concern it.
@@ -178,7 +180,7 @@ impl Block {
                 }
             }
         }
-        parts.into_iter().map(|(store, records)| (store, Arc::new(Self::of(records))))
+        parts.into_iter().map(|(store, records)| (store, Arc::new(Self::of(records, self.version_10_after))))
     }
 
     /// Whether the block has only the kinds of movement that imports and plans write for many stores at once.
@@ -221,7 +223,7 @@ impl Block {
         let mut wanted = Vec::new();
         for place in (skip..self.records.len()).filter(|&place| filter.wants(&self.records[place])) {
             if let Some(restricted) = filter.restricted(&self.records[place]) {
-                format.write(epoch, &restricted, &mut wanted);
+                format.write(epoch, &restricted, self.version_10_after, &mut wanted);
                 continue;
             }
             let end = encoded.starts.get(place + 1).copied().unwrap_or(encoded.bytes.len());
@@ -239,7 +241,7 @@ impl Block {
             let (mut bytes, mut starts) = (Vec::new(), Vec::with_capacity(self.records.len()));
             for record in &self.records {
                 starts.push(bytes.len());
-                format.write(epoch, record, &mut bytes);
+                format.write(epoch, record, self.version_10_after, &mut bytes);
             }
             bytes.shrink_to_fit();
             Encoded { bytes: bytes.into(), starts }
@@ -249,9 +251,16 @@ impl Block {
 
 /// Encodes the records that match `filter` and appends them to `out`. Nothing is cached, because this is used for catch-up reads,
 /// which subscribers do not share.
-pub fn write_wanted(records: &[Record], format: Format, epoch: &Epoch, filter: &Filter, out: &mut Vec<u8>) {
+pub fn write_wanted(
+    records: &[Record],
+    version_10_after: Option<Seq>,
+    format: Format,
+    epoch: &Epoch,
+    filter: &Filter,
+    out: &mut Vec<u8>,
+) {
     for record in records.iter().filter(|record| filter.wants(record)) {
-        format.write(epoch, filter.restricted(record).as_ref().unwrap_or(record), out);
+        format.write(epoch, filter.restricted(record).as_ref().unwrap_or(record), version_10_after, out);
     }
 }
 
@@ -261,7 +270,8 @@ mod tests {
     use super::*;
 
     fn block() -> Block {
-        Block::new(vec![movement(5, "S1", "A"), movement(6, "S2", "B"), movement(7, "S1", "B")]).unwrap()
+        Block::new(vec![movement(5, "S1", "A"), movement(6, "S2", "B"), movement(7, "S1", "B")], Some(Seq(5)))
+            .unwrap()
     }
 
     fn filter(store: &str) -> Filter {
@@ -284,6 +294,16 @@ mod tests {
         let bookmark: holdfast_api::FeedLine =
             serde_json::from_slice(&Format::Lines.bookmark(&epoch(), Seq(9))).unwrap();
         assert_eq!((bookmark.cursor.unwrap().seq, bookmark.record), (9, None));
+    }
+
+    #[test]
+    fn only_movements_after_the_raise_to_version_10_have_sellable() {
+        let whole = block();
+        let (_, of_store) = whole.split(|store| store.as_str() == "S1").next().unwrap();
+        for (block, expected) in [(&whole, &[false, true, true][..]), (&*of_store, &[false, true])] {
+            let lines = text(block, Format::Lines, &Filter::default(), 0);
+            assert_eq!(Vec::from_iter(lines.lines().map(|line| line.contains(r#""sellable":1"#))), expected);
+        }
     }
 
     #[test]

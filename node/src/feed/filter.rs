@@ -42,6 +42,8 @@ pub struct FeedQuery {
     pub filter: Filter,
     /// Whether the request is for a store's copy, which has parameters of its own.
     pub is_copy: bool,
+    /// Whether the subscriber asks to be treated as restricted to the filter's stores, because it passes the records on to them.
+    pub is_restricted: bool,
 }
 
 impl FeedQuery {
@@ -60,6 +62,10 @@ impl FeedQuery {
                 "after" => return Err(malformed("after is given twice")),
                 "storeId" => add(&mut asked.filter.stores, id(&value)?, &name)?,
                 "itemId" => add(&mut asked.filter.items, id(&value)?, &name)?,
+                "restricted" => {
+                    let invalid = |_| malformed(format!("restricted must be true or false, got {value:?}"));
+                    asked.is_restricted = value.parse().map_err(invalid)?;
+                }
                 "copy" | "resume" => asked.is_copy = true,
                 // Authentication has already checked it.
                 holdfast_api::ticket::PARAMETER => {}
@@ -75,6 +81,9 @@ impl FeedQuery {
                 }
                 _ => return Err(malformed(format!("there is no parameter {name:?} here"))),
             }
+        }
+        if asked.is_restricted && asked.filter.stores.is_empty() {
+            return Err(malformed("restricted needs storeId"));
         }
         Ok(asked)
     }
@@ -184,6 +193,8 @@ mod tests {
             "signal=",
             "signal=LOW_STOCK,low",
             "typo=1",
+            "restricted=true",
+            "storeId=S1&restricted=yes",
             "after=1&after=2",
         ] {
             assert!(parse_query(bad).is_err(), "{bad}");

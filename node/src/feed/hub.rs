@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use holdfast_api::{Epoch, ErrorCode, Problem};
-use holdfast_model::Seq;
+use holdfast_model::{Inventory, Seq};
 use holdfast_replica::Host;
 use holdfast_replica::{LedgerError, Moment, ProductionHost, Replica};
 use parking_lot::Mutex;
@@ -77,6 +77,7 @@ struct Inner<H: Host> {
     pacer: Mutex<Pacer>,
     started: Moment<H>,
     end: OnceLock<Problem>,
+    version_10_after: OnceLock<Seq>,
     is_isolated: AtomicBool,
 }
 
@@ -106,6 +107,7 @@ impl<H: Host> Feed<H> {
             pacer: Mutex::default(),
             started: Moment::now(),
             end: OnceLock::new(),
+            version_10_after: OnceLock::new(),
             is_isolated: AtomicBool::new(false),
         }))
     }
@@ -127,6 +129,16 @@ impl<H: Host> Feed<H> {
     pub fn epoch(&self) -> Result<Epoch, Problem> {
         let epoch = self.0.replica.epoch().and_then(|epoch| epoch.parse().ok());
         epoch.ok_or_else(|| Problem::new(ErrorCode::NoLeader, "this node has no cluster yet"))
+    }
+
+    /// [`Inventory::version_10_after`], which takes no lock once it is known. Call it after reading the records that it is for, because
+    /// the version may be raised in between.
+    pub(crate) fn version_10_after(&self) -> Option<Seq> {
+        if let Some(&known) = self.0.version_10_after.get() {
+            return Some(known);
+        }
+        let raised = self.0.replica.read(Inventory::version_10_after)?;
+        Some(*self.0.version_10_after.get_or_init(|| raised))
     }
 
     /// Reserves a slot for one subscriber under the `max_readers` limit. Dropping the permit frees the slot.
@@ -276,7 +288,10 @@ impl<H: Host> Feed<H> {
                 replica.tail(after, BLOCK_RECORDS)?
             };
             let (is_last, mut records) = (records.len() < BLOCK_RECORDS, records.into_iter());
-            while let Some(block) = Block::new(records.by_ref().take(BLOCK_RECORDS).collect()) {
+            let version_10_after = self.version_10_after();
+            while let Some(block) =
+                Block::new(records.by_ref().take(BLOCK_RECORDS).collect(), version_10_after)
+            {
                 after = block.last();
                 woken += self.0.ring.lock().ring.publish(Arc::new(block));
                 if !is_last {

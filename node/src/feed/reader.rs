@@ -155,15 +155,23 @@ impl<H: Host> Reader<H> {
     async fn catch_up(&self, patience: Duration) -> Result<(Bytes, Seq), Problem> {
         let feed = self.seat.feed();
         let replica = feed.replica();
-        let (to_read, wish, after) = (replica.clone(), self.wish.clone(), self.after);
+        let (to_read, wish, after) = (feed.clone(), self.wish.clone(), self.after);
         let permit = if wish.filter.stores.is_empty() {
             feed.chain_read_permit().await
         } else {
             feed.read_permit().await
         };
         let read = replica.blocking(move || {
-            let ((records, upto), mut chunk) = (catch_up::read(&to_read, &wish.filter, after)?, Vec::new());
-            write_wanted(&records, wish.format, &wish.epoch, &wish.filter, &mut chunk);
+            let ((records, upto), mut chunk) =
+                (catch_up::read(to_read.replica(), &wish.filter, after)?, Vec::new());
+            write_wanted(
+                &records,
+                to_read.version_10_after(),
+                wish.format,
+                &wish.epoch,
+                &wish.filter,
+                &mut chunk,
+            );
             Ok((chunk.into(), upto))
         });
         let read = read.await;

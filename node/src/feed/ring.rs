@@ -348,7 +348,7 @@ mod tests {
 
     fn block(first: u64, stores: &[&str]) -> Arc<Block> {
         let records = (first..).zip(stores).map(|(seq, store)| movement(seq, store, "A"));
-        Arc::new(Block::new(records.collect()).unwrap())
+        Arc::new(Block::new(records.collect(), None).unwrap())
     }
 
     fn join(ring: &mut Ring, store: Option<&str>, after: u64) -> u64 {

@@ -4,8 +4,8 @@
 use holdfast_api::routes::{HoldRoute, MovementRoute, OrderRoute, ReportRoute, StockRoute, TransferRoute};
 use holdfast_api::time::Timestamp;
 use holdfast_api::{
-    HoldList, MovementPage, OrderDetailsPage, OrderPage, OrdersAtRisk, Report, RowPage, TransferDetailsPage,
-    TransferPage,
+    HoldList, MovementPage, OrderDetailsPage, OrderPage, OrdersAtRisk, RecordDetailsPage, Report,
+    RowDetailsPage, RowPage, TransferDetailsPage, TransferPage,
 };
 use holdfast_model::{Actor, Description, ItemId, Owner, Reference, StoreId};
 
@@ -181,6 +181,21 @@ impl OrderQuery {
     }
 }
 
+impl MovementQuery {
+    fn url(&self) -> Url {
+        Url(path(MovementRoute::List, &[]))
+            .with("storeId", self.store_id.as_ref())
+            .with("itemId", self.item_id.as_ref())
+            .with("reference", self.reference.as_ref())
+            .with("actor", self.actor.as_ref())
+            .with("staff", self.staff.as_ref())
+            .with("runId", self.run_id)
+            .with("orderEvents", self.order_events.then_some(true))
+            .with("after", self.after)
+            .with("limit", self.limit)
+    }
+}
+
 impl TransferQuery {
     fn url(&self) -> Url {
         Url(path(TransferRoute::List, &[]))
@@ -241,17 +256,12 @@ impl Client {
 
     /// Returns a page of ledger records, oldest first. A page can be short or empty and still have a `next`.
     pub async fn find_movements(&self, query: &MovementQuery) -> Result<MovementPage, Error> {
-        let url = Url(path(MovementRoute::List, &[]))
-            .with("storeId", query.store_id.as_ref())
-            .with("itemId", query.item_id.as_ref())
-            .with("reference", query.reference.as_ref())
-            .with("actor", query.actor.as_ref())
-            .with("staff", query.staff.as_ref())
-            .with("runId", query.run_id)
-            .with("orderEvents", query.order_events.then_some(true))
-            .with("after", query.after)
-            .with("limit", query.limit);
-        self.get(&url.0).await
+        self.get(&query.url().0).await
+    }
+
+    /// Like [`Self::find_movements`], with the row's sellable quantity after each movement.
+    pub async fn find_movement_details(&self, query: &MovementQuery) -> Result<RecordDetailsPage, Error> {
+        self.get(&query.url().0).await
     }
 
     /// Reports promises, counts and losses by store and day. `from` and `to` are days in UTC, such as `2026-11-24`, and default to the
@@ -280,6 +290,11 @@ impl Client {
 
     /// Returns a page of a store's rows, in creation order.
     pub async fn find_rows(&self, store: &StoreId, query: &RowQuery) -> Result<RowPage, Error> {
+        self.find_row_details(store, query).await.map(Into::into)
+    }
+
+    /// Like [`Self::find_rows`], with the state of a store that is not open.
+    pub async fn find_row_details(&self, store: &StoreId, query: &RowQuery) -> Result<RowDetailsPage, Error> {
         let url = Url(path(StockRoute::ListByStore, &[store]))
             .with("prefix", query.prefix.as_ref())
             .with("contains", query.contains.as_ref())

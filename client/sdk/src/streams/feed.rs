@@ -3,9 +3,10 @@
 
 use std::time::Duration;
 
+use futures_util::TryStreamExt;
 use futures_util::stream::{self, Stream};
-use holdfast_api::{Cursor, ErrorCode, FeedLine, Movement, Problem, Record};
-use holdfast_model::{ItemId, Signal, StoreId};
+use holdfast_api::{Cursor, ErrorCode, FeedLine, MovementDetails, Problem, Record, order_event_name};
+use holdfast_model::{ItemId, OrderEventKind, Signal, StoreId};
 use serde_json::Value;
 
 use crate::streams::connection::Connection;
@@ -53,6 +54,16 @@ impl FeedEvent {
             Self::Record { cursor, .. } | Self::Bookmark { cursor } => cursor,
         }
     }
+}
+
+/// An item of the feed stream, with the fields that [`Record`] lacks.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FeedEventDetails {
+    /// The record or bookmark.
+    pub event: FeedEvent,
+    /// For a movement, its row's sellable quantity afterwards. `None` for a movement from before model version 10.
+    pub sellable: Option<i64>,
 }
 
 /// Why the feed failed.
@@ -134,8 +145,40 @@ impl Client {
         filter: &FeedFilter,
         signals: &[Signal],
     ) -> impl Stream<Item = Result<FeedEvent, FeedError>> + Unpin + use<> {
+        self.subscribe_with_details(after, filter, signals).map_ok(|details| details.event)
+    }
+
+    /// Like [`Client::subscribe_to_signals`], and also delivers the sellable quantity after each movement.
+    pub fn subscribe_with_details(
+        &self,
+        after: Option<Cursor>,
+        filter: &FeedFilter,
+        signals: &[Signal],
+    ) -> impl Stream<Item = Result<FeedEventDetails, FeedError>> + Unpin + use<> {
         let mut query = query(filter);
         query.extend(signals.iter().map(|signal| parameter("signal", signal.name())));
+        self.follow_feed(after, query)
+    }
+
+    /// Like [`Client::subscribe`], but delivers only order events: those of the whole chain, or those that a key for only `store`
+    /// would see. A store needs nodes that support model version 10.
+    pub fn subscribe_to_order_events(
+        &self,
+        after: Option<Cursor>,
+        store: Option<&StoreId>,
+    ) -> impl Stream<Item = Result<FeedEvent, FeedError>> + Unpin + use<> {
+        let kinds = OrderEventKind::all().map(|kind| order_event_name(kind).to_owned()).collect();
+        let mut query =
+            query(&FeedFilter { stores: Vec::from_iter(store.cloned()), items: Vec::new(), kinds });
+        query.extend(store.map(|_| parameter("restricted", "true")));
+        self.follow_feed(after, query).map_ok(|details| details.event)
+    }
+
+    fn follow_feed(
+        &self,
+        after: Option<Cursor>,
+        query: String,
+    ) -> impl Stream<Item = Result<FeedEventDetails, FeedError>> + Unpin + use<> {
         let subscription = Subscription {
             connection: Connection::new(self.clone(), IDLE_TIMEOUT, Encoding::Plain),
             is_filtered: !query.is_empty(),
@@ -157,17 +200,22 @@ fn query(filter: &FeedFilter) -> String {
     stores.chain(items).chain(kinds).collect()
 }
 
-/// Parses a line. `Record` is untagged, which makes serde buffer all its fields, so the usual line is tried without it first.
-fn parse(line: &[u8]) -> serde_json::Result<FeedLine> {
+/// Parses a line and its movement's `sellable`. `Record` is untagged, which makes serde buffer all its fields, so the usual line is
+/// tried without it first.
+fn parse(line: &[u8]) -> serde_json::Result<(FeedLine, Option<i64>)> {
     #[derive(serde::Deserialize)]
     struct MovementLine {
         cursor: Cursor,
-        record: Movement,
+        record: MovementDetails,
     }
     let Ok(MovementLine { cursor, record }) = serde_json::from_slice(line) else {
-        return serde_json::from_slice(line);
+        return Ok((serde_json::from_slice(line)?, None));
     };
-    Ok(FeedLine { cursor: Some(cursor), record: Some(Record::Movement(record)), error: None })
+    let sellable = record.sellable;
+    Ok((
+        FeedLine { cursor: Some(cursor), record: Some(Record::Movement(record.into())), error: None },
+        sellable,
+    ))
 }
 
 struct Subscription {
@@ -183,7 +231,7 @@ struct Subscription {
 
 /// The result of processing one line of the feed.
 enum LineOutcome {
-    Event(FeedEvent),
+    Event(FeedEventDetails),
     /// The line has already been delivered.
     Duplicate,
     /// The stream from this node is unusable, for the given reason. The subscription fails over.
@@ -192,7 +240,7 @@ enum LineOutcome {
 }
 
 impl Subscription {
-    async fn next(&mut self) -> Option<Result<FeedEvent, FeedError>> {
+    async fn next(&mut self) -> Option<Result<FeedEventDetails, FeedError>> {
         while !self.is_over {
             match self.step().await {
                 Ok(Some(event)) => return Some(Ok(event)),
@@ -206,13 +254,13 @@ impl Subscription {
         None
     }
 
-    async fn step(&mut self) -> Result<Option<FeedEvent>, FeedError> {
+    async fn step(&mut self) -> Result<Option<FeedEventDetails>, FeedError> {
         let Some(lines) = &mut self.connection.lines else {
             let after = self.after.as_ref().map(|after| format!("&after={after}")).unwrap_or_default();
             return self.connection.connect(&(after + &self.query)).await.map(|()| None);
         };
         let outcome = match lines.next_with(parse).await {
-            Ok(Some(line)) => self.handle_line(line),
+            Ok(Some((line, sellable))) => self.handle_line(line, sellable),
             Ok(None) => LineOutcome::Broken("the stream has ended".to_owned()),
             Err(detail) => LineOutcome::Broken(detail),
         };
@@ -227,7 +275,7 @@ impl Subscription {
         }
     }
 
-    fn handle_line(&mut self, line: FeedLine) -> LineOutcome {
+    fn handle_line(&mut self, line: FeedLine, sellable: Option<i64>) -> LineOutcome {
         let (cursor, record) = match line {
             FeedLine { error: Some(problem), .. } => {
                 return self
@@ -258,10 +306,11 @@ impl Subscription {
             }
         }
         self.after = Some(cursor.clone());
-        LineOutcome::Event(match record {
+        let event = match record {
             Some(record) => FeedEvent::Record { cursor, record: Box::new(record) },
             None => FeedEvent::Bookmark { cursor },
-        })
+        };
+        LineOutcome::Event(FeedEventDetails { event, sellable })
     }
 }
 

@@ -7,7 +7,8 @@ use futures_util::stream::{self, Stream};
 use holdfast_api::routes::{MovementRoute, OrderRoute, RegistryRoute, StockRoute};
 use holdfast_api::{
     CatalogItem, CatalogPage, DeadLetter, DeadLetterDetails, DeadLetterDetailsPage, DeadLetterPage,
-    MovementPage, Order, OrderPage, Record, Row, RowPage, Subscription, SubscriptionPage,
+    MovementPage, Order, OrderPage, Record, RecordDetails, RecordDetailsPage, Row, RowDetails,
+    RowDetailsPage, RowPage, Subscription, SubscriptionDetails, SubscriptionDetailsPage,
 };
 use holdfast_model::{ItemId, StoreId};
 use serde::de::DeserializeOwned;
@@ -40,6 +41,13 @@ impl Paged for RowPage {
     }
 }
 
+impl Paged for RowDetailsPage {
+    type Record = RowDetails;
+    fn split(self) -> (Vec<RowDetails>, Option<u64>) {
+        (self.rows, self.next)
+    }
+}
+
 impl Paged for MovementPage {
     type Record = Record;
     fn split(self) -> (Vec<Record>, Option<u64>) {
@@ -61,9 +69,16 @@ impl Paged for CatalogPage {
     }
 }
 
-impl Paged for SubscriptionPage {
-    type Record = Subscription;
-    fn split(self) -> (Vec<Subscription>, Option<u64>) {
+impl Paged for RecordDetailsPage {
+    type Record = RecordDetails;
+    fn split(self) -> (Vec<RecordDetails>, Option<u64>) {
+        (self.movements, self.next)
+    }
+}
+
+impl Paged for SubscriptionDetailsPage {
+    type Record = SubscriptionDetails;
+    fn split(self) -> (Vec<SubscriptionDetails>, Option<u64>) {
         (self.subscriptions, self.next)
     }
 }
@@ -84,14 +99,27 @@ impl Client {
 
     /// Streams the oversold rows of all of the caller's stores.
     pub fn oversold_rows(&self) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
+        self.oversold_row_details().map_ok(Row::from)
+    }
+
+    /// Like [`Self::oversold_rows`], with the states of the stores that are not open.
+    pub fn oversold_row_details(&self) -> impl Stream<Item = Result<RowDetails, Error>> + Unpin + use<> {
         let path = format!("{}?limit={PAGE_SIZE}", path(StockRoute::ListOversold, &[]));
-        self.pages::<RowPage>(path, "after", None)
+        self.pages::<RowDetailsPage>(path, "after", None)
     }
 
     /// Streams an item's rows in all stores.
     pub fn rows_of_item(&self, item: &ItemId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
+        self.row_details_of_item(item).map_ok(Row::from)
+    }
+
+    /// Like [`Self::rows_of_item`], with the states of the stores that are not open.
+    pub fn row_details_of_item(
+        &self,
+        item: &ItemId,
+    ) -> impl Stream<Item = Result<RowDetails, Error>> + Unpin + use<> {
         let path = format!("{}?limit={PAGE_SIZE}", path(StockRoute::ListByItem, &[item]));
-        self.pages::<RowPage>(path, "after", None)
+        self.pages::<RowDetailsPage>(path, "after", None)
     }
 
     /// Streams orders in the order they were placed. `status` takes the values of [`crate::OrderQuery::status`].
@@ -118,11 +146,20 @@ impl Client {
         store: Option<&StoreId>,
         with_secrets: bool,
     ) -> impl Stream<Item = Result<Subscription, Error>> + Unpin + use<> {
+        self.subscriptions_with_details(store, with_secrets).map_ok(Subscription::from)
+    }
+
+    /// Like [`Self::subscriptions`], and also tells which ones get order events.
+    pub fn subscriptions_with_details(
+        &self,
+        store: Option<&StoreId>,
+        with_secrets: bool,
+    ) -> impl Stream<Item = Result<SubscriptionDetails, Error>> + Unpin + use<> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let secrets = if with_secrets { "&secrets=1" } else { "" };
         let path =
             format!("{}?limit={PAGE_SIZE}{store}{secrets}", path(RegistryRoute::ListSubscriptions, &[]));
-        self.pages::<SubscriptionPage>(path, "after", None)
+        self.pages::<SubscriptionDetailsPage>(path, "after", None)
     }
 
     /// Returns a page of dead letters, oldest first, optionally of one store. `after` is the `next` of the previous page.
@@ -213,6 +250,16 @@ impl Client {
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
         let path = format!("{}?limit={page_size}", path(MovementRoute::History, &[store, item]));
         self.pages::<MovementPage>(path, "before", None)
+    }
+
+    /// Like [`Self::history`], with the row's sellable quantity after each movement.
+    pub fn history_with_details(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+    ) -> impl Stream<Item = Result<RecordDetails, Error>> + Unpin + use<> {
+        let path = format!("{}?limit={PAGE_SIZE}", path(MovementRoute::History, &[store, item]));
+        self.pages::<RecordDetailsPage>(path, "before", None)
     }
 
     fn pages<P: Paged>(

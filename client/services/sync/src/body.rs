@@ -225,7 +225,7 @@ impl ResetBody {
 pub struct SubscriptionBody {
     /// The ID that identifies this subscription in requests to rotate its secret or delete it.
     pub subscription_id: String,
-    /// The ID of the store whose movements are delivered.
+    /// The ID of the store whose movements or order events are delivered. With `orderEvents`, `*` means all stores.
     pub store_id: String,
     /// The URL that messages are posted to.
     pub url: String,
@@ -235,6 +235,12 @@ pub struct SubscriptionBody {
     /// The signals of which a movement must have one to be delivered. Absent if every movement is delivered.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub signals: Vec<String>,
+    /// True if order events are delivered instead of movements. Absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub order_events: bool,
+    /// Why a new subscription will stay silent for now: the cluster does not know its store. Absent otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warning: Option<String>,
     /// The signing secret. Present only in the response to the request that created or changed it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,

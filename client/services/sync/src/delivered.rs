@@ -24,6 +24,9 @@ pub struct Standing {
     /// Whether the subscription is disabled only in this process, because the cluster has not stored its marker yet.
     #[serde(skip)]
     pub is_marker_pending: bool,
+    /// Whether the subscription gets order events, so that its position says nothing about the store's outbox.
+    #[serde(skip)]
+    pub is_of_orders: bool,
 }
 
 impl Standing {
@@ -100,7 +103,11 @@ impl Delivered {
             return 0;
         }
         let of_store = inner.stores.get(store).into_iter().flat_map(BTreeMap::values);
-        of_store.filter_map(|standing| standing.delivered_seq).min().unwrap_or(u64::MAX)
+        of_store
+            .filter(|standing| !standing.is_of_orders)
+            .filter_map(|standing| standing.delivered_seq)
+            .min()
+            .unwrap_or(u64::MAX)
     }
 
     /// The statuses of a store's subscriptions.
@@ -149,6 +156,8 @@ mod tests {
         delivered.note(&store, c, |standing| standing.failures = 2);
         assert_eq!((delivered.upto(&store), delivered.failing()), (4, 1));
         delivered.forget(&store, b);
+        delivered
+            .note(&store, c, |standing| (standing.delivered_seq, standing.is_of_orders) = (Some(1), true));
         assert_eq!(delivered.upto(&store), 9);
     }
 }

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::signature::Secret;
 
-/// A webhook subscription to one store's movements.
+/// A webhook subscription to one store's movements, or to order events.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Subscription {
     /// The ID under which the cluster stores this subscription.
@@ -32,6 +32,8 @@ pub struct Subscription {
     /// If not empty, only movements with one of these signals are delivered. They stay names, so that a signal of a later
     /// release passes through.
     pub signals: Vec<String>,
+    /// Whether order events are delivered instead of movements.
+    pub order_events: bool,
 }
 
 /// The payload of the dead letter for an undelivered webhook message.
@@ -122,13 +124,13 @@ impl Registry {
 
     /// Lists the subscriptions with their secrets, optionally of one store.
     pub async fn subscriptions(&self, store: Option<&StoreId>) -> Result<Vec<Subscription>, Error> {
-        let found = self.0.subscriptions(store, true);
+        let found = self.0.subscriptions_with_details(store, true);
         found.map(|one| subscription(one?)).try_collect().await
     }
 
-    /// Creates a subscription, or rotates its secret.
-    pub async fn subscribe(&self, body: NewFilteredSubscription) -> Result<(), Error> {
-        self.0.add_filtered_subscription(body).await.map(drop)
+    /// Creates a subscription, or rotates its secret. Returns the cluster's warning, if it has one.
+    pub async fn subscribe(&self, body: NewFilteredSubscription) -> Result<Option<String>, Error> {
+        Ok(self.0.create_subscription(body).await?.warning)
     }
 
     /// Removes a subscription.
@@ -197,7 +199,7 @@ fn invalid_id(error: model::IdError) -> Error {
     Error::Protocol(error.to_string())
 }
 
-fn subscription(body: holdfast_api::Subscription) -> Result<Subscription, Error> {
+fn subscription(body: holdfast_api::SubscriptionDetails) -> Result<Subscription, Error> {
     let secrets = body.secrets.unwrap_or_default();
     let secrets = secrets.iter().map(|secret| Secret::from_stored(secret.reveal()).map_err(Error::Protocol));
     Ok(Subscription {
@@ -207,5 +209,6 @@ fn subscription(body: holdfast_api::Subscription) -> Result<Subscription, Error>
         secrets: secrets.collect::<Result<_, _>>()?,
         description: body.description,
         signals: body.signals,
+        order_events: body.order_events,
     })
 }

@@ -23,7 +23,7 @@ use crate::dead_letters::requeued;
 use crate::feed::follow::Follower;
 use crate::feed::progress::Progress;
 use crate::feed::wakers::Wakers;
-use crate::push::{self, Sender};
+use crate::push::{self, OrderPositions, Sender};
 use crate::registry::Registry;
 use crate::routes::router;
 use crate::sinks::SinkStatus;
@@ -67,6 +67,10 @@ async fn run_until_stopped(config: Config) -> Outcome {
         Ok(follower) => follower,
         Err(error) => return Outcome::CannotStart(error),
     };
+    let order_positions = match OrderPositions::open(&config.dir) {
+        Ok(positions) => positions,
+        Err(error) => return Outcome::CannotStart(error),
+    };
     tracing::info!(http = %config.http, dir = %config.dir.display(), "started");
     let mut ended = stopped.clone();
     let limits = Limits {
@@ -82,7 +86,7 @@ async fn run_until_stopped(config: Config) -> Outcome {
     let stop_following = stopped.clone();
     let following = tokio::task::spawn_blocking(move || follower.run(stop_following));
     let pushing = tokio::spawn(push::run(
-        Arc::new(workers(&app)),
+        Arc::new(workers(&app, order_positions)),
         config.subscriptions_every,
         app.changed.clone(),
         stopped.clone(),
@@ -194,8 +198,10 @@ fn follower(app: &App) -> Result<Follower, String> {
     })
 }
 
-fn workers(app: &App) -> push::Shared {
+fn workers(app: &App, order_positions: OrderPositions) -> push::Shared {
     push::Shared {
+        client: app.client.clone(),
+        order_positions,
         views: app.views.clone(),
         wakers: app.wakers.clone(),
         delivered: app.delivered.clone(),

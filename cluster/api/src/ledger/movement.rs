@@ -3,13 +3,13 @@
 use holdfast_model::{self as model, Cause, MovementKind, ReceiptKind, Signals};
 
 use crate::stock::unless_default;
-use crate::wire::macros::bodies;
+use crate::wire::macros::{bodies, extended_response};
 use crate::wire::time::rfc3339;
 use crate::{IncomingTransfer, Record};
 
-bodies! {
+extended_response! {
     /// A ledger record of one change to one stock row.
-    Movement {
+    Movement as "Movement" => MovementDetails {
         /// The record's sequence number in the ledger.
         seq: u64,
         /// When it was committed, in RFC 3339. `seq` gives the order.
@@ -128,8 +128,14 @@ bodies! {
         /// The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         staff: Option<String>,
+        ;
+        /// The row's sellable quantity after the movement. Absent on movements booked before model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        sellable: Option<i64>,
     }
+}
 
+bodies! {
     /// A page of ledger records.
     MovementPage {
         /// The movements, and also order events unless the request filters by store or item. The ledger is listed oldest first,
@@ -223,6 +229,14 @@ impl From<&model::Movement> for Movement {
             }
         }
         body
+    }
+}
+
+impl MovementDetails {
+    /// Converts a movement of the ledger. `version_10_after` is [`model::Inventory::version_10_after`].
+    #[must_use]
+    pub fn of(movement: &model::Movement, version_10_after: Option<model::Seq>) -> Self {
+        Self { sellable: movement.sellable(version_10_after), ..Movement::from(movement).into() }
     }
 }
 

@@ -227,6 +227,7 @@ pub(crate) mod openapi {
                         "Only movements with one of these signals; may be separated by commas.",
                         json!({"type": "string"}),
                     ))
+                    .query::<bool>("restricted", "With `storeId`: show order events as a key for only those stores sees them.")
                     .query::<String>("ticket", "A feed ticket, in place of the Authorization header.")
                     .query::<String>(
                         "copy",

@@ -18,7 +18,7 @@ open_requests! {
     /// Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret.
     #[cfg_attr(feature = "openapi", schemars(rename = "NewSubscription"))]
     NewFilteredSubscription {
-        /// The store whose movements are sent.
+        /// The store whose movements or order events are sent. With `orderEvents`, `*` means all stores.
         store_id: StoreId,
         /// The URL that webhook messages are posted to.
         #[serde(deserialize_with = "read_post_url")]
@@ -36,7 +36,23 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::signals"))]
         signals: Vec<String>,
+        /// Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        order_events: bool,
     }
+}
+
+/// The store id with which a subscription to order events covers the whole chain.
+pub const ALL_STORES: &str = "*";
+
+/// Whether a command subscribes to the order events of the whole chain, which only a caller with all stores may do.
+#[must_use]
+pub fn subscribes_to_all_orders(command: &Command) -> bool {
+    matches!(
+        command.plain(),
+        Command::Subscription { action: SubscriptionAction::Subscribe { store, .. }, .. }
+            if store.as_str() == ALL_STORES && command.options().tagged.order_events
+    )
 }
 
 /// Stores an undeliverable message as a dead letter.
@@ -59,25 +75,64 @@ pub struct NewDeadLetter {
     pub body_base64: String,
 }
 
-/// A webhook subscription, which has one store's movements posted to a URL.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct Subscription {
-    /// The id that identifies this subscription in request paths.
-    pub subscription_id: String,
-    /// The store whose movements are sent.
-    pub store_id: String,
-    /// The URL that webhooks are posted to.
-    pub url: String,
-    /// A human-readable description.
-    pub description: Option<String>,
-    /// The webhook signing secrets, current one first. Present only if the request asked for them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub secrets: Option<Vec<Secret>>,
-    /// If present, only movements with one of these signals are sent.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub signals: Vec<String>,
+extended_response! {
+    /// A webhook subscription, which has movements or order events posted to a URL.
+    Subscription as "Subscription" => SubscriptionDetails {
+        /// The id that identifies this subscription in request paths.
+        subscription_id: String,
+        /// The store whose movements or order events are sent. With `orderEvents`, `*` means all stores.
+        store_id: String,
+        /// The URL that webhooks are posted to.
+        url: String,
+        /// A human-readable description.
+        description: Option<String>,
+        /// The webhook signing secrets, current one first. Present only if the request asked for them.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        secrets: Option<Vec<Secret>>,
+        /// If present, only movements with one of these signals are sent.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        signals: Vec<String>,
+        ;
+        /// True if order events are sent instead of movements. Absent otherwise.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        order_events: bool,
+    }
+}
+
+open_responses! {
+    /// The subscription that was created or deleted.
+    #[cfg_attr(feature = "openapi", schemars(rename = "SubscriptionRef"))]
+    SubscriptionResult {
+        /// The subscription's id.
+        subscription_id: SubscriptionId,
+        /// Why a new subscription will stay silent for now: the cluster does not know its store. Absent otherwise.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        warning: Option<String>,
+    }
+
+    /// A page of subscriptions with all of their fields.
+    SubscriptionDetailsPage {
+        /// The subscriptions, in creation order.
+        subscriptions: Vec<SubscriptionDetails>,
+        /// The `after` value for the next page, or null on the last page.
+        next: Option<u64>,
+    }
+}
+
+impl SubscriptionResult {
+    /// Creates the response to a subscription request.
+    #[must_use]
+    pub const fn new(subscription_id: SubscriptionId, warning: Option<String>) -> Self {
+        Self { subscription_id, warning }
+    }
+}
+
+impl SubscriptionDetailsPage {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(subscriptions: Vec<SubscriptionDetails>, next: Option<u64>) -> Self {
+        Self { subscriptions, next }
+    }
 }
 
 /// A page of subscriptions.
@@ -151,19 +206,24 @@ impl NewFilteredSubscription {
     /// Converts the body into its command, which is the released one if there is no filter.
     ///
     /// # Errors
-    /// If a signal is unknown.
+    /// If a signal is unknown, or signals are combined with order events.
     pub fn into_command(self) -> Result<Command, String> {
         let signals = parse_signals(self.signals.iter().map(String::as_str))?;
-        let Self { subscription_id, store_id: store, url, secret, description, .. } = self;
+        let Self { subscription_id, store_id: store, url, secret, description, order_events, .. } = self;
+        if order_events && !signals.is_empty() {
+            return Err(
+                "orderEvents excludes signals, which only movements have; create a subscription for each"
+                    .to_owned(),
+            );
+        }
         let action = if signals.is_empty() {
             SubscriptionAction::Subscribe { store, url, secret, description }
         } else {
             SubscriptionAction::SubscribeToSignals { store, url, secret, description, signals }
         };
-        Ok(Command::Subscription {
-            subscription: subscription_id.unwrap_or(SubscriptionId::from_uuid(uuid::Uuid::nil())),
-            action,
-        })
+        let subscription = subscription_id.unwrap_or(SubscriptionId::from_uuid(uuid::Uuid::nil()));
+        Ok(Command::Subscription { subscription, action }
+            .with_tagged(|tagged| tagged.order_events = order_events))
     }
 }
 

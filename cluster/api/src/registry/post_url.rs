@@ -39,7 +39,7 @@ pub fn read_post_url<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Webho
 /// # Errors
 /// Fails if the URL is not a valid webhook target.
 pub fn check_post_url_in(command: &Command) -> Result<(), PostUrlError> {
-    match command {
+    match command.plain() {
         Command::Subscription {
             action:
                 SubscriptionAction::Subscribe { url, .. } | SubscriptionAction::SubscribeToSignals { url, .. },

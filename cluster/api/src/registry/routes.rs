@@ -50,11 +50,11 @@ pub(crate) mod openapi {
     use holdfast_model::{ItemId, StoreId};
 
     use super::RegistryRoute;
-    use crate::openapi::{DeadLetterRef, Document, SubscriptionRef};
+    use crate::openapi::{DeadLetterRef, Document};
     use crate::problem::ErrorCode as Code;
     use crate::registry::{
         DeadLetter, DeadLetterGroups, DeadLetterPage, NewDeadLetter, NewFilteredSubscription, Subscription,
-        SubscriptionPage,
+        SubscriptionPage, SubscriptionResult,
     };
     use crate::wire::parameters::Retire;
     use crate::wire::route::Route;
@@ -70,7 +70,7 @@ pub(crate) mod openapi {
                     .operation(route, "createSubscription", "Create a subscription or rotate its secret")
                     .takes::<NewFilteredSubscription>()
                     .changes()
-                    .creates::<SubscriptionRef>("The subscription")
+                    .creates::<SubscriptionResult>("The subscription")
                     .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull]),
                 RegistryRoute::ListSubscriptions => document
                     .operation(route, "subscriptions", "List subscriptions")
@@ -89,7 +89,7 @@ pub(crate) mod openapi {
                 RegistryRoute::Unsubscribe => document
                     .operation(route, "removeSubscription", "Delete a subscription")
                     .changes()
-                    .answers::<SubscriptionRef>(200, "The subscription.")
+                    .answers::<SubscriptionResult>(200, "The subscription.")
                     .refuses(&[Code::UnknownSubscription, Code::UnsupportedMediaType]),
                 RegistryRoute::KeepLetter => document
                     .operation(route, "keepDeadLetter", "Store a dead letter")

@@ -1,11 +1,11 @@
-//! Describes the requests that the services send: the sync service's stock messages and the order service's refund callback.
+//! Describes the requests that the services send: the sync service's messages and the order service's refund callback.
 
 use schemars::JsonSchema;
 use serde_json::{Value, json};
 
 use crate::openapi::schema::{array, described, integer, nullable, object, string};
 use crate::openapi::{Document, JSON};
-use crate::{Movement, OrderUnits};
+use crate::{Movement, OrderEvent, OrderUnits};
 
 const RETRIED: &str = "The request is retried with backoff. `Retry-After` can lengthen the delay.";
 
@@ -22,10 +22,27 @@ pub fn describe_stock_webhooks<Reset: JsonSchema>(document: &mut Document) {
         ],
     );
     let movements = document.define("MovementsBody", movements);
+    let event = json!(document.written.subschema_for::<OrderEvent>());
+    let events = object(
+        "The next order events of a store or of the whole chain.",
+        &[
+            ("storeId", string("The subscription's store, or `*` for the whole chain.")),
+            (
+                "after",
+                string(
+                    "The `cursor` of the previous message. Any other value means that events may be missing.",
+                ),
+            ),
+            ("cursor", string("The feed cursor after this message.")),
+            ("events", array(&event, "The events, oldest first. Deduplicate them by `seq` and `at`.")),
+        ],
+    );
+    let events = document.define("OrderEventsBody", events);
     let reset = json!(document.written.subschema_for::<Reset>());
     for (kind, id, name, summary, data) in [
         ("stock.movements", "stockMovements", "MovementsMessage", "Receive a store's movements", movements),
         ("stock.reset", "stockReset", "ResetMessage", "Receive one part of a store's balances", reset),
+        ("order.events", "orderEvents", "OrderEventsMessage", "Receive order events", events),
     ] {
         let envelope = object(
             &format!("The `{kind}` webhook message."),

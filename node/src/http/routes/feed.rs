@@ -57,7 +57,11 @@ async fn feed(State(app): State<App>, principal: Principal, uri: Uri, headers: H
         check_events_have_stores(&app).await?;
     }
     let check_access = access_check(app.clone(), principal.clone());
-    let filter = Arc::new(Filter { scope: principal.0.and_then(|caller| caller.stores), ..asked.filter });
+    let scope = match asked.is_restricted {
+        true => Some(asked.filter.stores.as_slice().into()),
+        false => principal.0.and_then(|caller| caller.stores),
+    };
+    let filter = Arc::new(Filter { scope, ..asked.filter });
     let seat = app.feed().join(filter.clone(), after);
     let reader = Reader::new(SubscribeOptions { filter, format, epoch }, seat, after, room);
     Ok(stream(format.content_type(), reader.into_body(check_access)))

@@ -5,22 +5,25 @@ use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
-    DeadLetter, DeadLetterDetails, DeadLetterDetailsPage, DeadLetterGroups, ErrorCode, MAX_GROUPED_LETTERS,
-    NewDeadLetter, NewFilteredSubscription, Problem, Retire, Subscription, SubscriptionPage, letter_status,
+    ALL_STORES, DeadLetter, DeadLetterDetails, DeadLetterDetailsPage, DeadLetterGroups, ErrorCode,
+    MAX_GROUPED_LETTERS, NewDeadLetter, NewFilteredSubscription, Problem, Retire, Subscription,
+    SubscriptionDetails, SubscriptionDetailsPage, SubscriptionResult, letter_status,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     Code, Command, DeadLetterId, DeadLetterView, Direction, Inventory, ItemId, LetterAction,
-    LetterGroupQuery, LetterSummary, Role, StoreId, SubscriptionAction, SubscriptionId,
+    LetterGroupQuery, LetterSummary, Outcome, Role, StoreId, SubscriptionAction, SubscriptionId,
+    SubscriptionView,
 };
 
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::reply::{marked_if_replayed, of_reply_with};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
 
 /// This much of a dead letter's body costs about as much to encode as a line of another list.
 const LINE_BYTES: usize = 128;
@@ -55,10 +58,40 @@ async fn on_registry(
 }
 
 async fn subscribe(State(app): State<App>, request: Request) -> HandlerResult {
-    let command = |buffered: &BufferedRequest| {
-        buffered.json::<NewFilteredSubscription>()?.into_command().map_err(malformed)
-    };
-    on_registry(&app, request, "subscriptions", true, command).await
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: NewFilteredSubscription = buffered.json()?;
+    let (store, order_events) = (body.store_id.clone(), body.order_events);
+    let submission = keyed(body.into_command().map_err(malformed)?, "subscriptions", &buffered.parts)?;
+    let response = execute_all(&app, &buffered, submission, |submitted, ended| {
+        let reply = &submitted.replies[0];
+        let Ok(Outcome::Subscribed(subscription)) = reply.result else {
+            return of_reply_with(&app, reply, true, |refusal| ended.problem(refusal));
+        };
+        let warning = app.replica().read(|inventory| silence_warning(inventory, &store, order_events));
+        let status = if reply.replayed { 200 } else { 201 };
+        marked_if_replayed(json(status, &SubscriptionResult::new(subscription, warning)), reply)
+    });
+    Ok(response.await)
+}
+
+/// Explains why a subscription to `store` gets no records. It is accepted all the same, because the store may be created later.
+fn silence_warning(inventory: &Inventory, store: &StoreId, order_events: bool) -> Option<String> {
+    let is_chain = store.as_str() == ALL_STORES;
+    if inventory.is_known_store(store) || (is_chain && order_events) {
+        return None;
+    }
+    let is_group = store.as_str().parse().is_ok_and(|group| inventory.group(&group).is_some());
+    Some(if is_group {
+        format!(
+            "{store} is a group, not a store, so this subscription stays silent; subscribe each of its stores"
+        )
+    } else if is_chain {
+        format!(
+            "{store} means all stores only for order events, so this subscription stays silent; subscribe each store"
+        )
+    } else {
+        format!("there is no store {store}, so this subscription stays silent until that store is created")
+    })
 }
 
 async fn unsubscribe(State(app): State<App>, Path(text): Path<String>, request: Request) -> HandlerResult {
@@ -74,15 +107,20 @@ async fn subscriptions(State(app): State<App>, parts: Parts) -> HandlerResult {
     let (store, with_secrets) = (params.id::<StoreId>("storeId")?, wants_secrets(&params)?);
     let (after, limit) = (params.number("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
-    let page = app.replica().read(|inventory| inventory.subscriptions(store.as_ref(), after, limit));
+    let (found, next) = app.replica().read(|inventory| {
+        let page = inventory.subscriptions(store.as_ref(), after, limit);
+        (Vec::from_iter(page.items.iter().map(|view| details_of(inventory, view, with_secrets))), page.next)
+    });
     if with_secrets {
         app.auth().secret_reads().write(&parts);
     }
-    page_response(&app, page.items.len(), move || {
-        let subscriptions = page.items.iter().map(|view| Subscription::of(view, with_secrets)).collect();
-        SubscriptionPage { subscriptions, next: page.next }
-    })
-    .await
+    page_response(&app, found.len(), move || SubscriptionDetailsPage::new(found, next)).await
+}
+
+fn details_of(inventory: &Inventory, view: &SubscriptionView, with_secrets: bool) -> SubscriptionDetails {
+    let mut details = SubscriptionDetails::from(Subscription::of(view, with_secrets));
+    details.order_events = inventory.subscribes_to_orders(view.subscription);
+    details
 }
 
 async fn subscription(State(app): State<App>, Path(text): Path<String>, parts: Parts) -> HandlerResult {
@@ -90,14 +128,16 @@ async fn subscription(State(app): State<App>, Path(text): Path<String>, parts: P
     let params = parse_query(&parts.uri, &["secrets"])?;
     let with_secrets = wants_secrets(&params)?;
     await_consistency(&app, &params).await?;
-    let found = app.replica().read(|inventory| inventory.subscription(subscription));
+    let found = app
+        .replica()
+        .read(|inventory| Some(details_of(inventory, &inventory.subscription(subscription)?, with_secrets)));
     let unknown =
         || Problem::new(ErrorCode::UnknownSubscription, format!("there is no subscription {subscription}"));
     let found = found.ok_or_else(unknown)?;
     if with_secrets {
         app.auth().secret_reads().write(&parts);
     }
-    Ok(json(200, &Subscription::of(&found, with_secrets)))
+    Ok(json(200, &found))
 }
 
 /// Whether the request asks for the webhook secrets, which the caller needs to sign deliveries.

@@ -61,7 +61,8 @@ impl Part for FanOut {
     }
 
     fn run(&mut self) {
-        let block = Block::new(std::mem::take(&mut self.records)).expect("there are records");
+        let block = Block::new(std::mem::take(&mut self.records), self.inventory.version_10_after())
+            .expect("there are records");
         self.ring.publish(Arc::new(block));
         for (key, after) in &mut self.subscribers {
             while let TakeResult::Block(block) = self.ring.take(*key) {

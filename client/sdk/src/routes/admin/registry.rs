@@ -3,7 +3,7 @@
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
     DeadLetter, DeadLetterDetails, DeadLetterGroups, NewDeadLetter, NewFilteredSubscription, Retire,
-    Subscription,
+    Subscription, SubscriptionResult,
 };
 use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 use serde_json::Value;
@@ -22,12 +22,19 @@ impl Client {
     /// certain signals. Generates the ID if the body has none.
     pub async fn add_filtered_subscription(
         &self,
-        mut body: NewFilteredSubscription,
+        body: NewFilteredSubscription,
     ) -> Result<SubscriptionId, Error> {
-        let id = *body.subscription_id.get_or_insert_with(new_subscription_id);
+        Ok(self.create_subscription(body).await?.subscription_id)
+    }
+
+    /// Like [`Self::add_filtered_subscription`], and also returns the warning about a store that the cluster does not know.
+    pub async fn create_subscription(
+        &self,
+        mut body: NewFilteredSubscription,
+    ) -> Result<SubscriptionResult, Error> {
+        body.subscription_id.get_or_insert_with(new_subscription_id);
         let command = body.clone().into_command().ok();
-        let _: Value = self.execute(at(RegistryRoute::Subscribe, &[]), &body, command).await?;
-        Ok(id)
+        self.execute(at(RegistryRoute::Subscribe, &[]), &body, command).await
     }
 
     /// Returns a subscription. `with_secrets` includes its signing secrets, for the service that signs the webhooks.

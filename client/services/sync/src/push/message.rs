@@ -1,8 +1,8 @@
-//! Builds the webhook messages that the delivery workers send. A message holds either a store's next stock movements, in order,
-//! or one part of a reset, which is a full copy of the store's rows.
+//! Builds the webhook messages that the delivery workers send. A message holds a store's next stock movements, the next order
+//! events, or one part of a reset, which is a full copy of the store's rows.
 
 use axum::http::HeaderValue;
-use holdfast_api::Epoch;
+use holdfast_api::{Cursor, Epoch};
 use holdfast_sdk::model::{StoreId, SubscriptionId};
 use serde::Serialize;
 use serde_json::value::RawValue;
@@ -10,6 +10,7 @@ use serde_json::value::RawValue;
 use crate::body::{ResetBody, cursor};
 use crate::caches::off_sale::OffSaleLists;
 use crate::clock;
+use crate::registry::Subscription;
 use crate::view::{Entry, Page, ResetReason};
 
 /// A webhook message. Its ID and body are identical in every attempt.
@@ -46,6 +47,15 @@ struct Movements<'a> {
     movements: Vec<&'a RawValue>,
 }
 
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct OrderEvents<'a> {
+    store_id: &'a StoreId,
+    after: &'a Cursor,
+    cursor: &'a Cursor,
+    events: &'a [Box<RawValue>],
+}
+
 /// The subscription that a message is for.
 pub struct Recipient<'a> {
     /// The ID of the subscription that receives the message.
@@ -77,6 +87,23 @@ pub fn movements(to: &Recipient<'_>, after: u64, entries: &[Entry]) -> serde_jso
     let body = envelope("stock.movements", data)?;
     let (id, movements) = (to.id(&format!("{after}-{upto}")), entries.len() as u64);
     Ok(Message { id, body, upto, movements, traceparent: None })
+}
+
+/// Builds a webhook message from `events`, which follow the cursor `after` and end at `cursor`.
+///
+/// # Errors
+/// Fails if the body cannot be serialized.
+pub fn order_events(
+    subscription: &Subscription,
+    after: &Cursor,
+    cursor: &Cursor,
+    events: &[Box<RawValue>],
+) -> serde_json::Result<Message> {
+    let body =
+        envelope("order.events", OrderEvents { store_id: &subscription.store, after, cursor, events })?;
+    // Standard Webhooks forbids a full stop in an ID.
+    let id = format!("{}-{after}-{}", subscription.id, cursor.seq).replace('.', "-");
+    Ok(Message { id, body, upto: cursor.seq, movements: 0, traceparent: None })
 }
 
 /// Builds the webhook message for one part of a reset (a full copy of a store's rows), from a page of rows that was read at or

@@ -1,8 +1,10 @@
-//! Delivers movements to stores by webhook. `run` keeps one worker task for each enabled subscription in the cluster.
+//! Delivers movements and order events by webhook. `run` keeps one worker task for each enabled subscription in the cluster.
 
 mod circuit;
 mod disabled;
 mod message;
+mod order_events;
+mod order_positions;
 mod sender;
 mod traces;
 mod worker;
@@ -11,14 +13,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_sdk::Error;
 use holdfast_sdk::model::SubscriptionId;
+use holdfast_sdk::{Client, Error};
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
 
 pub use disabled::{current_standing, disable, enable};
 pub use message::Message;
+pub use order_positions::OrderPositions;
 pub use sender::Sender;
 
 use crate::caches::off_sale::OffSaleCache;
@@ -33,6 +36,10 @@ use worker::Worker;
 
 /// The state that all workers share.
 pub struct Shared {
+    /// Reads order events from the cluster's feed.
+    pub client: Client,
+    /// How far each subscription to order events has been served.
+    pub order_positions: OrderPositions,
     /// The handle to the view from which workers read movements and balances.
     pub views: Views,
     /// Notifies workers of new movements.
@@ -73,9 +80,15 @@ pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, sto
     let mut was_reached = true;
     let mut stopping = stop.clone();
     while !*stop.borrow() {
+        let before_poll = order_events::present(&shared).await;
         match poll(&shared, &running).await {
             Ok(subscriptions) => {
                 was_reached = true;
+                let of_orders = subscriptions.iter().filter(|listed| listed.order_events);
+                shared
+                    .order_positions
+                    .reconcile(of_orders.map(|listed| listed.id).collect(), before_poll)
+                    .await;
                 reconcile(&shared, &mut running, subscriptions, &stop);
                 shared.delivered.mark_loaded();
             }
@@ -173,8 +186,8 @@ fn reconcile(
 #[cfg(test)]
 mod tests {
     use futures_util::FutureExt;
+    use holdfast_sdk::Options;
     use holdfast_sdk::model::StoreId;
-    use holdfast_sdk::{Client, Options};
     use tempfile::TempDir;
 
     use super::*;
@@ -196,12 +209,15 @@ mod tests {
             ca: None,
             egress: holdfast_service::webhook::Egress::default(),
         };
+        let client = Client::new(["127.0.0.1:1"], Options::default()).unwrap();
         let shared = Shared {
+            client: client.clone(),
+            order_positions: OrderPositions::open(dir.path()).unwrap(),
             views,
             wakers: Wakers::default(),
             delivered: Arc::default(),
             off_sale: Arc::new(OffSaleCache::open(dir.path())),
-            registry: Registry::new(Client::new(["127.0.0.1:1"], Options::default()).unwrap()),
+            registry: Registry::new(client),
             sender: Sender::new(&settings).unwrap(),
             tracer: Tracer::default(),
             settings,
@@ -214,6 +230,7 @@ mod tests {
             secrets: Vec::new(),
             description: None,
             signals: Vec::new(),
+            order_events: false,
         };
         (dir, Arc::new(shared), subscription)
     }

@@ -20,8 +20,8 @@ use crate::view::{Entries, Generation, Position, ResetReason, ViewError};
 
 /// The number of stock rows per webhook message during a reset, which sends a full copy of a store's rows.
 const RESET_ROWS: usize = 500;
-/// The approximate size limit for the movements in one message, in bytes, so that the message fits in a dead letter.
-const MAX_MESSAGE_BYTES: usize = 48 << 10;
+/// The approximate size limit for the records in one message, in bytes, so that the message fits in a dead letter.
+pub(super) const MAX_MESSAGE_BYTES: usize = 48 << 10;
 /// The delay before the worker retries after failing to read or write the local stock view.
 const VIEW_WAIT: Duration = Duration::from_millis(500);
 
@@ -37,8 +37,8 @@ pub struct Worker {
 }
 
 /// Why the worker stopped trying to deliver a message.
-enum DeliveryAborted {
-    /// All delivery attempts failed. If the message carried movements, it has been stored as a dead letter.
+pub(super) enum DeliveryAborted {
+    /// All delivery attempts failed. If the message carried records, it has been stored as a dead letter.
     GivenUp,
     /// The service is shutting down, the view has been replaced, or the subscription has been disabled.
     Cancelled,
@@ -46,7 +46,15 @@ enum DeliveryAborted {
 
 impl Worker {
     /// Delivers messages until shutdown, or until the subscription is disabled.
-    pub async fn run(mut self) {
+    pub async fn run(self) {
+        if self.subscription.order_events {
+            self.deliver_order_events().await
+        } else {
+            self.deliver_stock().await
+        }
+    }
+
+    async fn deliver_stock(mut self) {
         let (store, mut views) = (self.subscription.store.clone(), self.shared.views.changes());
         let mut news = self.shared.wakers.listen(&store);
         while !*self.stop.borrow() && !self.is_disabled() {
@@ -75,12 +83,12 @@ impl Worker {
         }
     }
 
-    fn is_disabled(&self) -> bool {
+    pub(super) fn is_disabled(&self) -> bool {
         self.shared.delivered.standing(&self.subscription.store, self.subscription.id).disabled
     }
 
     /// Waits until the future `what` completes or the service shuts down, whichever comes first.
-    async fn wait_for<T>(&self, what: impl Future<Output = T>) {
+    pub(super) async fn wait_for<T>(&self, what: impl Future<Output = T>) {
         let mut stop = self.stop.clone();
         tokio::select! {
             _ = what => {}
@@ -142,7 +150,7 @@ impl Worker {
     async fn movements(&mut self, view: &Generation, mut message: Message, mut spans: Vec<Span>) {
         // A request carries only one trace context, so it is omitted if the message covers several orders.
         message.traceparent = if let [span] = &spans[..] { span.traceparent() } else { None };
-        match self.deliver(view, &message, true).await {
+        match self.deliver(Some(view), &message, true).await {
             Ok(()) => {
                 holdfast_metrics::add(&self.shared.counters.movements_delivered, message.movements);
                 self.move_to(view, Position::At(message.upto));
@@ -173,7 +181,7 @@ impl Worker {
                 &self.shared.off_sale.lists(),
             );
             let message = message.map_err(|error| ViewError::Damaged(error.to_string()))?;
-            if self.deliver(view, &message, false).await.is_err() {
+            if self.deliver(Some(view), &message, false).await.is_err() {
                 // The next step restarts the reset with newer balances.
                 return Ok(());
             }
@@ -196,16 +204,19 @@ impl Worker {
         self.note_seq(position.seq());
     }
 
-    fn note_seq(&self, seq: Option<u64>) {
-        let Subscription { store, id, .. } = &self.subscription;
-        self.shared.delivered.note(store, *id, |standing| standing.delivered_seq = seq);
+    pub(super) fn note_seq(&self, seq: Option<u64>) {
+        let Subscription { store, id, order_events, .. } = &self.subscription;
+        self.shared.delivered.note(store, *id, |standing| {
+            (standing.delivered_seq, standing.is_of_orders) = (seq, *order_events)
+        });
     }
 
     /// Sends a webhook message, retrying until it is delivered or its attempts are exhausted. If `must_not_get_lost` is set,
-    /// retries continue past that limit until the message is delivered or has been stored as a dead letter.
-    async fn deliver(
+    /// retries continue past that limit until the message is delivered or has been stored as a dead letter. They end if `view`, from
+    /// which the message was built, is replaced.
+    pub(super) async fn deliver(
         &mut self,
-        view: &Generation,
+        view: Option<&Generation>,
         message: &Message,
         must_not_get_lost: bool,
     ) -> Result<(), DeliveryAborted> {
@@ -241,7 +252,9 @@ impl Worker {
                 return Err(DeliveryAborted::GivenUp);
             }
             self.wait_for(tokio::time::sleep(wait)).await;
-            let is_current = self.shared.views.current().is_some_and(|current| current.number == view.number);
+            let is_current = view.is_none_or(|view| {
+                self.shared.views.current().is_some_and(|current| current.number == view.number)
+            });
             if *self.stop.borrow() || !is_current {
                 return Err(DeliveryAborted::Cancelled);
             }
@@ -273,7 +286,8 @@ impl Worker {
                     store = %letter.store,
                     attempts,
                     error,
-                    "a message became a dead letter; its store gets a reset"
+                    "a message became a dead letter{}",
+                    if self.subscription.order_events { "" } else { "; its store gets a reset" }
                 );
                 true
             }

@@ -6,10 +6,12 @@ use std::sync::LazyLock;
 use axum::response::Response;
 use holdfast_api::openapi::{self, Document};
 use holdfast_api::routes::{
-    AvailabilityRoute, DlqRoute, DocumentRoute, EventRoute, Route, SinkRoute, ViewRoute, WebhookRoute,
+    AvailabilityRoute, DlqRoute, DocumentRoute, EventRoute, Route, SinkRoute, SubscribeRoute, ViewRoute,
+    WebhookRoute,
 };
 use holdfast_api::{
-    Availability, AvailabilityQuery, CatalogItem, CatalogPage, EVENT_STREAM, ErrorCode as Code, header,
+    Availability, AvailabilityQuery, CatalogItem, CatalogPage, EVENT_STREAM, ErrorCode as Code,
+    NewFilteredSubscription, header,
 };
 use holdfast_http::response::with_body;
 use holdfast_http::{Routes, endpoint};
@@ -155,6 +157,17 @@ fn describe_availability(document: &mut Document) {
 
 fn describe_subscriptions(document: &mut Document) {
     document.tag("Subscriptions");
+    document
+        .operation(
+            SubscribeRoute::Subscribe,
+            "createSubscription",
+            "Create a subscription with the request that a node takes",
+        )
+        .takes::<NewFilteredSubscription>()
+        .answers::<SubscriptionBody>(201, "The subscription, with its secret.")
+        .answers::<SubscriptionBody>(200, "The existing subscription, with its secret.")
+        .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull, Code::ModelVersion])
+        .refuses(CLUSTER);
     for &route in WebhookRoute::ALL {
         match route {
             WebhookRoute::List => document
@@ -166,7 +179,7 @@ fn describe_subscriptions(document: &mut Document) {
                 .takes::<Wanted>()
                 .answers::<SubscriptionBody>(201, "The subscription, with its secret.")
                 .answers::<SubscriptionBody>(200, "The existing subscription, with its secret.")
-                .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull])
+                .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull, Code::ModelVersion])
                 .refuses(CLUSTER),
             WebhookRoute::Enable => document
                 .operation(route, "enableSubscription", "Enable a subscription that a 410 response disabled")
@@ -291,7 +304,11 @@ mod tests {
     #[test]
     fn the_document_describes_each_webhook_message_and_the_rate_limit() {
         let document = document().into_json();
-        for (kind, name) in [("stock.movements", "MovementsMessage"), ("stock.reset", "ResetMessage")] {
+        for (kind, name) in [
+            ("stock.movements", "MovementsMessage"),
+            ("stock.reset", "ResetMessage"),
+            ("order.events", "OrderEventsMessage"),
+        ] {
             let body = &document["webhooks"][kind]["post"]["requestBody"]["content"]["application/json"];
             assert_eq!(body["schema"]["$ref"], format!("#/components/schemas/{name}"));
             assert_eq!(document["components"]["schemas"][name]["properties"]["type"]["const"], kind);

@@ -55,12 +55,12 @@ pub fn delivery_lag(app: &App, view: &Generation) -> u64 {
         .unwrap_or(0)
 }
 
-/// Returns the lowest sequence number delivered among the enabled subscriptions. Returns `None` if there are none, or if any of
-/// them awaits a reset (a full copy of the store's rows).
+/// Returns the lowest sequence number delivered among the enabled subscriptions to movements. Returns `None` if there are none, or
+/// if any of them awaits a reset (a full copy of the store's rows).
 fn delivered(standings: &[Standing]) -> Option<u64> {
     let each: Option<Vec<u64>> = standings
         .iter()
-        .filter(|standing| !standing.disabled)
+        .filter(|standing| !standing.disabled && !standing.is_of_orders)
         .map(|standing| standing.delivered_seq)
         .collect();
     each?.into_iter().min()

@@ -3,7 +3,7 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
-use holdfast_api::routes::WebhookRoute;
+use holdfast_api::routes::{SubscribeRoute, WebhookRoute};
 use holdfast_api::{ErrorCode, NewFilteredSubscription, Problem, parse_signals, read_post_url, signal_names};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
@@ -13,6 +13,7 @@ use holdfast_sdk::model::{Description, SecretError, Signal, StoreId, Subscriptio
 use holdfast_service::of_cluster;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
 use crate::app::App;
@@ -33,6 +34,7 @@ pub fn routes() -> Routes<App> {
         WebhookRoute::Unsubscribe => endpoint(unsubscribe),
         WebhookRoute::Enable => endpoint(enable),
     })
+    .merge(Routes::of(|_: SubscribeRoute| endpoint(subscribe_as_on_node)))
 }
 
 /// A request to create a subscription or rotate its secret.
@@ -54,42 +56,66 @@ pub struct Wanted {
     #[serde(default)]
     #[schemars(extend("items" = {"type": "string", "enum": Signal::ALL.iter().map(|signal| signal.name()).collect::<Vec<_>>()}))]
     signals: Vec<String>,
+    /// Whether order events are delivered instead of movements. The store `*` then means all stores. It needs model version 10, and
+    /// excludes `signals`.
+    #[serde(default)]
+    order_events: bool,
 }
 
 async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
     let store_id: StoreId = id(&store)?;
+    let (parts, Wanted { url, subscription_id, secret, description, signals, order_events }) =
+        read_json(&app, request).await?;
+    let secret: Secret =
+        secret.map_or_else(|| Ok(Secret::random()), |text| text.parse()).map_err(malformed)?;
+    let secret = secret.text().parse().map_err(|error: SecretError| malformed(error.to_string()))?;
+    let mut wanted = NewFilteredSubscription::new(store_id, url, secret);
+    (wanted.subscription_id, wanted.description) = (subscription_id, description);
+    (wanted.signals, wanted.order_events) = (signals, order_events);
+    create(&app, &parts, wanted).await
+}
+
+/// The store is in the body, so only the cluster checks that the caller has it.
+async fn subscribe_as_on_node(State(app): State<App>, request: Request) -> HandlerResult {
+    let (parts, wanted) = read_json(&app, request).await?;
+    create(&app, &parts, wanted).await
+}
+
+async fn read_json<T: DeserializeOwned>(app: &App, request: Request) -> Result<(Parts, T), Problem> {
     let (parts, body) = request.into_parts();
     Params::of(&parts.uri, &[])?;
     let (body, _held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
-    let Wanted { url, subscription_id, secret, description, signals } = json_object(&parts.headers, &body)?;
-    let signals = signal_names(parse_signals(signals.iter().map(String::as_str)).map_err(malformed)?);
-    app.config.webhooks.egress.check(url.as_str()).map_err(|why| malformed(format!("url: {why}")))?;
-    let secret: Secret =
-        secret.map_or_else(|| Ok(Secret::random()), |text| text.parse()).map_err(malformed)?;
+    let body = json_object(&parts.headers, &body)?;
+    Ok((parts, body))
+}
+
+async fn create(app: &App, parts: &Parts, mut wanted: NewFilteredSubscription) -> HandlerResult {
+    wanted.signals =
+        signal_names(parse_signals(wanted.signals.iter().map(String::as_str)).map_err(malformed)?);
+    app.config.webhooks.egress.check(wanted.url.as_str()).map_err(|why| malformed(format!("url: {why}")))?;
+    let (subscription_id, secret) = (wanted.subscription_id, wanted.secret.reveal().to_owned());
     let is_new = match subscription_id {
-        Some(id) => find(&app, &store_id, id).await?.is_none(),
+        Some(id) => find(app, &wanted.store_id, id).await?.is_none(),
         None => true,
     };
     let subscription = Subscription {
-        id: subscription_id.unwrap_or_else(|| SubscriptionId::from_uuid(Uuid::now_v7())),
-        store: store_id.clone(),
-        url: url.as_str().to_owned(),
+        id: *wanted.subscription_id.get_or_insert_with(|| SubscriptionId::from_uuid(Uuid::now_v7())),
+        store: wanted.store_id.clone(),
+        url: wanted.url.as_str().to_owned(),
         secrets: Vec::new(),
-        description: description.as_ref().map(ToString::to_string),
-        signals: signals.clone(),
+        description: wanted.description.as_ref().map(ToString::to_string),
+        signals: wanted.signals.clone(),
+        order_events: wanted.order_events,
     };
-    let stored_secret = secret.text().parse().map_err(|error: SecretError| malformed(error.to_string()))?;
-    let mut wanted = NewFilteredSubscription::new(store_id, url, stored_secret);
-    (wanted.subscription_id, wanted.description, wanted.signals) =
-        (Some(subscription.id), description, signals);
-    Registry::new(app.client_for(&parts.headers)).subscribe(wanted).await.map_err(of_cluster)?;
+    let warning =
+        Registry::new(app.client_for(&parts.headers)).subscribe(wanted).await.map_err(of_cluster)?;
     // An earlier subscription with this ID may have left its marker behind.
     if subscription_id.is_some() {
         push::enable(&app.registry, &app.delivered, &subscription).await.map_err(of_cluster)?;
     }
     let standing = app.delivered.standing(&subscription.store, subscription.id);
     app.changed.notify_one();
-    let body = SubscriptionBody { secret: Some(secret.text()), ..shown(subscription, standing) };
+    let body = SubscriptionBody { secret: Some(secret), warning, ..shown(subscription, standing) };
     Ok(response::json(if is_new { 201 } else { 200 }, &body))
 }
 
@@ -117,6 +143,8 @@ fn shown(subscription: Subscription, standing: Standing) -> SubscriptionBody {
         url: subscription.url,
         description: subscription.description,
         signals: subscription.signals,
+        order_events: subscription.order_events,
+        warning: None,
         secret: None,
         circuit: if standing.failures == 0 && !standing.disabled { "CLOSED" } else { "OPEN" },
         standing,

@@ -88,7 +88,7 @@ pub(super) fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> F
         superseded: false,
         staff: None,
     };
-    FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)), incoming: None }
+    FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement.into())), incoming: None }
 }
 
 /// Builds movements 2 to `last`, each of which sells one unit.

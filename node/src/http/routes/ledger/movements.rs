@@ -6,7 +6,7 @@ use std::ops::Range;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::{MovementRoute, ReversalRoute};
-use holdfast_api::{ErrorCode, Movement, MovementPage, NewReversal, Problem, Record, Run};
+use holdfast_api::{ErrorCode, NewReversal, Problem, RecordDetailsPage, Run};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
@@ -119,11 +119,8 @@ async fn movements(State(app): State<App>, principal: crate::auth::Principal, ur
     }
     let (next, found) = (page.next(), page.found);
     let lines = found.iter().map(lines_of).sum();
-    page_response(&app, lines, move || MovementPage {
-        movements: found.iter().map(Record::from).collect(),
-        next,
-    })
-    .await
+    let version_10_after = app.feed().version_10_after();
+    page_response(&app, lines, move || RecordDetailsPage::of(&found, next, version_10_after)).await
 }
 
 struct RecordFilter {
@@ -274,8 +271,9 @@ async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri)
         Some(from) => read_ledger(&app, move |replica| replica.history(from, limit)).await?,
     };
     let next = found.last().filter(|movement| movement.prev_seq > Seq(0)).map(|movement| movement.seq.0);
-    let movements = found.into_iter().map(|movement| Record::Movement(Movement::from(&movement)));
-    page_response(&app, movements.len(), move || MovementPage { movements: movements.collect(), next }).await
+    let records = Vec::from_iter(found.into_iter().map(holdfast_model::Record::Movement));
+    let version_10_after = app.feed().version_10_after();
+    page_response(&app, records.len(), move || RecordDetailsPage::of(&records, next, version_10_after)).await
 }
 
 /// Reads the ledger on a blocking thread.

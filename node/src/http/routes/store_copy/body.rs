@@ -9,7 +9,7 @@ use std::time::Duration;
 use axum::body::{Body, Bytes};
 use futures_util::{Stream, StreamExt, stream};
 use holdfast_api::time::rfc3339;
-use holdfast_api::{OrderDetails, Problem, StoreChanges, TransferDetails};
+use holdfast_api::{MovementDetails, OrderDetails, Problem, StoreChanges, TransferDetails};
 use holdfast_model::UtcMillis;
 use serde::Serialize;
 use tokio::sync::mpsc;
@@ -28,7 +28,7 @@ pub struct Line {
     pub head: Box<StoreChanges>,
 }
 
-/// A line whose orders and transfers have all of their fields. Those lists are empty in `rest`, and so absent from its JSON.
+/// A line whose orders, transfers and movements have all of their fields. Those lists are empty in `rest`, and so absent from its JSON.
 #[derive(Serialize)]
 pub struct DetailedChanges {
     #[serde(flatten)]
@@ -37,6 +37,8 @@ pub struct DetailedChanges {
     pub orders: Vec<OrderDetails>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub transfers: Vec<TransferDetails>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub movements: Vec<MovementDetails>,
 }
 
 pub fn encoded(line: &impl Serialize) -> Bytes {

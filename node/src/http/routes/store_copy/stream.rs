@@ -8,7 +8,7 @@ use axum::body::Body;
 use axum::http::HeaderMap;
 use futures_util::stream;
 use holdfast_api::time::rfc3339;
-use holdfast_api::{CopyPart, Problem, Row, StoreChanges};
+use holdfast_api::{CopyPart, MovementDetails, Problem, Row, StoreChanges};
 use holdfast_model::{Record, Seq};
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, sleep, timeout};
@@ -283,6 +283,7 @@ impl CopyStream {
             transfers::with_references(&self.app, batch.transfers.put).await?
         };
         let (principal, now) = (self.principal.clone(), self.app.replica().cluster_time());
+        let version_10_after = self.app.feed().version_10_after();
         let encode = move || {
             line.rows = batch.rows.put.iter().map(|row| Row::from(row).into()).collect();
             line.items = batch.items.put.iter().map(Into::into).collect();
@@ -302,9 +303,13 @@ impl CopyStream {
             line.stocktakes = batch.stocktakes;
             line.scale_labels.clone_from(&batch.scale_labels);
             line.catalog_digest = batch.catalog_digest.map(|digest| format!("{digest:032x}"));
-            line.movements =
-                movements.iter().filter_map(|record| record.movement()).map(Into::into).collect();
-            Line { bytes: body::encoded(&body::DetailedChanges { rest: line, orders, transfers }), head }
+            let movements = movements.iter().filter_map(|record| record.movement());
+            let movements =
+                movements.map(|movement| MovementDetails::of(movement, version_10_after)).collect();
+            Line {
+                bytes: body::encoded(&body::DetailedChanges { rest: line, orders, transfers, movements }),
+                head,
+            }
         };
         if is_light {
             return Ok(encode());

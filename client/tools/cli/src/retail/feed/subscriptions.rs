@@ -15,7 +15,9 @@ use futures_util::{StreamExt, TryStreamExt};
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{one_row, or_blank, sparse_table};
-use holdfast_sdk::api::{NewFilteredSubscription, Subscription, path_segment};
+use holdfast_sdk::api::{
+    ALL_STORES, NewFilteredSubscription, Subscription, SubscriptionDetails, SubscriptionResult, path_segment,
+};
 use holdfast_sdk::model::{Description, Secret, Signal, StoreId, SubscriptionId, WebhookUrl};
 use holdfast_sdk::{Client, Error, Relay};
 use reqwest::Method;
@@ -32,9 +34,9 @@ use crate::retail::feed::watch::signal;
 pub enum SubscriptionCommand {
     /// List subscriptions, oldest first
     List(ListArgs),
-    /// Subscribe a URL to a store's movements, and print the signing secret
+    /// Subscribe a URL to a store's movements or to order events, and print the signing secret
     ///
-    /// The sync service starts to deliver within seconds, beginning with a reset that contains the store's rows.
+    /// The sync service starts to deliver within seconds. Movements begin with a reset that contains the store's rows.
     ///
     /// Each run generates a new secret, so a retry with --idempotency-key needs --id and --secret-file.
     ///
@@ -67,10 +69,18 @@ pub struct ListArgs {
 /// Arguments of `holdfast subscription create`.
 #[derive(Debug, Args)]
 pub struct CreateArgs {
-    /// Store whose movements are delivered
-    store: StoreId,
+    /// Store whose movements or order events are delivered
+    #[arg(required_unless_present = "all_stores")]
+    store: Option<StoreId>,
     /// URL that receives the webhooks
-    url: WebhookUrl,
+    #[arg(required_unless_present = "all_stores")]
+    url: Option<WebhookUrl>,
+    /// Deliver order events instead of movements
+    #[arg(long, conflicts_with = "signal")]
+    order_events: bool,
+    /// Deliver the order events of the whole chain to this URL, in place of STORE and URL
+    #[arg(long, value_name = "URL", requires = "order_events", conflicts_with_all = ["store", "url"])]
+    all_stores: Option<WebhookUrl>,
     /// Deliver only movements with this signal: LOW_STOCK, OUT_OF_STOCK, BACK_IN_STOCK or LOW_STOCK_CLEARED. May be repeated
     #[arg(long, value_delimiter = ',', value_parser = signal)]
     signal: Vec<Signal>,
@@ -93,12 +103,14 @@ pub struct CreateArgs {
 #[derive(Serialize)]
 struct Shown {
     #[serde(flatten)]
-    subscription: Subscription,
+    subscription: SubscriptionDetails,
     #[serde(flatten)]
     delivery: Option<Delivery>,
     /// A secret that this command generated.
     #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<Secret>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<String>,
 }
 
 /// The sync service's status of a subscription.
@@ -136,8 +148,8 @@ impl SubscriptionCommand {
 
 impl ListArgs {
     async fn run(self, client: &Client, out: &Output, timeout: Duration) -> CliResult {
-        let all = client.subscriptions(self.store.as_ref(), self.show_secrets);
-        let found: Vec<Subscription> = all.take(paging::one_more(self.limit)).try_collect().await?;
+        let all = client.subscriptions_with_details(self.store.as_ref(), self.show_secrets);
+        let found: Vec<SubscriptionDetails> = all.take(paging::one_more(self.limit)).try_collect().await?;
         let mut deliveries = BTreeMap::new();
         if let Some(address) = &self.sync {
             let sync = client.of([address])?;
@@ -151,6 +163,7 @@ impl ListArgs {
             delivery: deliveries.remove(&subscription.subscription_id),
             subscription,
             secret: None,
+            warning: None,
         });
         paging::print(out, &Vec::from_iter(shown), self.limit, table)
     }
@@ -161,24 +174,35 @@ impl CreateArgs {
         let id = self.id.unwrap_or_else(|| SubscriptionId::from_uuid(Uuid::now_v7()));
         let secret = self.secret_file.as_deref().map_or_else(|| Ok(random_secret()), read_secret)?;
         let signals = BTreeSet::from_iter(self.signal.iter().map(|signal| signal.name().to_owned()));
-        let subscription = Subscription {
+        let store = self.store.unwrap_or_else(|| StoreId::new(ALL_STORES).expect("it is a valid id"));
+        let url = self.url.or(self.all_stores).expect("the command line has one of them");
+        let mut subscription = SubscriptionDetails::from(Subscription {
             subscription_id: id.to_string(),
-            store_id: self.store.to_string(),
-            url: self.url.to_string(),
+            store_id: store.to_string(),
+            url: url.to_string(),
             description: self.description.as_ref().map(ToString::to_string),
             secrets: None,
             signals: Vec::from_iter(signals),
-        };
-        let mut body = NewFilteredSubscription::new(self.store, self.url, secret.clone());
-        (body.subscription_id, body.description) = (Some(id), self.description);
+        });
+        subscription.order_events = self.order_events;
+        let mut body = NewFilteredSubscription::new(store, url, secret.clone());
+        (body.subscription_id, body.description, body.order_events) =
+            (Some(id), self.description, self.order_events);
         body.signals.clone_from(&subscription.signals);
         let created = match &self.sync {
             Some(address) => subscribe_through(&client.of([address])?, &body, timeout).await,
-            None => client.add_filtered_subscription(body).await.map(drop),
+            None => client.create_subscription(body).await,
         };
-        created.map_err(|error| error.about(&format!("retry with --id {id}")))?;
-        let shown =
-            Shown { subscription, delivery: None, secret: self.secret_file.is_none().then_some(secret) };
+        let warning = created.map_err(|error| error.about(&format!("retry with --id {id}")))?.warning;
+        if let Some(warning) = &warning {
+            out.note(&format!("warning: {warning}"));
+        }
+        let shown = Shown {
+            subscription,
+            delivery: None,
+            secret: self.secret_file.is_none().then_some(secret),
+            warning,
+        };
         out.print(&shown, |shown| table(std::slice::from_ref(shown)))
     }
 }
@@ -187,12 +211,12 @@ async fn subscribe_through(
     sync: &Client,
     body: &NewFilteredSubscription,
     timeout: Duration,
-) -> Result<(), Error> {
+) -> Result<SubscriptionResult, Error> {
     let mut fields = json!(body);
     // The sync service takes the store from the path, and rejects it in the body.
     fields.as_object_mut().expect("a request is an object").remove("storeId");
     let request = Relay::change(Method::POST, sync_path(body.store_id.as_str()), &fields, timeout)?;
-    call::<Delivery>(sync, &request).await.map(drop)
+    call(sync, &request).await
 }
 
 fn sync_path(store: &str) -> String {
@@ -221,12 +245,13 @@ fn read_secret(path: &Path) -> Result<Secret, Failure> {
 }
 
 fn table(subscriptions: &[Shown]) -> Table {
-    let line = |Shown { subscription, delivery, secret }: &Shown| {
+    let line = |Shown { subscription, delivery, secret, .. }: &Shown| {
         let secrets = secret.iter().chain(subscription.secrets.iter().flatten());
         let mut cells = vec![
             subscription.subscription_id.clone(),
             subscription.store_id.clone(),
             subscription.url.clone(),
+            or_blank(subscription.order_events.then_some("yes")),
             subscription.signals.join(" "),
             or_blank(subscription.description.as_ref()),
             Vec::from_iter(secrets.map(Secret::reveal)).join(" "),
@@ -241,6 +266,7 @@ fn table(subscriptions: &[Shown]) -> Table {
         }
         cells
     };
-    let optional = ["signals", "description", "secret", "status", "delivered seq", "last error"];
+    let optional =
+        ["order events", "signals", "description", "secret", "status", "delivered seq", "last error"];
     sparse_table(&["subscription", "store", "url"], &optional, subscriptions.iter().map(line).collect())
 }

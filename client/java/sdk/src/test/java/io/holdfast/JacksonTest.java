@@ -15,6 +15,7 @@ import io.holdfast.model.Movement;
 import io.holdfast.model.MovementsMessage;
 import io.holdfast.model.Order;
 import io.holdfast.model.OrderEvent;
+import io.holdfast.model.OrderEventsMessage;
 import io.holdfast.model.ResetMessage;
 import io.holdfast.model.WebhookMessage;
 import io.holdfast.stream.FeedEvent;
@@ -58,6 +59,7 @@ class JacksonTest {
     assertInstanceOf(OrderEvent.class, read("{'kind':'ORDER_PAID'}", LedgerRecord.class));
     assertInstanceOf(MovementsMessage.class, read("{'type':'stock.movements'}", WebhookMessage.class));
     assertInstanceOf(ResetMessage.class, read("{'type':'stock.reset'}", WebhookMessage.class));
+    assertInstanceOf(OrderEventsMessage.class, read("{'type':'order.events'}", WebhookMessage.class));
     assertEquals("stock.new", read("{'type':'stock.new'}", WebhookMessage.class).type());
   }
 
