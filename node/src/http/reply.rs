@@ -6,9 +6,11 @@ use std::time::Duration;
 
 use axum::http::{HeaderName, HeaderValue};
 use axum::response::Response;
-use holdfast_api::{Hold, Problem, ResponseBody, header, settings_at_version};
+use holdfast_api::{Hold, Problem, ResponseBody, Stocktake, header, settings_at_version};
 use holdfast_http::response::{json, problem};
-use holdfast_model::{History, HoldId, HoldKind, HoldStatus, Inventory, Outcome, Refusal, Reply};
+use holdfast_model::{
+    History, HoldId, HoldKind, HoldStatus, Inventory, Outcome, Refusal, Reply, StocktakeView,
+};
 
 use crate::http::App;
 
@@ -30,10 +32,18 @@ pub fn of_reply_with(
         Ok(Outcome::Configured(config)) => {
             json(status, &settings_at_version(config, app.replica().read(Inventory::model_version)))
         }
+        Ok(Outcome::Stocktake(written)) => json(status, &app.replica().read(|it| with_version(it, written))),
         Ok(outcome) => json(status, &ResponseBody::from(outcome)),
         Err(refusal) => problem(&explain(refusal)),
     };
     marked_if_replayed(response, reply)
+}
+
+/// A stocktake after a write. The reply lacks the version, and another write may have followed, so both are read from one state.
+fn with_version(inventory: &Inventory, written: &StocktakeView) -> Stocktake {
+    let mut body = Stocktake::from(inventory.stocktake(written.id).as_ref().unwrap_or(written));
+    body.version = inventory.stocktake_version(written.id);
+    body
 }
 
 /// Adds the header that tells a client that its request was a retry.

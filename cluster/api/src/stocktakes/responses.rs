@@ -95,7 +95,7 @@ open_responses! {
         /// The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         held_items: Option<u64>,
-        /// A number that changes with its tallies and status, for `ifVersion`. Only reads have it, from model version 9.
+        /// A number that changes with its tallies and status, for `ifVersion`. Absent before model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
     }

@@ -5,14 +5,15 @@ use axum::http::Uri;
 use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
     Adjustment, ErrorCode, LineConfirmation, LineReservation, NewCount, NewReceipt, NewRow, NewSale,
-    OrderDetailsPage, OrdersAtRisk, Problem, Release, Retire, Row, RowPage, RowPolicy, StockedStorePage,
+    OrderDetailsPage, OrdersAtRisk, Problem, Release, Retire, RowDetails, RowDetailsPage, RowPolicy,
+    StockedStorePage,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     Command, HoldId, HoldLineView, HoldView, Inventory, ItemId, OrderQuery, OrderSelection, Quantity,
-    Refusal, RowFilter, RowKey, Seq, StoreId,
+    Refusal, RowFilter, RowKey, RowView, Seq, StoreId,
 };
 
 use serde::Serialize;
@@ -78,14 +79,15 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &["atSeq"])?;
     let at_seq = params.number("atSeq")?;
     await_consistency(&app, &params).await?;
-    // Read both under one lock. A row read before the last sequence could miss the movements in between.
+    // Read all under one lock. A row read before the last sequence could miss the movements in between.
     let look = |inventory: &Inventory| {
-        (inventory.row(&store, &inventory.stocked_as(&store, &item)), inventory.last_seq())
+        let row = inventory.row(&store, &inventory.stocked_as(&store, &item));
+        (row, inventory.last_seq(), inventory.trading_state(&store))
     };
-    let (found, last) = app.replica().read(look);
+    let (found, last, state) = app.replica().read(look);
     let found = found.ok_or_else(|| unknown_item(&store, &item))?;
     match at_seq {
-        None => Ok(json(200, &Row::from(&found))),
+        None => Ok(json(200, &RowDetails::new(&found, state))),
         Some(seq) => super::ledger::row_at(&app, found, last, Seq(seq)).await,
     }
 }
@@ -105,11 +107,9 @@ async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri)
         inventory.scan_rows(&store, &filter, after, limit)
     })
     .await;
-    page_response(&app, page.items.len(), move || RowPage {
-        rows: page.items.iter().map(Row::from).collect(),
-        next: page.next,
-    })
-    .await
+    let state = app.replica().read(|inventory| inventory.trading_state(&store));
+    page_response(&app, page.items.len(), move || RowDetailsPage::of_store(&page.items, state, page.next))
+        .await
 }
 
 async fn stocked_stores(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
@@ -131,11 +131,7 @@ async fn oversold_rows(State(app): State<App>, principal: Principal, uri: Uri) -
         inventory.scan_oversold(principal.stores(), after, limit)
     })
     .await;
-    page_response(&app, page.items.len(), move || RowPage {
-        rows: page.items.iter().map(Row::from).collect(),
-        next: page.next,
-    })
-    .await
+    rows_across_stores(&app, page.items, page.next).await
 }
 
 async fn item_rows(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
@@ -144,9 +140,19 @@ async fn item_rows(State(app): State<App>, Path(item): Path<String>, uri: Uri) -
     let item: ItemId = id(&item)?;
     await_consistency(&app, &params).await?;
     let page = app.replica().read(|inventory| inventory.rows_of_item(&item, after, limit));
-    page_response(&app, page.items.len(), move || RowPage {
-        rows: page.items.iter().map(Row::from).collect(),
-        next: page.next,
+    rows_across_stores(&app, page.items, page.next).await
+}
+
+/// Responds with a page of rows, each with the state of its store.
+async fn rows_across_stores(app: &App, rows: Vec<RowView>, next: Option<u64>) -> HandlerResult {
+    let states: Vec<_> = app
+        .replica()
+        .read(|inventory| rows.iter().map(|it| inventory.trading_state(&it.row.store)).collect());
+    page_response(app, rows.len(), move || {
+        RowDetailsPage::new(
+            rows.iter().zip(states).map(|(row, state)| RowDetails::new(row, state)).collect(),
+            next,
+        )
     })
     .await
 }

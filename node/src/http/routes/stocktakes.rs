@@ -121,6 +121,11 @@ fn body_of(inventory: &Inventory, view: &StocktakeView) -> Stocktake {
     body
 }
 
+/// Reads a stocktake under one lock, so that its version is that of the other fields.
+fn current_body(app: &App, stocktake: StocktakeId) -> Option<Stocktake> {
+    app.replica().read(|inventory| Some(body_of(inventory, &inventory.stocktake(stocktake)?)))
+}
+
 async fn report(
     State(app): State<App>,
     principal: Principal,
@@ -134,7 +139,7 @@ async fn report(
         (params.id::<ItemId>("itemId")?, params.id::<LineCursor>("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
     // The version is read before the lines, so that it never vouches for a tally that they lack.
-    let body = app.replica().read(|inventory| Some(body_of(inventory, &inventory.stocktake(stocktake)?)));
+    let body = current_body(&app, stocktake);
     let body = body.ok_or_else(|| Problem::from(&Refusal::from(StocktakeRefusal::Unknown(stocktake))))?;
     principal.may_see_stores(std::slice::from_ref(&body.store_id))?;
     let (mut lines, next) = if let Some(item) = item {
@@ -253,13 +258,13 @@ async fn once_posted(
     mut response: Response,
     deadline: Instant,
 ) -> Response {
-    while let Some(view) = app.replica().read(|inventory| inventory.stocktake(stocktake)) {
-        let is_posting = view.status == model::StocktakeStatus::Posting;
+    while let Some(current) = current_body(app, stocktake) {
+        let is_posting = current.status == StocktakeStatus::Posting;
         if is_posting && Instant::now() < deadline {
             sleep(POSTING_POLL_INTERVAL).await;
             continue;
         }
-        let body: Body = json(200, &app.replica().read(|inventory| body_of(inventory, &view))).into_body();
+        let body: Body = json(200, &current).into_body();
         response.headers_mut().remove(CONTENT_LENGTH);
         *response.body_mut() = body;
         *response.status_mut() = if is_posting { StatusCode::ACCEPTED } else { StatusCode::OK };

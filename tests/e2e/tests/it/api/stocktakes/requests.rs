@@ -36,7 +36,12 @@ async fn a_follower_takes_tallies_pages_through_the_review_and_posts_while_the_s
     http.post(&tallies, tally("t2", "A", 20, "BACK_ROOM")).await.expect(200);
     for _ in 0..2 {
         let stored = http.post_with_key(&tallies, "k", tally("t3", "C", 5, "BACK_ROOM")).await.expect(200);
-        assert_contains("the totals", &json!({"tallies": 3, "countedItems": 2}), &stored.body);
+        let version = http.get(&path).await.body["version"].as_u64().unwrap();
+        assert_contains(
+            "the totals",
+            &json!({"tallies": 3, "countedItems": 2, "version": version}),
+            &stored.body,
+        );
     }
     for limit in [1, 2, 100] {
         for (filter, expected) in [
@@ -59,7 +64,9 @@ async fn a_follower_takes_tallies_pages_through_the_review_and_posts_while_the_s
     assert_contains("the review", &line, &http.get(&path).await.body["lines"][0]);
 
     let post = format!("{path}/post");
-    let begun = http.post(&post, json!({"uncounted": "KEEP"})).await;
+    let submitted =
+        http.post(&format!("{path}/counters"), json!({"counterId": "c", "status": "SUBMITTED"})).await;
+    let begun = http.post(&post, json!({"uncounted": "KEEP", "ifVersion": submitted.expect(200).body["version"].as_u64().unwrap()})).await;
     assert_eq!(begun.status, if begun.body["status"] == "POSTED" { 200 } else { 202 }, "{}", begun.text);
     assert_eq!(posted(&http, &path).await["bookedItems"], 2);
     assert_eq!(http.post(&post, json!({"uncounted": "KEEP"})).await.expect(200).body["status"], "POSTED");
