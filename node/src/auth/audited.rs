@@ -1,5 +1,5 @@
-//! The audit log of administrative requests and of changes to the catalog and groups. The node that executes a request logs it
-//! with the target `audit`. A line has the path and what `changes` describes, but never the query or body.
+//! The audit log of administrative requests, of changes to the catalog and groups, and of decisions on money. The node that executes a
+//! request logs it with the target `audit`. A line has the path and what `changes` describes, but never the query or body.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -119,6 +119,8 @@ impl Attempt {
             overlap_seconds = details.and_then(|it| it.overlap_seconds),
             secret_number = details.and_then(|it| it.secret_number),
             into = details.and_then(|it| it.into.as_deref()),
+            payment = details.and_then(|it| it.payment.as_deref()),
+            refund = details.and_then(|it| it.refund.as_deref()),
             outcome = details.and_then(|it| it.outcome),
             "administered"
         );

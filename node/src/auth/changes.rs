@@ -1,8 +1,10 @@
-//! Describes changes to API keys, enrolments, the catalog and groups for the audit log. A description never has a secret or a hash.
+//! Describes changes to API keys, enrolments, the catalog and groups, and decisions on money, for the audit log. A description never has
+//! a secret or a hash.
 
 use holdfast_api::Problem;
 use holdfast_model::{
-    Action, Actor, ApiKeyAction, Command, EnrolmentAction, Reply, Role, RoleName, Roles, StoreId,
+    Action, Actor, ApiKeyAction, Command, EnrolmentAction, OrderId, Owed, Reply, Role, RoleName, Roles,
+    StoreId,
 };
 use holdfast_replica::Replica;
 
@@ -11,7 +13,7 @@ pub const MAX_IDS_PER_LINE: usize = 100;
 
 /// What one command changes.
 pub struct Change {
-    /// The key, item or group.
+    /// The key, item, group, store or order.
     pub subject: Option<String>,
     pub details: Details,
 }
@@ -25,6 +27,8 @@ pub struct Details {
     pub overlap_seconds: Option<u64>,
     pub secret_number: Option<u64>,
     pub into: Option<String>,
+    pub payment: Option<String>,
+    pub refund: Option<String>,
     /// `applied`, `unchanged` or an error code, once the command has a reply.
     pub outcome: Option<&'static str>,
 }
@@ -71,6 +75,13 @@ impl Change {
                 Action::DeleteStore { store } => Self::new("delete_store", store),
                 Action::SetStopSale { item, reason: Some(_) } => Self::new("stop_sale", item),
                 Action::SetStopSale { item, reason: None } => Self::new("resume_sale", item),
+                Action::ReverseChargeback { order, payment } => {
+                    Self::of_money("reverse_chargeback", *order, &Owed::Payment(payment.clone()))
+                }
+                Action::ReleaseRefund { order, refund, .. } => {
+                    Self::of_money("release_refund", *order, refund)
+                }
+                Action::DismissRefund { order, refund } => Self::of_money("dismiss_refund", *order, refund),
                 Action::SetScaleLabels { .. } => Self {
                     subject: None,
                     details: Details { kind: "set_scale_labels", ..Details::default() },
@@ -100,6 +111,13 @@ impl Change {
         Self::new(kind, name).with(|details| {
             details.roles = Some(names.join(", "));
             details.stores = stores.map(store_list);
+        })
+    }
+
+    fn of_money(kind: &'static str, order: OrderId, money: &Owed) -> Self {
+        Self::new(kind, &order).with(|details| match money {
+            Owed::Payment(payment) => details.payment = Some(payment.to_string()),
+            Owed::Refund(refund) => details.refund = Some(refund.to_string()),
         })
     }
 

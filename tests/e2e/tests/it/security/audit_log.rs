@@ -9,7 +9,7 @@ use super::authorization::key;
 const FLAGS: [&str; 2] = ["--log-level", "warn"];
 
 /// The log lines of all nodes that have every field of `wanted`.
-fn lines(cluster: &Cluster, wanted: &Value) -> Vec<String> {
+pub fn lines(cluster: &Cluster, wanted: &Value) -> Vec<String> {
     let output = String::from_iter(cluster.nodes.iter().map(Node::output));
     let fields =
         Vec::from_iter(wanted.as_object().unwrap().iter().map(|(name, value)| format!("{name}={value}")));
