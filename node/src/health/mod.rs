@@ -4,6 +4,7 @@ mod clock_jumps;
 mod cluster;
 mod fsync;
 mod node;
+mod orders;
 mod raft_history;
 mod stores;
 
@@ -67,6 +68,8 @@ impl Health<'_> {
         // Another member's state may be out of date.
         if has_quorum && status.role == Role::Leader {
             findings.extend(self.replica.read(stores::check));
+            let now = self.replica.utc_now();
+            findings.extend(self.replica.read(|inventory| orders::check(inventory, now)));
         }
         HealthReport::of_node(status.me.id, status.epoch, findings)
     }

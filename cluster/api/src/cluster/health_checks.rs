@@ -165,6 +165,9 @@ checks! {
     NodeUnchecked: "node_unchecked", Warning,
         "A member responds, but did not run its checks.",
         "Upgrade the node if its release is older than 0.5. Otherwise check its load and its log.";
+    OrdersNeverExpire: "orders_never_expire", Warning,
+        "Of the 200 oldest unpaid orders, at least 10 are more than a day old and have neither a deadline nor a deposit.",
+        "Cancel those that were abandoned; `holdfast order list --status placed --older-than 1d` lists the candidates. Place orders with `ttlSeconds`, or give them a deadline with the setting `defaultOrderTtlMs`.";
 }
 
 impl HealthCheck {

@@ -1,6 +1,6 @@
 //! The route and the response that preview a raise of the model version.
 
-use holdfast_model::MODEL_VERSION;
+use holdfast_model::{MODEL_VERSION, VERSION_9};
 
 use crate::wire::macros::open_responses;
 use crate::wire::route::{ADMIN, families};
@@ -20,6 +20,14 @@ const SUMMARIES: [&str; MODEL_VERSION as usize - 1] = [
     "Checkout and commit refuse goods that are gone, and a payment for them is due for a refund, unless the order's group can \
      supply them. An oversold row serves committed units before unpaid ones.",
 ];
+
+/// The versions under which a released program goes wrong without an error, each with what to do before the raise.
+const WARNINGS: [(u32, &str); 1] = [(
+    VERSION_9,
+    "A program written for release 0.4 that cancels part of an order with two payments and states no amount expects 409, and then \
+     states one. Under version 9 it gets 200 and the refund is held, so that program never refunds the buyer. Before the raise, make it \
+     state the amount in its first request. `holdfast order list --status refund-held` lists the orders whose refunds are held.",
+)];
 
 families! {
     /// The route that previews a raise of the model version.
@@ -63,6 +71,9 @@ open_responses! {
         version: u32,
         /// Its main changes. The changelog lists all of them.
         summary: String,
+        /// What to change in existing programs before the raise. Absent if there is nothing.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        warning: Option<String>,
     }
 }
 
@@ -82,7 +93,7 @@ impl RaisePlan {
         let changes = (2..)
             .zip(SUMMARIES)
             .filter(|&(version, _)| current < version && version <= target)
-            .map(|(version, summary)| VersionChange { version, summary: summary.to_owned() });
+            .map(|(version, summary)| VersionChange { version, summary: summary.to_owned(), warning: None });
         Self {
             current,
             target,
@@ -91,6 +102,17 @@ impl RaisePlan {
             irreversible: current < target,
             refusal,
         }
+        .with_warnings()
+    }
+
+    /// Adds the warnings that this release knows. A plan from a node of release 0.5 has none.
+    #[must_use]
+    pub fn with_warnings(mut self) -> Self {
+        for change in self.changes.iter_mut().filter(|change| change.warning.is_none()) {
+            let known = WARNINGS.iter().find(|(version, _)| *version == change.version);
+            change.warning = known.map(|(_, warning)| (*warning).to_owned());
+        }
+        self
     }
 }
 

@@ -11,12 +11,15 @@ use holdfast_sdk::api::{ErrorCode, Problem, RaisePlan};
 use holdfast_sdk::{Client, Error};
 
 pub async fn run(client: &Client, out: &Output, to: Option<u32>) -> CliResult {
-    let plan = fetch(client, to).await?;
+    let plan = fetch(client, to).await?.with_warnings();
     out.line(&format!("current model version: {}", plan.current))?;
     out.line(&format!("target model version: {}", plan.target))?;
     out.print(&plan, members_table)?;
     for change in &plan.changes {
         out.line(&format!("version {}: {}", change.version, change.summary))?;
+    }
+    for (version, warning) in plan.changes.iter().filter_map(|it| Some((it.version, it.warning.as_ref()?))) {
+        out.line(&format!("\nWARNING for version {version}: {warning}\n"))?;
     }
     if plan.irreversible {
         out.line("The raise cannot be undone: a release that lacks the version can then no longer run a node or restore a newer backup.")?;

@@ -171,6 +171,11 @@ export const checks = messages({
     es: "Un reembolso espera una decisión, en Requiere atención.",
     pt: "Um reembolso aguarda uma decisão, em Requer atenção.",
   },
+  orders_never_expire: {
+    en: "Many old unpaid orders have no deadline and keep their stock reserved. Cancel the abandoned ones.",
+    es: "Muchos pedidos antiguos sin pagar no tienen plazo y mantienen su stock reservado. Cancele los abandonados.",
+    pt: "Muitos pedidos antigos não pagos estão sem prazo e mantêm o estoque reservado. Cancele os abandonados.",
+  },
   backup_overdue: {
     en: "No backup is known from the last 26 hours. Take one, and schedule them.",
     es: "No consta ninguna copia de seguridad de las últimas 26 horas. Haga una y prográmelas.",

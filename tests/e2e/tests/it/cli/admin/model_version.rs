@@ -19,11 +19,16 @@ async fn neither_a_dry_run_nor_a_rotation_raises_the_version() {
     let dry_run = ["cluster", "raise-model-version", "--dry-run"];
     let expected = json!({
         "current": 8, "target": MODEL_VERSION, "irreversible": true, "refusal": null,
-        "members": [{"highest": MODEL_VERSION, "supportsTarget": true}], "changes": [{"version": 9}],
+        "members": [{"highest": MODEL_VERSION, "supportsTarget": true}], "changes": [{"version": 9}, {"version": 10}],
     });
-    assert_contains("the plan", &expected, &cli.json(&dry_run).await);
+    let plan = cli.json(&dry_run).await;
+    assert_contains("the plan", &expected, &plan);
+    let warning = plan["changes"][0]["warning"].as_str().unwrap();
+    assert!(warning.contains("two payments") && warning.contains("never refunds"), "{warning}");
+    assert_eq!(cluster.http(0).get("/cluster/model-version").await.body["changes"], plan["changes"]);
     let text = cli.text(&dry_run).await;
     assert!(text.contains("cannot be undone") && text.contains("wrong clock"), "{text}");
+    assert!(text.contains(&format!("\n\nWARNING for version 9: {warning}\n\n")), "{text}");
     for target in ["7", "99"] {
         let real = output(&mut cli.command(&["cluster", "raise-model-version", target]), 1).await;
         let previewed = output(cli.command(&dry_run).arg(target), 1).await;
@@ -33,8 +38,11 @@ async fn neither_a_dry_run_nor_a_rotation_raises_the_version() {
     assert!(refused.contains("raise-model-version"), "{refused}");
     assert_eq!(cluster.http(0).get("/cluster").await.body["modelVersion"], 8);
 
-    cli.json(&["cluster", "raise-model-version"]).await;
+    cli.json(&["cluster", "raise-model-version", "9"]).await;
     cli.json(&["key", "rotate", "rotated"]).await;
+    let text = cli.text(&dry_run).await;
+    assert!(text.contains("version 10: Checkout") && !text.contains("WARNING"), "{text}");
+    cli.json(&["cluster", "raise-model-version"]).await;
     assert!(cli.text(&dry_run).await.contains("already at the target"));
 }
 
