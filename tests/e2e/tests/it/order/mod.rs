@@ -1,5 +1,6 @@
 //! The order service.
 
+pub mod checkout;
 pub mod failures;
 pub mod fulfillment;
 pub mod money;

@@ -1,5 +1,6 @@
 //! The arguments that several subcommands share.
 
+pub mod checkout;
 pub mod line_args;
 pub mod occurred;
 pub mod paging;

@@ -14,6 +14,7 @@ use holdfast_sdk::{Client, HoldQuery};
 use uuid::Uuid;
 
 use crate::duration;
+use crate::retail::args::checkout::Shortage;
 use crate::retail::args::line_args::{line, sourced_line, unless_empty};
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::paging;
@@ -61,6 +62,9 @@ pub struct Confirm {
     /// Take the units even if they are blocked
     #[arg(long)]
     force: bool,
+    /// What to do if reserved goods are gone. Defaults to accept, and refuse needs model version 10
+    #[arg(long, value_enum, ignore_case = true, value_name = "ACTION")]
+    if_short: Option<Shortage>,
     #[command(flatten)]
     occurred: Occurred,
 }
@@ -199,6 +203,7 @@ impl Confirm {
         let mut body = HoldConfirmation::new();
         (body.lines, body.reacquire) = (unless_empty(self.lines), self.reacquire);
         (body.force, body.occurred_at) = (self.force, self.occurred.at);
+        body.if_short = self.if_short.map(Into::into);
         print(out, &client.confirm_hold(self.hold, &body).await?)
     }
 }

@@ -11,7 +11,7 @@ use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_sdk::api::{
     CancelOrder, CommitOrder, ExtendOrder, LineBody, NewFulfillment, NewOrder, NewOrderLines, NewReturn,
-    Order, OrderDetails, OrderPicks, PickLine, ReportPayment, SourcedLineBody,
+    Order, OrderDetails, OrderPicks, PickLine, SourcedLineBody,
 };
 use holdfast_sdk::model::{
     Currency, EditId, FulfillmentId, GroupId, HoldId, Metadata, OrderId, Owner, PaymentId, Reason, Reference,
@@ -21,9 +21,12 @@ use holdfast_sdk::{Client, Error};
 use uuid::Uuid;
 
 use self::list::{ListArgs, at_risk};
-use self::money::{ChargebackArgs, HeldRefundArgs, RefundArgs, ReleaseRefundArgs, RequestRefundArgs};
+use self::money::{
+    ChargebackArgs, HeldRefundArgs, PayArgs, RefundArgs, ReleaseRefundArgs, RequestRefundArgs,
+};
 use self::output::print;
 use crate::duration;
+use crate::retail::args::checkout::{GoodsChecks, Shortage};
 use crate::retail::args::line_args::{line, pick_line, sourced_line, unless_empty};
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::reporting::ReportedBy;
@@ -74,40 +77,16 @@ pub enum OrderCommand {
         guard: IfVersion,
     },
     /// Record the outcome of a payment for an order
-    Pay {
-        /// Order ID
-        order: OrderId,
-        /// Payment ID assigned by the payment provider
-        payment: PaymentId,
-        /// Record a failed payment. The buyer can try again
-        #[arg(long)]
-        failed: bool,
-        /// Record a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
-        /// order ends unpaid
-        #[arg(long)]
-        partial: bool,
-        /// Amount in the currency's minor unit, such as cents
-        #[arg(long, requires = "currency")]
-        amount_minor: Option<u64>,
-        /// Currency code, such as EUR
-        #[arg(long, requires = "amount_minor")]
-        currency: Option<Currency>,
-        /// If the order has expired, try to take the stock again
-        #[arg(long)]
-        reacquire: bool,
-        /// The order's hold when the buyer agreed to pay. If the lines were replaced since, the payment sells nothing and is due
-        /// for a refund
-        #[arg(long)]
-        hold: Option<HoldId>,
-        #[command(flatten)]
-        guard: IfVersion,
-    },
+    Pay(PayArgs),
     /// Commit a deferred order without a payment, as for cash on delivery
     ///
     /// The order no longer expires, and can be picked, fulfilled and paid in any order.
     Commit {
         /// Order ID
         order: OrderId,
+        /// What to do if reserved goods are gone. Defaults to refuse. Needs model version 10
+        #[arg(long, value_enum, ignore_case = true, value_name = "ACTION")]
+        if_short: Option<Shortage>,
         /// Apply the change only if the order still has this hold, which means that it has not been moved
         #[arg(long, value_name = "HOLD")]
         if_hold: Option<HoldId>,
@@ -165,7 +144,8 @@ pub enum OrderCommand {
     Cancel(CancelArgs),
     /// Make a refund due, in any state of the order, as for a return or a complaint
     ///
-    /// No goods move. Once the money has been paid back, the order service or order refund records that.
+    /// No goods move. Once the money has been paid back, the order service or order refund records that. For money that was paid back
+    /// already, use --paid.
     ///
     /// Example: holdfast order request-refund ORDER --amount-minor 950 --currency EUR --reason returned
     RequestRefund(RequestRefundArgs),
@@ -226,6 +206,8 @@ pub struct PlaceArgs {
     reroute_group: Option<GroupId>,
     #[command(flatten)]
     sourcing: Sourcing,
+    #[command(flatten)]
+    checks: GoodsChecks,
     /// Time until the order expires if it is not paid, such as 15m. A bare number is in seconds. Without it, the order never
     /// expires unless the cluster has a defaultOrderTtlMs, or keeps the deadline of --from-hold
     #[arg(long, value_name = "DURATION", value_parser = duration::ttl_seconds)]
@@ -374,16 +356,10 @@ impl OrderCommand {
                 body.if_version = guard.if_version;
                 client.extend_order_with(order, &body).await?
             }
-            Self::Pay { order, payment, failed, partial, amount_minor, currency, reacquire, hold, guard } => {
-                let mut body =
-                    ReportPayment::new(payment, if failed { "FAILED" } else { "SUCCEEDED" }.to_owned());
-                (body.amount_minor, body.currency, body.partial) = (amount_minor, currency, partial);
-                (body.reacquire, body.hold_id) = (reacquire.then_some(true), hold);
-                body.if_version = guard.if_version;
-                client.report_payment(order, &body).await?
-            }
-            Self::Commit { order, if_hold, guard } => {
+            Self::Pay(args) => args.send(client).await?,
+            Self::Commit { order, if_short, if_hold, guard } => {
                 let mut body = CommitOrder::new();
+                body.if_short = if_short.map(Into::into);
                 body.if_hold_id = if_hold;
                 body.if_version = guard.if_version;
                 client.commit_order(order, &body).await?
@@ -413,17 +389,26 @@ impl OrderCommand {
     }
 }
 
-/// Adds what a write's response type lacks, unless the order has changed since. The write stands even if this read fails.
+/// Adds what a write's response type lacks, unless it may have changed since. The write stands even if this read fails.
 async fn with_details(client: &Client, written: Order) -> OrderDetails {
     let mut order = OrderDetails::from(written);
     if order.version.is_some()
         && let Ok(id) = order.order_id.parse()
         && let Ok(current) = client.order_details(id).await
-        && current.version == order.version
     {
-        order.held_refunds = current.held_refunds;
-        for (line, current) in order.lines.iter_mut().zip(current.lines) {
-            line.reported = current.reported;
+        // A cause never changes, and the order service may have paid its refund already.
+        let is_owed = |id: &String| {
+            order
+                .payments
+                .iter()
+                .any(|it| it.payment_id == *id && matches!(&*it.status, "REFUND_DUE" | "REFUNDED"))
+        };
+        order.refund_causes = current.refund_causes.into_iter().filter(|(id, _)| is_owed(id)).collect();
+        if current.version == order.version {
+            order.held_refunds = current.held_refunds;
+            for (line, current) in order.lines.iter_mut().zip(current.lines) {
+                line.reported = current.reported;
+            }
         }
     }
     order
@@ -439,6 +424,7 @@ impl PlaceArgs {
         body.live_only = self.sourcing.live_only;
         (body.owner, body.reference, body.reroute_group_id) =
             (self.owner, self.reference, self.reroute_group);
+        (body.if_short, body.expected_lines) = self.checks.into_fields();
         let placed = client.check_out(if self.deferred { body.deferred() } else { body }).await;
         placed.map_err(|error| error.about(&format!("retry with --id {id}")))
     }

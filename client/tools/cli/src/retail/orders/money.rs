@@ -1,14 +1,52 @@
-//! The subcommands of `holdfast order` that change what an order owes and move no goods.
+//! The subcommands of `holdfast order` that record payments and change what an order owes.
 
 use clap::Args;
 use holdfast_sdk::api::{
     ChargebackReversal, NewChargeback, NewRefund, Order, OrderDetails, RefundDismissal, RefundRelease,
-    ReportRefund,
+    ReportPayment, ReportRefund,
 };
-use holdfast_sdk::model::{Currency, OrderId, PaymentId, Reason, RefundId};
+use holdfast_sdk::model::{Currency, HoldId, OrderId, PaymentId, Reason, RefundId};
 use holdfast_sdk::{Client, Error};
 
+use crate::retail::args::checkout::GoodsChecks;
 use crate::retail::orders::{IfVersion, generated_id};
+
+/// Arguments of `holdfast order pay`.
+#[derive(Debug, Args)]
+pub struct PayArgs {
+    /// Order ID
+    order: OrderId,
+    /// Payment ID assigned by the payment provider
+    payment: PaymentId,
+    /// Record a failed payment. The buyer can try again
+    #[arg(long)]
+    failed: bool,
+    /// Record a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+    /// order ends unpaid
+    #[arg(long)]
+    partial: bool,
+    /// Amount in the currency's minor unit, such as cents
+    #[arg(long, requires = "currency")]
+    amount_minor: Option<u64>,
+    /// Currency code, such as EUR
+    #[arg(long, requires = "amount_minor")]
+    currency: Option<Currency>,
+    /// If the order has expired, try to take the stock again
+    #[arg(long)]
+    reacquire: bool,
+    /// The order's hold when the buyer agreed to pay. If the lines were replaced since, the payment sells nothing and is due
+    /// for a refund
+    #[arg(long)]
+    hold: Option<HoldId>,
+    /// Let the reports of this payment arrive in any order: a failure never replaces a success, and a success fills in a missing
+    /// amount. Needs model version 10
+    #[arg(long)]
+    merge: bool,
+    #[command(flatten)]
+    checks: GoodsChecks,
+    #[command(flatten)]
+    guard: IfVersion,
+}
 
 /// Arguments of `holdfast order request-refund`.
 #[derive(Debug, Args)]
@@ -30,6 +68,9 @@ pub struct RequestRefundArgs {
     /// Reason to record in the ledger
     #[arg(long)]
     reason: Option<Reason>,
+    /// Record a refund that the payment provider has already paid, so that it is never due. Needs model version 10
+    #[arg(long)]
+    paid: bool,
     #[command(flatten)]
     guard: IfVersion,
 }
@@ -94,11 +135,24 @@ pub struct ChargebackArgs {
     guard: IfVersion,
 }
 
+impl PayArgs {
+    pub async fn send(self, client: &Client) -> Result<Order, Error> {
+        let outcome = if self.failed { "FAILED" } else { "SUCCEEDED" };
+        let mut body = ReportPayment::new(self.payment, outcome.to_owned());
+        (body.amount_minor, body.currency, body.partial) = (self.amount_minor, self.currency, self.partial);
+        (body.reacquire, body.hold_id) = (self.reacquire.then_some(true), self.hold);
+        (body.if_short, body.expected_lines) = self.checks.into_fields();
+        (body.merge, body.if_version) = (self.merge, self.guard.if_version);
+        client.report_payment(self.order, &body).await
+    }
+}
+
 impl RequestRefundArgs {
     pub async fn send(self, client: &Client) -> Result<Order, Error> {
         let id = self.refund_id.unwrap_or_else(|| generated_id("R"));
         let mut body = NewRefund::new(id, self.amount_minor, self.currency);
         (body.payment_id, body.reason, body.if_version) = (self.payment, self.reason, self.guard.if_version);
+        body.paid = self.paid;
         let requested = client.request_refund(self.order, &body).await;
         requested.map_err(|error| error.about(&format!("retry with --refund-id {}", body.refund_id)))
     }

@@ -20,7 +20,12 @@ pub fn print(out: &Output, order: &OrderDetails) -> CliResult {
         let key = refund_key(payment.idempotency_key.as_deref());
         let kind = if payment.partial { "partial payment" } else { "payment" };
         let chargeback = if payment.charged_back { " (charged back)" } else { "" };
-        format!(", {kind} {}{amount} {}{chargeback}{key}", payment.payment_id, payment.status)
+        let cause = order
+            .refund_causes
+            .get(&payment.payment_id)
+            .map(|cause| format!(" ({cause})"))
+            .unwrap_or_default();
+        format!(", {kind} {}{amount} {}{cause}{chargeback}{key}", payment.payment_id, payment.status)
     });
     let payments: String = payments.collect();
     out.line(&format!("{} {}{left}{payments}", order.order_id, order.status))?;

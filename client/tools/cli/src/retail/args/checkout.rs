@@ -1,0 +1,50 @@
+//! The options that say what a checkout, a payment, a commit or a confirm checks.
+
+use clap::{Args, ValueEnum};
+use holdfast_sdk::model::{ExpectedLine, IfShort, ItemId};
+
+use crate::retail::args::line_args::unless_empty;
+use crate::retail::stock::sku::quantity;
+
+/// The values of `--if-short`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Shortage {
+    /// Take no goods that are gone.
+    Refuse,
+    /// Go ahead, and leave the row oversold.
+    Accept,
+}
+
+impl From<Shortage> for IfShort {
+    fn from(choice: Shortage) -> Self {
+        match choice {
+            Shortage::Refuse => Self::Refuse,
+            Shortage::Accept => Self::Accept,
+        }
+    }
+}
+
+/// The checks of a checkout or a payment.
+#[derive(Debug, Args)]
+pub struct GoodsChecks {
+    /// What to do if reserved goods are gone. By default, a checkout is refused and a payment is due for a refund. Needs model version 10
+    #[arg(long, value_enum, ignore_case = true, value_name = "ACTION")]
+    if_short: Option<Shortage>,
+    /// A line of the basket that was priced, whatever its store. Repeat for each line. With another basket, a checkout is refused and a
+    /// payment is due for a refund. Needs model version 10
+    #[arg(long, value_name = "ITEM=QTY", value_parser = expected_line)]
+    expect: Vec<ExpectedLine>,
+}
+
+impl GoodsChecks {
+    /// The request's `ifShort` and `expectedLines`.
+    pub fn into_fields(self) -> (Option<IfShort>, Option<Vec<ExpectedLine>>) {
+        (self.if_short.map(Into::into), unless_empty(self.expect))
+    }
+}
+
+/// Parses an `ITEM=QTY` argument. The quantity follows the last equals sign.
+fn expected_line(text: &str) -> Result<ExpectedLine, String> {
+    let (item, qty) = text.rsplit_once('=').ok_or_else(|| format!("expected ITEM=QTY, got {text:?}"))?;
+    Ok(ExpectedLine::new(item.parse::<ItemId>().map_err(|error| error.to_string())?, quantity(qty)?))
+}
