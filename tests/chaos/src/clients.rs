@@ -10,6 +10,7 @@ use tokio::task::JoinSet;
 
 use crate::history::{End, History};
 use crate::op::{Lines, Op, Reply};
+use crate::round::Plan;
 use crate::web::ApiClient;
 
 /// The number of clients per active shelf (group of stock rows): more than one so that requests race, but few enough to keep the
@@ -82,6 +83,8 @@ struct Shared {
     numbers: AtomicU64,
     /// The highest applied sequence number in any response.
     reached: AtomicU64,
+    /// Whether the nodes are of this build. Those of a release may accept a payment for goods that are gone, which the model rejects.
+    sends_payments: bool,
     stop: AtomicBool,
 }
 
@@ -92,15 +95,24 @@ pub struct Clients {
 }
 
 impl Clients {
-    /// Starts `count` clients that together send `rate` operations per second, as long as the cluster keeps up.
+    /// Starts the plan's clients, which together send its rate of operations per second, as long as the cluster keeps up.
     #[must_use]
-    pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, count: u32, rate: u32) -> Self {
+    pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, plan: &Plan) -> Self {
+        let (count, rate, sends_payments) = (plan.clients, plan.rate, plan.nodes_from.is_none());
         let shelves = (count as usize).div_ceil(SHELF_CLIENTS);
         let shelves = (0..shelves).map(|_| Mutex::new(Arc::new(Shelf::used_up()))).collect();
         let (numbers, reached, stop) = (AtomicU64::new(1), AtomicU64::new(0), AtomicBool::new(false));
         let (api, history) = (api.clone(), history.clone());
-        let shared =
-            Arc::new(Shared { api, history, shelves, done: Mutex::default(), numbers, reached, stop });
+        let shared = Arc::new(Shared {
+            api,
+            history,
+            shelves,
+            done: Mutex::default(),
+            numbers,
+            reached,
+            sends_payments,
+            stop,
+        });
         let pause = Duration::from_secs(1) * count / rate;
         let mut tasks = JoinSet::new();
         for _ in 0..count {
@@ -337,7 +349,7 @@ impl Shared {
     fn on_order(&self, shelf: &Shelf) -> Option<Op> {
         let order = any(&shelf.orders, |_| {})?;
         Some(match fastrand::u32(..12) {
-            0..=4 => Op::Pay { order, payment: self.number() },
+            0..=4 if self.sends_payments => Op::Pay { order, payment: self.number() },
             5..=7 => Op::Cancel { order },
             _ => Op::ReadOrder { order },
         })

@@ -205,7 +205,7 @@ async fn run_workload(
     let agents = Agents::start(&nemesis.cluster().api, history, dir, plan).await?;
     let begun = Instant::now();
     let hits = HitCounter::start(&nemesis.cluster().api);
-    let clients = Clients::start(&nemesis.cluster().api.clone(), history, plan.clients, plan.rate);
+    let clients = Clients::start(&nemesis.cluster().api.clone(), history, plan);
     let deferred = DeferredClients::start(&nemesis.cluster().api, history, keys, plan);
     let injection = match plan.kills {
         Some(count) => {

@@ -54,8 +54,8 @@ struct Shared {
     api: Arc<ApiClient>,
     history: Arc<History>,
     keys: StoreKeys,
-    /// Whether the nodes are of this build. Those of a release may refuse the hand-over of a cancelled order.
-    books_late_hand_overs: bool,
+    /// Whether the nodes are of this build. Those of a release may refuse the hand-over of a cancelled order, or sell goods that are gone.
+    has_newest_rules: bool,
     attempts: Mutex<Vec<Attempt>>,
     next_id: AtomicU64,
     stop: AtomicBool,
@@ -70,7 +70,7 @@ impl DeferredClients {
             api: api.clone(),
             history: history.clone(),
             keys,
-            books_late_hand_overs: plan.nodes_from.is_none(),
+            has_newest_rules: plan.nodes_from.is_none(),
             attempts: Mutex::default(),
             next_id,
             stop,
@@ -170,7 +170,11 @@ struct Client {
 impl Client {
     async fn run(mut self) {
         while !self.shared.is_stopped() {
-            self.create_group().await;
+            let openings = self.create_group().await;
+            if self.shared.has_newest_rules && one_in(2) {
+                let row = fastrand::usize(..4);
+                self.race_payments(row, openings[row]).await;
+            }
             for _ in 0..ORDERS_PER_GROUP {
                 self.run_order().await;
                 // Retries an old request, whose order or stock block has usually been archived by now.
@@ -182,18 +186,20 @@ impl Client {
         }
     }
 
-    /// Creates a new group of stock rows. Returns once all of them exist, or the clients are stopped.
-    async fn create_group(&mut self) {
+    /// Creates a new group of stock rows. Returns their opening stock once all of them exist, or the clients are stopped.
+    async fn create_group(&mut self) -> Units {
+        let openings: Units = std::array::from_fn(|_| fastrand::u64(10..20));
         self.group = self.shared.next_id.fetch_add(4, Ordering::Relaxed);
         let (shared, group) = (&self.shared, self.group);
         let create = |row: usize| async move {
-            let action = Action::Create { row, opening: fastrand::u64(10..20) };
+            let action = Action::Create { row, opening: openings[row] };
             let request = Request { id: group + row as u64, group, caller: Caller::HeadOffice, action };
             while !shared.is_stopped() && !shared.send(request).await {
                 sleep(STEP_INTERVAL).await;
             }
         };
         join_all((0..4).map(create)).await;
+        openings
     }
 
     fn request(&mut self, caller: Caller, action: Action) -> Request {
@@ -226,7 +232,7 @@ impl Client {
             return;
         }
         let order = place.id;
-        let pay = Action::Pay { order, amount: price(open) };
+        let pay = Action::Pay { order, amount: price(open), accepts_short: false };
         let mut requests = vec![self.request(Caller::HeadOffice, pay)];
         match fastrand::u32(..16) {
             0 => requests.push(self.request(Caller::HeadOffice, pay)),
@@ -250,9 +256,33 @@ impl Client {
         self.step(&[cancel]).await;
     }
 
+    /// Blocks so much of a new row that it can supply only one of two orders, and races their payments. Then pays both again with
+    /// `ifShort: ACCEPT`, and gives everything back.
+    async fn race_payments(&mut self, row: usize, opening: u64) {
+        let lines = on_row(row, 2);
+        let orders = [(); 2].map(|()| self.request(Caller::HeadOffice, Action::Place { lines }));
+        if !self.step(&orders).await {
+            return;
+        }
+        let block = self.request(caller_for(row), Action::Block { row, qty: opening - fastrand::u64(2..=3) });
+        let mut is_acknowledged = self.step(&[block]).await;
+        for accepts_short in [false, true] {
+            if is_acknowledged {
+                let pay =
+                    |order: Request| Action::Pay { order: order.id, amount: price(lines), accepts_short };
+                let payments = orders.map(|order| self.request(Caller::HeadOffice, pay(order)));
+                is_acknowledged = self.step(&payments).await;
+            }
+        }
+        let release = Action::Unblock { block: block.id, row, qty: None, is_write_off: false };
+        let ends = [cancel_all(orders[0].id), cancel_all(orders[1].id), release]
+            .map(|action| self.request(Caller::HeadOffice, action));
+        self.step(&ends).await;
+    }
+
     /// A fulfillment by a client that has seen the `open` units.
     fn fulfillment(&self, order: u64, open: Units, lines: Option<Units>, is_dated: bool) -> Action {
-        let is_conditional = is_dated && (lines.is_some() || !self.shared.books_late_hand_overs);
+        let is_conditional = is_dated && (lines.is_some() || !self.shared.has_newest_rules);
         let seen = lines_of(lines.unwrap_or(open)).map(|(row, _)| open[row]).sum();
         Action::Fulfil { order, lines, is_dated, if_open: is_conditional.then_some(seen) }
     }

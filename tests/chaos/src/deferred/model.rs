@@ -204,8 +204,8 @@ impl Group {
                 self.orders.insert(order.id, order);
                 Ok(records)
             }
-            Action::Pay { order, amount } => {
-                self.on_order(order, |group, order| Ok(group.pay(request, order, amount)))
+            Action::Pay { order, amount, accepts_short } => {
+                self.on_order(order, |group, order| Ok(group.pay(request, order, amount, accepts_short)))
             }
             Action::Fulfil { order, lines, is_dated, if_open } => {
                 self.on_order(order, |group, order| group.fulfil(request, order, lines, is_dated, if_open))
@@ -289,8 +289,10 @@ impl Group {
         require(lines_of(units).all(is_available), "insufficient_stock")
     }
 
-    fn pay(&mut self, request: &Request, order: &mut Order, amount: u64) -> Vec<Value> {
-        let (mut records, kind) = if order.status() == "PLACED" {
+    fn pay(&mut self, request: &Request, order: &mut Order, amount: u64, accepts_short: bool) -> Vec<Value> {
+        let has_goods = lines_of(order.open)
+            .all(|(row, qty)| self.rows[row].available() + self.rows[row].unpaid >= qty.cast_signed());
+        let (mut records, kind) = if order.status() == "PLACED" && (has_goods || accepts_short) {
             order.paid = Some(amount);
             (self.commit(request, order), "ORDER_PAID")
         } else {

@@ -89,6 +89,9 @@ pub enum Action {
         order: u64,
         /// The amount in minor units.
         amount: u64,
+        /// Whether the request has `ifShort: ACCEPT`.
+        #[serde(default)]
+        accepts_short: bool,
     },
     /// Fulfils units of a paid order.
     Fulfil {

@@ -80,10 +80,13 @@ pub fn encode(request: &Request) -> wire::Request {
             let body = json!({"orderId": order, "holdId": hold, "lines": lines, "fulfillment": "DEFERRED"});
             ("/orders".to_owned(), body)
         }
-        Action::Pay { order, amount } => (
-            order_path(order, "payment"),
-            json!({"paymentId": name, "outcome": "SUCCEEDED", "amountMinor": amount, "currency": CURRENCY}),
-        ),
+        Action::Pay { order, amount, accepts_short } => {
+            let mut body = json!({"paymentId": name, "outcome": "SUCCEEDED", "amountMinor": amount, "currency": CURRENCY});
+            if accepts_short {
+                body["ifShort"] = "ACCEPT".into();
+            }
+            (order_path(order, "payment"), body)
+        }
         Action::Fulfil { order, lines, is_dated, if_open } => {
             let (lines, occurred_at) = (lines.map(encode_lines), is_dated.then_some(OCCURRED_AT));
             let body = json!({"fulfillmentId": name, "lines": lines, "occurredAt": occurred_at, "ifOpenQty": if_open});

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{EndedBy, Shelf, fresh, refused, replayed};
+use super::{EndedBy, Shelf, fresh, refused, replayed, signed};
 use crate::op::{Lines, OpResponse, OrderStatus, OrderView, PaymentStatus, Reply};
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -28,7 +28,14 @@ impl Shelf {
         if known.payments.contains_key(&payment) {
             return replayed(self.show_order(order));
         }
-        if known.status == OrderStatus::Placed {
+        // Other holds do not count, because the first buyer to pay gets the goods.
+        let has_goods = self.holds[&order].reserved().into_iter().zip(self.rows.iter()).all(|(qty, row)| {
+            qty == 0
+                || row.as_ref().is_some_and(|row| {
+                    row.available + signed(row.reserved + row.backorder_limit) >= signed(qty)
+                })
+        });
+        if known.status == OrderStatus::Placed && has_goods {
             known.status = OrderStatus::Paid;
             known.payments.insert(payment, PaymentStatus::Accepted);
             self.settle_part(order, None, EndedBy::Confirm);

@@ -101,6 +101,7 @@ impl Naive {
             // From version 7 on, letters keep the times that they show now.
             self.letters = self.letter_views(None);
             self.model_version = to;
+            self.checked_after = self.checked_after.or((to >= 10).then(|| self.last_seq()));
             return Ok((Outcome::ModelVersion(to), None));
         }
         let supported = if to > MODEL_VERSION { MODEL_VERSION } else { self.model_version.max(VERSION_8) };

@@ -365,6 +365,7 @@ impl Naive {
         id: HoldId,
         lines: Option<&[Line]>,
         reacquire: bool,
+        refuses_short: bool,
         has_key: bool,
         attribution: Attribution,
     ) -> Decision {
@@ -374,6 +375,9 @@ impl Naive {
         match hold.ended {
             None => {
                 let parts = self.parts(&hold, lines, |line| line.reserved)?;
+                if refuses_short {
+                    self.check_goods_are_there(&hold, &parts)?;
+                }
                 self.unless_too_large(|naive| naive.sell(id, &parts, EndedBy::Confirm, &attribution))?;
                 Ok((self.hold_outcome(id), None))
             }

@@ -67,7 +67,7 @@ impl Naive {
         if is_kept {
             let (id, fingerprint, at, reply) = (key.id, key.fingerprint, self.now, reply.clone());
             self.keys.push(KeyMemory { id, fingerprint, at, reply });
-            self.keep(&request.command);
+            self.keep(request.command.plain());
         }
     }
 
@@ -174,7 +174,7 @@ impl Naive {
             }
             Ok(Outcome::Configured(_)) => Ok(Outcome::Configured(self.config.clone())),
             Ok(outcome) => Ok(outcome.clone()),
-            Err(refusal) => Err(replayed_refusal(refusal, command)),
+            Err(refusal) => Err(replayed_refusal(refusal, command.plain())),
         };
         Reply { result, seq: reply.seq, replayed: true }
     }

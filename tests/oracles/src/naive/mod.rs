@@ -5,10 +5,11 @@
 //! rolling back. It shares only data types and the derivation of ids with the real model.
 //!
 //! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules, fields and
-//! notices that versions 6 to 9 change or add for them. It keeps what the real model archives. `mixed` tests the newer commands.
+//! notices that versions 6 to 10 change or add for them. It keeps what the real model archives. `mixed` tests the newer commands.
 
 mod admin;
 mod backorders;
+mod checkout;
 mod clock;
 mod details;
 mod facts;
@@ -25,9 +26,9 @@ mod transfers;
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Actor, ApiKeyAction, Applied, Cause, ClusterTime, Command, Config, DeadLetterView, Entry, ItemId,
-    MAX_TOTAL, Movement, MovementKind, OrderAction, Outcome, Reason, ReasonCode, Record, Reference, Refusal,
-    Reply, Request, RowKey, Seq, StoreId, SubscriptionView,
+    Actor, ApiKeyAction, Applied, Cause, ClusterTime, Command, Config, DeadLetterView, Entry, IfShort,
+    ItemId, MAX_TOTAL, Movement, MovementKind, OrderAction, Outcome, Reason, ReasonCode, Record, Reference,
+    Refusal, Reply, Request, RowKey, Seq, StoreId, SubscriptionView,
 };
 
 use holds::Hold;
@@ -53,6 +54,8 @@ pub struct Naive {
     /// The new start of the ledger, if the current entry has trimmed it.
     trimmed: Option<Seq>,
     model_version: u32,
+    /// The last record from before model version 10.
+    checked_after: Option<Seq>,
     config: Config,
     rows: Vec<Row>,
     holds: Vec<Hold>,
@@ -96,6 +99,7 @@ impl Naive {
             ledger_start: Seq(1),
             trimmed: None,
             model_version: 1,
+            checked_after: None,
             config: Config::default(),
             rows: Vec::new(),
             holds: Vec::new(),
@@ -172,7 +176,8 @@ impl Naive {
         if let Some(fact) = facts::fact_of(&request.command).filter(|_| self.model_version >= 3) {
             return self.timed_fact(&fact, attribution);
         }
-        match &request.command {
+        let options = &request.command.options().tagged;
+        match request.command.plain() {
             Command::ReactivateSku { store, item } if self.model_version >= 3 => {
                 self.reactivate(&key(store, item), &attribution)
             }
@@ -185,7 +190,8 @@ impl Naive {
             }
             Command::Reserve { .. } => self.reserve(&request.command, attribution),
             Command::Confirm { hold, lines, reacquire } => {
-                self.confirm(*hold, lines.as_deref(), *reacquire, has_key, attribution)
+                let refuses_short = options.if_short == Some(IfShort::Refuse);
+                self.confirm(*hold, lines.as_deref(), *reacquire, refuses_short, has_key, attribution)
             }
             Command::Release { hold, lines, .. } => {
                 self.release(*hold, lines.as_deref(), has_key, attribution)
@@ -208,7 +214,7 @@ impl Naive {
             Command::ReceiveTransfer { transfer, qty } => self.arrive(*transfer, *qty, has_key, attribution),
             Command::CloseTransfer { transfer, .. } => self.close(*transfer, attribution),
             Command::CancelTransfer { transfer, .. } => self.cancel(*transfer, attribution),
-            Command::Order { order, action } => self.act_on_order(*order, action, &attribution),
+            Command::Order { order, action } => self.act_on_order(*order, action, options, &attribution),
             Command::SetPolicy { .. } => self.set_policy(&request.command, attribution),
             Command::RetireSku { store, item, remove: false } => self.retire(&key(store, item), attribution),
             Command::RetireSku { store, item, remove: true } => self.remove(&key(store, item), attribution),
@@ -254,6 +260,10 @@ impl Naive {
             reference: attribution.reference.clone(),
             detail: None,
         }));
+        let sellable = if found.retired { 0 } else { self.sellable(row) };
+        if self.model_version >= 10 && sellable != self.available(row) {
+            self.last_movement().tagged_mut().sellable = Some(rows::signed(sellable));
+        }
         if self.model_version >= 8 && attribution.code.is_some() {
             self.last_movement().tagged_mut().reason_code = attribution.code;
         }

@@ -1,14 +1,15 @@
-//! The life cycle of orders: place, replace lines, pay, cancel, refund, expire and forget.
+//! The life cycle of orders: place, replace lines, cancel, refund, expire and forget.
 
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Amount, ClusterTime, HoldId, Line, MovementKind, OrderAction, OrderDetail, OrderEvent, OrderEventKind,
-    OrderId, OrderStatus, OrderView, Outcome, Owner, Payment, PaymentId, PaymentOutcome, PaymentState,
-    Reason, ReasonCode, Record, Reference, Refusal, RowKey, Seq, ShortLine, StoreId, UtcMillis,
+    ClusterTime, HoldId, Line, MovementKind, OrderAction, OrderDetail, OrderEvent, OrderEventKind, OrderId,
+    OrderStatus, OrderView, Outcome, Owner, Payment, PaymentId, PaymentState, Reason, ReasonCode, Record,
+    Reference, RefundCause, Refusal, RowKey, Seq, ShortLine, StoreId, TaggedOptions, UtcMillis,
 };
 
 use super::backorders::Claim;
+use super::checkout::PaymentReport;
 use super::holds::{EndedBy, HoldRequest, merge};
 use super::rows::signed;
 use super::{Attribution, Decision, Naive};
@@ -20,14 +21,15 @@ pub struct Order {
     reference: Option<Reference>,
     pub hold: HoldId,
     pub status: OrderStatus,
-    payments: Vec<(Payment, Seq)>,
+    pub(super) payments: Vec<(Payment, Seq)>,
+    pub(super) refund_causes: Vec<(PaymentId, RefundCause)>,
     replacements: Vec<Replacement>,
     pub(super) created_seq: Seq,
     status_seq: Seq,
     version: u64,
     /// When the order was placed and paid, if that was under model version 7.
     created_at: Option<UtcMillis>,
-    paid_at: Option<UtcMillis>,
+    pub(super) paid_at: Option<UtcMillis>,
     pub(super) claims: Vec<Claim>,
     pub ended_at: Option<ClusterTime>,
 }
@@ -50,19 +52,12 @@ impl Order {
     }
 }
 
-/// The fields of a `Pay` action.
-struct PaymentReport {
-    id: PaymentId,
-    outcome: PaymentOutcome,
-    amount: Option<Amount>,
-    reacquire: bool,
-}
-
 impl Naive {
     pub(super) fn act_on_order(
         &mut self,
         id: OrderId,
         action: &OrderAction,
+        options: &TaggedOptions,
         attribution: &Attribution,
     ) -> Decision {
         match action {
@@ -72,12 +67,12 @@ impl Naive {
             }
             OrderAction::ReplaceLines { hold, lines } => self.replace_lines(id, *hold, lines, attribution),
             OrderAction::Pay { payment, outcome, amount, reacquire } => {
-                let id_of_payment = payment.clone();
                 let report = PaymentReport {
-                    id: id_of_payment,
+                    id: payment,
                     outcome: *outcome,
                     amount: *amount,
                     reacquire: *reacquire,
+                    options,
                 };
                 self.pay(id, &report, attribution)
             }
@@ -96,7 +91,7 @@ impl Naive {
     }
 
     /// Fetches an order for a command, first expiring it if its hold is overdue.
-    fn touch_order(&mut self, id: OrderId) -> Result<Order, Refusal> {
+    pub(super) fn touch_order(&mut self, id: OrderId) -> Result<Order, Refusal> {
         let hold = self.find_order(id)?.hold;
         self.touch_hold(hold).expect("an order keeps its hold");
         self.find_order(id).cloned()
@@ -108,6 +103,7 @@ impl Naive {
         (detail.created_at, detail.paid_at, detail.backorders) =
             (order.created_at, order.paid_at, self.backorders(order));
         detail.tagged.version = (self.model_version >= 8).then_some(order.version);
+        detail.tagged.refund_causes.clone_from(&order.refund_causes);
         Some(OrderView {
             order: id,
             status: order.status,
@@ -125,16 +121,16 @@ impl Naive {
         wanted.iter().filter_map(|order| self.order_view(order.id)).collect()
     }
 
-    fn order_done(&self, id: OrderId) -> Decision {
+    pub(super) fn order_done(&self, id: OrderId) -> Decision {
         Ok((Outcome::Order(self.order_view(id).expect("the order was looked up")), None))
     }
 
-    fn replay_order(&self, id: OrderId, seq: Seq) -> Decision {
+    pub(super) fn replay_order(&self, id: OrderId, seq: Seq) -> Decision {
         Ok((Outcome::Order(self.order_view(id).expect("the order was looked up")), Some(seq)))
     }
 
     /// Appends an order event to the ledger. The caller must already have updated the order.
-    fn record_event(
+    pub(super) fn record_event(
         &mut self,
         id: OrderId,
         kind: OrderEventKind,
@@ -180,11 +176,11 @@ impl Naive {
     }
 
     /// The time that an order records from model version 7 on.
-    fn order_time(&self) -> Option<UtcMillis> {
+    pub(super) fn order_time(&self) -> Option<UtcMillis> {
         (self.model_version >= 7).then(|| self.utc_now())
     }
 
-    fn end_with_status(
+    pub(super) fn end_with_status(
         &mut self,
         id: OrderId,
         status: OrderStatus,
@@ -244,6 +240,7 @@ impl Naive {
             hold,
             status,
             payments: Vec::new(),
+            refund_causes: Vec::new(),
             replacements: Vec::new(),
             created_seq: seq,
             status_seq: seq,
@@ -397,68 +394,8 @@ impl Naive {
         self.order_done(id)
     }
 
-    fn pay(&mut self, id: OrderId, report: &PaymentReport, attribution: &Attribution) -> Decision {
-        let order = self.touch_order(id)?;
-        let known = order.payments.iter().find(|(payment, _)| payment.id == report.id);
-        if let Some((payment, seq)) = known {
-            let before = match payment.state {
-                PaymentState::Failed => PaymentOutcome::Failed,
-                PaymentState::Accepted | PaymentState::RefundDue | PaymentState::Refunded => {
-                    PaymentOutcome::Succeeded
-                }
-            };
-            let goes_through =
-                (before, report.outcome) == (PaymentOutcome::Failed, PaymentOutcome::Succeeded);
-            if before == report.outcome && payment.amount == report.amount {
-                return self.replay_order(id, *seq);
-            }
-            if !goes_through {
-                return Err(Refusal::PaymentExists { payment: report.id.clone(), state: payment.state });
-            }
-        }
-        let limit = self.config.max_order_payments;
-        if report.outcome == PaymentOutcome::Failed && order.payments.len() as u64 >= limit {
-            return Err(Refusal::TooManyPayments { limit });
-        }
-        let is_sold =
-            report.outcome == PaymentOutcome::Succeeded && self.sell_order(&order, report, attribution);
-        let (state, kind) = match (report.outcome, is_sold) {
-            (PaymentOutcome::Failed, _) => (PaymentState::Failed, OrderEventKind::PaymentFailed),
-            (PaymentOutcome::Succeeded, true) => (PaymentState::Accepted, OrderEventKind::Paid),
-            (PaymentOutcome::Succeeded, false) => (PaymentState::RefundDue, OrderEventKind::RefundDue),
-        };
-        let payment = Payment { id: report.id.clone(), state, amount: report.amount };
-        if is_sold {
-            let paid_at = self.order_time();
-            self.change_order(id, |order| order.paid_at = paid_at);
-            self.end_with_status(id, OrderStatus::Paid, kind, Some(&payment), attribution);
-        } else {
-            self.record_event(id, kind, Some(&payment), attribution);
-        }
-        self.keep_payment(id, payment);
-        self.order_done(id)
-    }
-
-    /// Confirms the order's hold for a successful payment. Returns false if the goods cannot be sold.
-    fn sell_order(&mut self, order: &Order, report: &PaymentReport, attribution: &Attribution) -> bool {
-        let hold = self.find(order.hold).expect("an order keeps its hold").clone();
-        match order.status {
-            OrderStatus::Placed => {
-                let open = self.open_lines(hold.id);
-                self.unless_too_large(|naive| naive.sell(hold.id, &open, EndedBy::Confirm, attribution))
-                    .is_ok()
-            }
-            OrderStatus::Expired => {
-                report.reacquire && self.reacquire(&hold, None, attribution.clone()).is_ok()
-            }
-            OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Cancelled | OrderStatus::Fulfilled => {
-                false
-            }
-        }
-    }
-
     /// Stores a payment together with the latest sequence number, which belongs to the payment's order event.
-    fn keep_payment(&mut self, id: OrderId, payment: Payment) {
+    pub(super) fn keep_payment(&mut self, id: OrderId, payment: Payment) {
         let seq = self.last_seq();
         self.change_order(id, |order| {
             match order.payments.iter_mut().find(|(known, _)| known.id == payment.id) {

@@ -1,9 +1,9 @@
 //! Turns generated request templates into log entries, by resolving references such as "the latest hold" against the current state.
 
 use holdfast_model::{
-    Cause, ClusterTime, Command, CountBasis, Entry, FactKind, HoldId, Inventory, Key, Line, Movement,
-    MovementKind, Occurred, OrderAction, OrderId, Owner, PaymentOutcome, Quantity, Record, Request, Seq,
-    TransferId, UtcMillis, fingerprint,
+    Cause, ClusterTime, Command, CountBasis, Entry, ExpectedLine, FactKind, HoldId, IfShort, Inventory, Key,
+    Line, Movement, MovementKind, Occurred, OrderAction, OrderId, Owner, PaymentOutcome, Quantity, Record,
+    Request, Seq, TransferId, UtcMillis, VERSION_10, fingerprint,
 };
 
 use super::{AHEAD, ChangedField, Draft, KeyDraft, STORES, Step, hold, order, transfer};
@@ -96,6 +96,7 @@ impl Writer {
                 let mut command = command.clone();
                 self.name_ids(&mut command, state);
                 look_up(&mut command, state);
+                let command = with_checks(command, state.inventory, self.sent.len());
                 let seen = fingerprint(&as_sent(&command, *is_generated));
                 let key = key.map(|key| self.key(key, seen));
                 let request = Request { command, key, actor: actor.clone() };
@@ -195,6 +196,27 @@ impl Writer {
             *id = state.holds.nth_latest(nth).unwrap_or_else(|| self.new_hold());
         }
     }
+}
+
+/// Gives some payments and confirms the options of model version 10. The request's `number` chooses them, so that shrinking works.
+fn with_checks(command: Command, inventory: &Inventory, number: usize) -> Command {
+    let order = match command {
+        _ if inventory.model_version() < VERSION_10 => return command,
+        Command::Order { order, action: OrderAction::Pay { .. } } => inventory.order(order),
+        Command::Confirm { .. } => None,
+        _ => return command,
+    };
+    command.with_tagged(|options| {
+        options.if_short = [None, None, Some(IfShort::Refuse), Some(IfShort::Accept), None][number % 5];
+        let Some(order) = order else { return };
+        options.merge = number.is_multiple_of(2);
+        if number.is_multiple_of(3) {
+            let priced = order.hold.lines.into_iter().take(1 + number % 4);
+            options.expected_lines.extend(
+                priced.filter_map(|it| Some(ExpectedLine::new(it.row.item, Quantity::new(it.granted).ok()?))),
+            );
+        }
+    })
 }
 
 /// The last assigned id if `nth` is 0, and otherwise 0, which is never assigned.

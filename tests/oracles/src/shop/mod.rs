@@ -10,6 +10,8 @@
 //!
 //! - Stock: Balances, totals, availability and signals match the shelf. Promises that have lost their goods are flagged.
 //! - Promises: No unit is promised twice, or from quarantine or a late delivery. Shelves go first, and a kit comes whole from one store.
+//! - Checkout: A payment is never accepted for units that Holdfast knew to be gone, unless the caller asked for that. Nor is one
+//!   refunded while its units are there. The same holds for a checkout and a commit.
 //! - Trading: Nothing more is promised from a store that is not open, or of a stopped item, which no request hands over either.
 //!   Requested goods stay on their shelf until they are shipped.
 //! - Responses: A request is accepted if the goods, the money and the document allow it, and refused if they forbid it. A retry is

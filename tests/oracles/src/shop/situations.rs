@@ -80,13 +80,22 @@ pub const COMMON_PREORDERS: &[&str] = &[
     "catalog changed",
 ];
 
+/// Both sides of the check of a payment's goods.
+const PAYMENTS: &[&str] =
+    &["payment for gone goods refunded", "first buyer gets oversold goods", "gone goods bought on request"];
+
 pub const TILLS: Required =
     &[(&["sale", "delivery", "walk-in return", "count"], &["twice", "after a later count"])];
 
-pub const ONLINE: Required = &[(&[""], COMMON_ONLINE), (&[""], &["short pick", "aborted batch", "retry"])];
+pub const ONLINE: Required = &[
+    (&[""], COMMON_ONLINE),
+    (&[""], PAYMENTS),
+    (&[""], &["short pick", "short checkout refused", "aborted batch", "retry"]),
+];
 
 pub const PREORDERS: Required = &[
     (&[""], COMMON_PREORDERS),
+    (&[""], PAYMENTS),
     (
         &[""],
         &[
@@ -101,6 +110,8 @@ pub const PREORDERS: Required = &[
             "excessive refund refused",
             "edit with a refund",
             "pick put back",
+            "short commit refused",
+            "gone goods bought by force",
         ],
     ),
 ];
@@ -169,6 +180,7 @@ pub const REPORTERS: Required = &[
             "held refund dismissed",
             "handover of moved units",
             "rerouted",
+            "short order moved",
             "item renamed",
             "items merged",
             "untold units stay open",
@@ -185,6 +197,7 @@ pub const HEAD_OFFICE: Required = &[
             "stopped goods on a shelf",
             "stopped handover refused",
             "checkout off sale refused",
+            "payment for stopped goods refunded",
             "order leaves a closed store",
             "order stays in a closed store",
             "unknown store refused",

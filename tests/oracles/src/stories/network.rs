@@ -23,6 +23,7 @@ pub struct Network<'a> {
     /// The reports of each entry so far.
     pub entries: Vec<Vec<usize>>,
     story: &'a Story,
+    version: u32,
     leader: Leader,
     now_ms: i64,
     catalogs_put: usize,
@@ -47,7 +48,17 @@ impl<'a> Network<'a> {
             leader.archive_at_once();
         }
         let (entries, queue, refused, notices) = Default::default();
-        Self { entries, story, leader, now_ms: MIDNIGHT_MS, catalogs_put: 1, queue, refused, notices }
+        Self {
+            entries,
+            story,
+            version,
+            leader,
+            now_ms: MIDNIGHT_MS,
+            catalogs_put: 1,
+            queue,
+            refused,
+            notices,
+        }
     }
 
     pub fn deliver(&mut self, arrival: &[usize]) -> Result<Books, String> {
@@ -105,7 +116,8 @@ impl<'a> Network<'a> {
     }
 
     fn propose(&self, reports: Vec<usize>) -> Proposal {
-        let commands = reports.iter().map(|&report| requests::of_act(report, &self.story.acts[report]));
+        let commands =
+            reports.iter().map(|&report| requests::of_act(report, &self.story.acts[report], self.version));
         Proposal { requests: self.with_lookups(commands.collect()), reports, prepared_at: self.entries.len() }
     }
 

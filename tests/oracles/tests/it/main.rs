@@ -2,6 +2,7 @@
 
 mod admission;
 mod agreements;
+mod checkouts;
 mod commands;
 mod mixed;
 #[cfg(feature = "planted-bugs")]

@@ -74,3 +74,13 @@ fn reports_of_one_act_that_are_added_up_are_caught() {
 fn a_refund_for_goods_that_have_left_is_caught() {
     assert_caught(Bug::RefundNotHeld, Day::REPORTERS, &["due for goods that have left"]);
 }
+
+#[test]
+fn a_payment_that_is_accepted_for_goods_that_are_gone_is_caught() {
+    assert_caught(Bug::PaidForGoodsThatAreGone, Day::PREORDERS, &["knew to be gone", "Pay("]);
+}
+
+#[test]
+fn a_payment_that_is_refunded_while_its_goods_are_there_is_caught() {
+    assert_caught(Bug::RefundedForGoodsThatAreThere, Day::PREORDERS, &["refunded while its goods are there"]);
+}

@@ -2,7 +2,7 @@
 //!
 //! `HOLDFAST_SHELF_SEEDS` sets the number of days, which the tests share. `HOLDFAST_SHELF_TRACE` replays one seed with a trace.
 
-use holdfast_model::{MODEL_VERSION, VERSION_8};
+use holdfast_model::{MODEL_VERSION, VERSION_8, VERSION_9};
 use holdfast_oracles::shop::harness::{Findings, run, trace};
 use holdfast_oracles::shop::situations::Situations;
 use holdfast_oracles::shop::traffic::Day;
@@ -97,4 +97,13 @@ fn model_version_8_books_an_act_once_for_each_reporter() {
     for symptom in ["other units are open", "other units in transit", "is booked as"] {
         assert!(violations.iter().any(|it| it.contains(symptom)), "{symptom}: {violations:#?}");
     }
+}
+
+#[test]
+fn model_version_9_takes_money_for_goods_that_are_gone() {
+    let violations = run(Day::ONLINE, 1..=50, VERSION_9).violations;
+    assert!(
+        violations.iter().any(|it| it.contains("knew to be gone") && it.contains("Pay(")),
+        "{violations:#?}"
+    );
 }

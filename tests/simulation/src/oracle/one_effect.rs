@@ -69,6 +69,8 @@ pub struct OneEffect {
     created: Vec<(u64, RecordId)>,
     /// The orders of which a fulfillment or a return was reversed. Its id can no longer be retried.
     reversed: BTreeSet<OrderId>,
+    /// The payments whose amount a later report has filled in.
+    completed: BTreeSet<Id>,
     /// The records that each fulfillment and return has written.
     parts: Vec<(RangeInclusive<Seq>, OrderId)>,
 }
@@ -101,7 +103,10 @@ impl OneEffect {
                     return Err(format!("{id:?} took effect again at {index}, through {request:?}"));
                 }
                 if (&first.command, first.key) == (&request.command, request.key) {
-                    if !is_valid_for_retry(id, reply, &self.reversed) {
+                    let is_outdated = self.completed.contains(id)
+                        && !request.command.options().tagged.merge
+                        && matches!(reply.result, Err(Refusal::PaymentExists { .. }));
+                    if !is_outdated && !is_valid_for_retry(id, reply, &self.reversed) {
                         return Err(format!("the retry {request:?} got the response {reply:?}"));
                     }
                     retried.push(id.kind());
@@ -112,6 +117,10 @@ impl OneEffect {
                 && is_applied
             {
                 self.reversed.extend(self.order_of_part(reverse.seq));
+            }
+            // A merged report has filled in the amount. Without `merge`, the first report now conflicts with that.
+            for id in ids.iter().filter(|id| matches!(id, Id::Payment(..)) && is_applied && !has_effect) {
+                self.completed.insert(id.clone());
             }
             // A won dispute emits a record only if it makes a refund due again.
             if let Some(chargeback) = reversed_chargeback(request).filter(|_| is_applied) {

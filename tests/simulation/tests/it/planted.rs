@@ -41,6 +41,8 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         | Bug::RefundNotHeld
         | Bug::AgreedCountStaysUnbooked
         | Bug::UnpricedRefundIgnored
+        | Bug::PaidForGoodsThatAreGone
+        | Bug::RefundedForGoodsThatAreThere
         | Bug::RefundAfterChargeback => &["shelf"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],
         Bug::SkippedSequence => &["sequence", "replies"],

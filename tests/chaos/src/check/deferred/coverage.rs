@@ -6,10 +6,16 @@ use std::fmt;
 use super::{Attempts, by_request};
 use crate::deferred::{Action, Attempt, Caller, Request, Response};
 
+pub(super) const PAID_WHILE_OVERSOLD: &str = "paid on an oversold row";
+pub(super) const REFUNDED_FOR_GONE_GOODS: &str = "refunded for goods that are gone";
+
 /// The coverage cases that a round of normal length must reach. Its clients keep running until they have reached all.
-const REQUIRED: [&str; 18] = [
+const REQUIRED: [&str; 21] = [
     "place",
     "pay",
+    "pay if short",
+    PAID_WHILE_OVERSOLD,
+    REFUNDED_FOR_GONE_GOODS,
     "fulfil all",
     "fulfil lines",
     "cancel all",
@@ -47,7 +53,12 @@ impl Coverage {
             Action::Create { .. } | Action::Place { .. } | Action::Block { .. } => attempt.is_acknowledged(),
             _ => matches!(attempt.response, Response::Acknowledged { replayed: false, .. }),
         };
-        Self::of(&attempts, |request| attempts[&request.id].iter().any(proves_effect))
+        let mut coverage = Self::of(&attempts, |request| attempts[&request.id].iter().any(proves_effect));
+        // A client accepts short lines only after two payments have raced for the goods of one.
+        for case in [PAID_WHILE_OVERSOLD, REFUNDED_FOR_GONE_GOODS] {
+            coverage.count_if(coverage.times("pay if short") > 0, case);
+        }
+        coverage
     }
 
     pub(super) fn of(attempts: &Attempts<'_>, is_applied: impl Fn(&Request) -> bool) -> Self {
@@ -103,7 +114,7 @@ impl Coverage {
         *self.0.entry(case.to_owned()).or_default() += 1;
     }
 
-    fn count_if(&mut self, has_occurred: bool, case: &str) {
+    pub(super) fn count_if(&mut self, has_occurred: bool, case: &str) {
         if has_occurred {
             self.count(case);
         }
@@ -121,7 +132,8 @@ const fn operation(action: Action) -> &'static str {
     match action {
         Action::Create { .. } => "create",
         Action::Place { .. } => "place",
-        Action::Pay { .. } => "pay",
+        Action::Pay { accepts_short: false, .. } => "pay",
+        Action::Pay { accepts_short: true, .. } => "pay if short",
         Action::Fulfil { lines: None, .. } => "fulfil all",
         Action::Fulfil { lines: Some(_), .. } => "fulfil lines",
         Action::Cancel { lines: None, .. } => "cancel all",

@@ -19,7 +19,7 @@ pub fn check(ledger: &[Value], report: &mut Report) {
 }
 
 /// A numeric field. The ledger omits some that are 0.
-fn number(record: &Value, field: &str) -> i64 {
+pub(super) fn number(record: &Value, field: &str) -> i64 {
     record[field].as_i64().unwrap_or_default()
 }
 

@@ -2,10 +2,12 @@
 //!
 //! `replay` attributes the ledger's records to requests and reproduces them with the sequential model. That yields the sequence of
 //! states of each group of stock rows, and `responses` checks the clients' responses against those states. `invariants` reads only the
-//! ledger, so it also catches a rule that the product and the model both get wrong.
+//! ledger, so it also catches a rule that the product and the model both get wrong. So does `payments`, which also needs the
+//! options of the requests.
 
 mod coverage;
 mod invariants;
+mod payments;
 mod replay;
 mod responses;
 
@@ -42,4 +44,5 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
     responses::check(&attempts, &timelines, report);
     report.deferred =
         Coverage::of(&attempts, |request| timelines[&request.group].position(request.id).is_some());
+    payments::check(&attempts, ledger, report);
 }

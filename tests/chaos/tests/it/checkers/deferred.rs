@@ -27,6 +27,10 @@ const fn cancel_one(refund: RefundTerms) -> Action {
     Action::Cancel { order: ORDER, lines: ONE_UNIT, refund }
 }
 
+const fn pay(order: u64, accepts_short: bool) -> Action {
+    Action::Pay { order, amount: 2000, accepts_short }
+}
+
 /// The history and the ledger of a correct cluster that serves one request at a time.
 #[derive(Default)]
 struct Scenario {
@@ -43,8 +47,15 @@ impl Scenario {
             scenario.send(OFFICE, Action::Create { row, opening: 10 });
         }
         scenario.send(OFFICE, Action::Place { lines: IN_EAST });
-        scenario.send(OFFICE, Action::Pay { order: ORDER, amount: 4000 });
+        scenario.send(OFFICE, Action::Pay { order: ORDER, amount: 4000, accepts_short: false });
         scenario
+    }
+
+    /// Places two orders of 2 units on the last row, and blocks all but 3 of its units.
+    fn oversell(&mut self) -> [u64; 2] {
+        let orders = [(); 2].map(|()| self.send(OFFICE, Action::Place { lines: [0, 0, 0, 2] }).id);
+        self.send(WEST, Action::Block { row: 3, qty: 7 });
+        orders
     }
 
     fn request(&self, caller: Caller, action: Action) -> Request {
@@ -145,15 +156,20 @@ fn a_correct_history_passes_and_reports_its_coverage() {
     scenario.send(WEST, FULFIL_ALL);
 
     let order = scenario.send(OFFICE, Action::Place { lines: [0, 2, 0, 0] }).id;
-    scenario.send(OFFICE, Action::Pay { order, amount: 2000 });
+    scenario.send(OFFICE, pay(order, false));
     scenario.send(EAST, Action::Cancel { order, lines: None, refund: RefundTerms::Unstated });
     scenario.send(OFFICE, Action::Move { order, lines: [0, 0, 0, 2] });
     scenario.overlap_last_two();
 
+    let [first, second] = scenario.oversell();
+    for payment in [pay(second, false), pay(first, false), pay(first, true)] {
+        scenario.send(OFFICE, payment);
+    }
+
     scenario.assert_passes();
     let coverage = scenario.report().deferred;
     assert_eq!(coverage.missing(), Vec::<&str>::new());
-    assert_eq!((coverage.times("place"), coverage.times("fulfil lines")), (2, 1));
+    assert_eq!((coverage.times("place"), coverage.times("fulfil lines")), (4, 1));
 }
 
 #[test]
@@ -337,4 +353,30 @@ fn a_refund_without_an_amount_may_follow_one_with_an_amount_but_not_precede_it()
     scenario.assert_passes();
     scenario.last_record("ORDER_LINES_CANCELLED")["amountMinor"] = 1000.into();
     scenario.assert_violates("refund");
+}
+
+#[test]
+fn a_payment_must_not_be_accepted_for_units_that_are_gone_unless_its_caller_asks() {
+    let mut scenario = Scenario::paid();
+    let [first, second] = scenario.oversell();
+    scenario.send(OFFICE, pay(first, false));
+    scenario.send(OFFICE, pay(second, true));
+    scenario.assert_passes();
+    scenario.last_attempt().request.action = pay(second, false);
+    scenario.assert_violates("gone goods");
+    scenario.assert_violates("replay");
+}
+
+#[test]
+fn a_payment_must_not_be_refunded_while_its_units_are_there() {
+    let mut scenario = Scenario::paid();
+    let [_, second] = scenario.oversell();
+    scenario.send(OFFICE, pay(second, false));
+    scenario.assert_passes();
+    let mut event = scenario.ledger.pop().unwrap();
+    assert_eq!(scenario.ledger.pop().unwrap()["kind"], "COMMITTED");
+    (event["kind"], event["status"]) = ("ORDER_REFUND_DUE".into(), "PLACED".into());
+    scenario.append(vec![event]);
+    scenario.assert_violates("needless refund");
+    scenario.assert_violates("replay");
 }

@@ -86,6 +86,7 @@ impl HeadOffice {
         for (operation, outcome) in operations.iter().zip(&outcomes) {
             let verdict = match outcome["status"].as_u64().unwrap() {
                 _ if outcome["replayed"] == true && !is_retry => Verdict::Replayed,
+                200 if lacks_goods(&outcome["body"], &operation.act) => Verdict::LacksGoods,
                 200 | 201 => Verdict::Applied {
                     open: reserved(&outcome["body"]),
                     seq: outcome["seq"].as_u64().unwrap(),
@@ -209,7 +210,7 @@ fn order_command(number: u64, order: u64, act: &OrderAct) -> Value {
         }
         OrderAct::Pay(tender) => json!({
             "op": "payOrder", "holdId": tender.hold.map(|hold| id("H", hold)), "paymentId": tender.payment.to_string(),
-            "outcome": "SUCCEEDED",
+            "outcome": "SUCCEEDED", "ifShort": tender.accepts_short.then_some("ACCEPT"),
         }),
         OrderAct::HandOver { units, .. } => {
             json!({"op": "fulfilOrder", "fulfillmentId": number.to_string(), "lines": units.map(fixed)})
@@ -274,6 +275,17 @@ fn reserved(body: &Value) -> Units {
         units[shelf.unwrap()] += line["reserved"].as_u64().unwrap();
     }
     units
+}
+
+/// Whether `act` is a payment that the order in a response body gives back because its goods are gone.
+fn lacks_goods(body: &Value, act: &Act) -> bool {
+    let Act::OnOrder(_, OrderAct::Pay(tender)) = act else { return false };
+    let id = tender.payment.to_string();
+    body["payments"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .any(|it| it["paymentId"] == id && it["cause"] == "INSUFFICIENT_STOCK")
 }
 
 /// Payments are reported without amounts here, so no refund has one.

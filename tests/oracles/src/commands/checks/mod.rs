@@ -60,6 +60,21 @@ pub fn variant_of(value: &impl Debug) -> String {
     format!("{value:?}").chars().take_while(char::is_ascii_alphabetic).collect()
 }
 
+/// Checks that each row's latest movement has the `sellable` that a read of the row gives.
+fn check_sellable(state: &Inventory, applied: &Applied) -> Result<(), Failure> {
+    applied.movements().try_for_each(|movement| {
+        let row = state.row(&movement.store, &movement.item).filter(|row| row.last_seq == movement.seq);
+        let Some((sellable, row)) = movement.sellable(state.version_10_after()).zip(row) else {
+            return Ok(());
+        };
+        ensure(
+            sellable == row.sellable(),
+            &format!("sellable: {:?} differs from its row", movement.kind),
+            &(movement, row),
+        )
+    })
+}
+
 /// Follows one state from entry to entry.
 pub struct Checker {
     /// Whether the state is known to have units on a removed row, which only a raise to model version 8 repairs.
@@ -124,6 +139,7 @@ impl Checker {
         check_encodings(entry, applied)?;
         json::check(applied)?;
         self.check_balances(state, applied)?;
+        check_sellable(state, applied)?;
         self.picks.check(state, entry, applied)?;
         Ok(loaded)
     }

@@ -5,6 +5,7 @@ mod holds;
 mod options;
 mod orders;
 mod rows;
+mod shortages;
 mod stocktakes;
 mod stories;
 mod trading;

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Action, Command, CommandOptions, HoldView, LetterCause, LetterKind, Line, MAX_METADATA_ENTRIES, Metadata,
-    OrderView, PaymentState, QtyCounts, Reporter, Rerouting, RowKey, SignalBasis, SourcedLine, Strategy,
-    Target, Unit, VERSION_8, VERSION_9,
+    Action, Command, CommandOptions, ExpectedLine, HoldView, IfShort, LetterCause, LetterKind, Line,
+    MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState, QtyCounts, Reporter, Rerouting, RowKey,
+    SignalBasis, SourcedLine, Strategy, Target, Unit, VERSION_8, VERSION_9, VERSION_10,
 };
 
+use super::values::quantity;
 use super::{Draw, Kind as K, parsed};
 
 const RESERVING: &[K] = &[
@@ -68,6 +69,7 @@ const SCANNING: &[K] = &[
     K::ReturnEvent,
 ];
 const PAYING: &[K] = &[K::Pay, K::PayForHold];
+const BUYING: &[K] = &[K::Place, K::Checkout, K::Pay, K::PayForHold];
 const CANCELLING: &[K] = &[K::Cancel, K::CancelLines];
 const COUNTING: &[K] = &[K::Count, K::Fact, K::Scan];
 const IMPORTING: &[K] = &[K::CreateSku, K::Count, K::Receive, K::Fact, K::Adjust];
@@ -173,7 +175,36 @@ impl Draw<'_> {
                 (on(&[K::Configure]) || on(&[K::Configure])).then(|| !self.chance(3));
             tagged.hold_refund = on(CANCELLING);
         }
+        if self.state.model_version() >= VERSION_10 {
+            let tagged = &mut options.tagged;
+            tagged.if_short = (on(BUYING) || on(&[K::Commit, K::Confirm]))
+                .then(|| self.one_of(&[IfShort::Refuse, IfShort::Accept]));
+            if on(BUYING) {
+                tagged.expected_lines = self.expected_lines(&command, order.map(|order| order.hold));
+            }
+            tagged.merge = on(PAYING);
+            tagged.paid = on(&[K::RequestRefund]) || on(&[K::RequestRefund]);
+            tagged.order_events = on(&[K::Subscribe]) || on(&[K::Subscribe]);
+        }
         command.with_options(options)
+    }
+
+    /// Usually the basket of `command`, of its cart or of its order's `hold`.
+    fn expected_lines(&mut self, command: &Command, hold: Option<HoldView>) -> Vec<ExpectedLine> {
+        let hold = hold.or_else(|| self.state.hold(command.cart()?));
+        let held = hold
+            .into_iter()
+            .flat_map(|hold| hold.lines)
+            .map(|it| (it.row.item, quantity(it.granted - it.released)));
+        let fixed = command.properties().lines.unwrap_or_default().iter().map(|it| (it.item.clone(), it.qty));
+        let sourced = command.sourced_lines().iter().map(|it| (it.item.clone(), it.qty));
+        let mut lines = Vec::from_iter(held.chain(fixed).chain(sourced));
+        if self.chance(4) {
+            lines.truncate(self.rng.usize(..=lines.len()));
+            lines.push((self.item_or_kit(), self.qty()));
+        }
+        lines.sort();
+        lines.into_iter().map(|(item, qty)| ExpectedLine::new(item, qty)).collect()
     }
 
     fn letter_cause(&mut self) -> LetterCause {

@@ -4,7 +4,8 @@
 use holdfast_model::{
     Action, Checkout, Command, CommandOptions, Direction, Event, Fact, FactKind, FulfillmentMode, Goods,
     LetterAction, LetterBody, Line, Occurred, OrderAction, OrderId, Owed, PaymentOutcome, ReceiptKind,
-    Reference, Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, VERSION_9, notice_id,
+    Reference, Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, VERSION_9, VERSION_10,
+    notice_id,
 };
 
 use super::values::quantity;
@@ -25,6 +26,9 @@ fn cancellation(order: OrderId) -> Command {
 impl Draw<'_> {
     /// The commands of a story, in their order of arrival.
     pub fn story(&mut self) -> Vec<Command> {
+        if self.state.model_version() >= VERSION_10 && self.chance(6) {
+            return self.shortage_story();
+        }
         if self.state.model_version() >= VERSION_9 && self.chance(8) {
             return self.held_refund_story();
         }

@@ -7,6 +7,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_model::{
     Command, MODEL_VERSION, Outcome, Record, Refusal, Reply, Request, SHOP_FLOOR_VERSION, UtcMillis,
+    VERSION_10,
 };
 
 use super::events;
@@ -81,6 +82,7 @@ impl Driver {
         {
             day.max_gap_ms = day.max_gap_ms.min(1);
         }
+        day.may_accept_short &= version >= VERSION_10;
         Self {
             judge: Judge::new(seed, day),
             leader: Leader::new(seed),

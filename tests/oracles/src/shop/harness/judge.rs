@@ -188,6 +188,7 @@ impl Judge {
                 Err(_) => Verdict::Refused,
                 Ok(_) if reply.replayed => Verdict::Replayed,
                 Ok(Outcome::Hold(hold)) => applied(views::reserved(hold)),
+                Ok(Outcome::Order(order)) if views::lacks_goods(order, &operation.act) => Verdict::LacksGoods,
                 Ok(Outcome::Order(order)) => applied(views::reserved(&order.hold)),
                 Ok(_) => applied(Units::NONE),
             };
@@ -205,6 +206,9 @@ impl Judge {
 
     /// A document that has ended may no longer be retained.
     fn check_documents(&mut self, state: &History<'_>) -> Checked {
+        for shelf in 0..SHELVES {
+            self.traffic.shop.shelves[shelf].is_flagged = self.row(state, shelf)?.oversold();
+        }
         let shop = &mut self.traffic.shop;
         let mut ids = std::mem::take(&mut self.touched);
         ids.extend(shop.orders.iter().filter(|(_, it)| shop.is_queued(it)).map(|(&id, _)| id));

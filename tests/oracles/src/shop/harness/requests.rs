@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use holdfast_model::{
     Action, CatalogItem, Checkout, Command, CommandOptions, EditRequest, Event, Fact, FactKind,
-    FulfillmentMode, Goods, Key, Line, Merge, MergeBalances, Occurred, OrderAction, Origin, Owed,
+    FulfillmentMode, Goods, IfShort, Key, Line, Merge, MergeBalances, Occurred, OrderAction, Origin, Owed,
     PaymentOutcome, ReceiptKind, Request, Rerouting, ReturnRequest, RowKey, SUPPLIER_RETURN, Source,
     SourcedLine, StoreChange, StoreEvent, StoreEventKind, TradingState, UtcMillis, fingerprint,
 };
@@ -333,6 +333,7 @@ fn on_order(id: u64, number: u64, act: &OrderAct, options: &mut CommandOptions) 
         OrderAct::Commit => OrderAction::Commit,
         OrderAct::Pay(tender) => {
             options.partial = tender.is_deposit;
+            options.tagged.if_short = tender.accepts_short.then_some(IfShort::Accept);
             pay(tender)
         }
         OrderAct::Cancel(Cancellation { units, refund, terms }) => {

@@ -1,13 +1,14 @@
 //! Reads Holdfast's views in the shop's terms.
 
 use holdfast_model::{
-    Amount, HoldCause, HoldView, ItemId, Line, OrderView, Owed, PaymentId, PaymentState, RowView, StoreId,
+    Amount, HoldCause, HoldView, ItemId, Line, OrderView, Owed, PaymentId, PaymentState, RefundCause,
+    RowView, StoreId,
 };
 
 use super::names;
 use crate::commands::parsed;
 use crate::shop::world::Totals;
-use crate::shop::world::act::Debt;
+use crate::shop::world::act::{Act, Debt, OrderAct};
 use crate::shop::world::books::{HeldRefund, ShownOrder};
 use crate::shop::world::provider::DueRefund;
 use crate::shop::world::units::{ITEMS, Units};
@@ -39,6 +40,15 @@ pub fn reserved(hold: &HoldView) -> Units {
         units[shelf(&line.row.store, &line.row.item)] += line.reserved;
     }
     units
+}
+
+/// Whether `act` is a payment that is due for a refund because of its goods.
+pub fn lacks_goods(view: &OrderView, act: &Act) -> bool {
+    let Act::OnOrder(_, OrderAct::Pay(tender)) = act else { return false };
+    view.detail.iter().flat_map(|detail| &detail.tagged.refund_causes).any(|(payment, cause)| {
+        number(payment) == tender.payment
+            && matches!(cause, RefundCause::InsufficientStock | RefundCause::SaleStopped)
+    })
 }
 
 fn debt(owed: &Owed) -> Debt {

@@ -109,6 +109,8 @@ pub struct Day {
     pub is_concurrent: bool,
     /// Whether the ERP's nightly file tells of some counts, as book entries that may agree with the records.
     pub has_nightly_files: bool,
+    /// Whether some payments ask to be accepted even if their goods are gone.
+    pub may_accept_short: bool,
     pub required: Required,
 }
 
@@ -131,7 +133,8 @@ impl Day {
         has_undated_counts: true,
         is_concurrent: false,
         has_nightly_files: false,
-required: situations::TILLS,
+        may_accept_short: true,
+        required: situations::TILLS,
     };
 
     /// An hour in which most of the trade is online.
@@ -290,6 +293,7 @@ required: situations::TILLS,
         strays: 1,
         ttl_ms: Some(1_000),
         has_undated_counts: false,
+        may_accept_short: false,
         required: situations::MONEY,
         ..Self::TILLS
     };

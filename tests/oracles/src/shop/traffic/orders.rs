@@ -167,6 +167,7 @@ impl Traffic {
             amount,
             is_deposit: false,
             hides_amount: purchase.hides_amounts,
+            accepts_short: false,
             hold: Some(id),
         };
         self.request_all(vec![Act::Place(purchase), Act::OnOrder(id, OrderAct::Pay(tender))], true)

@@ -53,7 +53,13 @@ impl Traffic {
         let names_hold = self.day.draws_on_orders(OrderTopic::ChangeCart) || self.dice.one_in(4);
         let hold = names_hold.then(|| if self.dice.one_in(2) { id } else { order.hold });
         let hides_amount = account.hides_amounts && self.dice.one_in(2);
-        self.request_on(id, OrderAct::Pay(Tender { payment, amount, is_deposit, hides_amount, hold }))
+        // Goods that a till has rung up must not move to another store while its report is on its way.
+        let must_stay = order.may_reroute && !self.shop.is_agreed(id);
+        let accepts_short = self.day.may_accept_short && (must_stay || self.dice.one_in(6));
+        self.request_on(
+            id,
+            OrderAct::Pay(Tender { payment, amount, is_deposit, hides_amount, accepts_short, hold }),
+        )
     }
 
     pub(super) fn cancel(&mut self, is_unpriced: bool) -> Option<()> {

@@ -235,6 +235,8 @@ pub struct Tender {
     pub amount: u64,
     pub is_deposit: bool,
     pub hides_amount: bool,
+    /// Whether the shop takes the money even if the goods are gone.
+    pub accepts_short: bool,
     /// The hold that the buyer saw.
     pub hold: Option<u64>,
 }
@@ -316,6 +318,8 @@ pub enum Verdict {
         open: Units,
         seq: u64,
     },
+    /// A payment is recorded, and is due for a refund because its goods are gone or their sale is stopped.
+    LacksGoods,
     Replayed,
     Refused,
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::act::Debt;
-use super::orders::{Order, Stage, ready_stores};
+use super::orders::{Order, ready_stores};
 use super::provider::DueRefund;
 use super::units::{ITEMS, SHELVES, STORES, Units};
 use super::{Checked, Shop, Totals, ensure};
@@ -68,11 +68,10 @@ impl Shop {
         }
         let shelf = &self.shelves[index];
         let unreported = if self.is_known(index) { 0 } else { shelf.units - shown.on_hand };
-        let committed = self.orders.values().filter(|it| !matches!(it.stage, Stage::Cart | Stage::Placed));
         let real = ShownRow {
             on_hand: shelf.units - unreported,
             sellable: if self.is_stopped[index % ITEMS] { 0 } else { self.unpromised(index) - unreported },
-            committed: committed.map(|it| it.claim(index)).sum(),
+            committed: self.committed(index),
             blocked: shelf.quarantined,
             incoming: self.incoming(index, &|_| true).cast_unsigned(),
         };

@@ -90,7 +90,8 @@ impl Shop {
             OrderAct::CheckOut if self.has_off_sale(order.open) => {
                 Refuse("goods were ordered that are not on sale")
             }
-            OrderAct::DropCart | OrderAct::CheckOut | OrderAct::Pickup(_) => in_stage(&[Stage::Cart]),
+            OrderAct::CheckOut => in_stage(&[Stage::Cart]).and(self.expect_goods(id)),
+            OrderAct::DropCart | OrderAct::Pickup(_) => in_stage(&[Stage::Cart]),
             _ if order.is_cart => Refuse("a cart was taken for an order"),
             // The money has moved, whatever has become of the order.
             OrderAct::Pay(_) | OrderAct::Chargeback { .. } => Accept,
@@ -108,7 +109,8 @@ impl Shop {
             OrderAct::ReleaseRefund { .. } | OrderAct::Reroute | OrderAct::Substitute { .. } => Either,
             _ if !self.is_agreed(id) => Either,
             OrderAct::Commit if order.is_immediate => Refuse("an immediate order was committed"),
-            OrderAct::Extend { .. } | OrderAct::Commit => in_stage(&[Stage::Placed]),
+            OrderAct::Commit => in_stage(&[Stage::Placed]).and(self.expect_goods(id)),
+            OrderAct::Extend { .. } => in_stage(&[Stage::Placed]),
             OrderAct::ReplaceLines(ref lines) => {
                 let is_paid_for = order.stage == Stage::Placed || order.open.has_same_items(goods_of(lines));
                 is_live
@@ -218,7 +220,9 @@ impl Shop {
         self.situations.note_of(order.state(), applied, matches!(verdict, Verdict::Applied { .. }));
         let (case, has_occurred) = match *act {
             OrderAct::Reroute => ("order stays in a closed store", self.has_closed(order.shown.open)),
-            OrderAct::CheckOut => ("checkout off sale refused", self.has_off_sale(order.open)),
+            OrderAct::CheckOut if self.has_off_sale(order.open) => ("checkout off sale refused", true),
+            OrderAct::CheckOut => ("short checkout refused", order.stage == Stage::Cart),
+            OrderAct::Commit => ("short commit refused", order.stage == Stage::Placed && !order.is_immediate),
             OrderAct::HandOver { scope: None, .. } => {
                 ("stopped handover refused", self.has_stopped(order.open))
             }

@@ -2,6 +2,7 @@
 
 pub mod act;
 pub mod books;
+mod checkout;
 pub mod deliveries;
 mod expectation;
 pub mod money;
@@ -59,6 +60,8 @@ pub struct Shelf {
     takes_preorders: bool,
     /// Whether a cart, a block, a move or a late report has had a part in who waits for goods. The naive model checks those queues.
     has_mixed_queue: bool,
+    /// Whether Holdfast flags the shelf as oversold. Its committed units are then served first.
+    pub(super) is_flagged: bool,
 }
 
 impl Shelf {
@@ -144,8 +147,13 @@ impl Shop {
                 "a new request was taken for a retry",
             ),
             (Expectation::Refuse(why), _) => Err(why.to_owned()),
+            (_, Verdict::LacksGoods) => {
+                self.applied.insert(*id);
+                self.refund_for_lack_of_goods(act)
+            }
             (_, Verdict::Applied { open, seq }) => {
                 self.applied.insert(*id);
+                self.check_goods_bought(act, open)?;
                 let before = self.shelves.each_ref().map(|shelf| shelf.units);
                 self.perform(*id, act, Some(open))?;
                 for (shelf, units) in self.shelves.iter_mut().zip(before) {

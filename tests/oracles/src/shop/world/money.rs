@@ -12,7 +12,7 @@ pub struct Payment {
     pub id: u64,
     pub brought: u64,
     pub is_charged_back: bool,
-    /// Whether it bought nothing, because the order was paid already, had changed or had ended.
+    /// Whether it bought nothing, because the order was paid already, had changed, had ended or had lost its goods.
     pub is_surplus: bool,
 }
 

@@ -45,6 +45,9 @@ pub struct Order {
     pub has_reports: bool,
     pub has_substitute: bool,
     pub is_edited: bool,
+    pub has_forced_line: bool,
+    /// Whether a request has restated the lines, which can end the order's rerouting.
+    pub has_new_lines: bool,
     /// Whether `moved` has only the last of several moves.
     pub has_moved_twice: bool,
     /// Whether the goods do not tell which store's line a report belongs to, so that only a person can reconcile the order.
@@ -200,6 +203,7 @@ impl Shop {
                 if !keeps_hold {
                     order.hold = number;
                 }
+                order.has_new_lines = true;
                 self.check_sourcing(lines, reserved)?;
                 self.replace_lines(id, reserved)?;
             }
@@ -316,7 +320,7 @@ impl Shop {
         if self.is_agreed(id) { self.orders[&id].open } else { self.orders[&id].shown.open }
     }
 
-    fn replace_lines(&mut self, id: u64, granted: Units) -> Checked {
+    pub(super) fn replace_lines(&mut self, id: u64, granted: Units) -> Checked {
         let booked = self.booked_open(id);
         // A customer may keep units on a shelf that has since run short, so only the growth is checked.
         self.check_promise(granted - booked, None)?;
@@ -367,6 +371,8 @@ impl Shop {
         order.open = open;
         order.moved = Units::NONE;
         order.is_edited = true;
+        order.has_new_lines = true;
+        order.has_forced_line |= forced.is_some();
     }
 
     fn hand_over(&mut self, id: u64, units: Units) -> Checked {

@@ -1,7 +1,7 @@
 //! The promises that the goods can bear, and who waits for goods that are not there.
 
 use super::act::{Supply, Wanted};
-use super::orders::Order;
+use super::orders::{Order, Stage};
 use super::units::{Product, Units};
 use super::{Checked, Shop, ensure};
 
@@ -90,16 +90,19 @@ impl Shop {
         Ok(())
     }
 
-    /// Hands out a shelf's goods: the picked units, and then to each order in turn. Then lets the dated deliveries arrive until `order`
-    /// has its units. Returns the units that it waited for, and until when.
+    /// Hands out a shelf's goods: the picked units, and then to each order in turn, which on an oversold shelf means unpaid orders last.
+    /// Then lets the dated deliveries arrive until `order` has its units. Returns the units that it waited for, and until when.
     pub(super) fn waiting(&self, order: &Order, shelf: usize) -> (u64, Option<i64>) {
         let unpicked = order.open[shelf] - order.picked[shelf];
         if unpicked == 0 {
             return (0, None);
         }
-        let served = self.orders.values().map(|other| {
-            if other.queued[shelf] <= order.queued[shelf] { other.open[shelf] } else { other.picked[shelf] }
-        });
+        let turn =
+            |it: &Order| (self.shelves[shelf].is_flagged && it.stage == Stage::Placed, it.queued[shelf]);
+        let served = self
+            .orders
+            .values()
+            .map(|other| if turn(other) <= turn(order) { other.open[shelf] } else { other.picked[shelf] });
         let left = self.shelves[shelf].units - served.sum::<u64>().cast_signed();
         if left >= 0 {
             return (0, None);

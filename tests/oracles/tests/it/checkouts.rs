@@ -1,0 +1,139 @@
+//! Checks that the generator of every command reaches each outcome of the checks at checkout and payment.
+
+use std::collections::BTreeMap;
+
+use holdfast_model::{
+    Command, Inventory, MODEL_VERSION, MovementKind, OrderAction, OrderEventKind, OrderStatus, Outcome,
+    Record, Refusal, Reply, VERSION_9, VERSION_10,
+};
+use holdfast_oracles::commands::{Kind, Rules, Run};
+
+const SEEDS: u64 = 800;
+
+const OUTCOMES: [&str; 20] = [
+    "short Checkout",
+    "short Commit",
+    "short Confirm",
+    "other basket",
+    "expected basket",
+    "INSUFFICIENT_STOCK",
+    "SALE_STOPPED",
+    "LINES_CHANGED",
+    "ORDER_EXPIRED",
+    "ORDER_CANCELLED",
+    "ALREADY_PAID",
+    "Pay moves a Placed order",
+    "Pay moves a Expired order",
+    "Commit moves a Placed order",
+    "amount filled in",
+    "paid refund",
+    "order events",
+    "short line accepted",
+    "short line of a forced hold",
+    "short line from before the raise",
+];
+
+#[test]
+fn many_seeds_reach_every_outcome_of_checkout_and_payment() {
+    let mut reached: BTreeMap<String, usize> = BTreeMap::new();
+    for seed in 0..SEEDS {
+        let rules = if seed % 4 == 0 {
+            Rules { is_raised: true, ..Rules::at(VERSION_9) }
+        } else {
+            Rules::at(MODEL_VERSION)
+        };
+        let mut run = Run::new(seed, rules);
+        assert_eq!(run.play(), Ok(()), "seed {seed}");
+        let (mut state, mut ledger) = (Inventory::new(), Vec::new());
+        for (entry, replies) in run.log {
+            let is_checked = state.model_version() >= VERSION_10;
+            let mut first = ledger.len();
+            ledger.extend(state.apply(&entry).records);
+            for (request, reply) in
+                entry.requests.iter().zip(&replies).filter(|(_, reply)| is_checked && !reply.replayed)
+            {
+                let end = first.max(ledger.partition_point(|record| record.seq() <= reply.seq));
+                let (command, records) = (&request.command, &ledger[first..end]);
+                for outcome in [
+                    of_reply(command, reply),
+                    of_move(command, records),
+                    of_short_line(command, records, &ledger, &state),
+                ] {
+                    outcome.into_iter().for_each(|outcome| *reached.entry(outcome).or_default() += 1);
+                }
+                first = end;
+            }
+        }
+    }
+    println!("{reached:?}");
+    let missed = Vec::from_iter(OUTCOMES.into_iter().filter(|outcome| !reached.contains_key(*outcome)));
+    assert!(missed.is_empty(), "never reached {missed:?}: {reached:?}");
+}
+
+fn of_reply(command: &Command, reply: &Reply) -> Option<String> {
+    let (kind, options) = (Kind::of(command), &command.options().tagged);
+    let is_of_hold = match command.plain() {
+        Command::Confirm { reacquire, .. } => !reacquire,
+        _ => kind == Kind::Commit || command.cart().is_some(),
+    };
+    let outcome = match (&reply.result, command.plain()) {
+        (Err(Refusal::InsufficientStock { .. }), _) if is_of_hold => return Some(format!("short {kind:?}")),
+        (Err(Refusal::TotalsChanged { .. }), _) if kind == Kind::Checkout => "other basket",
+        (Ok(_), _) if kind == Kind::Checkout && !options.expected_lines.is_empty() => "expected basket",
+        (Ok(_), _) if kind == Kind::RequestRefund && options.paid => "paid refund",
+        (Ok(_), _) if kind == Kind::Subscribe && options.order_events => "order events",
+        (
+            Ok(Outcome::Order(order)),
+            Command::Order {
+                action: OrderAction::Pay { payment, .. } | OrderAction::PayForHold { payment, .. },
+                ..
+            },
+        ) => match reply.seq.0 {
+            0 => "amount filled in",
+            _ => order.detail.as_ref()?.tagged.refund_causes.iter().find(|(id, _)| id == payment)?.1.name(),
+        },
+        _ => return None,
+    };
+    Some(outcome.to_owned())
+}
+
+fn of_move(command: &Command, records: &[Record]) -> Option<String> {
+    records.iter().find_map(|record| match record {
+        Record::Order(event) if event.kind == OrderEventKind::LinesReplaced => {
+            Some(format!("{:?} moves a {:?} order", Kind::of(command), event.status))
+        }
+        _ => None,
+    })
+}
+
+/// Why a payment has committed units of an empty row that has none on the way.
+fn of_short_line(
+    command: &Command,
+    records: &[Record],
+    ledger: &[Record],
+    state: &Inventory,
+) -> Option<String> {
+    let options = command.options();
+    let Some(Record::Order(paid)) =
+        records.last().filter(|_| options.occurred_at.is_none() && !options.force)
+    else {
+        return None;
+    };
+    let movement = records
+        .iter()
+        .filter_map(Record::movement)
+        .find(|it| it.kind == MovementKind::Committed && it.on_hand() <= 0)?;
+    let row = state.row(&movement.store, &movement.item)?;
+    let raise = state.version_10_after()?;
+    let is_old =
+        |record: &Record| matches!(record, Record::Order(it) if it.hold == paid.hold && it.seq <= raise);
+    let reason = match options.tagged.if_short {
+        _ if paid.status != OrderStatus::Paid || row.policy.backorder_limit + row.detail.incoming > 0 => {
+            return None;
+        }
+        Some(holdfast_model::IfShort::Accept) => "accepted",
+        _ if ledger.iter().any(is_old) => "from before the raise",
+        _ => "of a forced hold",
+    };
+    Some(format!("short line {reason}"))
+}
