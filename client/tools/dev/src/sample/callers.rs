@@ -104,11 +104,23 @@ pub async fn apply(client: &Client, commands: Vec<Value>) -> CliResult {
     let client = client.with_key(&uuid::Uuid::new_v4().to_string())?;
     let result = client.batch_json(&json!({"commands": commands})).await?;
     match result.outcomes.iter().zip(&commands).find(|(outcome, _)| outcome.status >= 400) {
-        Some((outcome, command)) => {
-            Err(Failure::Check(format!("the sample's command {command} was refused: {}", outcome.body)))
-        }
+        Some((outcome, command)) => Err(refusal(command, &outcome.body)),
         None => Ok(()),
     }
+}
+
+/// Applies one batch command and returns its response, or `None` if it is refused with one of the `expected` statuses.
+pub async fn send(client: &Client, command: Value, expected: &[u16]) -> Result<Option<Value>, Failure> {
+    let client = client.with_key(&uuid::Uuid::new_v4().to_string())?;
+    let result = client.batch_json(&json!({"commands": [command]})).await?;
+    match result.outcomes.into_iter().find(|outcome| !expected.contains(&outcome.status)) {
+        Some(outcome) if outcome.status >= 400 => Err(refusal(&command, &outcome.body)),
+        outcome => Ok(outcome.map(|outcome| outcome.body)),
+    }
+}
+
+fn refusal(command: &Value, problem: &Value) -> Failure {
+    Failure::Check(format!("the sample's command {command} was refused: {problem}"))
 }
 
 /// A store event with the members of the object `fields`.

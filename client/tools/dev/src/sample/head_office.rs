@@ -13,7 +13,6 @@ use super::chain::{
     PAUSED_STORE, STORES, TOASTER, TRADED_ITEMS, VINEGAR, YORK, all_stores, id,
 };
 use super::history::Shelves;
-use super::today::paid_order;
 use super::{DAY_MS, Load};
 
 /// The numbers of this module's records follow those of today's other work.
@@ -79,12 +78,12 @@ async fn add_orders(load: &Load) -> CliResult {
     let mut commands = Vec::new();
     for (number, (store, item, is_collected)) in (FIRST_NUMBER..).zip(orders) {
         let order = load.id("O", number);
-        commands.extend(paid_order(&order, &format!("WEB-{}", 1001 + number), store, &[item]));
+        commands.extend(load.shop.paid_order(&order, &format!("WEB-{}", 1001 + number), store, &[item]));
         if is_collected {
             commands.push(json!({"op": "fulfilOrder", "orderId": order, "fulfillmentId": "collected"}));
         }
     }
-    load.apply(&load.callers.web_shop(), commands).await
+    load.apply(&load.shop.client, commands).await
 }
 
 async fn add_requests(load: &Load) -> CliResult {

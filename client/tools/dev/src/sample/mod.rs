@@ -9,6 +9,7 @@ mod head_office;
 mod history;
 mod today;
 pub mod trade;
+mod web_shop;
 
 use std::fs;
 
@@ -25,6 +26,7 @@ use serde::{Deserialize, Serialize};
 
 use self::callers::Callers;
 use self::chain::STORES;
+use self::web_shop::WebShop;
 use super::component::Component;
 use super::directory::claim;
 use super::layout::Layout;
@@ -110,7 +112,8 @@ async fn load_once(layout: &Layout, out: &Output) -> CliResult {
     claim(layout, Component::Trade)?;
     marker.save(layout)?;
     out.note("loading the sample chain");
-    let load = Load { callers, now_ms: marker.started_at_ms, is_resumed };
+    let load =
+        Load { shop: WebShop::new(&callers).await?, callers, now_ms: marker.started_at_ms, is_resumed };
     load.callers.create_keys().await?;
     history::open_stores(&load).await?;
     let shelves = try_join_all(STORES.iter().map(|store| history::trade_four_weeks(&load, store))).await?;
@@ -137,6 +140,7 @@ async fn is_empty(client: &Client) -> Result<bool, Failure> {
 /// One attempt to load the sample.
 struct Load {
     callers: Callers,
+    shop: WebShop,
     /// The sample's present, which is the same in every attempt.
     now_ms: i64,
     is_resumed: bool,

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::callers::{event, time};
 use super::chain::{
-    ALMAZARA, BATH, BRISTOL, ITEMS, Item, LEEDS, MADRID, MEADOW, RIDGEWAY, SILENT_STORE, STORES, Store,
+    ALMAZARA, BATH, BRISTOL, ITEMS, Item, LEEDS, MADRID, MEADOW, RIDGEWAY, SILENT_STORE, STORES,
     TRADED_ITEMS, YORK, barcode, id,
 };
 use super::history::Shelves;
@@ -27,24 +27,10 @@ pub async fn add(load: &Load, shelves: &[Shelves]) -> CliResult {
     add_till_problems(load, shelves).await
 }
 
-/// The commands that place and pay a click-and-collect order of one unit of each item.
-pub fn paid_order(order: &str, reference: &str, store: &Store, items: &[&Item]) -> [Value; 2] {
-    let lines =
-        Vec::from_iter(items.iter().map(|item| json!({"storeId": store.id, "itemId": item.id(), "qty": 1})));
-    let total: u64 = items.iter().map(|item| item.price_minor).sum();
-    [
-        json!({"op": "placeOrder", "orderId": order, "reference": reference, "fulfillment": "DEFERRED", "lines": lines}),
-        json!({
-            "op": "payOrder", "orderId": order, "paymentId": format!("pay-{reference}"), "outcome": "SUCCEEDED",
-            "amountMinor": total, "currency": if store.group == "England" { "GBP" } else { "EUR" },
-        }),
-    ]
-}
-
 async fn add_orders(load: &Load, shelves: &[Shelves]) -> CliResult {
     let order = |number: usize| load.id("O", number);
     let paid = |number: usize, store: usize, items: &[&Item]| {
-        paid_order(&order(number), &format!("WEB-{}", 1001 + number), &STORES[store], items)
+        load.shop.paid_order(&order(number), &format!("WEB-{}", 1001 + number), &STORES[store], items)
     };
     let mut commands = Vec::from_iter(
         [
@@ -78,7 +64,7 @@ async fn add_orders(load: &Load, shelves: &[Shelves]) -> CliResult {
             _ => {}
         }
     }
-    load.apply(&load.callers.web_shop(), commands).await
+    load.apply(&load.shop.client, commands).await
 }
 
 async fn add_deliveries(load: &Load) -> CliResult {

@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::callers::{Callers, apply, event, time};
 use super::chain::{ITEMS, Item, SILENT_STORE, STORES, Store, TRADED_ITEMS, id};
-use super::today::paid_order;
+use super::web_shop::WebShop;
 use crate::layout::Layout;
 
 /// A till sells at this interval. That is faster than the history, so that a page shows something happen.
@@ -92,13 +92,16 @@ impl Trade {
     }
 
     async fn order(&mut self, store: &Store, item: &Item) -> CliResult {
-        let (shop, order) = (self.callers.web_shop(), format!("O-{}", Uuid::now_v7()));
+        // The cluster's model version may have been raised since the last order.
+        let shop = WebShop::new(&self.callers).await?;
+        let order = format!("O-{}", Uuid::now_v7());
         let reference = format!("WEB-{}", 100_000 + clock::now().0 / 10_000 % 900_000);
-        apply(&shop, paid_order(&order, &reference, store, &[item]).into()).await?;
-        self.open_orders.push_back(order);
+        if shop.sell(&order, &reference, store, item).await? {
+            self.open_orders.push_back(order);
+        }
         if self.open_orders.len() <= OPEN_ORDERS {
             return Ok(());
         }
-        apply(&shop, vec![json!({"op": "fulfilOrder", "orderId": self.open_orders.pop_front(), "fulfillmentId": "collected"})]).await
+        apply(&shop.client, vec![json!({"op": "fulfilOrder", "orderId": self.open_orders.pop_front(), "fulfillmentId": "collected"})]).await
     }
 }
