@@ -22,6 +22,9 @@ export const REASONS = {
   MISTAKE: "entered by mistake",
 };
 
+/** The reason of the event that records the dismissal of a held refund. */
+export const DISMISSED = "dismissed";
+
 /** @type {Record<keyof typeof reasons, string>} Includes the reasons that the cluster gives by itself. */
 const STORED = {
   ...REASONS,
@@ -32,6 +35,7 @@ const STORED = {
   CART_EDITED: "the hold's lines were replaced",
   ORDER_EDITED: "the order's lines were replaced",
   REFUND_HELD: "held until a person releases it",
+  DISMISSED,
   RETURNED_UNSELLABLE: "returned unsellable",
   SUPPLIER_RETURN: "supplier return",
 };

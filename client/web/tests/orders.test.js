@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   awaitsPayment,
+  isShort,
   priceOfOpenUnits,
   refundRefusal,
   refundedUnits,
@@ -51,6 +52,17 @@ test("an order that left with only a part payment awaits payment", () => {
   assert.equal(awaitsPayment(order({ status: "FULFILLED", payments: [{ ...CARD, partial: true }] })), true);
   assert.equal(awaitsPayment(order({ status: "FULFILLED" })), false);
   assert.equal(awaitsPayment(order({ status: "CANCELLED", payments: [] })), false);
+});
+
+test("an unpaid line is short only if committed and blocked units leave too few", () => {
+  const [unpaid, line] = [order({ status: "PLACED" }), { reserved: 2, backordered: 2 }];
+  const row = { oversold: true, onHand: 2, backorderLimit: 0, committed: 0, blocked: 0 };
+  assert.equal(isShort(unpaid, line, row), false);
+  assert.equal(isShort(unpaid, line, { ...row, committed: 1 }), true);
+  assert.equal(isShort(unpaid, line, { ...row, blocked: 1 }), true);
+  assert.equal(isShort(unpaid, line, { ...row, onHand: 0, backorderLimit: 1, preordered: 1 }), false);
+  assert.equal(isShort(order({ status: "COMMITTED" }), line, row), true);
+  assert.equal(isShort(order({ status: "COMMITTED" }), line, { ...row, oversold: false }), false);
 });
 
 test("personal data is noticed in free text", () => {

@@ -202,6 +202,17 @@ export const text = messages({
     es: "Queda pendiente un reembolso de {amount}.",
     pt: "Um reembolso de {amount} ficou pendente.",
   },
+  alreadyRefunded: {
+    en: "Already refunded at the provider",
+    es: "Ya reembolsado en el proveedor de pagos",
+    pt: "Já reembolsado no provedor de pagamentos",
+  },
+  alreadyRefundedHint: {
+    en: "The refund is only recorded. It does not become due, so it is not paid again.",
+    es: "El reembolso solo se registra. No queda pendiente, así que no se paga otra vez.",
+    pt: "O reembolso só é registrado. Ele não fica pendente, então não é pago de novo.",
+  },
+  refundedPayment: { en: "Payment that was refunded", es: "Pago que se reembolsó", pt: "Pagamento que foi reembolsado" },
   markRefunded: { en: "Mark as paid out", es: "Marcar como devuelto", pt: "Marcar como devolvido" },
   markRefundedExplained: {
     en: "Do this once your payment provider has returned the money of {payment}. Holdfast itself sends no money.",
@@ -300,6 +311,27 @@ export const orderEvents = messages({
   ORDER_REFUNDED: { en: "Refund paid out", es: "Reembolso devuelto", pt: "Reembolso devolvido" },
   ORDER_LINES_REFUNDED: { en: "Refund paid out", es: "Reembolso devuelto", pt: "Reembolso devolvido" },
   ORDER_CHARGED_BACK: { en: "Payment charged back", es: "Contracargo del pago", pt: "Pagamento contestado" },
+});
+
+export const refundCauses = messages({
+  INSUFFICIENT_STOCK: {
+    en: "The goods were gone when it was paid.",
+    es: "Ya no quedaba mercadería al pagar.",
+    pt: "Não havia mais mercadoria no momento do pagamento.",
+  },
+  SALE_STOPPED: {
+    en: "The sale of an item had been stopped.",
+    es: "Se había detenido la venta de un artículo.",
+    pt: "A venda de um item tinha sido suspensa.",
+  },
+  LINES_CHANGED: {
+    en: "The order had changed since it was priced.",
+    es: "El pedido había cambiado desde que se calculó su precio.",
+    pt: "O pedido tinha mudado desde o cálculo do preço.",
+  },
+  ORDER_EXPIRED: { en: "The order expired.", es: "El pedido venció.", pt: "O pedido expirou." },
+  ORDER_CANCELLED: { en: "The order was cancelled.", es: "El pedido se canceló.", pt: "O pedido foi cancelado." },
+  ALREADY_PAID: { en: "The order had already been paid.", es: "El pedido ya estaba pagado.", pt: "O pedido já estava pago." },
 });
 
 export const holdCauses = messages({

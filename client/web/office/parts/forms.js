@@ -29,9 +29,9 @@ import { action } from "./layout.js";
  * @property {string} submit The label of the button.
  * @property {string} [dismiss] The label of the button that closes a dialog, where "Close" could be misread.
  * @property {boolean} [isDangerous]
- * @property {(attempt: Attempt) => Promise<{ message: string, url?: string, keepsScreen?: boolean }>} act Afterwards the screen is read
- *   again, or
- *   `url` is shown. It must derive its request from the fields and the attempt alone.
+ * @property {(attempt: Attempt) => Promise<{ message: string, url?: string, keepsScreen?: boolean, isBad?: boolean }>} act Afterwards the
+ *   screen is read again, or `url` is shown. It must derive its request from the fields and the attempt alone. `isBad` marks a write
+ *   that was applied without achieving its purpose.
  */
 
 /** @returns {Attempt} */
@@ -79,11 +79,11 @@ export function writeForm({ content, submit, isDangerous, act }, cancel = null) 
     [fields.disabled, form.dataset.wasSubmitted] = [true, "true"];
     [status.textContent, status.dataset.state] = [text.saving(), "wait"];
     try {
-      const { message, url, keepsScreen } = await act(attempt);
+      const { message, url, keepsScreen, isBad } = await act(attempt);
       // The viewer may have gone elsewhere meanwhile.
       if (keepsScreen) form.closest("dialog")?.close();
       else if (form.isConnected) await (url ? go(url) : refresh());
-      notify(message, "good");
+      notify(message, isBad ? "bad" : "good");
     } catch (error) {
       if (form.isConnected) fail(error);
       else notify(failureText(error), "bad");

@@ -37,9 +37,11 @@ export const itemLink = (item, store) =>
     entryOf(item)?.name ? h("small", {}, userText(item)) : null,
   );
 
-/** @type {(store: string, href?: string) => HTMLElement} For running text. */
-export const storeLink = (store, href = at`/stores/${store}`) =>
-  marked(sees(store) ? link(href, storeName(store)) : userText(storeName(store)), storeBadge(store));
+/** @type {(store: string, href?: string) => HTMLElement} For running text. A dead letter of a chain-wide subscription has `*`. */
+export function storeLink(store, href = at`/stores/${store}`) {
+  if (store === "*") return h("span", {}, `${text.allStores()} (*)`);
+  return marked(sees(store) ? link(href, storeName(store)) : userText(storeName(store)), storeBadge(store));
+}
 
 /** @type {(store: string, href?: string) => HTMLElement} For a table, which shows the id of a store that has a name too. */
 export const storeCell = (store, href) =>

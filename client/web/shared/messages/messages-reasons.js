@@ -24,5 +24,6 @@ export const reasons = messages({
   ORDER_EDITED: { en: "the order's lines were replaced", es: "se modificó el pedido", pt: "o pedido foi alterado" },
   RETURNED_UNSELLABLE: { en: "returned unsellable", es: "devuelto, no apto para la venta", pt: "devolvido, impróprio para venda" },
   REFUND_HELD: { en: "held for a decision", es: "retenido hasta que se decida", pt: "retido até uma decisão" },
+  DISMISSED: { en: "dismissed", es: "descartado", pt: "dispensado" },
   SUPPLIER_RETURN: { en: "supplier return", es: "devolución al proveedor", pt: "devolução ao fornecedor" },
 });

@@ -17,7 +17,7 @@ import { itemName } from "./operator-names.js";
 /** @typedef {Reservation & { kind?: string, reason?: string, orderId?: string }} Hold */
 /**
  * @typedef {Reservation & { orderId: string, reference: string | null, refundDue: boolean, fulfillment?: string,
- *   payments: (Amount & { paymentId: string, status: string, partial?: boolean, chargedBack?: boolean })[],
+ *   payments: (Amount & { paymentId: string, status: string, partial?: boolean, chargedBack?: boolean, cause?: string })[],
  *   fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
  *   refunds?: (Amount & { refundId: string, status: string, lines?: Units[] })[], returns?: { returnId: string, lines: unknown[] }[],
  *   createdAt?: string, heldRefunds?: (Amount & { refundId?: string, paymentId: string, cause: string })[],
@@ -160,10 +160,10 @@ function orderFacts(order) {
     [
       "Payments",
       order.payments
-        .map(
-          ({ paymentId, status, partial, chargedBack }) =>
-            `${paymentId} (${partial ? "partial, " : ""}${chargedBack ? "charged back" : words(status)})`,
-        )
+        .map(({ paymentId, status, partial, chargedBack, cause }) => {
+          const marks = [partial && "partial", chargedBack ? "charged back" : words(status), cause && words(cause)];
+          return `${paymentId} (${marks.filter(Boolean).join(", ")})`;
+        })
         .join(", "),
     ],
     ["Fulfillments", order.fulfillments?.map(({ fulfillmentId, lines }) => partLabel(fulfillmentId, lines)).join(", ")],

@@ -23,10 +23,11 @@ export async function withAllStores(first, path = STORES_PATH) {
 }
 
 /**
- * @param {string} store
+ * @param {string} store A subscription to the whole chain, and its dead letters, have `*`.
  * @returns {HTMLElement}
  */
 export function storeLink(store) {
+  if (store === "*") return h("span", {}, "All stores (*)");
   const href = `#${new URLSearchParams({ view: "store", store })}`;
   return h("a", { href, "data-key": `store:${store}` }, h("bdi", {}, store));
 }

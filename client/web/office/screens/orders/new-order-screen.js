@@ -5,7 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { RequestError } from "../../../shared/transport.js";
 import { at } from "../../data/client.js";
 import { listOf, readAll } from "../../data/sources.js";
-import { may, seesChain } from "../../data/viewer.js";
+import { hasVersion10, may, seesChain } from "../../data/viewer.js";
 import { deliveries, text as entryText } from "../../messages/messages-office-order-entry.js";
 import { text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -16,7 +16,7 @@ import { orderLineEditor } from "./new-order-lines.js";
 import { permanentField, showFields } from "./order-fields.js";
 import { referenceField } from "./order-reference.js";
 import { applySteps } from "./order-writes.js";
-import { paymentFields } from "./payment-form.js";
+import { owedBack, paymentFields } from "./payment-form.js";
 
 /** @typedef {import("../../parts/forms.js").Attempt} Attempt */
 
@@ -62,11 +62,11 @@ function paymentChoice() {
     fields,
   );
   element.addEventListener("change", () => showFields(fields, now.checked));
-  /** @param {Attempt} attempt */
-  function readSteps(attempt) {
+  /** @type {(attempt: Attempt, basket: object[]) => { op: string, paymentId?: string }[]} */
+  function readSteps(attempt, basket) {
     const commit = { op: "commitOrder" };
     if (!now.checked) return [commit];
-    const pay = { op: "payOrder", ...payment.read(attempt) };
+    const pay = { op: "payOrder", ...payment.read(attempt), ...(hasVersion10() && { expectedLines: basket }) };
     return pay.partial ? [commit, pay] : [pay];
   }
   return { element, readSteps };
@@ -90,23 +90,24 @@ export async function newOrderScreen({ query }) {
     const orderId = `O-${attempt.uuid()}`;
     const source = await delivery.readSource();
     if (!source) throw new InputError(common.chooseStore());
+    const basket = lines.read();
     const place = {
       op: "placeOrder",
       fulfillment: "DEFERRED",
-      lines: lines.read().map((line) => ({ ...source, ...line })),
+      lines: basket.map((line) => ({ ...source, ...line })),
       ...("groupId" in source && { allowSplit: true, rerouteGroupId: source.groupId }),
       owner: owner.read(),
       reference: await reference.read(orderId),
       metadata: { channel: "phone", delivery: delivery.readMethod() },
     };
-    try {
-      await applySteps(orderId, attempt, [place, ...payment.readSteps(attempt)]);
-    } catch (error) {
+    const steps = payment.readSteps(attempt, basket);
+    const order = await applySteps(orderId, attempt, [place, ...steps]).catch((error) => {
       // Somebody else may have bought the units that the page shows.
       if (error instanceof InputError) void lines.refreshStock();
       throw error;
-    }
-    return { message: entryText.orderPlaced({ name: place.reference }), url: at`/orders/${orderId}` };
+    });
+    const outcome = owedBack(order, steps.at(-1)?.paymentId) ?? { message: entryText.orderPlaced({ name: place.reference }) };
+    return { ...outcome, url: at`/orders/${orderId}` };
   }
   const content = [
     delivery.element,

@@ -1,5 +1,5 @@
 // @ts-check
-// What an order's payments can still give back, as the cluster works it out.
+// What an order's payments can buy and still give back, as the cluster works it out.
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../../shared/api-types.d.ts").Refund} Refund */
@@ -13,6 +13,19 @@ export const currenciesOf = (order) => [...new Set(refundablePayments(order).fla
 /** @param {Order} order Part payments do not complete the price. */
 export const awaitsPayment = ({ status, payments }) =>
   ["PLACED", "COMMITTED", "FULFILLED"].includes(status) && !payments.some((payment) => payment.status === "ACCEPTED" && !payment.partial);
+
+/** @param {{ paymentId: string, cause?: string | null }} payment Why it became due for a refund as a whole, from model version 10. */
+export const refundCauseOf = ({ cause }) => cause;
+
+/**
+ * Whether an oversold row cannot cover a line. Other unpaid orders do not count against an unpaid one, because the first to pay wins.
+ * @type {(order: Order, line: Order["lines"][number], row: import("../../../shared/api-types.d.ts").Row) => boolean}
+ */
+export function isShort({ status }, { reserved, backordered }, { oversold, onHand, backorderLimit, preordered, blocked, committed }) {
+  if (!oversold) return false;
+  if (status !== "PLACED") return Boolean(backordered);
+  return onHand + backorderLimit + (preordered ?? 0) - (blocked ?? 0) - (committed ?? 0) < reserved;
+}
 
 /** @param {Order} order A refund that is held for its amount takes nothing until it is released. */
 function standingRefunds(order, payments = refundablePayments(order)) {

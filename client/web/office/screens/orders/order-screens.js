@@ -6,47 +6,41 @@ import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { reportedText } from "../../../shared/reporters.js";
-import { reasonText } from "../../../shared/store-reasons.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
-import { at, find, request } from "../../data/client.js";
+import { at, request } from "../../data/client.js";
 import { lettersAbout } from "../../data/letter-bodies.js";
 import { hasVersion8, hasVersion9, may, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { deliveries, text as entryText } from "../../messages/messages-office-order-entry.js";
-import { orderEvents, paymentStatuses, text } from "../../messages/messages-office-orders.js";
+import { paymentStatuses, text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
-import { authorLinks, loadAuthors } from "../../parts/authors.js";
 import { dialogAction } from "../../parts/forms.js";
 import { banner, card, facts, hint, page, sideBySide } from "../../parts/layout.js";
 import { causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { link, orderName } from "../../parts/links.js";
 import { money } from "../../parts/money.js";
-import { labelOf } from "../../parts/movement-list.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 import { openCancel } from "./cancel-form.js";
 import { heldRefundsCard } from "./held-refunds.js";
 import { awaitsPayment, isRefundable, refundedUnits } from "./order-accounts.js";
 import { handOverLabel, openHandOver, openMove, openReturn, returnableLines } from "./order-forms.js";
+import { historyCard } from "./order-history.js";
 import { repeatedReferenceBanner } from "./order-reference.js";
 import { badgesOf, isChangeable, linesOf, mayChangeWhole, storeLinks, storesOf } from "./order-status.js";
-import { openPayment } from "./payment-form.js";
+import { openPayment, refundCauseText } from "./payment-form.js";
 import { openDisputeWon, openRefund, refundPaidAction, subjectText, unpricedBanner } from "./refund-forms.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {Order["lines"][number]} HoldLine */
 
-/** The history reads this many of an order's latest records, with one request each. */
-const MOST_EVENTS = 20;
-const SEARCHED_MOVEMENTS = 200;
-
 /** @param {Order} order */
 function moneyCard(order) {
-  /** @type {(label: string, entry: import("./refund-forms.js").Owed, status: string) => HTMLElement} */
-  const row = (label, entry, status) =>
+  /** @type {(label: string, entry: import("./refund-forms.js").Owed, status: string, cause?: string | null) => HTMLElement} */
+  const row = (label, entry, status, cause) =>
     h(
       "li",
       {},
-      h("span", { class: "o-item" }, label, h("small", {}, userText(subjectText(entry)))),
+      h("span", { class: "o-item" }, label, h("small", {}, userText(subjectText(entry))), cause && h("small", {}, cause)),
       badge(
         paymentStatuses[/** @type {keyof typeof paymentStatuses} */ (status)]?.() ?? status,
         status === "REFUND_DUE" ? "warn" : undefined,
@@ -60,74 +54,18 @@ function moneyCard(order) {
     );
   const rows = [
     ...order.payments.map((payment) =>
-      row(payment.partial ? text.deposit() : text.payment(), payment, payment.chargedBack ? "CHARGED_BACK" : payment.status),
+      row(
+        payment.partial ? text.deposit() : text.payment(),
+        payment,
+        payment.chargedBack ? "CHARGED_BACK" : payment.status,
+        refundCauseText(payment),
+      ),
     ),
     ...[...(order.refunds ?? []), ...(order.withdrawnRefunds ?? [])].map((refund) =>
       row(text.refund(), { ...refund, lines: refundedUnits(order, refund) }, refund.status),
     ),
   ];
   return card(text.money(), rows.length > 0 ? h("ul", { class: "o-entries", "data-list": "money" }, rows) : hint(text.noPayments()));
-}
-
-/**
- * The movement that began the order's present hold, if that is not the one with which it was placed. It is found among the row's latest.
- * @param {Order} order
- * @returns {Promise<import("../../../shared/api-types.d.ts").Movement[]>}
- */
-async function lastMove({ holdId, createdAt, lines: [line] }) {
-  const found = line && (await find(at`/inventory/${line.storeId}/items/${line.itemId}/movements`, { limit: SEARCHED_MOVEMENTS }));
-  const first = found?.movements.findLast(
-    (/** @type {import("../../../shared/api-types.d.ts").Movement} */ movement) =>
-      movement.holdId === holdId && movement.kind === "RESERVED",
-  );
-  return first && createdAt && first.at > createdAt ? [first] : [];
-}
-
-/** @param {Order} order The ledger's order events are open only to a viewer of all stores. */
-async function historyCard(order) {
-  const parts = [order.fulfillments, order.refunds, order.withdrawnRefunds, order.returns, order.edits, order.cancellations].flatMap(
-    (entries) => entries?.map(({ seq }) => seq) ?? [],
-  );
-  const seqs = seesChain() ? [...new Set(parts)].sort((one, other) => one - other).slice(-MOST_EVENTS) : [];
-  /** @type {import("../../../shared/api-types.d.ts").OrderEvent[]} */
-  const records = (await Promise.all(seqs.map((seq) => find("/movements", { before: seq + 1, limit: 1 }).catch(() => null)))).flatMap(
-    (found) => found?.movements ?? [],
-  );
-  const move = await lastMove(order);
-  await loadAuthors([...records, ...move]);
-  const entries = [
-    { at: order.createdAt, label: orderEvents.ORDER_PLACED() },
-    { at: order.committedAt, label: orderEvents.ORDER_COMMITTED() },
-    { at: order.paidAt, label: orderEvents.ORDER_PAID() },
-    ...(order.ready ?? []).map(({ storeId, readyAt }) => ({ at: readyAt, label: text.readyIn({ store: storeId }) })),
-    ...move.map((movement) => ({
-      at: movement.at,
-      label: text.movedTo({ stores: storesOf(order).join(", ") }),
-      by: authorLinks(movement),
-    })),
-    ...records.map((record) => ({
-      at: record.at,
-      label: [labelOf(record), money(record), reasonText(record.reason ?? "")].filter(Boolean).join(" · "),
-      by: authorLinks(record),
-    })),
-  ].flatMap((entry) => (entry.at ? [{ by: null, ...entry, at: entry.at }] : []));
-  entries.sort((one, other) => one.at.localeCompare(other.at));
-  return card(
-    text.history(),
-    !seesChain() && parts.length > 0 && hint(entryText.partialHistory()),
-    h(
-      "ol",
-      { class: "o-entries" },
-      entries.map((entry) =>
-        h(
-          "li",
-          {},
-          h("span", { class: "o-item" }, userText(entry.label), entry.by && h("small", {}, entry.by)),
-          h("time", { datetime: entry.at }, dateTime(entry.at)),
-        ),
-      ),
-    ),
-  );
 }
 
 /** @param {Order} order */

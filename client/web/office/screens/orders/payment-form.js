@@ -2,17 +2,20 @@
 // Records money that a customer has paid, with a new order or later.
 
 import { h } from "../../../shared/elements.js";
+import { storeName } from "../../data/stores.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
-import { text } from "../../messages/messages-office-orders.js";
+import { refundCauses, text } from "../../messages/messages-office-orders.js";
 import { InputError, checkbox, choice, field, input } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { hint } from "../../parts/layout.js";
 import { orderName } from "../../parts/links.js";
 import { money, moneyInput } from "../../parts/money.js";
-import { refundablePayments } from "./order-accounts.js";
+import { refundCauseOf, refundablePayments } from "./order-accounts.js";
 import { currencyInput, permanentField } from "./order-fields.js";
+import { storesOf } from "./order-status.js";
 import { changeOrder } from "./order-writes.js";
 import { repeatedAmountField } from "./repeated-amount.js";
+import { shortLinesField } from "./short-lines.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../parts/forms.js").Attempt} Attempt */
@@ -48,20 +51,41 @@ export function paymentFields(earlier) {
   return { elements, read };
 }
 
+/** @param {Order["payments"][number]} payment A later release may add causes. */
+export function refundCauseText(payment) {
+  const cause = refundCauseOf(payment);
+  return cause && (refundCauses[/** @type {keyof typeof refundCauses} */ (cause)]?.() ?? cause);
+}
+
+/**
+ * The message for a payment that the cluster has recorded, but that must go back.
+ * @type {(order: Order, paymentId: string | undefined) => { message: string, isBad: true } | null}
+ */
+export function owedBack({ payments }, paymentId) {
+  const payment = payments.find((known) => known.paymentId === paymentId);
+  // A payment whose refund is held is listed as accepted.
+  if (!payment || (payment.status !== "REFUND_DUE" && !refundCauseOf(payment))) return null;
+  const sentences = [entryText.paymentOwedBack({ amount: money(payment) ?? "" }), refundCauseText(payment)];
+  return { message: sentences.filter(Boolean).join(" "), isBad: true };
+}
+
 /** @param {Order} order */
-export function openPayment(order) {
+export async function openPayment(order) {
+  const shortLines = await shortLinesField(order);
   const payment = paymentFields(order.payments);
   const repeated = repeatedAmountField("payment", refundablePayments(order));
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const body = payment.read(attempt);
     repeated.check(body);
-    const { payments } = await changeOrder(order, attempt, "payment", body);
-    const isOwedBack = payments.some(({ paymentId, status }) => paymentId === body.paymentId && status === "REFUND_DUE");
-    return { message: (isOwedBack ? entryText.paymentOwedBack : entryText.paymentRecorded)({ amount: money(body) ?? "" }) };
+    const paid = await changeOrder(order, attempt, "payment", { ...body, ...(await shortLines.read(attempt)) });
+    const recorded = paid.holdId === order.holdId ? entryText.paymentRecorded : entryText.paymentMoved;
+    const message = recorded({ amount: money(body) ?? "", stores: storesOf(paid).map(storeName).join(", ") });
+    return owedBack(paid, body.paymentId) ?? { message };
   }
   const deposits = refundablePayments(order).map((deposit) => money(deposit) ?? text.noAmount());
   const content = [
+    shortLines.element,
     hint(entryText.paymentExplained()),
     deposits.length > 0 && h("p", {}, entryText.paidSoFar({ amount: deposits.join(" + ") })),
     payment.elements,

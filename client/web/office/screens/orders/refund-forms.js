@@ -4,16 +4,16 @@
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { amount, nameOf } from "../../data/catalog.js";
-import { hasVersion8 } from "../../data/viewer.js";
+import { hasVersion8, hasVersion10 } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { refundRefusals, text } from "../../messages/messages-office-orders.js";
-import { InputError, field } from "../../parts/fields.js";
+import { InputError, checkbox, choice, field, select } from "../../parts/fields.js";
 import { dialogAction, openDialog } from "../../parts/forms.js";
 import { banner, hint } from "../../parts/layout.js";
 import { orderName } from "../../parts/links.js";
 import { money, moneyInput } from "../../parts/money.js";
-import { currenciesOf, requestedRefunds, unpricedRefunds } from "./order-accounts.js";
-import { currencyInput, leftToRefund, reasonField } from "./order-fields.js";
+import { currenciesOf, refundablePayments, requestedRefunds, unpricedRefunds } from "./order-accounts.js";
+import { currencyInput, leftToRefund, reasonField, showFields } from "./order-fields.js";
 import { mayChangeWhole } from "./order-status.js";
 import { changeOrder } from "./order-writes.js";
 import { repeatedAmountField } from "./repeated-amount.js";
@@ -35,8 +35,24 @@ export const subjectText = ({ lines = [], paymentId }) =>
 export const unpricedBanner = (order) =>
   hasVersion8() && mayChangeWhole(order) && unpricedRefunds(order).length > 0 && banner("warn", refundRefusals.UNPRICED_REFUND());
 
+/** @param {Order} order The provider has refunded one particular payment, so the cluster must not choose among several. */
+function alreadyRefundedFields(order) {
+  const paid = checkbox("paid");
+  const payments = refundablePayments(order);
+  /** @type {[string, string][]} */
+  const options = payments.map((known) => [known.paymentId, `${known.paymentId} · ${money(known) ?? text.noAmount()}`]);
+  const payment = Object.assign(select("refunded-payment", [["", ""], ...options]), { required: true });
+  const paymentField = h("fieldset", { hidden: true, disabled: true }, field(text.refundedPayment(), payment));
+  paid.addEventListener("change", () => showFields(paymentField, paid.checked && payments.length > 1));
+  return {
+    elements: hasVersion10() && [choice(paid, text.alreadyRefunded(), text.alreadyRefundedHint()), paymentField],
+    read: () => paid.checked && { paid: true, paymentId: payment.value || undefined },
+  };
+}
+
 /** @param {Order} order */
 export function openRefund(order) {
+  const alreadyRefunded = alreadyRefundedFields(order);
   const refund = moneyInput(true);
   const currency = currencyInput(currenciesOf(order));
   const reason = reasonField();
@@ -46,8 +62,9 @@ export function openRefund(order) {
     const priced = { amountMinor: refund.read(currency.read()), currency: currency.read() };
     if (priced.amountMinor === undefined) throw new InputError(entryText.enterAmount(), refund.control);
     repeated.check(priced);
-    await changeOrder(order, attempt, "refunds", { ...priced, refundId: `office-${attempt.uuid()}`, reason: reason.read() });
-    return { message: text.refundRequested({ amount: money(priced) ?? "" }) };
+    const paid = alreadyRefunded.read();
+    await changeOrder(order, attempt, "refunds", { ...priced, ...paid, refundId: `office-${attempt.uuid()}`, reason: reason.read() });
+    return { message: paid ? text.refundRecorded() : text.refundRequested({ amount: money(priced) ?? "" }) };
   }
   const content = [
     unpricedBanner(order),
@@ -56,6 +73,7 @@ export function openRefund(order) {
     field(currency.label, refund.control, leftToRefund(order)),
     currency.element,
     reason.element,
+    alreadyRefunded.elements,
     repeated.element,
   ];
   openDialog(text.refundOrder({ name: orderName(order) }), { content, submit: text.refundAction(), act });

@@ -1,12 +1,14 @@
-//! What only a person can decide: a refund's amount, held refunds, a won dispute, a merge after its preview, and a changed transfer.
+//! What only a person can decide: a refund's amount, held refunds, a payment for goods that are gone, a won dispute, a merge after its
+//! preview, and a changed transfer.
 
 use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, new_id, paid_order, put, row};
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office, eventually};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::desk::Desk;
 
 const SUBMIT: &str = ".o-form [type=submit]";
+const HISTORY: &str = "ol.o-entries";
 const TAB: &str = "\u{e004}";
 
 #[tokio::test]
@@ -22,6 +24,9 @@ async fn head_office_decides_on_held_refunds_disputes_and_merges() {
     price_a_stores_cancellation(&desk, &admin, &shared).await;
     refund_after_one_without_an_amount(&desk, &admin).await;
     release_and_dismiss_refunds(&desk, &admin).await;
+    let paid = pay_for_goods_that_are_gone(&desk, &admin).await;
+    record_a_providers_refund(&desk, &admin, &paid).await;
+    pay_an_order_that_moves(&desk, &admin).await;
     cancel_a_changed_delivery(&desk, &admin).await;
     preview_a_merge(&desk, &admin).await;
     count_after_a_double_receipt(&desk, &admin).await;
@@ -219,8 +224,72 @@ async fn release_and_dismiss_refunds(desk: &Desk, admin: &Http) {
     desk.open(&dismissed).await;
     desk.act("dismiss-refund").await;
     desk.save("was dismissed").await;
+    let actor = admin.get("/whoami").await.expect(200).body["name"].take();
+    desk.sees(HISTORY, &format!("dismissed{}", actor.as_str().unwrap())).await;
     assert_eq!(admin.get(&dismissed).await.body["refundDue"], false);
     assert_eq!(admin.get("/orders?status=REFUND_HELD").await.body["orders"], json!([]));
+}
+
+/// Places an order, opens its payment dialog, and returns its path.
+async fn begin_a_payment(desk: &Desk, admin: &Http, body: Value) -> String {
+    let placed = admin.post("/orders", body).await.expect(201).body;
+    let order = format!("/orders/{}", placed["orderId"].as_str().unwrap());
+    desk.open(&order).await;
+    enter_a_payment(desk).await;
+    order
+}
+
+async fn enter_a_payment(desk: &Desk) {
+    desk.act("record-payment").await;
+    desk.fill("[name=amount]", "30").await;
+    desk.fill("[name=currency]", "EUR").await;
+}
+
+/// Returns the path of the order, which its second payment has bought.
+async fn pay_for_goods_that_are_gone(desk: &Desk, admin: &Http) -> String {
+    create(admin, "S1", "LAMP", 1).await;
+    let order = begin_a_payment(desk, admin, deferred(&[line("S1", "LAMP", 1)])).await;
+    admin.post("/inventory/S1/items/LAMP/sale", json!({"qty": 1})).await.expect(200);
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "Nothing was saved").await;
+    assert_eq!(admin.get(&order).await.body["payments"], json!([]));
+    desk.inspect("short-payment").await;
+    desk.click(SUBMIT, "").await;
+    desk.sees(".s-toast [data-state=bad]", "must be refunded. The goods were gone").await;
+    desk.sees("[data-list=money]", "The goods were gone").await;
+
+    enter_a_payment(desk).await;
+    desk.sees(".o-banner", "S1 no longer has enough of LAMP").await;
+    desk.click("[name=goods-in-hand]", "").await;
+    desk.save("30.00 EUR was recorded").await;
+    let payments = json!([{"status": "REFUND_DUE", "cause": "INSUFFICIENT_STOCK"}, {"status": "ACCEPTED"}]);
+    assert_fields(&admin.get(&order).await.body, json!({"status": "PAID", "payments": payments}));
+    order
+}
+
+async fn record_a_providers_refund(desk: &Desk, admin: &Http, order: &str) {
+    desk.act("refund").await;
+    desk.fill("[name=amount]", "3").await;
+    desk.click("[name=paid]", "").await;
+    desk.save("recorded as paid out").await;
+    desk.sees(HISTORY, "Refund paid out · 3.00 EUR").await;
+    let refunds = json!([{"amountMinor": 300, "status": "REFUNDED"}]);
+    assert_fields(&admin.get(order).await.body, json!({"refunds": refunds}));
+}
+
+async fn pay_an_order_that_moves(desk: &Desk, admin: &Http) {
+    create(admin, "S1", "RUG", 1).await;
+    put(admin, "/groups/north", json!({"storeIds": ["S1", "S2"]})).await.expect(200);
+    let lines = [json!({"groupId": "north", "itemId": "RUG", "qty": 1})];
+    let body = json!({"fulfillment": "DEFERRED", "rerouteGroupId": "north", "lines": lines});
+    begin_a_payment(desk, admin, body).await;
+    create(admin, "S2", "RUG", 1).await;
+    admin.post("/inventory/S1/items/RUG/sale", json!({"qty": 1})).await.expect(200);
+    desk.click(SUBMIT, "").await;
+    desk.sees(".o-banner", "Unless another store of north").await;
+    desk.save("The goods now come from S2").await;
+    desk.sees(&format!("{HISTORY} li:nth-child(2)"), "Moved, and now in S2").await;
+    desk.sees(&format!("{HISTORY} li:nth-child(3)"), "Order paid").await;
 }
 
 async fn cancel_a_changed_delivery(desk: &Desk, admin: &Http) {

@@ -1,0 +1,67 @@
+// @ts-check
+// Warns before a payment is recorded for goods that are gone. From model version 10, such a payment does not buy an unpaid order.
+
+import { h } from "../../../shared/elements.js";
+import { nameOf } from "../../data/catalog.js";
+import { at, find } from "../../data/client.js";
+import { isStopped } from "../../data/off-sale.js";
+import { storeName } from "../../data/stores.js";
+import { hasVersion10 } from "../../data/viewer.js";
+import { text } from "../../messages/messages-office-order-entry.js";
+import { InputError, checkbox, choice } from "../../parts/fields.js";
+import { banner } from "../../parts/layout.js";
+import { isShort } from "./order-accounts.js";
+import { openLines } from "./order-status.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
+
+/** @param {Order} order */
+async function readShortLines(order) {
+  const lines = hasVersion10() ? openLines(order) : [];
+  const rows = await Promise.all(lines.map(({ storeId, itemId }) => find(at`/inventory/${storeId}/items/${itemId}`)));
+  return lines.filter((line, position) => isStopped(line.itemId) || (rows[position] && isShort(order, line, rows[position])));
+}
+
+/** @param {Order} order */
+function consequenceOf({ status, rerouteGroupId }) {
+  if (status !== "PLACED") return text.shortButConfirmed();
+  return rerouteGroupId ? text.shortUnlessMoved({ group: rerouteGroupId }) : text.shortIsRefunded();
+}
+
+/** @param {Order} order */
+export async function shortLinesField(order) {
+  const element = h("div");
+  const inHand = checkbox("goods-in-hand");
+  /** @type {Order["lines"]} */
+  let shown = [];
+
+  /** @param {Order["lines"]} lines */
+  function show(lines) {
+    shown = lines;
+    element.hidden = lines.length === 0;
+    const problems = lines.map(({ storeId, itemId }) =>
+      h("p", {}, (isStopped(itemId) ? text.lineStopped : text.lineShort)({ store: storeName(storeId), item: nameOf(itemId) })),
+    );
+    element.replaceChildren(banner("bad", problems, h("p", {}, consequenceOf(order))));
+    // Having a recalled item in hand is no reason to sell it.
+    const mayAccept = order.status === "PLACED" && lines.length > 0 && !lines.some(({ itemId }) => isStopped(itemId));
+    if (mayAccept) element.append(choice(inHand, text.goodsInHand(), text.goodsInHandHint()));
+    else inHand.checked = false;
+  }
+  show(await readShortLines(order));
+
+  /**
+   * The payment's members that concern its goods. It throws once for a line that has become short since the dialog was opened.
+   * @type {(attempt: import("../../parts/forms.js").Attempt) => Promise<{ holdId?: string, ifShort?: "ACCEPT" }>}
+   */
+  async function read({ isRetry }) {
+    if (!hasVersion10()) return {};
+    const lines = isRetry ? shown : await readShortLines(order);
+    if (lines.some((line) => !shown.includes(line))) {
+      show(lines);
+      throw new InputError(text.becameShort());
+    }
+    return { holdId: order.holdId, ...(inHand.checked && { ifShort: "ACCEPT" }) };
+  }
+  return { element, read };
+}
