@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Command, Inventory, MODEL_VERSION, MovementKind, OrderAction, OrderEventKind, OrderStatus, Outcome,
-    Record, Refusal, Reply, VERSION_9, VERSION_10,
+    Command, IfShort, Inventory, MODEL_VERSION, MovementKind, OrderAction, OrderEventKind, OrderStatus,
+    Outcome, Record, Refusal, Reply, VERSION_9, VERSION_10,
 };
 use holdfast_oracles::commands::{Kind, Rules, Run};
 
@@ -22,15 +22,15 @@ const OUTCOMES: [&str; 20] = [
     "ORDER_EXPIRED",
     "ORDER_CANCELLED",
     "ALREADY_PAID",
-    "Pay moves a Placed order",
-    "Pay moves a Expired order",
-    "Commit moves a Placed order",
+    "Pay moves: Placed",
+    "Pay moves: Expired",
+    "Commit moves: Placed",
     "amount filled in",
     "paid refund",
     "order events",
     "short line accepted",
     "short line of a forced hold",
-    "short line from before the raise",
+    "order from before the raise",
 ];
 
 #[test]
@@ -57,7 +57,7 @@ fn many_seeds_reach_every_outcome_of_checkout_and_payment() {
                 for outcome in [
                     of_reply(command, reply),
                     of_move(command, records),
-                    of_short_line(command, records, &ledger, &state),
+                    of_exemption(command, records, &ledger, &state),
                 ] {
                     outcome.into_iter().for_each(|outcome| *reached.entry(outcome).or_default() += 1);
                 }
@@ -100,14 +100,14 @@ fn of_reply(command: &Command, reply: &Reply) -> Option<String> {
 fn of_move(command: &Command, records: &[Record]) -> Option<String> {
     records.iter().find_map(|record| match record {
         Record::Order(event) if event.kind == OrderEventKind::LinesReplaced => {
-            Some(format!("{:?} moves a {:?} order", Kind::of(command), event.status))
+            Some(format!("{:?} moves: {:?}", Kind::of(command), event.status))
         }
         _ => None,
     })
 }
 
-/// Why a payment has committed units of an empty row that has none on the way.
-fn of_short_line(
+/// Why a payment was exempt from the check: its hold is old, or it has committed units of an empty row that has none on the way.
+fn of_exemption(
     command: &Command,
     records: &[Record],
     ledger: &[Record],
@@ -119,20 +119,22 @@ fn of_short_line(
     else {
         return None;
     };
+    let raise = state.version_10_after()?;
+    let is_old =
+        |record: &Record| matches!(record, Record::Order(it) if it.hold == paid.hold && it.seq <= raise);
+    if paid.kind == OrderEventKind::Paid && ledger.iter().any(is_old) {
+        return Some("order from before the raise".to_owned());
+    }
     let movement = records
         .iter()
         .filter_map(Record::movement)
         .find(|it| it.kind == MovementKind::Committed && it.on_hand() <= 0)?;
     let row = state.row(&movement.store, &movement.item)?;
-    let raise = state.version_10_after()?;
-    let is_old =
-        |record: &Record| matches!(record, Record::Order(it) if it.hold == paid.hold && it.seq <= raise);
     let reason = match options.tagged.if_short {
         _ if paid.status != OrderStatus::Paid || row.policy.backorder_limit + row.detail.incoming > 0 => {
             return None;
         }
-        Some(holdfast_model::IfShort::Accept) => "accepted",
-        _ if ledger.iter().any(is_old) => "from before the raise",
+        Some(IfShort::Accept) => "accepted",
         _ => "of a forced hold",
     };
     Some(format!("short line {reason}"))

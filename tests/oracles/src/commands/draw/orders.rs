@@ -28,7 +28,7 @@ fn held_refunds(order: &OrderView) -> impl Iterator<Item = &Owed> {
 }
 
 impl Draw<'_> {
-    fn known_order(&mut self, fits: impl Fn(&OrderView) -> bool) -> Option<OrderView> {
+    pub(super) fn known_order(&mut self, fits: impl Fn(&OrderView) -> bool) -> Option<OrderView> {
         let ids = self.recent(|it| if let Record::Order(event) = it { Some(event.order) } else { None });
         let state = self.state;
         let mut view = self.prefer(ids.into_iter().filter_map(|id| state.order(id)), fits)?;

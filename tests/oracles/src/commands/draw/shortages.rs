@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Action, Checkout, Command, CommandOptions, Fact, FactKind, FulfillmentMode, Goods, IfShort, Line,
-    Occurred, OrderAction, OrderId, PaymentId, PaymentOutcome, ReceiptKind, Rerouting, RowKey,
+    Occurred, OrderAction, OrderId, OrderStatus, PaymentId, PaymentOutcome, ReceiptKind, Rerouting, RowKey,
 };
 
 use super::Draw;
@@ -11,6 +11,14 @@ use super::values::quantity;
 
 impl Draw<'_> {
     pub(super) fn shortage_story(&mut self) -> Vec<Command> {
+        // An earlier order may be from before a raise of the model version.
+        if let Some(order) =
+            self.known_order(|it| it.status == OrderStatus::Placed).filter(|_| self.chance(3))
+            && let Some(line) = order.hold.lines.first()
+        {
+            let ((loss, recovery), payment) = (self.loss_and_recovery(line.row.clone()), self.label("p", 6));
+            return vec![loss, self.merged_report(order.order, &payment), recovery];
+        }
         let (order, hold, row) = (OrderId::from_uuid(self.uuid()), self.new_hold(), self.row_with(3));
         let mut lines = vec![Line { store: row.store.clone(), item: row.item.clone(), qty: self.qty() }];
         lines.extend(self.maybe(4, Self::line));
@@ -20,7 +28,7 @@ impl Draw<'_> {
         let is_immediate = rerouting.rerouting.is_none() && self.rng.bool();
         let mode = if is_immediate { FulfillmentMode::Immediate } else { FulfillmentMode::Deferred };
         let mut checkout = Checkout::new(Goods::Cart(hold), mode);
-        checkout.ttl_ms = self.chance(3).then_some(1000);
+        checkout.ttl_ms = self.rng.bool().then_some(1000);
         let checkout = Command::Order { order, action: OrderAction::Checkout(Box::new(checkout)) }
             .with_options(rerouting);
         let cart = Command::Reserve { hold, lines, ttl_ms: None, allow_partial: false, owner: None }
@@ -80,6 +88,9 @@ impl Draw<'_> {
             amount: self.maybe(2, Self::amount),
             reacquire: true,
         };
-        Command::Order { order, action }.with_tagged(|options| options.merge = true)
+        Command::Order { order, action }.with_tagged(|options| {
+            options.merge = true;
+            options.if_short = self.chance(6).then_some(IfShort::Accept);
+        })
     }
 }

@@ -55,7 +55,7 @@ impl Traffic {
         let hides_amount = account.hides_amounts && self.dice.one_in(2);
         // Goods that a till has rung up must not move to another store while its report is on its way.
         let must_stay = order.may_reroute && !self.shop.is_agreed(id);
-        let accepts_short = self.day.may_accept_short && (must_stay || self.dice.one_in(6));
+        let accepts_short = self.day.may_accept_short && (must_stay || self.next_id().is_multiple_of(6));
         self.request_on(
             id,
             OrderAct::Pay(Tender { payment, amount, is_deposit, hides_amount, accepts_short, hold }),
