@@ -157,3 +157,18 @@ def test_a_real_webhook_verifies_and_an_altered_one_does_not(connect: Any, serve
             holdfast.verify_webhook(body, headers, key)
     with pytest.raises(holdfast.InvalidRequestError, match="secret"):
         holdfast.verify_webhook(delivery.body, delivery.headers, "")
+
+
+def test_an_order_event_arrives_by_webhook(connect: Any, serve: Any, store: str) -> None:
+    client, receiver, secret = connect(), serve(Reply()), holdfast.new_webhook_secret()
+    url = f"http://{receiver.address}/"
+    created = client.add_subscription({"storeId": store, "url": url, "secret": secret, "orderEvents": True})
+    client.create_sku({"storeId": store, "itemId": "LAMP", "available": 1})
+    order = client.place_order({"lines": [{"storeId": store, "itemId": "LAMP", "qty": 1}]})
+    delivery = eventually(lambda: receiver.requests)[0]
+    client.remove_subscription(created["subscriptionId"])
+
+    event = holdfast.verify_order_webhook(delivery.body, delivery.headers, secret)["data"]["events"][0]
+    assert (event["kind"], event["orderId"]) == ("ORDER_PLACED", order["orderId"])
+    with pytest.raises(holdfast.WebhookVerificationError):
+        holdfast.verify_order_webhook(delivery.body + b" ", delivery.headers, secret)

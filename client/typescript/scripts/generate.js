@@ -167,7 +167,9 @@ for (const operations of Object.values(documents[2]?.webhooks ?? {})) {
 }
 if (webhooks.length === 0) throw new Error("the sync service's document describes no webhooks");
 definitions.set("Routes", objectOf([...routes].map(([name, schema]) => ({ name, required: true, schema }))));
-definitions.set("WebhookEvent", { description: "The body of a webhook message.", oneOf: webhooks });
+// The released union keeps its members. Order events go only to a subscription that asks for them.
+const stockMessages = webhooks.filter((schema) => !JSON.stringify(schema).includes("/OrderEventsMessage"));
+definitions.set("WebhookEvent", { description: "The body of a webhook message.", oneOf: stockMessages });
 
 // The fields of batch commands repeat those of the single routes, where they are documented.
 const withoutDescriptions = JSON.stringify(definitions.get("BatchCommand"), (key, value) =>
@@ -176,7 +178,7 @@ const withoutDescriptions = JSON.stringify(definitions.get("BatchCommand"), (key
 definitions.set("BatchCommand", JSON.parse(withoutDescriptions));
 
 // Iterating over a set also visits what is added meanwhile, so this collects every schema that the roots refer to.
-const used = new Set(["Routes", "WebhookEvent", "Problem", "FeedLine", "SnapshotLine"]);
+const used = new Set(["Routes", "WebhookEvent", "OrderEventsMessage", "Problem", "FeedLine", "SnapshotLine"]);
 const schemas = [];
 for (const name of used) {
   if (!definitions.has(name)) throw new Error(`no document defines the schema ${name}`);

@@ -30,5 +30,5 @@ export type { CallOptions, ClientOptions, ReadOptions, TokenProvider, WriteOptio
 export type { Paginated } from "./pages.js";
 export type { ApiResponse } from "./response.js";
 export type { Snapshot, SnapshotQuery } from "./snapshot.js";
-export { type WebhookHeaders, newWebhookSecret, verifyWebhook } from "./webhooks.js";
+export { type WebhookHeaders, newWebhookSecret, verifyOrderWebhook, verifyWebhook } from "./webhooks.js";
 export type { WithHoldOptions } from "./with-hold.js";

@@ -578,7 +578,7 @@ export class Methods extends BaseClient {
     return this.list("GET /report/items", { query }, (page) => page.items, options);
   }
 
-  /** Subscribes a URL to a store's webhooks, or rotates the secret of `subscriptionId`. */
+  /** Subscribes a URL to a store's movements or to order events, or rotates the secret of `subscriptionId`. */
   addSubscription(body: api.NewSubscription, options?: WriteOptions): Promise<api.SubscriptionRef> {
     return this.write("POST /subscriptions", { body }, { subscriptionId: ids.newSubscriptionId }, options);
   }

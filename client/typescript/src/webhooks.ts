@@ -1,7 +1,7 @@
 // Verifies the signed messages that the sync service delivers to a subscription.
 import { Webhook } from "standardwebhooks";
 import { InvalidArgumentError, WebhookVerificationError, messageOf } from "./errors.js";
-import type { WebhookEvent } from "./generated.js";
+import type { OrderEventsMessage, WebhookEvent } from "./generated.js";
 
 /** The headers of a `node:http` request, or of a fetch `Request`. */
 export type WebhookHeaders = Record<string, string | string[] | undefined> | { get(name: string): string | null };
@@ -16,6 +16,15 @@ export function newWebhookSecret(): string {
  * `body` must be the bytes that were received: JSON that was parsed and serialized again does not verify.
  */
 export function verifyWebhook(secret: string, body: string | Uint8Array, headers: WebhookHeaders): WebhookEvent {
+  return verify(secret, body, headers) as WebhookEvent;
+}
+
+/** Like `verifyWebhook`, for a subscription with `orderEvents`, which gets no other type of message. */
+export function verifyOrderWebhook(secret: string, body: string | Uint8Array, headers: WebhookHeaders): OrderEventsMessage {
+  return verify(secret, body, headers) as OrderEventsMessage;
+}
+
+function verify(secret: string, body: string | Uint8Array, headers: WebhookHeaders): unknown {
   // Under Jest, bytes come from another realm and fail `instanceof`.
   if (typeof body !== "string" && !ArrayBuffer.isView(body)) {
     throw new InvalidArgumentError("a webhook's body must be the raw string or bytes, not parsed JSON");
@@ -30,7 +39,7 @@ export function verifyWebhook(secret: string, body: string | Uint8Array, headers
   const signed = Object.fromEntries(names.map((name) => [name, headerOf(headers, name)]));
   try {
     const text = typeof body === "string" ? body : new TextDecoder("utf-8", { ignoreBOM: true }).decode(body);
-    return webhook.verify(text, signed) as WebhookEvent;
+    return webhook.verify(text, signed);
   } catch (cause) {
     throw new WebhookVerificationError(`the webhook message cannot be verified: ${messageOf(cause)}`, { cause });
   }

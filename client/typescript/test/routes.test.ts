@@ -13,6 +13,7 @@ import {
   UnavailableError,
   WebhookVerificationError,
   newWebhookSecret,
+  verifyOrderWebhook,
   verifyWebhook,
 } from "holdfast-sdk";
 import { clientOf, environment, newStore } from "./support/cluster.js";
@@ -166,6 +167,23 @@ test("a snapshot continues in the feed, and a foreign cursor is refused", async 
     (await failure(collect(client.subscribe({ after: "other.1" })), CursorError)).code,
     "cursor_other_epoch",
   );
+});
+
+test("an order event arrives by webhook", async (t) => {
+  const client = clientOf(t);
+  const storeId = await newStore(client);
+  const receiver = await serve(t, json({}));
+  const secret = newWebhookSecret();
+  const { subscriptionId } = await client.addSubscription({ storeId, secret, url: `http://${receiver.address}/`, orderEvents: true });
+  await client.createSku({ storeId, itemId: "LAMP", available: 1 });
+  const { orderId } = await client.placeOrder({ lines: [{ storeId, itemId: "LAMP", qty: 1 }] });
+  await until("the event has arrived", () => receiver.requests.length > 0);
+  await client.removeSubscription(subscriptionId);
+  const { body, headers } = receiver.requests[0] ?? assert.fail();
+
+  const event = verifyOrderWebhook(secret, body, headers).data.events[0];
+  assert.deepEqual([event?.kind, event?.orderId], ["ORDER_PLACED", orderId]);
+  assert.throws(() => verifyOrderWebhook(secret, `${body} `, headers), WebhookVerificationError);
 });
 
 test("a delivery from the sync service verifies, and a forged one does not", async (t) => {

@@ -46,7 +46,7 @@ from holdfast.ids import (
     new_stocktake_id,
     new_transfer_id,
 )
-from holdfast.webhooks import WebhookMessage, new_webhook_secret, verify_webhook
+from holdfast.webhooks import WebhookMessage, new_webhook_secret, verify_order_webhook, verify_webhook
 
 __all__ = [
     "AsyncClient",
@@ -96,5 +96,6 @@ __all__ = [
     "path_segment",
     "refusal",
     "types",
+    "verify_order_webhook",
     "verify_webhook",
 ]

@@ -10,11 +10,7 @@ import standardwebhooks
 from holdfast import sync_service_types
 from holdfast.errors import InvalidRequestError, WebhookVerificationError
 
-WebhookMessage: TypeAlias = (
-    sync_service_types.MovementsMessage
-    | sync_service_types.ResetMessage
-    | sync_service_types.OrderEventsMessage
-)
+WebhookMessage: TypeAlias = sync_service_types.MovementsMessage | sync_service_types.ResetMessage
 
 
 class Headers(Protocol):
@@ -37,6 +33,17 @@ def verify_webhook(body: bytes | str, headers: Headers, secret: str) -> WebhookM
         WebhookVerificationError: The delivery is unsigned, forged, altered or over five minutes old.
         InvalidRequestError: `body` or `secret` is unusable, whatever was delivered.
     """
+    return cast("WebhookMessage", _verify(body, headers, secret))
+
+
+def verify_order_webhook(
+    body: bytes | str, headers: Headers, secret: str
+) -> sync_service_types.OrderEventsMessage:
+    """Like `verify_webhook`, for a subscription with `orderEvents`, which gets no other type of message."""
+    return cast("sync_service_types.OrderEventsMessage", _verify(body, headers, secret))
+
+
+def _verify(body: bytes | str, headers: Headers, secret: str) -> object:
     if not isinstance(body, bytes | str):
         raise InvalidRequestError(f"body must be the raw request body, got {type(body).__name__}")
     try:
@@ -46,7 +53,7 @@ def verify_webhook(body: bytes | str, headers: Headers, secret: str) -> WebhookM
     if not key:
         raise InvalidRequestError("a webhook secret must be whsec_ followed by base64")
     try:
-        return cast("WebhookMessage", standardwebhooks.Webhook(key).verify(body, dict(headers.items())))
+        return standardwebhooks.Webhook(key).verify(body, dict(headers.items()))
     # Older releases of the library raise ValueError for a malformed signature header.
     except (standardwebhooks.WebhookVerificationError, ValueError) as error:
         raise WebhookVerificationError(f"the webhook cannot be verified: {error}") from error

@@ -72,7 +72,7 @@ impl Inventory {
             let qty = u128::from(qty);
             match ordered.get(item).map(|&parts| parts.clone()).or_else(|| self.stocked_components(item)) {
                 Some(parts) => {
-                    units.extend(parts.iter().map(|(part, per)| (part.clone(), qty * u128::from(per.get()))))
+                    units.extend(parts.iter().map(|(part, per)| (part.clone(), qty * u128::from(per.get()))));
                 }
                 None => units.push((item.clone(), qty)),
             }

@@ -19,8 +19,14 @@ public final class CommitOrder extends JsonModel {
    * null. */
   public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
 
+  /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+   * commits. Needs model version 10. May be null. */
+  public String ifShort() { return read("ifShort", JsonNode::asText); }
+
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
+  public enum IfShort { REFUSE, ACCEPT }
 
   public static Builder builder() { return new Builder(); }
 
@@ -29,6 +35,10 @@ public final class CommitOrder extends JsonModel {
 
     /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
     public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+     * commits. Needs model version 10. */
+    public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }

@@ -22,12 +22,18 @@ public final class CommitOrderCommand extends JsonModel implements BatchCommand 
    * null. */
   public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
 
+  /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+   * commits. Needs model version 10. May be null. */
+  public String ifShort() { return read("ifShort", JsonNode::asText); }
+
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
   public String orderId() { return read("orderId", JsonNode::asText); }
+
+  public enum IfShort { REFUSE, ACCEPT }
 
   public static Builder builder() { return new Builder(); }
 
@@ -38,6 +44,10 @@ public final class CommitOrderCommand extends JsonModel implements BatchCommand 
 
     /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
     public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+     * commits. Needs model version 10. */
+    public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }

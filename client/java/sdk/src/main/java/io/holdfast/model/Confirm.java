@@ -22,6 +22,10 @@ public final class Confirm extends JsonModel {
   /** The hold to confirm. */
   public String holdId() { return read("holdId", JsonNode::asText); }
 
+  /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
+   * refuses with 409. <code>REFUSE</code> needs model version 10. May be null. */
+  public String ifShort() { return read("ifShort", JsonNode::asText); }
+
   /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. May be
    * null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
@@ -31,6 +35,8 @@ public final class Confirm extends JsonModel {
 
   /** If the hold has expired, try to reserve its stock again. Defaults to <code>false</code>. */
   public boolean reacquire() { return at("reacquire").asBoolean(false); }
+
+  public enum IfShort { REFUSE, ACCEPT }
 
   public static Builder builder() { return new Builder(); }
 
@@ -42,6 +48,10 @@ public final class Confirm extends JsonModel {
 
     /** The hold to confirm. */
     public Builder holdId(String value) { set("holdId", value, false); return this; }
+
+    /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
+     * refuses with 409. <code>REFUSE</code> needs model version 10. */
+    public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

@@ -26,6 +26,10 @@ public final class ConfirmCommand extends JsonModel implements BatchCommand {
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
+  /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
+   * refuses with 409. <code>REFUSE</code> needs model version 10. May be null. */
+  public String ifShort() { return read("ifShort", JsonNode::asText); }
+
   /** The lines to confirm. If absent, everything still reserved is confirmed. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
 
@@ -38,6 +42,8 @@ public final class ConfirmCommand extends JsonModel implements BatchCommand {
   /** If the hold has expired, try to reserve its stock again. Defaults to <code>false</code>. */
   public boolean reacquire() { return at("reacquire").asBoolean(false); }
 
+  public enum IfShort { REFUSE, ACCEPT }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -49,6 +55,10 @@ public final class ConfirmCommand extends JsonModel implements BatchCommand {
     public Builder holdId(String value) { set("holdId", value, false); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
+     * refuses with 409. <code>REFUSE</code> needs model version 10. */
+    public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** The lines to confirm. If absent, everything still reserved is confirmed. */
     public Builder lines(List<LineBody> value) { set("lines", value, true); return this; }

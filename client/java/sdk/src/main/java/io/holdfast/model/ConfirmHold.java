@@ -21,6 +21,10 @@ public final class ConfirmHold extends JsonModel {
   /** Whether the sale may take blocked units. */
   public boolean force() { return at("force").asBoolean(false); }
 
+  /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
+   * refuses with 409. <code>REFUSE</code> needs model version 10. May be null. */
+  public String ifShort() { return read("ifShort", JsonNode::asText); }
+
   /** The lines to confirm. If absent, everything still reserved is confirmed. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
 
@@ -31,6 +35,8 @@ public final class ConfirmHold extends JsonModel {
   /** If the hold has expired, try to reserve its stock again. Defaults to <code>false</code>. */
   public boolean reacquire() { return at("reacquire").asBoolean(false); }
 
+  public enum IfShort { REFUSE, ACCEPT }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -38,6 +44,10 @@ public final class ConfirmHold extends JsonModel {
 
     /** Whether the sale may take blocked units. */
     public Builder force(boolean value) { set("force", value, false); return this; }
+
+    /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
+     * refuses with 409. <code>REFUSE</code> needs model version 10. */
+    public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** The lines to confirm. If absent, everything still reserved is confirmed. */
     public Builder lines(List<LineBody> value) { set("lines", value, true); return this; }

@@ -31,6 +31,9 @@ public final class FeedQuery extends JsonModel {
   /** Only movements with one of these signals; may be separated by commas. */
   public List<String> signal() { return readList("signal", JsonNode::asText); }
 
+  /** With <code>storeId</code>: show order events as a key for only those stores sees them. */
+  public boolean restricted() { return at("restricted").asBoolean(false); }
+
   /** Load these parts of one store's data and follow their changes, as NDJSON: <code>rows</code>, <code>items</code> or
    * <code>catalog</code>, <code>orders</code>, <code>transfers</code>, <code>blocks</code>, <code>stocktakes</code>, and
    * <code>activity</code> or <code>movements</code>, separated by commas. It needs model version 8, and excludes the other
@@ -71,6 +74,9 @@ public final class FeedQuery extends JsonModel {
 
     /** Only movements with one of these signals; may be separated by commas. */
     public Builder signal(String... values) { return signal(Arrays.asList(values)); }
+
+    /** With <code>storeId</code>: show order events as a key for only those stores sees them. */
+    public Builder restricted(boolean value) { set("restricted", value, false); return this; }
 
     /** Load these parts of one store's data and follow their changes, as NDJSON: <code>rows</code>, <code>items</code> or
      * <code>catalog</code>, <code>orders</code>, <code>transfers</code>, <code>blocks</code>, <code>stocktakes</code>, and

@@ -125,6 +125,9 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** The safety stock that a policy change set. May be null. */
   public Long safetyStock() { return read("safetyStock", JsonNode::asLong); }
 
+  /** The row's sellable quantity after the movement. Absent on movements booked before model version 10. May be null. */
+  public Long sellable() { return read("sellable", JsonNode::asLong); }
+
   /** The record's sequence number in the ledger. */
   public long seq() { return at("seq").asLong(); }
 

@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Makes a refund due, in any state of the order. */
+/** Makes a refund due, or records one that was paid already, in any state of the order. */
 public final class NewRefund extends JsonModel {
   public NewRefund(JsonNode json) { super(json); }
 
@@ -23,6 +23,9 @@ public final class NewRefund extends JsonModel {
 
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
+  /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+  public boolean paid() { return at("paid").asBoolean(false); }
 
   /** The payment to refund. Without it, the order's payments share the amount. May be null. */
   public String paymentId() { return read("paymentId", JsonNode::asText); }
@@ -49,6 +52,9 @@ public final class NewRefund extends JsonModel {
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+    public Builder paid(boolean value) { set("paid", value, false); return this; }
 
     /** The payment to refund. Without it, the order's payments share the amount. */
     public Builder paymentId(String value) { set("paymentId", value, true); return this; }

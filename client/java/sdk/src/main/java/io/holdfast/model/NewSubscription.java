@@ -20,13 +20,16 @@ public final class NewSubscription extends JsonModel {
   /** A human-readable description. May be null. */
   public String description() { return read("description", JsonNode::asText); }
 
+  /** Whether order events are sent instead of movements. It needs model version 10, and excludes <code>signals</code>. */
+  public boolean orderEvents() { return at("orderEvents").asBoolean(false); }
+
   /** The secret with which webhook messages are signed. */
   public String secret() { return read("secret", JsonNode::asText); }
 
   /** If not empty, only movements with one of these signals are sent. */
   public List<String> signals() { return readList("signals", JsonNode::asText); }
 
-  /** The store whose movements are sent. */
+  /** The store whose movements or order events are sent. With <code>orderEvents</code>, <code>*</code> means all stores. */
   public String storeId() { return read("storeId", JsonNode::asText); }
 
   /** The caller's id for the subscription, which makes retries idempotent. Without it, one is generated. May be null. */
@@ -43,6 +46,9 @@ public final class NewSubscription extends JsonModel {
     /** A human-readable description. */
     public Builder description(String value) { set("description", value, true); return this; }
 
+    /** Whether order events are sent instead of movements. It needs model version 10, and excludes <code>signals</code>. */
+    public Builder orderEvents(boolean value) { set("orderEvents", value, false); return this; }
+
     /** The secret with which webhook messages are signed. */
     public Builder secret(String value) { set("secret", value, false); return this; }
 
@@ -52,7 +58,7 @@ public final class NewSubscription extends JsonModel {
     /** If not empty, only movements with one of these signals are sent. */
     public Builder signals(String... values) { return signals(Arrays.asList(values)); }
 
-    /** The store whose movements are sent. */
+    /** The store whose movements or order events are sent. With <code>orderEvents</code>, <code>*</code> means all stores. */
     public Builder storeId(String value) { set("storeId", value, false); return this; }
 
     /** The caller's id for the subscription, which makes retries idempotent. Without it, one is generated. */

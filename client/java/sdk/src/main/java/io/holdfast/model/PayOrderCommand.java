@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 /** Reports the result of a payment attempt. */
@@ -21,6 +23,10 @@ public final class PayOrderCommand extends JsonModel implements BatchCommand {
   /** The currency of the amount. May be null. */
   public String currency() { return read("currency", JsonNode::asText); }
 
+  /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. Needs
+   * model version 10. */
+  public List<ExpectedLine> expectedLines() { return readList("expectedLines", ExpectedLine::new); }
+
   /** The order's <code>holdId</code> when the buyer agreed to pay. If the lines were replaced since, the payment is
    * <code>REFUND_DUE</code>. May be null. */
   public String holdId() { return read("holdId", JsonNode::asText); }
@@ -28,8 +34,16 @@ public final class PayOrderCommand extends JsonModel implements BatchCommand {
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
+  /** What to do if the goods of a line are gone: with <code>REFUSE</code> (the default) the payment is
+   * <code>REFUND_DUE</code>, and with <code>ACCEPT</code> it buys the order. Needs model version 10. May be null. */
+  public String ifShort() { return read("ifShort", JsonNode::asText); }
+
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
+  /** Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a
+   * missing amount. Needs model version 10. */
+  public boolean merge() { return at("merge").asBoolean(false); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
@@ -48,6 +62,8 @@ public final class PayOrderCommand extends JsonModel implements BatchCommand {
   /** Whether an expired order should reserve its stock again, if the stock is still there. May be null. */
   public Boolean reacquire() { return read("reacquire", JsonNode::asBoolean); }
 
+  public enum IfShort { REFUSE, ACCEPT }
+
   public enum Outcome { SUCCEEDED, FAILED }
 
   public static Builder builder() { return new Builder(); }
@@ -64,17 +80,33 @@ public final class PayOrderCommand extends JsonModel implements BatchCommand {
     /** The currency of the amount. */
     public Builder currency(String value) { set("currency", value, true); return this; }
 
+    /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. Needs
+     * model version 10. */
+    public Builder expectedLines(List<ExpectedLine> value) { set("expectedLines", value, true); return this; }
+
+    /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. Needs
+     * model version 10. */
+    public Builder expectedLines(ExpectedLine... values) { return expectedLines(Arrays.asList(values)); }
+
     /** The order's <code>holdId</code> when the buyer agreed to pay. If the lines were replaced since, the payment is
      * <code>REFUND_DUE</code>. */
     public Builder holdId(String value) { set("holdId", value, true); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
+    /** What to do if the goods of a line are gone: with <code>REFUSE</code> (the default) the payment is
+     * <code>REFUND_DUE</code>, and with <code>ACCEPT</code> it buys the order. Needs model version 10. */
+    public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
+
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    /** Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a
+     * missing amount. Needs model version 10. */
+    public Builder merge(boolean value) { set("merge", value, false); return this; }
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
 

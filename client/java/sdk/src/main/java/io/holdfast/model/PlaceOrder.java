@@ -24,6 +24,9 @@ public final class PlaceOrder extends JsonModel {
   /** Whether several stores may share a group line that no single store can supply. */
   public boolean allowSplit() { return at("allowSplit").asBoolean(false); }
 
+  /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+  public List<ExpectedLine> expectedLines() { return readList("expectedLines", ExpectedLine::new); }
+
   /** An open hold that becomes the order's hold without releasing its stock. May be null. */
   public String fromHoldId() { return read("fromHoldId", JsonNode::asText); }
 
@@ -33,6 +36,10 @@ public final class PlaceOrder extends JsonModel {
 
   /** The id of the order's new hold. Without it, one is generated. May be null. */
   public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses an order from a hold with 409, and
+   * <code>ACCEPT</code> places it. Needs model version 10. May be null. */
+  public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** The ordered lines. */
   public List<SourcedLineBody> lines() { return readList("lines", SourcedLineBody::new); }
@@ -63,6 +70,8 @@ public final class PlaceOrder extends JsonModel {
 
   public enum Fulfillment { IMMEDIATE, DEFERRED }
 
+  public enum IfShort { REFUSE, ACCEPT }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -74,6 +83,12 @@ public final class PlaceOrder extends JsonModel {
     /** Whether several stores may share a group line that no single store can supply. */
     public Builder allowSplit(boolean value) { set("allowSplit", value, false); return this; }
 
+    /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+    public Builder expectedLines(List<ExpectedLine> value) { set("expectedLines", value, true); return this; }
+
+    /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+    public Builder expectedLines(ExpectedLine... values) { return expectedLines(Arrays.asList(values)); }
+
     /** An open hold that becomes the order's hold without releasing its stock. */
     public Builder fromHoldId(String value) { set("fromHoldId", value, true); return this; }
 
@@ -83,6 +98,10 @@ public final class PlaceOrder extends JsonModel {
 
     /** The id of the order's new hold. Without it, one is generated. */
     public Builder holdId(String value) { set("holdId", value, true); return this; }
+
+    /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses an order from a hold with 409, and
+     * <code>ACCEPT</code> places it. Needs model version 10. */
+    public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** The ordered lines. */
     public Builder lines(List<SourcedLineBody> value) { set("lines", value, true); return this; }

@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Makes a refund due, in any state of the order. */
+/** Makes a refund due, or records one that was paid already, in any state of the order. */
 public final class RequestRefundCommand extends JsonModel implements BatchCommand {
   public RequestRefundCommand(JsonNode json) { super(json); }
 
@@ -30,6 +30,9 @@ public final class RequestRefundCommand extends JsonModel implements BatchComman
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
   public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+  public boolean paid() { return at("paid").asBoolean(false); }
 
   /** The payment to refund. Without it, the order's payments share the amount. May be null. */
   public String paymentId() { return read("paymentId", JsonNode::asText); }
@@ -60,6 +63,9 @@ public final class RequestRefundCommand extends JsonModel implements BatchComman
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
+
+    /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+    public Builder paid(boolean value) { set("paid", value, false); return this; }
 
     /** The payment to refund. Without it, the order's payments share the amount. */
     public Builder paymentId(String value) { set("paymentId", value, true); return this; }

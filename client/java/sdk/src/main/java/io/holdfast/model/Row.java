@@ -91,6 +91,10 @@ public final class Row extends JsonModel {
   /** The store that keeps this stock. */
   public String storeId() { return read("storeId", JsonNode::asText); }
 
+  /** <code>PAUSED</code> or <code>CLOSED</code> if the store takes no new carts or orders, whatever <code>sellable</code>
+   * says. Absent if it is open. Only reads of a row and lists of rows have it. May be null. */
+  public String tradingState() { return read("tradingState", JsonNode::asText); }
+
   /** The total received from other stores. */
   public long transferredIn() { return at("transferredIn").asLong(); }
 

@@ -76,7 +76,7 @@ public final class Stocktake extends JsonModel {
   /** What posting does with uncounted rows. Absent before it is posted. May be null. */
   public String uncounted() { return read("uncounted", JsonNode::asText); }
 
-  /** A number that changes with its tallies and status, for <code>ifVersion</code>. Only reads have it, from model version 9.
-   * May be null. */
+  /** A number that changes with its tallies and status, for <code>ifVersion</code>. Absent before model version 9. May be
+   * null. */
   public Long version() { return read("version", JsonNode::asLong); }
 }

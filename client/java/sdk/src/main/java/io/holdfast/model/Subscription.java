@@ -8,7 +8,7 @@ import io.holdfast.json.JsonModel;
 import java.util.List;
 import java.util.Map;
 
-/** A webhook subscription, which has one store's movements posted to a URL. */
+/** A webhook subscription, which has movements or order events posted to a URL. */
 public final class Subscription extends JsonModel {
   public Subscription(JsonNode json) { super(json); }
 
@@ -18,13 +18,16 @@ public final class Subscription extends JsonModel {
   /** A human-readable description. May be null. */
   public String description() { return read("description", JsonNode::asText); }
 
+  /** True if order events are sent instead of movements. Absent otherwise. */
+  public boolean orderEvents() { return at("orderEvents").asBoolean(false); }
+
   /** The webhook signing secrets, current one first. Present only if the request asked for them. */
   public List<String> secrets() { return readList("secrets", JsonNode::asText); }
 
   /** If present, only movements with one of these signals are sent. */
   public List<String> signals() { return readList("signals", JsonNode::asText); }
 
-  /** The store whose movements are sent. */
+  /** The store whose movements or order events are sent. With <code>orderEvents</code>, <code>*</code> means all stores. */
   public String storeId() { return read("storeId", JsonNode::asText); }
 
   /** The id that identifies this subscription in request paths. */

@@ -16,4 +16,7 @@ public final class SubscriptionRef extends JsonModel {
 
   /** The subscription's id. */
   public String subscriptionId() { return read("subscriptionId", JsonNode::asText); }
+
+  /** Why a new subscription will stay silent for now: the cluster does not know its store. Absent otherwise. May be null. */
+  public String warning() { return read("warning", JsonNode::asText); }
 }

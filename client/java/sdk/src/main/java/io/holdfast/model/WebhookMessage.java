@@ -8,7 +8,7 @@ import io.holdfast.json.Json;
 import io.holdfast.json.JsonValue;
 import java.util.Map;
 
-/** One of {@link MovementsMessage}, {@link ResetMessage}. */
+/** One of {@link MovementsMessage}, {@link ResetMessage}, {@link OrderEventsMessage}. */
 public interface WebhookMessage extends JsonValue {
   String timestamp();
 
@@ -18,6 +18,7 @@ public interface WebhookMessage extends JsonValue {
     return switch (json.path("type").asText()) {
       case "stock.movements" -> new MovementsMessage(json);
       case "stock.reset" -> new ResetMessage(json);
+      case "order.events" -> new OrderEventsMessage(json);
       default -> new OtherMessage(json);
     };
   }
