@@ -18,7 +18,7 @@ TTL_SECONDS = int(os.environ.get("SHOP_TTL_SECONDS", "900"))
 OWNER = f"shop-{STORE}"
 PRICES = {"KETTLE": 2500, "LAMP": 4000}
 CART_ENDED = ("unknown_hold", "hold_expired", "hold_released", "hold_confirmed", "hold_of_order")
-MESSAGES = {"insufficient_stock": "We no longer have that many.", "totals_changed": "Your cart has changed."}
+MESSAGES = {"insufficient_stock": "We cannot sell that many.", "totals_changed": "Your cart has changed."}
 
 
 def explain(error: Exception) -> Exception:
@@ -50,7 +50,8 @@ def products(request: Request) -> Response:
 
 @app.route("POST /cart")
 def set_cart(request: Request) -> Response:
-    wanted = basket(request)
+    if not (wanted := basket(request)):
+        raise HttpError(400, "Choose at least one item.")
     lines = [types.SourcedLineBody(storeId=STORE, itemId=it["itemId"], qty=it["qty"]) for it in wanted]
     new_id = request.fields.get("new") or holdfast.new_hold_id()  # From the form: two clicks make one cart.
     try:
@@ -85,7 +86,7 @@ def check_out(request: Request) -> Response:
 
 
 def report_payment(report: provider.Message) -> types.Order:
-    return client.pay_order(
+    order = client.pay_order(
         report["metadata"]["orderId"],
         {
             "paymentId": report["id"],
@@ -97,6 +98,9 @@ def report_payment(report: provider.Message) -> types.Order:
             "reacquire": True,  # A late payment buys the goods if they are still there.
         },
     )
+    if report["outcome"] == "SUCCEEDED" and order["status"] == "PLACED":
+        return client.cancel_order(order["orderId"])  # The payment bought nothing, so free what is left.
+    return order
 
 
 @app.route("GET /return")

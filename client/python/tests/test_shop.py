@@ -220,7 +220,7 @@ def test_money_and_stock_are_exact_whatever_the_order_of_reports_while_the_leade
         (cancelled, "CANCELLED", 0),
         (compensated, "PAID", 2 * KETTLE_PRICE - GOODWILL),
         (winners, "PAID", LAMP_PRICE),
-        (losers, "PLACED", 0),
+        (losers, "CANCELLED", 0),
         (late_lamps, "EXPIRED", 0),
     ]:
         for purchase in group:
@@ -239,7 +239,7 @@ def test_money_and_stock_are_exact_whatever_the_order_of_reports_while_the_leade
 
     waiting = 2 * len(compensated)
     assert balances("KETTLE") == (1000 - till.result() - 2 * len(collected), waiting, waiting)
-    assert balances("LAMP") == (2, 2, 6)
+    assert balances("LAMP") == (2, 2, 2)
     # Later tests need every node.
     eventually(lambda: all(node["status"] for node in admin.request("GET", "/cluster/nodes")["nodes"]))
 
@@ -276,7 +276,7 @@ def test_the_shop_refuses_changed_baskets_missing_goods_and_bad_input(admin: Any
     post("/cart", 200, data={"LAMP": 5}, headers=buyer)
     assert "Your cart has changed" in post("/checkout", 409, data={"LAMP": 1}, headers=buyer)
     admin.sale(shop.store, "LAMP", {"qty": 8})
-    assert "no longer have" in post("/checkout", 409, data={"LAMP": 5}, headers=buyer)
+    assert "cannot sell" in post("/checkout", 409, data={"LAMP": 5}, headers=buyer)
 
     changed = shop.buy(shop.url, KETTLE=1)
     admin.replace_order_lines(
@@ -296,6 +296,7 @@ def test_the_shop_refuses_changed_baskets_missing_goods_and_bad_input(admin: Any
     refusal = post("/cart", 400, data={"LAMP": "<b>1</b>"})
     assert "<b>" not in refusal
     assert "<b>1</b>" in unescape(refusal)
+    assert "at least one" in post("/cart", 400, data={"LAMP": 0})
     assert "has no cart" in post("/checkout", 400, headers={"cookie": ""})
 
 
