@@ -113,10 +113,14 @@ fn a_current_copy_equals_a_fresh_load_after_any_commands() {
         run.play().unwrap();
         let (mut state, mut ledger, mut devices) = (Inventory::new(), Vec::new(), Vec::new());
         for (number, (entry, replies)) in run.log.iter().enumerate() {
-            // These change an order's money without a ledger record, so a device sees them only with the order's next record.
+            // A won dispute, and a report that only adds a payment's amount, change an order's money without a ledger record. A device
+            // sees them only with the order's next record.
             let is_unlogged = |(request, reply): (&Request, &Reply)| {
                 reply.result.is_ok()
-                    && matches!(Kind::of(&request.command), Kind::ReverseChargeback | Kind::DismissRefund)
+                    && match Kind::of(&request.command) {
+                        Kind::Pay | Kind::PayForHold => !reply.replayed && reply.seq.0 == 0,
+                        kind => kind == Kind::ReverseChargeback,
+                    }
             };
             if entry.requests.iter().zip(replies).any(is_unlogged) {
                 catch_up_and_check(std::mem::take(&mut devices), &state, &ledger, seed);

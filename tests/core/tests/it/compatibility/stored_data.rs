@@ -59,6 +59,7 @@ async fn data_directory(commit: &str) {
     check_model_version(&node, expected).await;
 
     raise_model_version(&fixture, &cluster).await;
+    let retried = under_version_10(retried);
     check_stored_retries(&node, expected).await;
     check_state(&node, &retried).await;
 
@@ -75,13 +76,28 @@ async fn retries_after_raise(commit: &str) {
     let fixture = Fixture::unpack(&fixture_dir(commit));
     let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
     raise_model_version(&fixture, &cluster).await;
-    check_state(&node, &fixture.expected).await;
+    check_state(&node, &under_version_10(fixture.expected.clone())).await;
     check_stored_retries(&node, &fixture.expected).await;
-    check_state(&node, &fixture.state_after_retries()).await;
+    check_state(&node, &under_version_10(fixture.state_after_retries())).await;
     for recorded in recorded_retries(&fixture.expected).filter(|it| is_dropped_refusal(it)) {
         check_retry(&node, recorded).await;
         assert_eq!(retry(&node, &recorded["request"]).await["replayed"], true);
     }
+}
+
+/// The recorded state as model version 10 shows it. The item `PRE` has one unit in stock, a cart of two and a later, paid order of two.
+/// That unit now goes to the order instead of the cart.
+fn under_version_10(mut state: Value) -> Value {
+    fn serve_paid_order(recorded: &mut Value) {
+        match recorded {
+            line if line["itemId"] == "PRE" && line["backordered"] == 2 => line["backordered"] = 1.into(),
+            Value::Object(fields) => fields.values_mut().for_each(serve_paid_order),
+            Value::Array(items) => items.iter_mut().for_each(serve_paid_order),
+            _ => {}
+        }
+    }
+    serve_paid_order(&mut state["contents"]);
+    state
 }
 
 fn recorded_retries(expected: &Value) -> impl Iterator<Item = &Value> {
