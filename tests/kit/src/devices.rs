@@ -42,7 +42,7 @@ pub const INCOMING: Request = Request("GET /transfers?toStoreId={store}&status=S
 const CATALOG: Request = Request("GET /catalog?limit=2000");
 // Light agents send these two through the same functions as real ones.
 const HEARTBEAT: Request = Request("POST /stores/{store}/heartbeat");
-const EVENTS: Request = Request("POST /batch?details=true&modelVersion=9");
+const EVENTS: Request = Request("POST /batch?details=true&modelVersion=10");
 
 /// Requests that are sent once at start-up, or by the SDK itself.
 const IGNORED_PATHS: [&str; 5] = ["/", "/whoami", "/cluster", "/livez", "/readyz"];

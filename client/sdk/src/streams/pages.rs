@@ -223,9 +223,19 @@ impl Client {
         store: Option<&StoreId>,
         item: Option<&ItemId>,
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
+        self.movements_with_details(after, store, item).map_ok(|details| details.record)
+    }
+
+    /// Like [`Self::movements`], with the row's sellable quantity after each movement.
+    pub fn movements_with_details(
+        &self,
+        after: u64,
+        store: Option<&StoreId>,
+        item: Option<&ItemId>,
+    ) -> impl Stream<Item = Result<RecordDetails, Error>> + Unpin + use<> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let item = item.map(|item| parameter("itemId", item.as_str())).unwrap_or_default();
-        self.pages::<MovementPage>(
+        self.pages::<RecordDetailsPage>(
             format!("{}?limit={PAGE_SIZE}{store}{item}", path(MovementRoute::List, &[])),
             "after",
             Some(after),

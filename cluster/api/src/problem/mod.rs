@@ -427,7 +427,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::RefundExceedsPayment { remaining } => {
                 let (units, currency) = (remaining.minor_units(), remaining.currency().to_string());
-                let detail = format!("at most {units} minor units of {currency} can still be refunded; check both the amount and its currency");
+                let detail = format!("at most {units} minor units of {currency} can still be refunded; check the amount and its currency. A refund that is due counts too: to record it as paid, use the order's /refund");
                 Self::new(Code::RefundExceedsPayment, detail)
                     .with("remainingMinor", units)
                     .with("currency", currency)

@@ -145,6 +145,7 @@ const RECORD: &[Column] = &[
     ("signalBasis", Text),
     ("editId", Text),
     ("storeIds", Json),
+    ("sellable", Number),
 ];
 
 /// The columns of one line of an open hold.
@@ -354,7 +355,7 @@ impl ExportOptions {
                 }
             }
             What::Movements => {
-                let mut records = client.movements(self.after, store.as_ref(), item.as_ref());
+                let mut records = client.movements_with_details(self.after, store.as_ref(), item.as_ref());
                 while let Some(record) = records.try_next().await? {
                     lines.put(&record)?;
                 }

@@ -39,7 +39,8 @@ async fn subscriptions_survive_a_restart_and_return_their_secrets_only_on_reques
     let (first, second) = (id("W"), id("W"));
     let body = |id: &str, store: &str, secret: String| json!({"subscriptionId": id, "storeId": store, "url": "https://shop.example/hook", "secret": secret});
     let created = http.post("/subscriptions", body(&first, "S1", secret("A"))).await.expect(201);
-    assert_eq!(created.body, json!({"subscriptionId": first}));
+    let warning = "there is no store S1, so this subscription stays silent until that store is created";
+    assert_eq!(created.body, json!({"subscriptionId": first, "warning": warning}));
     http.post("/subscriptions", body(&second, "S2", secret("A"))).await.expect(201);
     let again = http.post("/subscriptions", body(&first, "S1", secret("A"))).await.expect(200);
     assert_eq!(again.header("idempotency-replayed"), "true");
