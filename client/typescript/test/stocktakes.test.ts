@@ -26,8 +26,7 @@ test("tallies add up, are corrected, and are posted as one count per item", asyn
   ]);
   const corrected = await client.addTallies(stocktakeId, [{ tallyId: "shelf", itemId: "A", qty: 4, revision: 1 }]);
   assert.deepEqual([corrected.tallies, corrected.countedItems], [3, 2]);
-  const { version, ...read } = await client.getStocktake(stocktakeId);
-  assert.deepEqual([read, typeof version], [corrected, "number"]);
+  assert.deepEqual([await client.getStocktake(stocktakeId), typeof corrected.version], [corrected, "number"]);
   const unknown = [{ tallyId: "stray", code: randomUUID(), qty: 1 }];
   const refused = await failure(client.addTallies(stocktakeId, unknown), RefusedError);
   assert.deepEqual([refused.code, refused.problem.tallyId], ["invalid_tally", "stray"]);
