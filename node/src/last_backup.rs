@@ -98,8 +98,8 @@ fn parse(line: &str) -> Option<(String, u64)> {
     Some((cluster.to_owned(), seconds.parse().ok()?))
 }
 
-/// Replaces the file atomically. A power failure may leave the previous time, which only makes the backup look older.
-fn replace(path: &Path, line: &str) -> io::Result<()> {
+/// Replaces the file atomically. A power failure may leave the previous content, which only makes a backup or a report look older.
+pub fn replace(path: &Path, line: &str) -> io::Result<()> {
     let temporary = path.with_extension("new");
     let mut file = File::create(&temporary)?;
     file.write_all(line.as_bytes())?;

@@ -90,6 +90,7 @@ async fn run_until_stopped(config: Config) -> Outcome {
             .with_sync(config.sync_address)
             .with_ledger_summary(summary.clone())
             .with_last_backup(LastBackup::open(&config.replica.dir))
+            .with_services(crate::health::ServiceRegistry::open(&config.replica.dir))
             .with_load_limits(LoadLimits { connections, queued_commands: config.replica.max_queue })
             .with_tracer(tracer.clone());
     holdfast_task::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));

@@ -51,6 +51,7 @@ pub fn node() -> Document {
     cluster::model_version::describe(&mut document);
     describe_keys(&mut document);
     cluster::rotation::describe(&mut document);
+    cluster::services::describe(&mut document);
     cluster::routes::openapi::describe_enrolments(&mut document);
     describe_tickets(&mut document);
     ledger::routes::openapi::describe_ticket_check(&mut document);

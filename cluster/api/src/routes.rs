@@ -12,6 +12,7 @@ pub use crate::cluster::routes::{
     ArchiveRoute, ClusterRoute, DashboardRoute, DiagnosisRoute, DocumentRoute, EnrolmentRoute, HealthRoute,
     KeyRoute, OverviewRoute, SettingsRoute,
 };
+pub use crate::cluster::services::ServiceRoute;
 pub use crate::holds::routes::{BlockRoute, HoldRoute, RowHoldRoute};
 pub use crate::ledger::agreement::AgreementRoute;
 pub use crate::ledger::routes::{
@@ -68,6 +69,7 @@ pub const NODE: &[Access] = routes_of![
     ArchiveRoute,
     OverviewRoute,
     DiagnosisRoute,
+    ServiceRoute,
     ModelVersionRoute,
     KeyRoute,
     SecretRoute,

@@ -28,6 +28,7 @@ pub fn check(health: Health<'_>, status: &Status) -> Vec<HealthFinding> {
     findings.extend(clocks(health, status, &peers));
     findings.extend(clock_jump(health));
     findings.extend(elections(health));
+    findings.extend(even_voters(status));
     findings.extend(held_refunds(health));
     findings.extend(backup(health, cluster_id));
     findings.extend(model_version(health, &peers));
@@ -112,6 +113,17 @@ fn elections(health: Health<'_>) -> Option<HealthFinding> {
         raft_history::WINDOW.as_secs() / 60
     );
     (elections > MAX_ELECTIONS).then(|| HealthCheck::RepeatedElections.finding(SUBJECT, message))
+}
+
+/// Only the leader checks, because another node's membership may be out of date.
+fn even_voters(status: &Status) -> Option<HealthFinding> {
+    let voters = status.members.iter().filter(|member| member.voter).count();
+    let message = match voters {
+        2 => "The cluster has 2 voters, so it stops if either fails.".to_owned(),
+        _ => format!("The cluster has {voters} voters, and tolerates no more failures than with one fewer."),
+    };
+    (status.role == Role::Leader && voters.is_multiple_of(2))
+        .then(|| HealthCheck::EvenVoters.finding(SUBJECT, message))
 }
 
 fn held_refunds(health: Health<'_>) -> Option<HealthFinding> {

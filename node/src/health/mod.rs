@@ -2,10 +2,12 @@
 
 mod clock_jumps;
 mod cluster;
+mod due_refunds;
 mod fsync;
 mod node;
 mod orders;
 mod raft_history;
+mod services;
 mod stores;
 
 use std::path::PathBuf;
@@ -17,8 +19,10 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
 use self::clock_jumps::ClockJumps;
+use self::due_refunds::DueRefunds;
 use self::fsync::FsyncLatency;
 use self::raft_history::RaftHistory;
+pub use self::services::{ServiceRegistry, is_of_service};
 use crate::feed::Feed;
 use crate::last_backup::LastBackup;
 use crate::memory_limit::memory_limit_bytes;
@@ -40,6 +44,7 @@ pub struct Measurements {
     fsync: FsyncLatency,
     raft: Mutex<RaftHistory>,
     clock_jumps: Mutex<ClockJumps>,
+    due_refunds: Mutex<DueRefunds>,
     /// The longest healthy round trip between voters.
     max_round_trip: Mutex<Option<Duration>>,
 }
@@ -51,6 +56,7 @@ pub struct Health<'a> {
     pub feed: &'a Feed,
     pub storage: &'a Storage,
     pub last_backup: &'a LastBackup,
+    pub services: &'a ServiceRegistry,
     pub measurements: &'a Measurements,
 }
 
@@ -62,13 +68,30 @@ impl Health<'_> {
 
     /// Runs the checks. It reads no rows and calls no other member.
     pub fn report(self, has_quorum: bool) -> HealthReport {
+        self.run_checks(has_quorum, false)
+    }
+
+    /// Like [`Self::report`], right after the other members' records of the services have been merged into this node's.
+    pub fn report_after_merge(self, has_quorum: bool) -> HealthReport {
+        self.run_checks(has_quorum, true)
+    }
+
+    fn run_checks(self, has_quorum: bool, has_merged: bool) -> HealthReport {
         let status = self.replica.status();
         let mut findings = node::check(self, &status, has_quorum, memory_limit_bytes());
         findings.extend(cluster::check(self, &status));
+        let now = self.replica.utc_now();
+        let instances = self.services.instances(has_merged);
+        let own_backup = self.last_backup.unix_seconds(status.cluster_id.as_deref().unwrap_or_default());
+        let backup_ms = self.replica.share_last_backup(own_backup).saturating_mul(1000);
+        findings.extend(
+            self.replica
+                .read(|state| services::check(&instances, has_quorum.then_some(state), now, backup_ms)),
+        );
         // Another member's state may be out of date.
         if has_quorum && status.role == Role::Leader {
             findings.extend(self.replica.read(stores::check));
-            let now = self.replica.utc_now();
+            findings.extend(self.measurements.due_refunds.lock().check(Instant::now()));
             findings.extend(self.replica.read(|inventory| orders::check(inventory, now)));
         }
         HealthReport::of_node(status.me.id, status.epoch, findings)
@@ -97,6 +120,8 @@ impl Health<'_> {
             {
                 self.measurements.clock_jumps.lock().record(Instant::now(), self.replica.utc_now());
             }
+            let due = self.replica.read(due_refunds::first_orders);
+            self.measurements.due_refunds.lock().record(Instant::now(), due);
             let mut current = self.report(self.has_quorum()).findings;
             current.retain(|finding| LOGGED_AT_SOURCE.iter().all(|check| check.code() != finding.code));
             for finding @ HealthFinding { code, subject, message, remedy, .. } in only_in(&current, &known) {

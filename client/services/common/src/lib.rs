@@ -5,6 +5,7 @@
 mod callers;
 mod errors;
 pub mod events;
+pub mod health;
 mod id_token;
 pub mod letters;
 mod secrets;

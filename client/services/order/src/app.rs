@@ -7,6 +7,7 @@ use std::time::Duration;
 use holdfast_http::MemoryBudget;
 use holdfast_metrics::Histogram;
 use holdfast_sdk::{Client, Relay};
+use holdfast_service::health::key_rejection;
 use holdfast_trace::Tracer;
 use tokio::sync::Semaphore;
 
@@ -60,9 +61,22 @@ impl App {
         self.is_draining.load(Ordering::Acquire)
     }
 
-    /// Whether a linearizable read from the cluster succeeds.
-    pub async fn cluster_answers(&self) -> bool {
+    /// Tries a linearizable read from the cluster with the service's own key.
+    pub async fn probe_cluster(&self) -> Probe {
         let look = Relay::get("/config", READY_WITHIN.min(self.config.request_timeout));
-        self.client.relay(&look).await.is_ok_and(|answer| answer.status == 200)
+        match self.client.relay(&look).await {
+            Ok(answer) if answer.status == 200 => Probe::Served,
+            Ok(answer) => key_rejection(&answer).map_or(Probe::Unavailable, Probe::KeyRejected),
+            Err(_) => Probe::Unavailable,
+        }
     }
+}
+
+/// The result of [`App::probe_cluster`].
+#[derive(PartialEq, Eq)]
+pub enum Probe {
+    Served,
+    /// The cluster responds, but rejects the service's key for this reason.
+    KeyRejected(String),
+    Unavailable,
 }

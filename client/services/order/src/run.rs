@@ -5,10 +5,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::future::LocalBoxFuture;
+use holdfast_api::HealthCheck;
 use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, spawn_server};
 use holdfast_metrics::Histogram;
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
+use holdfast_service::health::report_health;
 use holdfast_service::{certificates, watch_api_key};
 use holdfast_trace::Tracer;
 use tokio::sync::{Semaphore, watch};
@@ -50,6 +52,17 @@ async fn run_until_stopped(config: Config) -> Outcome {
     };
     let (stop, mut stopped) = watch::channel(false);
     tracing::info!(http = %config.http, refunds = refunds.is_some(), "started");
+    let failing = app.refunds_failing.clone();
+    let reporting =
+        tokio::spawn(report_health(app.client.clone(), "order", config.http, stopped.clone(), move || {
+            let count = failing.load(Ordering::Relaxed);
+            (count > 0).then(|| {
+                (
+                    HealthCheck::RefundsFailing,
+                    format!("the last attempt failed for {count} of the due refunds"),
+                )
+            })
+        }));
     let limits =
         Limits { connections: connections_within_reach(config.max_connections), ..Limits::default() };
     let until_stopped = Box::pin(async move {
@@ -76,7 +89,7 @@ async fn run_until_stopped(config: Config) -> Outcome {
     refunding.abort();
     rerouting.abort();
     stop.send_replace(true);
-    if timeout(config.drain_timeout, serving).await.is_err() {
+    if timeout(config.drain_timeout, async { tokio::join!(serving, reporting) }).await.is_err() {
         tracing::warn!("the drain timeout expired with work still in flight");
     }
     app.tracer.flush(TRACE_FLUSH_TIMEOUT).await;

@@ -132,6 +132,23 @@ impl Delivered {
         inner.stores.values().flat_map(BTreeMap::values).filter(|standing| standing.disabled).count() as u64
     }
 
+    /// Says how many subscriptions are failing or disabled, if any, and names the store of one. It leaves out the errors, which may
+    /// contain a receiver's URL.
+    pub fn describe_failures(&self) -> Option<String> {
+        let inner = self.inner.lock();
+        let mut stores = inner.stores.iter().flat_map(|(store, of_store)| {
+            of_store
+                .values()
+                .filter(|standing| standing.failures > 0 || standing.disabled)
+                .map(move |_| store)
+        });
+        let first = stores.next()?;
+        Some(match stores.count() {
+            0 => format!("a webhook of store {first} is failing or disabled"),
+            others => format!("a webhook of store {first} and {others} more are failing or disabled"),
+        })
+    }
+
     /// The number of subscriptions whose last attempt failed.
     pub fn failing(&self) -> u64 {
         let inner = self.inner.lock();

@@ -5,9 +5,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::future::LocalBoxFuture;
+use holdfast_api::HealthCheck;
 use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, spawn_server};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
+use holdfast_service::health::report_health;
 use holdfast_service::{certificates, watch_api_key};
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
@@ -105,11 +107,20 @@ async fn run_until_stopped(config: Config) -> Outcome {
         )
     });
     let trying_again = tokio::spawn(requeued::run(app.clone(), stopped.clone()));
+    let delivered = app.delivered.clone();
+    let reporting =
+        tokio::spawn(report_health(app.client.clone(), "sync", config.http, stopped.clone(), move || {
+            delivered.describe_failures().map(|message| (HealthCheck::WebhooksFailing, message))
+        }));
     let reason = wait_for_shutdown(shutdown, following).await;
     tracing::info!("stopping: draining in-flight work");
     app.is_draining.store(true, Ordering::Release);
+    if reason.is_some() {
+        // A fatal error is not a shutdown on request, so the nodes must miss this instance.
+        reporting.abort();
+    }
     stop.send_replace(true);
-    let draining = async { tokio::join!(serving, pushing, trying_again) };
+    let draining = async { tokio::join!(serving, pushing, trying_again, reporting) };
     if timeout(config.drain_timeout, draining).await.is_err() {
         tracing::warn!("the drain timeout expired with work still in flight");
     }

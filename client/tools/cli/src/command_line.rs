@@ -105,7 +105,11 @@ pub enum Command {
     /// Check the health of the cluster, its nodes and its stores, and give a remedy for each finding
     ///
     /// Exits with 1 on a failure, and with 0 if there are only warnings. After a site failover, list both sites in --endpoints.
-    Doctor,
+    Doctor {
+        /// Instead of checking, forget a retired service instance, named as in its finding, such as sync/host-2:8083. Needs the admin role
+        #[arg(long, value_name = "KIND/NAME")]
+        forget: Option<String>,
+    },
     /// Show a live view of nodes, silent stores, expiring holds, refusals, webhooks, dead letters and movements
     ///
     /// Refreshes until interrupted. If standard output is not a terminal, prints once and exits.

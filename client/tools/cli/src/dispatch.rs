@@ -72,7 +72,7 @@ pub async fn run(cli: Cli, staff: Option<String>, out: &Output) -> CliResult {
 fn start<'a>(cli: Cli, client: &'a Client, options: Options, out: &'a Output) -> Task<'a> {
     match cli.command {
         Command::Status => Box::pin(status::status(client, out)),
-        Command::Doctor => Box::pin(doctor::doctor(client, out)),
+        Command::Doctor { forget } => Box::pin(doctor::doctor(client, forget, out)),
         Command::Top(command) => Box::pin(command.run(client, out)),
         Command::Sku(command) => Box::pin(command.run(client, out)),
         Command::Availability(command) => Box::pin(command.run(client, out)),

@@ -14,7 +14,7 @@ open_responses! {
         code: String,
         /// How serious the fault is.
         level: HealthLevel,
-        /// What has the fault, such as `cluster`, `node 2`, `link 1-2` or `store S1`.
+        /// What has the fault, such as `cluster`, `node 2`, `link 1-2`, `store S1` or `service sync/host:8083`.
         subject: String,
         /// What is wrong.
         message: String,

@@ -81,6 +81,9 @@ checks! {
     NodeStopped: "node_stopped", Failure,
         "A node has stopped by itself.",
         "Remove the cause, and restart the node.";
+    NodeRemoved: "node_removed", Warning,
+        "A node that was removed from the cluster is still running.",
+        "Stop the node, and take it out of DNS, load balancers and lists of endpoints. To use its host again, start a node with an empty directory and a new id.";
     PeerUnreachable: "peer_unreachable", Failure,
         "A member has not responded at its peer address for 3 seconds.",
         "Check that the member is running, then the firewall, DNS and the peer certificates on both hosts.";
@@ -168,6 +171,42 @@ checks! {
     OrdersNeverExpire: "orders_never_expire", Warning,
         "Of the 200 oldest unpaid orders, at least 10 are more than a day old and have neither a deadline nor a deposit.",
         "Cancel those that were abandoned; `holdfast order list --status placed --older-than 1d` lists the candidates. Place orders with `ttlSeconds`, or give them a deadline with the setting `defaultOrderTtlMs`.";
+    OrderServiceDown: "order_service_down", Failure,
+        "Every known instance of the order service is silent, so checkouts through it fail.",
+        "Start the order service; the end of its log says why it stopped. If it was retired, run `holdfast doctor --forget KIND/NAME` for each instance.";
+    BackupsStopped: "backups_stopped", Failure,
+        "Every backup scheduler is silent or failing, and no backup has completed for two of its intervals.",
+        "Start the scheduler, or remove the cause that its standard error names. If it was retired, run `holdfast doctor --forget KIND/NAME`.";
+    ServiceSilent: "service_silent", Warning,
+        "An instance of a service has missed two reports by 10 seconds, which is 20 seconds for the order and sync services.",
+        "Start it, or read its log and its `/readyz`. If it was retired, run `holdfast doctor --forget KIND/NAME`.";
+    ServiceKeyExpired: "service_key_expired", Warning,
+        "The secret that a service last reported with has expired, or its API key was revoked.",
+        "Put a current secret into the service's key file; `holdfast key rotate` makes one. If the service was retired, run `holdfast doctor --forget KIND/NAME`.";
+    ServiceKeyExpiring: "service_key_expiring", Warning,
+        "A service uses a replaced secret that expires within 7 days.",
+        "Put the key's newest secret into the service's key file. The service loads it without a restart.";
+    RefundsFailing: "refunds_failing", Warning,
+        "An order service cannot deliver refunds to `--refund-url`.",
+        "Fix the refund receiver; the order service's log has each reason. The service keeps retrying.";
+    RefundOverdue: "refund_overdue", Warning,
+        "An order has had a refund due for more than an hour, as far as a running node has seen.",
+        "`GET /orders?status=REFUND_DUE` lists the orders. Check the order service and its `--refund-url`, or pay each refund and record it.";
+    WebhooksFailing: "webhooks_failing", Warning,
+        "A sync service cannot deliver to a webhook, or a receiver has disabled its subscription with 410.",
+        "`GET /stores` on the sync service lists the stores and reasons. Fix the receiver, and enable or delete a disabled subscription.";
+    BackupFailing: "backup_failing", Warning,
+        "A backup scheduler's last attempt failed.",
+        "Remove the cause; the scheduler's standard error has it in full. The scheduler keeps retrying.";
+    BackupDamaged: "backup_damaged", Warning,
+        "A backup scheduler has found a file that is corrupt, archived or lost.",
+        "Check the destination's disk or lifecycle rules, and run `holdfast backup verify`. If the file was not repaired, start a schedule in a new destination.";
+    BackupUnchecked: "backup_unchecked", Warning,
+        "A backup file has not been read back in time.",
+        "Read the scheduler's standard error, and check that it may read the destination.";
+    EvenVoters: "even_voters", Warning,
+        "The number of voters is even, so the cluster tolerates no more failures than with one fewer.",
+        "Add a voter with `holdfast cluster add`, or finish the replacement that is in progress with `holdfast cluster remove`.";
 }
 
 impl HealthCheck {

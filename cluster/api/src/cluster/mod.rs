@@ -13,6 +13,7 @@ mod responses;
 mod retention;
 pub(crate) mod rotation;
 pub(crate) mod routes;
+pub(crate) mod services;
 mod topology;
 
 pub use archive::*;
@@ -27,4 +28,5 @@ pub use requests::*;
 pub use responses::*;
 pub use retention::*;
 pub use rotation::{KeyRotation, KeySecrets, ListedSecret, SecretExpiry};
+pub use services::{ServiceList, ServiceProblem, ServiceReceipt, ServiceRecord, ServiceReport};
 pub use topology::*;

@@ -79,4 +79,7 @@ pub struct Ready {
     /// The result of each check by name. Present only with `verbose`.
     #[schemars(skip_serializing_if = "Option::is_none")]
     pub checks: Option<BTreeMap<String, bool>>,
+    /// Why the cluster rejects a service's own API key. Present only while it does.
+    #[schemars(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
 }

@@ -179,7 +179,7 @@ impl Document {
             "name" => read.subschema_for::<Actor>(),
             "subscriptionId" => read.subschema_for::<SubscriptionId>(),
             "deadLetterId" | "letterId" => read.subschema_for::<DeadLetterId>(),
-            "file" | "sinkId" => read.subschema_for::<String>(),
+            "file" | "sinkId" | "kind" | "instance" => read.subschema_for::<String>(),
             _ => read.subschema_for::<u64>(),
         };
         json!({"name": name, "in": "path", "required": true, "schema": schema})

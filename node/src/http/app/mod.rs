@@ -24,7 +24,7 @@ use self::problems::Problems;
 use self::reference_cache::ReferenceCache;
 use crate::auth::Auth;
 use crate::feed::{Feed, FeedOptions};
-use crate::health::{Health, Measurements};
+use crate::health::{Health, Measurements, ServiceRegistry};
 use crate::http::forward::Forwarder;
 use crate::last_backup::LastBackup;
 use crate::report::LedgerSummary;
@@ -55,6 +55,7 @@ struct Inner {
     references: ReferenceCache,
     lists: ListCache,
     last_backup: LastBackup,
+    services: ServiceRegistry,
     lookups: LookupLimiter,
     dead_letter_shares: DeadLetterShares,
     storage: Storage,
@@ -104,6 +105,7 @@ impl App {
             references: ReferenceCache::default(),
             lists: ListCache::default(),
             last_backup: LastBackup::default(),
+            services: ServiceRegistry::default(),
             lookups: LookupLimiter::default(),
             dead_letter_shares: DeadLetterShares::default(),
             storage: Storage::default(),
@@ -131,6 +133,13 @@ impl App {
     #[must_use]
     pub(crate) fn with_last_backup(mut self, last_backup: LastBackup) -> Self {
         Arc::get_mut(&mut self.0).expect("nobody has another handle yet").last_backup = last_backup;
+        self
+    }
+
+    /// Sets the records of the services' reports. Panics if the `App` has already been cloned.
+    #[must_use]
+    pub(crate) fn with_services(mut self, services: ServiceRegistry) -> Self {
+        Arc::get_mut(&mut self.0).expect("nobody has another handle yet").services = services;
         self
     }
 
@@ -268,8 +277,8 @@ impl App {
     }
 
     pub(crate) fn health(&self) -> Health<'_> {
-        let Inner { replica, feed, storage, last_backup, measurements, .. } = &*self.0;
-        Health { replica, feed, storage, last_backup, measurements }
+        let Inner { replica, feed, storage, last_backup, services, measurements, .. } = &*self.0;
+        Health { replica, feed, storage, last_backup, services, measurements }
     }
 
     /// When a backup from this node was last completed.

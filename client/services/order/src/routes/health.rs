@@ -8,9 +8,10 @@ use holdfast_http::query::Params;
 use holdfast_http::response::{self, HandlerResult};
 use holdfast_http::{Routes, endpoint};
 use holdfast_metrics::CONTENT_TYPE;
+use holdfast_service::health::name_rejected_key;
 use serde_json::json;
 
-use crate::app::App;
+use crate::app::{App, Probe};
 use crate::metrics::{self, Gauges};
 use crate::relay::{in_flight_requests, refunds_failing};
 
@@ -27,23 +28,24 @@ async fn live() -> Response {
     response::json(200, &json!({"live": true}))
 }
 
-/// The service is ready if the cluster responds and shutdown has not begun.
+/// The service is ready if the cluster responds, accepts its key, and shutdown has not begun.
 async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     let is_verbose = Params::of(&uri, &["verbose"])?.flag("verbose")?;
-    let (answers, stays) = (app.cluster_answers().await, !app.is_draining());
-    let is_ready = answers && stays;
-    let status = if is_ready { 200 } else { 503 };
+    let (probe, stays) = (app.probe_cluster().await, !app.is_draining());
+    let is_ready = probe == Probe::Served && stays;
+    let mut body = json!({"ready": is_ready});
     if is_verbose {
-        let checks = json!({"clusterAnswers": answers, "notStopping": stays});
-        Ok(response::json(status, &json!({"ready": is_ready, "checks": checks})))
-    } else {
-        Ok(response::json(status, &json!({"ready": is_ready})))
+        body["checks"] = json!({"clusterAnswers": probe != Probe::Unavailable, "notStopping": stays});
     }
+    if let Probe::KeyRejected(reason) = probe {
+        name_rejected_key(&mut body, reason);
+    }
+    Ok(response::json(if is_ready { 200 } else { 503 }, &body))
 }
 
 async fn serve_metrics(State(app): State<App>) -> Response {
     let gauges = Gauges {
-        ready: !app.is_draining() && app.cluster_answers().await,
+        ready: !app.is_draining() && app.probe_cluster().await == Probe::Served,
         requests: in_flight_requests(&app),
         refunds_failing: refunds_failing(&app),
     };

@@ -10,7 +10,8 @@ use holdfast_http::query::Params;
 use holdfast_http::response::{self, HandlerResult};
 use holdfast_http::{Routes, endpoint};
 use holdfast_metrics::CONTENT_TYPE;
-use serde_json::json;
+use holdfast_service::health::{check_key, name_rejected_key};
+use serde_json::{Value, json};
 
 use super::stores::delivery_lag;
 use crate::app::App;
@@ -34,11 +35,18 @@ async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     let is_verbose = Params::of(&uri, &["verbose"])?.flag("verbose")?;
     let is_ready = app.is_ready();
     let status = if is_ready { 200 } else { 503 };
-    if !is_verbose {
-        return Ok(response::json(status, &json!({"ready": is_ready})));
+    let mut body = if is_verbose { verbose_readiness(&app, is_ready) } else { json!({"ready": is_ready}) };
+    if !app.is_near()
+        && let Some(reason) = check_key(&app.client).await
+    {
+        name_rejected_key(&mut body, reason);
     }
+    Ok(response::json(status, &body))
+}
+
+fn verbose_readiness(app: &App, is_ready: bool) -> Value {
     let view = app.views.current();
-    let body = json!({
+    json!({
         "ready": is_ready,
         "checks": {
             "hasView": view.is_some(),
@@ -48,8 +56,7 @@ async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
         "seq": view.as_ref().map(|view| view.seq()),
         "lagMs": view.is_some().then(|| app.progress.lag_ms()),
         "maxLagMs": app.config.ready_lag_ms,
-    });
-    Ok(response::json(status, &body))
+    })
 }
 
 async fn serve_metrics(State(app): State<App>) -> Response {

@@ -18,15 +18,19 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(4);
 /// The time limit for a node's metrics, so that a slow node does not hold up the report.
 const METRICS_TIMEOUT: Duration = Duration::from_secs(1);
 
-pub async fn doctor(client: &Client, out: &Output) -> CliResult {
+pub async fn doctor(client: &Client, retired: Option<String>, out: &Output) -> CliResult {
     let nodes = fetch_statuses(client).await;
     check_access(client, &nodes)?;
+    if let Some(service) = retired {
+        return forget(client, &nodes, &service, out).await;
+    }
     let Diagnosis { mut report, refusal, .. } = diagnose(client, &nodes).await;
     if let Some(refusal) = refusal.filter(|_| report.nodes.is_empty()) {
         return Err(refusal.into());
     }
     let missing = Vec::from_iter(nodes.iter().filter_map(|node| missing_report(&report, &nodes, node)));
     report.add(missing);
+    report.add(super::members::removed_endpoints(client, &nodes).await);
     if out.is_json() {
         out.json(&report)?;
     }
@@ -47,6 +51,39 @@ pub async fn doctor(client: &Client, out: &Output) -> CliResult {
             counted(warnings, "warning")
         ))),
     }
+}
+
+/// One node that forgets the instance is enough, because the others learn of it whenever they run the checks together.
+async fn forget(client: &Client, nodes: &[NodeResponse<Status>], service: &str, out: &Output) -> CliResult {
+    let Some((kind, name)) =
+        service.split_once('/').filter(|(kind, name)| !kind.is_empty() && !name.is_empty())
+    else {
+        return Err(Failure::Usage(format!(
+            "--forget takes KIND/NAME, such as sync/host-2:8083, not {service}"
+        )));
+    };
+    let request = async |(endpoint, _): &NodeResponse<Status>| {
+        let timed_out =
+            |_| Error::Unavailable { detail: format!("{endpoint}: the request timed out"), problem: None };
+        timeout(REPORT_TIMEOUT, client.forget_service(endpoint, kind, name)).await.map_err(timed_out)?
+    };
+    let mut results = join_all(nodes.iter().map(request)).await;
+    // The most telling result comes first.
+    results.sort_by_key(|result| match result {
+        Ok(true) => 0,
+        Ok(false) => 1,
+        Err(Error::Refused(_)) => 2,
+        Err(_) => 3,
+    });
+    if !results.into_iter().next().unwrap_or(Ok(false))? {
+        return Err(Failure::Usage(format!(
+            "no node knows the service {service}; `holdfast doctor` prints the names"
+        )));
+    }
+    if out.is_json() {
+        out.json(&serde_json::json!({"forgotten": service}))?;
+    }
+    out.line(&format!("Forgot {service}. If it reports again, it is checked again."))
 }
 
 fn counted(count: usize, noun: &str) -> String {

@@ -10,6 +10,7 @@ mod member_address;
 mod metrics;
 mod model_version;
 mod nodes;
+mod services;
 mod settings;
 
 use holdfast_http::Routes;
@@ -23,5 +24,6 @@ pub fn routes() -> Routes<App> {
         .merge(model_version::routes())
         .merge(nodes::routes())
         .merge(diagnosis::routes())
+        .merge(services::routes())
         .merge(health::routes())
 }

@@ -1,7 +1,8 @@
 //! `holdfast doctor`, `holdfast status`, the metrics and the log report the same faults. The chaos tests cover disks and clocks.
 
 use holdfast_kit::compat::current_bin;
-use holdfast_kit::{Cli, Cluster, eventually};
+use holdfast_kit::scenario::requests::{create, line, paid_order};
+use holdfast_kit::{Cli, Cluster, Http, OrderService, Receiver, Refunder, Sync, eventually};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -96,4 +97,112 @@ async fn doctor_names_a_store_in_trouble_a_second_epoch_and_a_node_that_is_down(
         doctor(&cli).await,
         (1, vec![format!("node_unreachable node {}", cluster.nodes[0].http_address)])
     );
+}
+
+/// Waits for the findings, and shows them as an operator sees them.
+async fn show_findings(cli: &Cli, exit_code: i32, expected: &[&str]) {
+    await_findings(cli, exit_code, expected).await;
+    println!("{}", String::from_utf8_lossy(&cli.command(&["doctor"]).output().await.unwrap().stdout));
+}
+
+/// Creates an API key, and returns the path of a file with its secret.
+async fn key_file(admin: &Http, dir: &TempDir, name: &str, role: &str) -> String {
+    let created = admin.post("/keys", json!({"name": name, "roles": [role]})).await.expect(201);
+    let path = dir.path().join(name);
+    std::fs::write(&path, created.body["secret"].as_str().unwrap()).unwrap();
+    path.to_str().unwrap().to_owned()
+}
+
+#[tokio::test]
+async fn doctor_names_failing_and_dead_services_and_their_keys_until_they_are_forgotten() {
+    let mut cluster = Cluster::start_with_auth(3, &[]).await;
+    let (admin, dir) = (cluster.leader_http().await, TempDir::new().unwrap());
+    let cli = Cli::new(&current_bin(), &cluster, dir.path());
+    let refunder = Refunder::start(500).await;
+    let order_key = key_file(&admin, &dir, "order", "sell").await;
+    let sync_key = key_file(&admin, &dir, "sync", "admin").await;
+    let order =
+        OrderService::start(&cluster, &["--api-key-file", &order_key, "--refund-url", &refunder.url]).await;
+    let sync = Sync::start(&cluster, &["--api-key-file", &sync_key, "--ready-lag-ms", "1000"]).await;
+    let mut crashed =
+        Sync::start(&cluster, &["--api-key-file", &key_file(&admin, &dir, "other", "admin").await]).await;
+    let [of_order, of_sync, of_crashed] =
+        [("order", &order.address), ("sync", &sync.address), ("sync", &crashed.address)]
+            .map(|(kind, address)| format!("{kind}/{address}"));
+    let about = |code: &str, service: &str| format!("{code} service {service}");
+    cli.text(&["backup", "full"]).await;
+    for node in (0..3).map(|index| cluster.http(index)) {
+        let count =
+            || async { node.get("/cluster/services").await.body["services"].as_array().unwrap().len() };
+        eventually("every service has reported", || async { (count().await == 3).then_some(()) }).await;
+    }
+    show_findings(&cli, 0, &[]).await;
+    crashed.kill().await;
+
+    let mut receiver = Receiver::start().await;
+    receiver.stop().await;
+    create(&admin, "S1", "A", 5).await;
+    let webhook = json!({"storeId": "S1", "url": receiver.url(), "secret": Receiver::secret()});
+    admin.post("/subscriptions", webhook).await.expect(201);
+    let paid = paid_order(&admin, json!({"lines": [line("S1", "A", 1)]})).await;
+    let second_payment = json!({"paymentId": "second", "outcome": "SUCCEEDED"});
+    admin.post(&format!("{paid}/payment"), second_payment).await.expect(200);
+    admin.post("/keys/order/rotate", json!({})).await.expect(200);
+    let (silent, expiring) = (about("service_silent", &of_crashed), about("service_key_expiring", &of_order));
+    let (refunds, webhooks) = (about("refunds_failing", &of_order), about("webhooks_failing", &of_sync));
+    show_findings(&cli, 0, &[&silent, &expiring, &refunds, &webhooks]).await;
+
+    admin.post("/keys/order/expire", json!({})).await.expect(200);
+    cli.text(&["key", "revoke", "sync"]).await;
+    for service in [order.http(), sync.http()] {
+        let reason = eventually("the service names its key", || async {
+            service.get("/readyz").await.body["reason"].as_str().map(str::to_owned)
+        });
+        assert!(reason.await.starts_with("the cluster rejects this service's API key"));
+    }
+    let checks = order.http().get("/readyz?verbose").await.expect(503).body["checks"].clone();
+    assert_eq!(checks, json!({"clusterAnswers": true, "keyAccepted": false, "notStopping": true}));
+    let expired = [&of_order, &of_sync].map(|service| about("service_key_expired", service));
+    show_findings(&cli, 1, &["order_service_down service order", &silent, &expired[0], &expired[1]]).await;
+
+    let down = cluster.follower().await;
+    cluster.nodes[down].kill().await;
+    for service in [&of_order, &of_sync, &of_crashed] {
+        cli.text(&["doctor", "--forget", service]).await;
+    }
+    for slip in ["sync", "sync/unknown"] {
+        let output = cli.command(&["doctor", "--forget", slip]).output().await.unwrap();
+        assert!(
+            !output.status.success() && String::from_utf8_lossy(&output.stderr).contains(slip),
+            "{output:?}"
+        );
+    }
+    cluster.start_node(down);
+    await_findings(&cli, 0, &[]).await;
+}
+
+#[tokio::test]
+async fn doctor_names_two_voters_and_the_problems_of_a_backup_scheduler() {
+    let mut cluster = Cluster::start(2).await;
+    let (node, dir) = (cluster.leader_http().await, TempDir::new().unwrap());
+    let cli = Cli::new(&current_bin(), &cluster, dir.path());
+    let problems =
+        ["backup_failing", "backup_damaged"].map(|code| json!({"code": code, "message": "a test"}));
+    let report = json!({"kind": "backup", "name": "/var/b", "intervalMs": 900_000, "problems": problems});
+    node.post("/cluster/services", report).await.expect(200);
+    let warnings = [
+        "backup_failing service backup//var/b",
+        "backup_damaged service backup//var/b",
+        "even_voters cluster",
+    ];
+    show_findings(
+        &cli,
+        1,
+        &[&["backups_stopped service backup", "backup_overdue cluster"], &warnings[..]].concat(),
+    )
+    .await;
+    cli.text(&["backup", "full"]).await;
+    await_findings(&cli, 0, &warnings).await;
+    cli.text(&["doctor", "--forget", "backup//var/b"]).await;
+    await_findings(&cli, 0, &["even_voters cluster"]).await;
 }

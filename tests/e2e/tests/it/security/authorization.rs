@@ -86,6 +86,7 @@ pub fn path_of(access: &Access, store_index: usize) -> String {
         .replace("{groupId}", GROUP[store_index])
         .replace("{runId}", "RUN-01981c50-0000-7000-8000-000000000001")
         .replace("{name}", "nobody")
+        .replace("{kind}/{instance}", "sync/nothing")
         .replace("{sinkId}", "nothing")
         .replace("{id}", "99")
         .replace("{seq}", RECEIPT_SEQ[store_index])
