@@ -175,10 +175,10 @@ checks! {
         "Every known instance of the order service is silent, so checkouts through it fail.",
         "Start the order service; the end of its log says why it stopped. If it was retired, run `holdfast doctor --forget KIND/NAME` for each instance.";
     BackupsStopped: "backups_stopped", Failure,
-        "Every backup scheduler is silent or failing, and no backup has completed for two of its intervals.",
+        "Every backup scheduler is silent, or is failing while no backup has completed for 2 hours.",
         "Start the scheduler, or remove the cause that its standard error names. If it was retired, run `holdfast doctor --forget KIND/NAME`.";
     ServiceSilent: "service_silent", Warning,
-        "An instance of a service has missed two reports by 10 seconds, which is 20 seconds for the order and sync services.",
+        "An order or sync service has not reported for 20 seconds, or a backup scheduler for 130.",
         "Start it, or read its log and its `/readyz`. If it was retired, run `holdfast doctor --forget KIND/NAME`.";
     ServiceKeyExpired: "service_key_expired", Warning,
         "The secret that a service last reported with has expired, or its API key was revoked.",

@@ -16,6 +16,9 @@ const SUBJECT_PREFIX: &str = "service ";
 /// A secret that outlives this is left alone, because its overlap was chosen to be long.
 const KEY_WARNING_MS: i64 = 7 * 86_400_000;
 
+/// Until the last backup is this old, a failing scheduler may just be retrying. The same as the alert `HoldfastBackupStale`.
+const MAX_FAILING_BACKUP_AGE_MS: u64 = 2 * 3_600_000;
+
 /// The checks whose findings come from the services themselves.
 const REPORTED: [HealthCheck; 5] = [
     HealthCheck::RefundsFailing,
@@ -63,7 +66,8 @@ pub(super) fn check(
     let backup_age_ms = now.0.unsigned_abs().saturating_sub(last_backup_ms);
     let has_stopped = |Instance { record, is_silent }: &Instance| {
         let is_failing = record.problems.iter().any(|it| it.code == HealthCheck::BackupFailing.code());
-        (*is_silent || is_failing) && backup_age_ms > silence_limit_ms(record)
+        (*is_silent && backup_age_ms > silence_limit_ms(record))
+            || (is_failing && backup_age_ms > MAX_FAILING_BACKUP_AGE_MS)
     };
     if are_all(instances, "backup", has_stopped) {
         let message = match last_backup_ms {
@@ -144,13 +148,16 @@ mod tests {
     }
 
     #[test]
-    fn backups_have_stopped_once_no_scheduler_has_completed_one_for_two_intervals() {
+    fn backups_have_stopped_once_every_scheduler_is_dead_or_has_failed_for_two_hours() {
         let failing = || instance("backup", false, &[HealthCheck::BackupFailing]);
-        assert_eq!(found(&[failing()], 130_000), ["warning backup_failing"]);
-        assert_eq!(found(&[failing()], 130_001), ["warning backup_failing", "failure backups_stopped"]);
-        assert_eq!(found(&[failing(), instance("backup", false, &[])], 130_001), ["warning backup_failing"]);
+        assert_eq!(found(&[failing()], 7_200_000), ["warning backup_failing"]);
+        assert_eq!(found(&[failing()], 7_200_001), ["warning backup_failing", "failure backups_stopped"]);
         assert_eq!(
-            found(&[instance("backup", true, &[HealthCheck::BackupDamaged])], NOW_MS),
+            found(&[failing(), instance("backup", false, &[])], 7_200_001),
+            ["warning backup_failing"]
+        );
+        assert_eq!(
+            found(&[instance("backup", true, &[HealthCheck::BackupDamaged])], 130_001),
             ["warning service_silent", "warning backup_damaged", "failure backups_stopped"]
         );
     }
