@@ -60,7 +60,9 @@ pub fn of_admin_error(error: &AdminError) -> Problem {
             Problem::new(ErrorCode::NoLeader, "leadership is changing").with("leader", leader.http.as_str())
         }
         AdminError::NoLeader => Problem::new(ErrorCode::NoLeader, error.to_string()),
-        AdminError::Invalid(_) => Problem::new(ErrorCode::InvalidMembership, error.to_string()),
+        AdminError::Invalid(_) | AdminError::NoMajority(_) => {
+            Problem::new(ErrorCode::InvalidMembership, error.to_string())
+        }
         AdminError::ModelVersion(_) => Problem::new(ErrorCode::ModelVersion, error.to_string()),
         AdminError::InProgress => Problem::new(ErrorCode::MembershipBusy, error.to_string()),
         AdminError::LedgerNeeded(_) => Problem::new(ErrorCode::LedgerRebuilding, error.to_string()),

@@ -10,8 +10,8 @@ use crate::host::file_disk::FileDisk;
 use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
 use crate::host::{ProductionHost, on_one_thread, wall_clock};
 use crate::membership::discovery::automatic_id;
-use crate::membership::fencing;
 use crate::membership::force_new_cluster::ReplayOptions;
+use crate::membership::{fencing, removal};
 use crate::replica::Replica;
 use crate::start::Parts;
 use crate::storage::archive::LsmIndex;
@@ -82,6 +82,7 @@ impl Replica<ProductionHost> {
             drop(lock);
         });
         fencing::spawn(&replica.0);
+        crate::host::detach::<ProductionHost>(removal::watch(replica.0.clone()));
         fencing::check_not_replaced(&replica.0).await.map_err(StartError)?;
         Ok(replica)
     }

@@ -57,6 +57,7 @@ impl<H: Host> Replica<H> {
         requests: &mut Vec<Request>,
         timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
+        self.check_member().map_err(SubmitError::Stopped)?;
         self.0.submit(requests, timeout).await
     }
 
@@ -66,7 +67,16 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// Fails if this member has stopped, or cannot obtain and reach a read index within `timeout`.
     pub async fn read_barrier(&self, timeout: Duration) -> Result<(), ReadError> {
+        self.check_member().map_err(ReadError::Stopped)?;
         self.0.read_barrier(timeout).await
+    }
+
+    /// Checks that this member is not known to have been removed from the cluster.
+    ///
+    /// # Errors
+    /// Returns the reason why it serves no requests.
+    pub fn check_member(&self) -> Result<(), String> {
+        self.0.service.removal().reason().map_or(Ok(()), |reason| Err(reason.to_owned()))
     }
 
     /// Runs `look` on the locally applied state, which may be stale unless `read_barrier` was called first.
@@ -238,6 +248,7 @@ impl<H: Host> Replica<H> {
             members: members.collect(),
             queued: self.0.queue.len(),
             stopped: self.0.stop.reason().map(str::to_owned),
+            is_removed: self.check_member().is_err(),
         }
     }
 

@@ -12,6 +12,8 @@ use parking_lot::Mutex;
 
 use crate::host::disk::Disk;
 use crate::host::{Host, Random, WallClock, detach};
+use crate::membership::guard::Guard;
+use crate::membership::removal::Removal;
 use crate::membership::{bootstrap, handover};
 use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
@@ -123,6 +125,8 @@ impl<H: Host> Replica<H> {
         let reads = Arc::new(ReadRounds::new(options.read_lease, peers.clone()));
         let service = Service::new(peer_service::Inner {
             raft: raft.clone(),
+            guard: Guard::new(raft.clone(), peers.clone()),
+            removal: Removal::default(),
             me,
             identity: identity.clone(),
             founders: options.cluster.clone(),

@@ -4,9 +4,10 @@
 use std::time::Duration;
 
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_replica::Host;
+use holdfast_replica::{Host, ReadError};
 
 use super::hub::Feed;
+use crate::errors::of_read_error;
 
 /// The pause between two successful checks.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
@@ -37,6 +38,7 @@ impl<H: Host> Feed<H> {
 
     /// Refuses a new subscriber while this node has no contact with a quorum.
     pub(super) async fn check_quorum(&self) -> Result<(), Problem> {
+        self.replica().check_member().map_err(|reason| of_read_error(&ReadError::Stopped(reason)))?;
         if self.is_isolated() {
             self.replica().read_barrier(RECHECK_TIMEOUT).await.map_err(|_| isolated())?;
             self.set_isolated(false);

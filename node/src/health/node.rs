@@ -48,6 +48,12 @@ fn membership(status: &Status, has_quorum: bool) -> Option<Fault> {
     if let Some(reason) = &status.stopped {
         return Some((HealthCheck::NodeStopped, format!("has stopped: {reason}")));
     }
+    if status.is_removed {
+        return Some((
+            HealthCheck::NodeRemoved,
+            "was removed from the cluster, and is still running".to_owned(),
+        ));
+    }
     let predicate = match status.role {
         _ if has_quorum => return None,
         Role::Waiting => "has no quorum, because it is still waiting to bootstrap or join a cluster",

@@ -114,6 +114,10 @@ pub enum Fault {
     MemberReplaced,
     /// The set of voters changed during a network partition.
     MembershipUnderPartition,
+    /// An operator tried to remove a member without which there would be no quorum.
+    WrongMemberRemoved,
+    /// An operator tried to promote a silent learner with which there would be no quorum.
+    WrongMemberPromoted,
     /// A partitioned leader received a linearizable read after its successor had committed a write.
     DeposedLeaderRead,
     /// A leader handed over to another member.
@@ -134,7 +138,7 @@ pub enum Fault {
 
 impl Fault {
     /// Every kind of fault.
-    pub const ALL: [Self; 60] = [
+    pub const ALL: [Self; 62] = [
         Self::MessageLost,
         Self::MessageReplayed,
         Self::MessageReordered,
@@ -187,6 +191,8 @@ impl Fault {
         Self::ClockDrifts,
         Self::MemberReplaced,
         Self::MembershipUnderPartition,
+        Self::WrongMemberRemoved,
+        Self::WrongMemberPromoted,
         Self::DeposedLeaderRead,
         Self::LeadershipTransferred,
         Self::SnapshotCutOff,

@@ -17,6 +17,7 @@ mod oracle;
 mod retention;
 mod run;
 mod scheduler;
+mod slips;
 mod storage;
 mod workloads;
 mod world;

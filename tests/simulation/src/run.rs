@@ -1,5 +1,5 @@
 //! Runs one seed: a phase of fault injection, after which the healed cluster must converge and accept writes within a time limit.
-//! It ends with a failover. The lasting `conditions` hold throughout.
+//! It ends with a failover and an operator's slips. The lasting `conditions` hold throughout.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -21,6 +21,7 @@ use crate::oracle::Oracle;
 use crate::retention;
 use crate::scheduler::executor;
 use crate::scheduler::process::sim_nanos;
+use crate::slips;
 use crate::workloads::storefront;
 use crate::workloads::workload::Workload;
 use crate::world::{Finding, World};
@@ -134,7 +135,7 @@ async fn simulate(seed: u64, world: World) -> Duration {
         for store in [None, Some("S1"), Some("S3")] {
             drop(executor::spawn(consumer::run(context.clone(), store)));
         }
-        let mut nemesis = Nemesis::new(world.clone(), cluster, net, oracle);
+        let mut nemesis = Nemesis::new(world.clone(), cluster, net.clone(), oracle);
         let fault_phase_nanos = world.draw(|rng| rng.u64(8..30)) * 1_000_000_000;
         let until = sim_nanos() + fault_phase_nanos;
         nemesis.run(until).await;
@@ -151,6 +152,9 @@ async fn simulate(seed: u64, world: World) -> Duration {
         }
         if world.finding().is_none() {
             liveness::check_failover(&context).await;
+        }
+        if world.finding().is_none() {
+            slips::check_slips(&context, &net).await;
         }
     }
     context.cluster.shut_down();

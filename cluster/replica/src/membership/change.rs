@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use holdfast_model::{Command, Inventory, MODEL_VERSION, Request};
 use openraft::async_runtime::watch::WatchReceiver as _;
-use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
-use openraft::{AsyncRuntime, ChangeMembers, Instant as _};
+use openraft::{AsyncRuntime, Instant as _};
 
+use super::guard::Change;
 use super::versions::supported_versions;
 use crate::host::{Host, Moment};
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::transport::PROBE_TIMEOUT;
-use crate::transport::message::{PeerResponse, Refused};
-use crate::types::{AdminError, Impediment, Member, NodeId, Peer, SubmitError, Types};
+use crate::transport::message::PeerResponse;
+use crate::types::{AdminError, Impediment, Member, NodeId, Peer, SubmitError};
 
 /// How often to check whether a membership or leadership change has taken effect.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -54,8 +54,8 @@ pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Re
         match node.service.admit(peer.clone(), voter).await {
             Ok(PeerResponse::Admitted) if !voter || is_voter(node, id) => return Ok(()),
             Ok(PeerResponse::NotLeader(_)) => return Err(not_leading(node)),
-            Ok(_) | Err(Refused::Stopped) => {}
-            Err(refused) => return Err(AdminError::Invalid(refused.to_string())),
+            Ok(_) | Err(AdminError::InProgress) => {}
+            Err(error) => return Err(redirect(node, error)),
         }
         H::Runtime::sleep(POLL_INTERVAL).await;
     }
@@ -70,7 +70,7 @@ pub async fn promote<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), Admi
     if is_voter(node, id) {
         return Ok(());
     }
-    change(node, ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await
+    change(node, Change::Promote(id)).await
 }
 
 /// Removes a voter or a learner from the cluster.
@@ -79,21 +79,16 @@ pub async fn remove<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), Admin
     if node.peers.peer(id).is_none() {
         return Err(AdminError::Invalid(format!("there is no member {id}")));
     }
+    // Checked here too, so that a refusal is quick and does not move the leadership.
+    node.service.guard().check(&Change::Remove(id)).await.map_err(|error| redirect(node, error))?;
     check_ledgers(node, id).await?;
-    if is_voter(node, id) {
-        let voters = node.state.look(|at| at.membership.voters.iter().flatten().count());
-        if voters == 1 {
-            return Err(AdminError::Invalid("the last voter cannot be removed".to_owned()));
-        }
-        // The leader transfers leadership before it is removed, so that the cluster is not left without one. The caller retries
-        // on the new leader.
-        if node.peers.me().member.id == id {
-            transfer_despite(node, None, Some(Impediment::ShuttingDown)).await?;
-            return Err(not_leading(node));
-        }
-        return change(node, ChangeMembers::RemoveVoters(BTreeSet::from([id]))).await;
+    // The leader transfers leadership before it is removed, so that the cluster is not left without one. The caller retries on the
+    // new leader.
+    if node.peers.me().member.id == id {
+        transfer_despite(node, None, Some(Impediment::ShuttingDown)).await?;
+        return Err(not_leading(node));
     }
-    change(node, ChangeMembers::RemoveNodes(BTreeSet::from([id]))).await
+    change(node, Change::Remove(id)).await
 }
 
 /// Checks that the member `leaving` can be removed without losing ledger or archive records. Fails if another member is missing
@@ -289,29 +284,25 @@ pub(super) fn is_voter<H: Host>(node: &RaftNode<H>, id: NodeId) -> bool {
     node.state.look(|at| at.membership.voters.iter().any(|set| set.contains(&id)))
 }
 
-async fn change<H: Host>(node: &RaftNode<H>, change: ChangeMembers<NodeId, Peer>) -> Result<(), AdminError> {
+async fn change<H: Host>(node: &RaftNode<H>, change: Change) -> Result<(), AdminError> {
     if !node.service.has_committed_in_term().await {
         return Err(not_leading(node));
     }
-    match node.raft.change_membership(change, false).await {
-        Ok(_) => Ok(()),
-        Err(RaftError::Fatal(error)) => Err(AdminError::Stopped(error.to_string())),
-        Err(RaftError::APIError(error)) => Err(write_error(node, error)),
-    }
+    node.service.guard().apply(change).await.map_err(|error| redirect(node, error))
 }
 
-fn write_error<H: Host>(node: &RaftNode<H>, error: ClientWriteError<Types<H>>) -> AdminError {
-    match error {
-        ClientWriteError::ForwardToLeader(_) => not_leading(node),
-        ClientWriteError::LogEntryDiscarded(_) => AdminError::OutcomeUnknown,
-        ClientWriteError::ChangeMembershipError(ChangeMembershipError::InProgress(_)) => {
-            AdminError::InProgress
-        }
-        error => AdminError::Invalid(error.to_string()),
+/// Sends the caller to the new leader if this member lost the leadership before it changed anything.
+fn redirect<H: Host>(node: &RaftNode<H>, error: AdminError) -> AdminError {
+    match (error, not_leading(node)) {
+        (AdminError::NoLeader | AdminError::NoMajority(_), new @ AdminError::NotLeader { .. }) => new,
+        (error, _) => error,
     }
 }
 
 fn check_leading<H: Host>(node: &RaftNode<H>) -> Result<(), AdminError> {
+    if let Some(reason) = node.service.removal().reason() {
+        return Err(AdminError::Stopped(reason.to_owned()));
+    }
     if node.raft.is_leader() { Ok(()) } else { Err(not_leading(node)) }
 }
 

@@ -6,5 +6,7 @@ mod discarded_entries;
 pub mod discovery;
 pub mod fencing;
 pub mod force_new_cluster;
+pub mod guard;
 pub mod handover;
+pub mod removal;
 pub mod versions;

@@ -1,7 +1,6 @@
 //! The server side of peer RPCs, behind `Replica::handle_peer_message`. It validates the sender's identity, then passes the request to
 //! openraft or serves it from local state.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -10,11 +9,13 @@ use bytes::Bytes;
 use holdfast_model::{MODEL_VERSION, Seq, codec};
 use openraft::alias::{EntryOf, InstantOf};
 use openraft::raft::{AppendEntriesRequest, AppendError, TransferLeaderRequest, VoteRequest, VoteResponse};
-use openraft::{ChangeMembers, EntryPayload, Instant, Raft};
+use openraft::{EntryPayload, Instant, Raft};
 use parking_lot::Mutex;
 
 use crate::host::Host;
 use crate::host::disk::Disk;
+use crate::membership::guard::{Change, Guard};
+use crate::membership::removal::Removal;
 use crate::raft::cluster_clock::Clock;
 use crate::raft::peer_monitor::PeerMonitor;
 use crate::raft::read_index::ReadRounds;
@@ -27,7 +28,7 @@ use crate::transport::message::{
     ProbeResponse, Refused, VoteRequestRecord,
 };
 use crate::types::{
-    Blob, LogIdRecord, Member, NodeId, PayloadRecord, Peer, Proposal, Stop, Types, VoteRecord,
+    AdminError, Blob, LogIdRecord, Member, NodeId, PayloadRecord, Peer, Proposal, Stop, Types, VoteRecord,
 };
 
 /// The size limit for the ledger blocks in one response.
@@ -48,6 +49,8 @@ impl<H: Host> Clone for Service<H> {
 /// The state that all clones of the peer RPC service share.
 pub struct Inner<H: Host> {
     pub raft: Raft<Types<H>, Machine<H>>,
+    pub guard: Guard<H>,
+    pub removal: Removal,
     pub me: Peer,
     pub identity: Arc<Identity<H::Disk>>,
     /// The initial members that this member was configured to bootstrap with.
@@ -76,6 +79,14 @@ type IncomingSnapshot<H> = (Incoming<<H as Host>::Disk>, InstantOf<Types<H>>);
 impl<H: Host> Service<H> {
     pub fn new(inner: Inner<H>) -> Self {
         Self(Arc::new(inner))
+    }
+
+    pub fn guard(&self) -> &Guard<H> {
+        &self.0.guard
+    }
+
+    pub fn removal(&self) -> &Removal {
+        &self.0.removal
     }
 
     /// The peer address of the last member that sent a request for another member to this one's address. For an empty member, this is
@@ -111,7 +122,7 @@ impl<H: Host> Service<H> {
                 }
                 Ok(PeerResponse::Probe(self.probe_response()))
             }
-            PeerRequest::Join => self.admit(envelope.from, true).await,
+            PeerRequest::Join => self.admit(envelope.from, true).await.map_err(invalid),
             PeerRequest::Append(append) => self.append(append).await.map(PeerResponse::Append),
             PeerRequest::PreVote(ask) => self.vote(ask, false).await,
             PeerRequest::Vote(ask) => self.vote(ask, true).await,
@@ -211,7 +222,11 @@ impl<H: Host> Service<H> {
             entries: append.entries.into_iter().map(entry::<H>).collect::<Result<_, _>>()?,
             leader_commit: append.commit.map(LogIdRecord::log_id::<H>),
         };
-        Ok(match self.0.raft.append_entries(request).await.map_err(|_| Refused::Stopped)? {
+        let outcome = self.0.raft.append_entries(request).await.map_err(|_| Refused::Stopped)?;
+        if !matches!(outcome, Err(AppendError::HigherVote(_))) {
+            self.0.removal.note_leader();
+        }
+        Ok(match outcome {
             Ok(_) => AppendResponse::Success,
             Err(AppendError::Conflict { .. }) => AppendResponse::Conflict,
             Err(AppendError::HigherVote(vote)) => AppendResponse::HigherVote(VoteRecord::of::<H>(&vote)),
@@ -346,8 +361,8 @@ impl<H: Host> Service<H> {
     /// Advances a member's admission by one step: adds it as a learner, or promotes it if `voter` is set and it has caught up.
     ///
     /// # Errors
-    /// Fails if openraft rejects the change, for example because another membership change is in progress.
-    pub async fn admit(&self, peer: Peer, voter: bool) -> Result<PeerResponse, Refused> {
+    /// Fails if too few voters respond, or another membership change is in progress.
+    pub async fn admit(&self, peer: Peer, voter: bool) -> Result<PeerResponse, AdminError> {
         let raft = &self.0.raft;
         if !raft.is_leader() || !self.has_committed_in_term().await {
             return Ok(PeerResponse::NotLeader(self.leader()));
@@ -357,10 +372,9 @@ impl<H: Host> Service<H> {
             (at.membership.peers.contains_key(&id), at.membership.voters.iter().any(|set| set.contains(&id)))
         });
         if !known {
-            raft.add_learner(id, peer, false).await.map_err(invalid)?;
+            self.0.guard.apply(Change::AddLearner(peer)).await?;
         } else if voter && !is_voter && self.has_caught_up(id) {
-            let change = ChangeMembers::AddVoterIds(BTreeSet::from([id]));
-            raft.change_membership(change, false).await.map_err(invalid)?;
+            self.0.guard.apply(Change::Promote(id)).await?;
         }
         Ok(PeerResponse::Admitted)
     }

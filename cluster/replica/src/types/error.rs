@@ -72,6 +72,9 @@ pub enum AdminError {
     /// supports it. The message says which.
     #[error("{0}")]
     ModelVersion(String),
+    /// Too few of the current or the resulting voters respond for the membership to change. Nothing was changed.
+    #[error("{0}")]
+    NoMajority(String),
     /// Another membership change is in progress.
     #[error("another membership change is in progress")]
     InProgress,

@@ -72,6 +72,8 @@ pub struct Status {
     pub queued: usize,
     /// The reason why the replica stopped, if it has.
     pub stopped: Option<String>,
+    /// Whether this member knows that it was removed from the cluster.
+    pub is_removed: bool,
 }
 
 /// One member's copy of the archive.

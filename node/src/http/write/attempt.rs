@@ -39,6 +39,9 @@ impl<T> Attempt<T> {
 /// is the leader.
 pub async fn catch_up_as_leader(app: &App, deadline: Instant) -> Option<Attempt<Submitted>> {
     let replica = app.replica();
+    if let Err(reason) = replica.check_member() {
+        return Some(Attempt::Refused(of_submit_error(&SubmitError::Stopped(reason))));
+    }
     let other_leader = || replica.leading().filter(|leader| leader.id != replica.me().id);
     if let Some(leader) = other_leader() {
         return Some(Attempt::Elsewhere(leader));

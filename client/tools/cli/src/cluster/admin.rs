@@ -3,24 +3,22 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use comfy_table::Table;
 use holdfast_engines::cluster::audit::{Agreement, agree};
-use holdfast_engines::cluster::members::status_with_leader;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
-use holdfast_engines::output::tables::{one_row, table};
-use holdfast_sdk::api::{AddMember, Status};
+use holdfast_engines::output::tables::one_row;
+use holdfast_sdk::api::AddMember;
 use holdfast_sdk::{Client, Options};
 use serde_json::json;
 
 use crate::cluster::settings::ConfigCommand;
-use crate::cluster::{archive, raise_plan, snapshot};
+use crate::cluster::{archive, members, raise_plan, snapshot};
 use crate::duration;
 
 /// Subcommands of `holdfast cluster`.
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
-    /// List the cluster's members
+    /// List the cluster's members, and whether each is reachable
     Members,
     /// Add a node that was started with an empty data directory
     Add {
@@ -42,6 +40,8 @@ pub enum ClusterCommand {
         id: u64,
     },
     /// Remove a member permanently
+    ///
+    /// Refused unless a majority of the remaining voters responds.
     Remove {
         /// Node ID of the member
         id: u64,
@@ -91,7 +91,7 @@ pub enum ClusterCommand {
 impl ClusterCommand {
     pub async fn run(self, client: &Client, out: &Output, options: Options) -> CliResult {
         let status = match self {
-            Self::Members => status_with_leader(client).await?,
+            Self::Members => return members::list(client, out).await,
             Self::Add { id, peer, http, learner } => {
                 client.add_member(&AddMember { id, peer, http, voter: !learner }).await?
             }
@@ -113,7 +113,7 @@ impl ClusterCommand {
             }
             Self::Config(command) => return command.run(client, out).await,
         };
-        out.print(&status, members_table)
+        out.print(&status, |status| members::members_table(status, None))
     }
 }
 
@@ -126,23 +126,4 @@ async fn wait(client: &Client, out: &Output, nodes: usize, within: Duration) -> 
             vec![nodes.to_string(), applied_index.to_string(), digest.clone()],
         )
     })
-}
-
-fn members_table(status: &Status) -> Table {
-    let mut table = table(&["member", "peers", "clients", "vote", "leads"]);
-    for member in &status.members {
-        let leads = status.leader.as_ref().is_some_and(|leader| leader.id == member.id);
-        table.add_row(vec![
-            member.id.to_string(),
-            member.peer.clone(),
-            member.http.clone(),
-            yes(member.voter),
-            yes(leads),
-        ]);
-    }
-    table
-}
-
-fn yes(is: bool) -> String {
-    if is { "yes" } else { "no" }.to_owned()
 }

@@ -8,6 +8,7 @@ pub mod enrolment;
 pub mod key;
 pub mod ledger;
 pub mod ledger_extent;
+mod members;
 mod raise_plan;
 pub mod setting_change;
 pub mod setting_loss;

@@ -52,12 +52,13 @@ fn topology(app: &App) -> Option<HeaderValue> {
 /// index of its archive, without which a sale's event id cannot be checked.
 async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     let is_verbose = parse_query(&uri, &["verbose"])?.flag("verbose")?;
-    let stopped = app.replica().status().stopped;
+    let removal = app.replica().check_member().err();
+    let stopped = app.replica().status().stopped.or_else(|| removal.clone());
     let is_current = stopped.is_none() && app.replica().read_barrier(READY_TIMEOUT).await.is_ok();
     let has_archive = !app.replica().lacks_archive();
     let is_ready = is_current && has_archive && !app.is_draining();
     let status = if is_ready { 200 } else { 503 };
-    if !is_verbose {
+    if !is_verbose && removal.is_none() {
         return Ok(json(status, &json!({"ready": is_ready})));
     }
     let body = json!({
