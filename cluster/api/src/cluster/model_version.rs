@@ -21,6 +21,10 @@ const SUMMARIES: [&str; MODEL_VERSION as usize - 1] = [
      supply them. An oversold row serves committed units before unpaid ones.",
 ];
 
+/// The changelog's statements on each model version, one a line, each after its version and a space. A test keeps them equal to the
+/// changelog, which is not part of this crate's package.
+const CHANGED_RESULTS: &str = include_str!("changed_results.txt");
+
 /// The versions under which a released program goes wrong without an error, each with what to do before the raise.
 const WARNINGS: [(u32, &str); 1] = [(
     VERSION_9,
@@ -69,8 +73,11 @@ open_responses! {
     VersionChange {
         /// The model version.
         version: u32,
-        /// Its main changes. The changelog lists all of them.
+        /// Its main changes.
         summary: String,
+        /// Every changed result to prepare for, as the changelog lists them. Absent if there is none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        results: Vec<String>,
         /// What to change in existing programs before the raise. Absent if there is nothing.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         warning: Option<String>,
@@ -93,7 +100,12 @@ impl RaisePlan {
         let changes = (2..)
             .zip(SUMMARIES)
             .filter(|&(version, _)| current < version && version <= target)
-            .map(|(version, summary)| VersionChange { version, summary: summary.to_owned(), warning: None });
+            .map(|(version, summary)| VersionChange {
+                version,
+                summary: summary.to_owned(),
+                results: Vec::new(),
+                warning: None,
+            });
         Self {
             current,
             target,
@@ -105,12 +117,17 @@ impl RaisePlan {
         .with_warnings()
     }
 
-    /// Adds the warnings that this release knows. A plan from a node of release 0.5 has none.
+    /// Adds the warnings and changed results that this release knows. A plan from a node of release 0.5 has none.
     #[must_use]
     pub fn with_warnings(mut self) -> Self {
         for change in self.changes.iter_mut().filter(|change| change.warning.is_none()) {
             let known = WARNINGS.iter().find(|(version, _)| *version == change.version);
             change.warning = known.map(|(_, warning)| (*warning).to_owned());
+        }
+        for change in self.changes.iter_mut().filter(|change| change.results.is_empty()) {
+            let prefix = format!("{} ", change.version);
+            let results = CHANGED_RESULTS.lines().filter_map(|line| line.strip_prefix(&prefix));
+            change.results = results.map(str::to_owned).collect();
         }
         self
     }

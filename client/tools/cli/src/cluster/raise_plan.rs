@@ -17,6 +17,9 @@ pub async fn run(client: &Client, out: &Output, to: Option<u32>) -> CliResult {
     out.print(&plan, members_table)?;
     for change in &plan.changes {
         out.line(&format!("version {}: {}", change.version, change.summary))?;
+        for result in &change.results {
+            out.line(&format!("  - {result}"))?;
+        }
     }
     for (version, warning) in plan.changes.iter().filter_map(|it| Some((it.version, it.warning.as_ref()?))) {
         out.line(&format!("\nWARNING for version {version}: {warning}\n"))?;

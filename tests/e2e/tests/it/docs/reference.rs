@@ -320,3 +320,62 @@ fn the_health_check_reference_is_current() {
     let blocks = [introduction.to_owned(), table(["code", "level", "condition", "remedy"], rows)];
     check_page("health-checks.md", "Health checks", &blocks);
 }
+
+/// The changelog's statements on model versions, as plain text: the list under "Under model version N:", and each item that starts with
+/// "Model version N" or "Before you raise model version N" in bold, with its own list.
+fn changed_results(changelog: &str) -> Vec<(u32, String)> {
+    let mut items: Vec<String> = Vec::new();
+    for line in changelog.lines().filter(|line| !line.is_empty()) {
+        match items.last_mut() {
+            Some(item) if line.starts_with(' ') && !line.trim().starts_with("- ") => {
+                item.extend([" ", line.trim()]);
+            }
+            _ => items.push(line.to_owned()),
+        }
+    }
+    let version_after = |item: &str, prefix: &str| -> Option<u32> {
+        item.strip_prefix(prefix)?.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()
+    };
+    let (mut of_list, mut of_item, mut results) = (None, None, Vec::new());
+    for item in &items {
+        let Some(text) = item.trim().strip_prefix("- ") else {
+            of_list = version_after(item, "Under model version ");
+            continue;
+        };
+        if !item.starts_with(' ') {
+            let prefixes = ["**Model version ", "**Before you raise model version "];
+            of_item = prefixes.iter().find_map(|prefix| version_after(text, prefix)).or(of_list);
+        }
+        let mut text = text.trim_end_matches(" It changes these results:").replace("**", "");
+        while let Some(middle) = text.find("](") {
+            text.replace_range(middle..=middle + text[middle..].find(')').expect("the link ends"), "");
+            text.remove(text[..middle].rfind('[').expect("the link starts"));
+        }
+        results.extend(of_item.map(|version| (version, text)));
+    }
+    results
+}
+
+#[test]
+fn a_raise_plan_lists_the_changed_results_of_the_changelog() {
+    let mut listed = changed_results(&std::fs::read_to_string(root().join("CHANGELOG.md")).unwrap());
+    if std::env::var_os("HOLDFAST_UPDATE_DOCS").is_some_and(|value| value == "1") {
+        let lines = Vec::from_iter(listed.iter().map(|(version, text)| format!("{version} {text}\n")));
+        std::fs::write(root().join("cluster/api/src/cluster/changed_results.txt"), lines.concat()).unwrap();
+        return;
+    }
+    listed.sort_by_key(|(version, _)| *version);
+    let mut planned = Vec::new();
+    for change in holdfast_api::RaisePlan::new(1, holdfast_model::MODEL_VERSION, [], None).changes {
+        assert!(
+            change.version == 2 || !change.results.is_empty(),
+            "the changelog lacks version {}",
+            change.version
+        );
+        planned.extend(change.results.into_iter().map(|text| (change.version, text)));
+    }
+    assert_eq!(
+        planned, listed,
+        "changed_results.txt is out of date; run this test with HOLDFAST_UPDATE_DOCS=1"
+    );
+}

@@ -29,6 +29,12 @@ async fn neither_a_dry_run_nor_a_rotation_raises_the_version() {
     let text = cli.text(&dry_run).await;
     assert!(text.contains("cannot be undone") && text.contains("wrong clock"), "{text}");
     assert!(text.contains(&format!("\n\nWARNING for version 9: {warning}\n\n")), "{text}");
+    for change in plan["changes"].as_array().unwrap() {
+        for result in change["results"].as_array().unwrap() {
+            assert!(text.contains(&format!("  - {}\n", result.as_str().unwrap())), "{result}: {text}");
+        }
+    }
+    assert!(text.contains("--self-contained") && text.contains("ORDER_REFUND_WITHDRAWN"), "{text}");
     for target in ["7", "99"] {
         let real = output(&mut cli.command(&["cluster", "raise-model-version", target]), 1).await;
         let previewed = output(cli.command(&dry_run).arg(target), 1).await;
