@@ -1,6 +1,9 @@
 //! The `verify-backup` and `restore` subcommands. They check backups and create the data directories of a new cluster from
 //! them, without a running cluster.
 
+use std::error::Error;
+use std::io;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -8,7 +11,9 @@ use holdfast_api::time;
 use holdfast_model::Seq;
 use holdfast_model::{StocktakeStatus, StocktakeView};
 use holdfast_replica::Member;
-use holdfast_replica::backup::{Chain, Checked, Restored, Target, check_file, restore};
+use holdfast_replica::backup::{
+    Chain, Checked, DamagedHistory, MissingHistory, Restored, Target, check_file, restore,
+};
 use serde_json::{Value, json};
 
 use super::ownership::{Owner, with_handover};
@@ -43,7 +48,7 @@ pub struct Restore {
     /// Members of the new cluster: comma-separated ID=PEER/HTTP
     #[arg(long, env = "HOLDFAST_CLUSTER", value_name = "MEMBERS")]
     cluster: String,
-    /// Directory in which to create the members' data directories: node-1, node-2 and so on
+    /// Directory in which to create the members' data directories, each named node-ID
     #[arg(long, value_name = "DIR")]
     into: PathBuf,
     /// Restore the state right after this sequence number instead of at the end of the backups
@@ -52,6 +57,9 @@ pub struct Restore {
     /// Restore the state as of this time in UTC, such as 2026-11-24T13:05:00Z
     #[arg(long, value_name = "TIME")]
     time: Option<String>,
+    /// Restore the stock even if history files are damaged or missing, and report which records are lost
+    #[arg(long)]
+    skip_damaged_history: bool,
     /// Print JSON
     #[arg(long)]
     json: bool,
@@ -84,7 +92,9 @@ impl Restore {
     /// # Errors
     /// Returns a one-line message if an argument is invalid, a file is unusable or the directories cannot be written.
     pub fn run(&self) -> Result<String, String> {
-        let members = parse_members(&self.cluster).map_err(|error| error.to_string())?;
+        let mut members = parse_members(&self.cluster).map_err(|error| error.to_string())?;
+        // The restored directories are in this order.
+        members.sort_by_key(|member| member.id);
         if members.is_empty() {
             return Err("--cluster names no member".to_owned());
         }
@@ -95,7 +105,8 @@ impl Restore {
             })?),
             (None, None) => Target::End,
         };
-        let chain = Chain::open(&self.files).map_err(|error| error.to_string())?;
+        let open = if self.skip_damaged_history { Chain::open_skipping_damaged_history } else { Chain::open };
+        let chain = open(&self.files).map_err(|error| with_remedy(&error))?;
         let random = || uuid::Uuid::new_v4().as_u128();
         let (owner, created) = (Owner::of_nearest(&self.into), self.directories_to_create(&members));
         let restored =
@@ -103,6 +114,7 @@ impl Restore {
         let restored = with_handover(restored, owner.map_or(Ok(()), |owner| owner.adopt_created(&created)))?;
         let warnings: Vec<String> = early_stop_warning(target, &restored)
             .into_iter()
+            .chain(missing_history_warnings(&restored.missing))
             .chain(trimmed_archive_warning(&restored))
             .chain(restored.stocktakes.iter().filter_map(stocktake_warning))
             .chain(restored.warnings.iter().cloned())
@@ -126,6 +138,42 @@ impl Restore {
         let dirs = members.iter().map(|member| self.into.join(format!("node-{}", member.id)));
         dirs.filter(|dir| is_missing(dir)).collect()
     }
+}
+
+fn with_remedy(error: &io::Error) -> String {
+    if error.get_ref().is_some_and(<dyn Error + Send + Sync>::is::<DamagedHistory>) {
+        return format!(
+            "{error}. Without an intact copy, add --skip-damaged-history to restore the stock with less history"
+        );
+    }
+    error.to_string()
+}
+
+fn missing_history_warnings(missing: &MissingHistory) -> Vec<String> {
+    let mut warnings: Vec<String> =
+        missing.damage.iter().map(|damage| format!("skipped damaged history: {damage}")).collect();
+    if let Some(lost) = &missing.ledger {
+        warnings.push(format!(
+            "ledger records {} to {} are missing, so the ledger starts at record {}, as after a trim: movement lists, exports, \
+             the change feed and `audit` do not reach further back. The stock, open holds and open orders are complete",
+            lost.start(),
+            lost.end(),
+            lost.end().next()
+        ));
+    }
+    if !missing.archive.is_empty() {
+        let ranges =
+            Vec::from_iter(missing.archive.iter().map(|lost| format!("{} to {}", lost.start(), lost.end())));
+        warnings.push(format!(
+            "archived records {} are missing, so their finished holds, orders and transfers, event ids and idempotency keys \
+             count as new: a retry takes effect again, and a return finds no order or an earlier version of it",
+            ranges.join(" and ")
+        ));
+    }
+    if missing.ledger.is_none() && missing.archive.is_empty() && !warnings.is_empty() {
+        warnings.push("the damage affects no record of the restored state".to_owned());
+    }
+    warnings
 }
 
 /// Explains why the restored state is older than `target`, if it is.
@@ -233,6 +281,7 @@ fn checked_text(checked: &Checked) -> String {
 }
 
 fn restored_json(restored: &Restored, requested_seq: Option<u64>, warnings: &[String]) -> Value {
+    let range = |range: &RangeInclusive<Seq>| json!({"from": range.start().0, "upto": range.end().0});
     json!({
         "clusterId": restored.cluster.to_string(),
         "epoch": restored.cluster.epoch(),
@@ -240,6 +289,8 @@ fn restored_json(restored: &Restored, requested_seq: Option<u64>, warnings: &[St
         "at": time::rfc3339(restored.at),
         "directories": restored.dirs,
         "requestedSeq": requested_seq,
+        "missingLedger": restored.missing.ledger.as_ref().map(range),
+        "missingArchive": Vec::from_iter(restored.missing.archive.iter().map(range)),
         "apiKeys": restored.api_keys,
         "warnings": warnings,
     })

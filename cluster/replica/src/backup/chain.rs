@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use holdfast_model::Seq;
 
 use super::head::{BackupKind, Head, Point};
-use super::history_files;
+use super::history_files::{self, DamagedHistory, HistoryMode, gaps};
 use super::invalid_backup;
 use super::record::{self, Counts, Item, StateHead};
 use crate::storage::archive::block::{self, BlockHeader};
@@ -24,9 +24,23 @@ pub(super) struct BackupFile {
     pub state: Option<StateHead>,
     /// The archive positions for which this file has no records, because an operator had accepted their loss.
     pub lost: Vec<RangeInclusive<Seq>>,
+    /// The last intact ledger record. Like `last_archived`, it precedes the end in the header only in a damaged history file.
+    last_seq: Seq,
+    last_archived: Seq,
+    /// The number of records before the damage, or of all records.
+    intact_records: u64,
 }
 
 impl BackupFile {
+    /// Calls `take` for every intact record in order.
+    fn read(&self, mut take: impl FnMut(Item) -> io::Result<()>) -> io::Result<()> {
+        let (_, mut reader) = record::open(&self.path)?;
+        for _ in 0..self.intact_records {
+            reader.next()?.map_or(Ok(()), &mut take)?;
+        }
+        Ok(())
+    }
+
     /// Returns the path for use in messages.
     pub fn name(&self) -> String {
         self.path.display().to_string()
@@ -37,6 +51,8 @@ impl BackupFile {
 /// where the previous one ends.
 pub struct Chain {
     pub(super) files: Vec<BackupFile>,
+    /// A message about each damaged history file that was skipped.
+    pub(super) damage: Vec<String>,
 }
 
 /// An inclusive range of ledger sequence numbers to which a chain can be restored.
@@ -55,7 +71,15 @@ impl Chain {
     /// # Errors
     /// Fails with a one-line message if a file is unreadable, corrupt or truncated, or is not based on the previous one.
     pub fn open(paths: &[PathBuf]) -> io::Result<Self> {
-        Self::open_with(paths, usize::MAX)
+        Self::open_with(paths, HistoryMode::Whole)
+    }
+
+    /// Like [`Self::open`], but does without the damaged parts of history files. The chain can be restored, but not verified.
+    ///
+    /// # Errors
+    /// See [`Self::open`].
+    pub fn open_skipping_damaged_history(paths: &[PathBuf]) -> io::Result<Self> {
+        Self::open_with(paths, HistoryMode::SkipDamaged)
     }
 
     /// Like [`Self::open`], with only the newest history file. The chain can be verified as if its ledger were trimmed before that,
@@ -64,13 +88,16 @@ impl Chain {
     /// # Errors
     /// See [`Self::open`].
     pub fn open_recent(paths: &[PathBuf]) -> io::Result<Self> {
-        Self::open_with(paths, 1)
+        Self::open_with(paths, HistoryMode::Recent)
     }
 
-    fn open_with(paths: &[PathBuf], max_history_files: usize) -> io::Result<Self> {
+    fn open_with(paths: &[PathBuf], mode: HistoryMode) -> io::Result<Self> {
+        let (given_history, paths): (Vec<_>, Vec<_>) =
+            paths.iter().cloned().partition(|path| history_files::is_history(path));
+        if mode != HistoryMode::SkipDamaged {
+            given_history.iter().try_for_each(|path| scan(path).map(drop)).map_err(DamagedHistory::wrap)?;
+        }
         let mut files: Vec<BackupFile> = paths.iter().map(|path| scan(path)).collect::<io::Result<_>>()?;
-        let given_history =
-            Vec::from_iter(files.extract_if(.., |file| file.head.kind == BackupKind::History));
         let is_continuation =
             |file: &BackupFile| file.head.kind == BackupKind::Plain && file.head.base.is_some();
         files.sort_by_key(|file| {
@@ -99,19 +126,36 @@ impl Chain {
                 return Err(invalid_backup(&next.name(), format!("it is not based on {}", one.name())));
             }
         }
-        let given = given_history.into_iter().map(|file| file.path);
-        let history = history_files::find(first, given, max_history_files)?;
-        let mut all = history.iter().map(|path| scan(path)).collect::<io::Result<Vec<_>>>()?;
-        all.append(&mut files);
-        Ok(Self { files: all })
+        let mut history = history_files::find(first, given_history, mode)?;
+        history.files.append(&mut files);
+        Ok(Self { files: history.files, damage: history.damage })
     }
 
-    /// The greater of a bound in the full backup or checkpoint, and of where the oldest file's records begin.
+    /// Returns the header of the full backup or checkpoint.
+    fn full(&self) -> &Head {
+        &self.files.iter().find(|file| file.head.kind != BackupKind::History).unwrap_or(self.last()).head
+    }
+
+    /// Returns the ledger records that were lost with damaged history files.
+    pub(super) fn ledger_gaps(&self) -> Vec<RangeInclusive<Seq>> {
+        let files = self.files.iter().filter(|_| !self.damage.is_empty());
+        gaps(self.full().ledger_start, files.map(|file| (file.head.ledger_after(), file.last_seq)))
+    }
+
+    /// Returns the archived records that were lost with damaged history files.
+    pub(super) fn archive_gaps(&self) -> Vec<RangeInclusive<Seq>> {
+        let files = self.files.iter().filter(|_| !self.damage.is_empty());
+        gaps(self.full().archive_start, files.map(|file| (file.head.archive_after(), file.last_archived)))
+    }
+
+    /// The greater of a bound in the full backup or checkpoint, and of where the oldest file's records begin. Records
+    /// that were lost with a damaged file count as a gap after the start.
     fn start(&self, bound: impl Fn(&Head) -> Seq, after: impl Fn(Point) -> Seq) -> Seq {
-        let full =
-            self.files.iter().find(|file| file.head.kind != BackupKind::History).unwrap_or(self.last());
+        if !self.damage.is_empty() {
+            return bound(self.full());
+        }
         let oldest = &self.files[0].head;
-        bound(&full.head).max(oldest.base.map_or(bound(oldest), |base| after(base).next()))
+        bound(self.full()).max(oldest.base.map_or(bound(oldest), |base| after(base).next()))
     }
 
     /// Returns the position at which the last backup ends.
@@ -161,13 +205,10 @@ impl Chain {
         mut take: impl FnMut(Seq, Seq, bytes::Bytes) -> io::Result<()>,
     ) -> io::Result<()> {
         for file in &self.files {
-            let (_, mut reader) = record::open(&file.path)?;
-            while let Some(item) = reader.next()? {
-                if let Item::Block { first, bytes } = item {
-                    let last = Ledger::last_in(&bytes).map_err(|error| damaged(&file.name(), &error))?;
-                    take(first, last, bytes)?;
-                }
-            }
+            file.read(|item| {
+                let Item::Block { first, bytes } = item else { return Ok(()) };
+                take(first, Ledger::last_in(&bytes).map_err(|error| damaged(&file.name(), &error))?, bytes)
+            })?;
         }
         Ok(())
     }
@@ -181,12 +222,10 @@ impl Chain {
         mut take: impl FnMut(BlockHeader, bytes::Bytes) -> io::Result<()>,
     ) -> io::Result<()> {
         for file in self.files.iter().filter(|file| file.head.end.archived > file.head.archive_after()) {
-            let (_, mut reader) = record::open(&file.path)?;
-            while let Some(item) = reader.next()? {
-                if let Item::ArchiveBlock(bytes) = item {
-                    take(BlockHeader::of(&bytes).map_err(|error| damaged(&file.name(), &error))?, bytes)?;
-                }
-            }
+            file.read(|item| {
+                let Item::ArchiveBlock(bytes) = item else { return Ok(()) };
+                take(BlockHeader::of(&bytes).map_err(|error| damaged(&file.name(), &error))?, bytes)
+            })?;
         }
         Ok(())
     }
@@ -206,6 +245,12 @@ pub fn check_file(path: &Path) -> io::Result<Head> {
 }
 
 fn scan(path: &Path) -> io::Result<BackupFile> {
+    let (file, failure) = scan_prefix(path)?;
+    failure.map_or(Ok(file), Err)
+}
+
+/// Reads a file up to its first fault, and returns that too. Fails only if the header is unusable.
+pub(super) fn scan_prefix(path: &Path) -> io::Result<(BackupFile, Option<io::Error>)> {
     let (head, mut reader) = record::open(path)?;
     let name = path.display().to_string();
     let points = head.base.into_iter().chain([head.end]);
@@ -213,11 +258,19 @@ fn scan(path: &Path) -> io::Result<BackupFile> {
     check_positions(positions.chain([head.ledger_start.0, head.archive_start.0]))
         .map_err(|what| invalid_backup(&name, what))?;
     let mut validator = FileValidator::new(&head);
-    while let Some(item) = reader.next()? {
-        validator.take(item).map_err(|what| invalid_backup(&name, what))?;
-    }
-    validator.check(&head).map_err(|what| invalid_backup(&name, what))?;
-    Ok(BackupFile { path: path.to_owned(), head, state: validator.state, lost: validator.lost })
+    let mut intact_records = 0;
+    let mut validate = || {
+        while let Some(item) = reader.next()? {
+            validator.take(item).map_err(|what| invalid_backup(&name, what))?;
+            intact_records += 1;
+        }
+        validator.check(&head).map_err(|what| invalid_backup(&name, what))
+    };
+    let failure = validate().err();
+    let FileValidator { state, lost, reached: last_seq, archived: last_archived, .. } = validator;
+    let file =
+        BackupFile { path: path.to_owned(), head, state, lost, last_seq, last_archived, intact_records };
+    Ok((file, failure))
 }
 
 /// The highest log index, sequence number or archive position that a backup may contain. No cluster gets that far, and counting on
@@ -242,14 +295,12 @@ struct FileValidator {
 
 impl FileValidator {
     fn new(head: &Head) -> Self {
-        let before = Seq(head.ledger_start.0.saturating_sub(1));
-        let reached = head.base.map_or(before, |base| base.seq);
         Self {
             counts: Counts::default(),
             first_entry: None,
             next_entry: 0,
             state: None,
-            reached,
+            reached: head.ledger_after(),
             archived: head.archive_after(),
             lost: Vec::new(),
         }

@@ -89,6 +89,11 @@ impl fmt::Display for Head {
 }
 
 impl Head {
+    /// Returns the sequence number just before the first ledger record that this backup must contain.
+    pub(super) fn ledger_after(&self) -> Seq {
+        self.base.map_or(Seq(self.ledger_start.0.saturating_sub(1)), |base| base.seq)
+    }
+
     /// Returns the position just before the first archived record that this backup must contain.
     pub(super) fn archive_after(&self) -> Seq {
         self.base.map_or(Seq(self.archive_start.0.saturating_sub(1)), |base| base.archived)

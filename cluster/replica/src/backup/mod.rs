@@ -35,7 +35,8 @@ use std::io;
 
 pub use self::chain::{Chain, RestorableRange, check_file};
 pub use self::head::{BackupKind, Head, Point};
-pub use self::restore::{Restored, restore};
+pub use self::history_files::DamagedHistory;
+pub use self::restore::{MissingHistory, Restored, restore};
 pub use self::source::{Backup, BackupError};
 pub use self::state::{Checked, Target};
 

@@ -4,12 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io;
+use std::ops::RangeInclusive;
 
 use crate::storage::ARCHIVE_INDEX_DIR;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
-use holdfast_model::{ArchiveBounds, ClusterTime, Frozen, Seq, UtcMillis};
+use holdfast_model::{ArchiveBounds, ClusterTime, Frozen, Inventory, Seq, UtcMillis};
 
 use super::chain::Chain;
 use super::staging::Staging;
@@ -45,6 +46,35 @@ pub struct Restored {
     pub trimmed_archived_records: u64,
     /// Known faults of the restored state, each with its remedy.
     pub warnings: Vec<String>,
+    /// What was lost with damaged history files.
+    pub missing: MissingHistory,
+}
+
+/// The history that a restored cluster lacks because damaged history files were skipped.
+#[derive(Debug)]
+pub struct MissingHistory {
+    /// A message about each damaged file.
+    pub damage: Vec<String>,
+    /// The missing ledger records. A ledger has no gaps, so they include every record before the last one that was lost.
+    pub ledger: Option<RangeInclusive<Seq>>,
+    /// The positions of the missing archived records.
+    pub archive: Vec<RangeInclusive<Seq>>,
+}
+
+impl MissingHistory {
+    fn of(chain: &Chain, state: &Frozen) -> Self {
+        let within = |range: RangeInclusive<Seq>, first: Seq, last: Seq| {
+            Some(first.max(*range.start())..=last.min(*range.end())).filter(|range| !range.is_empty())
+        };
+        let ledger = chain.ledger_gaps().pop().map(|gap| chain.ledger_start()..=*gap.end());
+        let bounds = state.archive_bounds();
+        let archive = chain.archive_gaps().into_iter();
+        Self {
+            damage: chain.damage.clone(),
+            ledger: ledger.and_then(|lost| within(lost, state.ledger_start(), state.last_seq())),
+            archive: archive.filter_map(|gap| within(gap, bounds.start, bounds.last)).collect(),
+        }
+    }
 }
 
 /// Creates a data directory `into/node-ID` for each of `members`, all with the state at `target`. `random` generates the
@@ -86,7 +116,7 @@ pub fn restore(
     for peer in peers.values() {
         trimmed_archived_records = staging.build(&place(&peer.member), |dir| {
             fill_ledger(chain, &frozen, &dir.join(LEDGER_DIR))?;
-            let trimmed = fill_archive(chain, frozen.archive_bounds(), dir)?;
+            let trimmed = fill_archive(chain, &state.inventory, dir)?;
             let disk = FileDisk::open(dir)?;
             Identity::open_or_create(disk.clone(), peer.member.id, peer.incarnation)?.found(cluster)?;
             Snapshots::open(disk)?.write(head.clone(), frozen.clone())?;
@@ -107,6 +137,7 @@ pub fn restore(
         api_keys,
         stocktakes: state.inventory.stocktakes(None).cloned().collect(),
         trimmed_archived_records,
+        missing: MissingHistory::of(chain, &frozen),
         warnings: stranded_units_warning(&frozen)
             .into_iter()
             .map(str::to_owned)
@@ -119,23 +150,28 @@ pub fn restore(
 fn fill_ledger(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
     let upto = state.last_seq();
     // The ledger must include the new cluster's next record, even if the backups' ledger was trimmed beyond the target.
-    let start = chain.ledger_start().max(state.ledger_start()).min(upto.next());
+    let first_kept = chain.ledger_gaps().pop().map_or(chain.ledger_start(), |gap| gap.end().next());
+    let start = first_kept.max(state.ledger_start()).min(upto.next());
     let (ledger, _) = Ledger::open(dir).map_err(io::Error::other)?;
     ledger.note_snapshot(upto, start).map_err(io::Error::other)?;
     let mut batch = BlockBatch { log: &ledger, blocks: Vec::new(), size: 0 };
+    let mut next = start;
     chain.blocks(|first, last, bytes| {
-        if last < start || first > upto {
+        // What remains of a damaged history file can overlap other files.
+        if last < next || first > upto {
             return Ok(());
         }
+        next = last.next();
         let bytes = if last > upto { Ledger::cut(&bytes, upto).map_err(io::Error::other)? } else { bytes };
         batch.put(first, bytes)
     })?;
     batch.finish("records")
 }
 
-/// Creates the archive with these `bounds` in a data directory. Returns how many of its
+/// Creates the archive of `state` in a data directory. Returns how many of its
 /// records the chain lacks because they were trimmed after the restore target.
-fn fill_archive(chain: &Chain, bounds: ArchiveBounds, data_dir: &Path) -> io::Result<u64> {
+fn fill_archive(chain: &Chain, state: &Inventory, data_dir: &Path) -> io::Result<u64> {
+    let bounds = state.archive_bounds();
     let (archive, _) = Archive::open(data_dir).map_err(io::Error::other)?;
     archive.note_snapshot(bounds.last, bounds.start).map_err(io::Error::other)?;
     // An empty block stands for records that no backup has. Unlike a later start, it also satisfies members that join later.
@@ -147,12 +183,19 @@ fn fill_archive(chain: &Chain, bounds: ArchiveBounds, data_dir: &Path) -> io::Re
     // The trimmed records get the earliest date, so that retention removes their block first.
     let skip_trimmed = |next: Seq| skip_to(next, Seq(0), ClusterTime(0));
     let (mut batch, mut trimmed) = (BlockBatch { log: &archive, blocks: Vec::new(), size: 0 }, None);
+    let (mut gaps, mut next) = (chain.archive_gaps().into_iter().peekable(), bounds.start);
     chain.archive_blocks(|header, bytes| {
         if trimmed.is_none() {
-            trimmed = Some(skip_trimmed(header.first)?);
+            trimmed = Some(skip_trimmed(header.first.min(chain.archive_start()))?);
         }
-        if header.last < bounds.start || header.first > bounds.last {
+        if header.last < next || header.first > bounds.last {
             return Ok(());
+        }
+        next = header.last.next();
+        while gaps.next_if(|gap| *gap.end() < header.last).is_some() {
+            // The gap gets the date of the block after it, so that retention removes no earlier block too soon.
+            batch.write()?;
+            skip_to(header.first, header.ledger_seq, header.at)?;
         }
         if chain.files.iter().flat_map(|file| &file.lost).any(|lost| *lost.end() == header.last) {
             // An accepted loss can reach back into an earlier backup, whose records it must not hide.
@@ -167,6 +210,10 @@ fn fill_archive(chain: &Chain, bounds: ArchiveBounds, data_dir: &Path) -> io::Re
         batch.put(header.first, bytes)
     })?;
     let trimmed = trimmed.map_or_else(|| skip_trimmed(chain.archive_start()), Ok)?;
+    if let Some(gap) = gaps.last() {
+        batch.write()?;
+        skip_to(gap.end().next(), state.last_seq(), state.now())?;
+    }
     batch.finish("archived records")?;
     Ok(trimmed)
 }

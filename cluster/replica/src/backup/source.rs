@@ -195,6 +195,35 @@ impl<H: Host> Backup<H> {
         Err(io::Error::other("no snapshot is recent enough to cover the compacted log: try again"))
     }
 
+    /// Makes a history file end where the file with the header `until` begins, so that it can replace a lost one. A block never
+    /// spans two log entries, so none needs to be cut.
+    ///
+    /// # Errors
+    /// Fails if `until` is not based on a history file of this cluster, or if its position has been trimmed.
+    pub fn until(mut self, until: &str) -> Result<Self, BackupError> {
+        let refuse = |why: &str| Err(BackupError::Base(format!("until: {why}")));
+        let next = Head::parse(until).map_err(|error| BackupError::Base(format!("until: {error}")))?;
+        let head = &mut self.head;
+        if head.kind != BackupKind::History {
+            return refuse("only a history file can end in the past");
+        }
+        let Some(end) = next.base.filter(|_| next.kind != BackupKind::Plain && next.cluster == head.cluster)
+        else {
+            return refuse("the file is not based on a history file of this cluster");
+        };
+        let is_within = |earlier: &Point, later: &Point| {
+            earlier.index <= later.index && earlier.seq <= later.seq && earlier.archived <= later.archived
+        };
+        if !is_within(&head.base.unwrap_or_default(), &end) || !is_within(&end, &head.end) {
+            return refuse("the file does not begin between the base and the present");
+        }
+        if end.seq.next() < head.ledger_start || end.archived.next() < head.archive_start {
+            return refuse("the cluster has trimmed the records before that file");
+        }
+        (head.end, head.at) = (end, next.at);
+        Ok(self)
+    }
+
     /// Returns the backup's header.
     pub fn head(&self) -> &Head {
         &self.head
@@ -275,12 +304,7 @@ impl<H: Host> Backup<H> {
     }
 
     fn blocks(&self) -> Stage {
-        Stage::Blocks { seq: self.after(), archived: self.head.archive_after() }
-    }
-
-    /// Returns the sequence number just before the first ledger record that this backup must contain.
-    fn after(&self) -> Seq {
-        self.head.base.map_or(Seq(self.head.ledger_start.0.saturating_sub(1)), |base| base.seq)
+        Stage::Blocks { seq: self.head.ledger_after(), archived: self.head.archive_after() }
     }
 
     fn put_blocks(&mut self, seq: Seq, archived: Seq, out: &mut Vec<u8>) -> Result<Stage, BackupError> {

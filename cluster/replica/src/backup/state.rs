@@ -262,7 +262,11 @@ impl Chain {
             return Ok(());
         }
         if self.is_last(start) {
-            return Err(invalid_target(format!("the backups end at record {seq}")));
+            return Err(invalid_target(format!(
+                "the backups end at record {seq}: to restore that, leave out --seq and --time. If the cluster still runs, take an \
+                 incremental backup with `holdfast backup FILE --since BACKUP`, where BACKUP is the last backup or the scheduler's \
+                 destination, and add FILE to this command"
+            )));
         }
         let next = self.reach().into_iter().map(|reach| reach.from).find(|from| *from > seq);
         let next = next.unwrap_or(self.end().seq);
