@@ -30,7 +30,7 @@ impl Client {
     /// # Errors
     /// See [`Error`].
     pub async fn backup(&self, nodes: &[String], since: Option<&str>) -> Result<Download, Error> {
-        self.download_backup(nodes, None, since, false).await
+        self.download_backup(nodes, "", since, false).await
     }
 
     /// Like [`Self::backup`], but the node's metrics count the backup only after [`Self::confirm_backup`], so that a backup which
@@ -39,7 +39,7 @@ impl Client {
     /// # Errors
     /// See [`Error`].
     pub async fn backup_to_confirm(&self, nodes: &[String], since: Option<&str>) -> Result<Download, Error> {
-        self.download_backup(nodes, None, since, true).await
+        self.download_backup(nodes, "", since, true).await
     }
 
     /// Downloads the ledger and the archive after the history file with the header `since`, or all of them.
@@ -47,7 +47,20 @@ impl Client {
     /// # Errors
     /// See [`Error`]. Releases before 0.5 refuse it.
     pub async fn backup_history(&self, nodes: &[String], since: Option<&str>) -> Result<Download, Error> {
-        self.download_backup(nodes, Some("history"), since, true).await
+        self.download_backup(nodes, "&kind=history", since, true).await
+    }
+
+    /// Like [`Self::backup_history`], but ends where the file with the header `until` begins. It replaces a lost history file.
+    ///
+    /// # Errors
+    /// See [`Error`]. Releases before 0.6 refuse it.
+    pub async fn backup_history_until(
+        &self,
+        nodes: &[String],
+        since: Option<&str>,
+        until: &str,
+    ) -> Result<Download, Error> {
+        self.download_backup(nodes, &format!("&kind=history{}", parameter("until", until)), since, true).await
     }
 
     /// Like [`Self::backup_to_confirm`] for a full backup, without what the history files up to the one with the header `since` have.
@@ -55,7 +68,7 @@ impl Client {
     /// # Errors
     /// See [`Error`]. Releases before 0.5 refuse it.
     pub async fn backup_checkpoint(&self, nodes: &[String], since: &str) -> Result<Download, Error> {
-        self.download_backup(nodes, Some("checkpoint"), Some(since), true).await
+        self.download_backup(nodes, "&kind=checkpoint", Some(since), true).await
     }
 
     /// Tells `node` that the backup which it served has been stored.
@@ -80,13 +93,12 @@ impl Client {
     async fn download_backup(
         &self,
         nodes: &[String],
-        kind: Option<&str>,
+        query: &str,
         since: Option<&str>,
         will_confirm: bool,
     ) -> Result<Download, Error> {
         let since = since.map(|since| parameter("since", since)).unwrap_or_default();
-        let kind = kind.map(|kind| parameter("kind", kind)).unwrap_or_default();
-        let path = format!("{}{since}{kind}", ClusterRoute::Backup.access().path).replacen('&', "?", 1);
+        let path = format!("{}{since}{query}", ClusterRoute::Backup.access().path).replacen('&', "?", 1);
         let mut last =
             Error::Unavailable { detail: "no node was given to back up from".to_owned(), problem: None };
         for node in nodes {

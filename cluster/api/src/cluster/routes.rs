@@ -198,6 +198,10 @@ pub(crate) mod openapi {
                         &["history", "checkpoint"],
                         "For a schedule: only the ledger and the archive, or a snapshot on top of them. `since` then names a history file.",
                     )
+                    .query::<String>(
+                        "until",
+                        "To replace a lost history file: the first line of a file that was based on it. The result ends where that file begins.",
+                    )
                     .looks()
                     .answers_any(200, "The backup.", OCTET_STREAM)
                     .refuses(&[Code::BackupBase, Code::BackupFailed, Code::Overloaded, Code::Stopped])

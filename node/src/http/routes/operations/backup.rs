@@ -44,14 +44,22 @@ async fn record_completion(app: &App, is_full: bool) -> bool {
 }
 
 async fn begin(app: &App, parts: &Parts) -> Result<Response, Problem> {
-    let params = parse_query(&parts.uri, &["since", "kind"])?;
+    let params = parse_query(&parts.uri, &["since", "kind", "until"])?;
     let kind =
         crate::http::read_path::choice(&params, "kind", BackupKind::NAMED)?.unwrap_or(BackupKind::Plain);
     let since = params.text("since").map(str::to_owned);
+    let until = params.text("until").map(str::to_owned);
     let room = app.admit_backup()?;
     await_consistency(app, &params).await?;
     let replica = app.replica().clone();
-    let begun = blocking(move || replica.backup_of_kind(kind, since.as_deref())).await?;
+    let begun = blocking(move || {
+        let backup = replica.backup_of_kind(kind, since.as_deref())?;
+        match until {
+            Some(until) => backup.until(&until),
+            None => Ok(backup),
+        }
+    })
+    .await?;
     let backup = begun.map_err(|error| of_backup_error(&error))?;
     tracing::info!(
         seq = backup.head().end.seq.0,
