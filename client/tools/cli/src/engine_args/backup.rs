@@ -4,7 +4,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use holdfast_engines::backup::{self, BackupOptions, RecoverOptions, RestoreOptions, ScheduleOptions};
+use holdfast_engines::backup::{
+    self, BackupOptions, Identities, Recipients, RecoverOptions, RestoreOptions, ScheduleOptions,
+};
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_sdk::Client;
@@ -20,7 +22,8 @@ pub struct Backup {
     /// File to write the backup to. It must not exist yet
     #[arg(required = true)]
     file: Option<PathBuf>,
-    /// Take an incremental backup that contains only the changes since this earlier backup
+    /// Take an incremental backup that contains only the changes since this earlier backup, or since the newest one
+    /// in this directory or s3://BUCKET/PREFIX of scheduled backups
     #[arg(long, value_name = "FILE")]
     since: Option<PathBuf>,
     /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
@@ -28,6 +31,8 @@ pub struct Backup {
     node: Option<String>,
     #[command(flatten)]
     compression: Compression,
+    #[command(flatten)]
+    encryption: Encryption,
 }
 
 /// Subcommands of `holdfast backup`.
@@ -43,6 +48,9 @@ enum BackupCommand {
         /// scheduled backup, to verify it with the backups that it depends on
         #[arg(required = true)]
         files: Vec<PathBuf>,
+        /// File with the age identity that decrypts the backups, as age-keygen writes it. May be repeated
+        #[arg(long, value_name = "FILE")]
+        identity: Vec<PathBuf>,
     },
     /// Take full and incremental backups on a schedule, until interrupted
     ///
@@ -60,13 +68,16 @@ impl Backup {
     }
 
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let Self { command, file, since, node, compression } = self;
+        let Self { command, file, since, node, compression, encryption } = self;
         match command {
-            Some(BackupCommand::Verify { files }) => backup::verify(files, out).await,
-            Some(BackupCommand::Schedule(schedule)) => schedule.into_options().run(client, out).await,
+            Some(BackupCommand::Verify { files, identity }) => {
+                backup::verify(files, Identities::read(&identity)?, out).await
+            }
+            Some(BackupCommand::Schedule(schedule)) => schedule.into_options()?.run(client, out).await,
             None => {
                 let file = file.ok_or_else(|| Failure::Usage("FILE is missing".to_owned()))?;
-                BackupOptions { file, since, node, compression: compression.into_options() }
+                let recipients = Recipients::parse(&encryption.encrypt_to)?;
+                BackupOptions { file, since, node, compression: compression.into_options(), recipients }
                     .run(client, out)
                     .await
             }
@@ -89,6 +100,20 @@ impl Compression {
     }
 }
 
+/// Whom a backup is encrypted to.
+#[derive(Debug, clap::Args)]
+struct Encryption {
+    /// Encrypt backups to this age public key (age1…). May be repeated, and any one of the identities then decrypts them
+    #[arg(
+        long,
+        env = "HOLDFAST_BACKUP_ENCRYPT_TO",
+        hide_env_values = true,
+        value_name = "RECIPIENT",
+        value_delimiter = ','
+    )]
+    encrypt_to: Vec<String>,
+}
+
 /// Arguments of `holdfast backup schedule`.
 #[derive(Debug, Args)]
 pub struct Schedule {
@@ -109,6 +134,9 @@ pub struct Schedule {
     /// Retention period: any point in time within it can be restored. Backups that are no longer needed for that are deleted
     #[arg(long, value_name = "DURATION", default_value = "14d", value_parser = duration::period)]
     keep: Duration,
+    /// Read every stored file back within this period, a few at a time, and repair corrupt history files from the cluster
+    #[arg(long, value_name = "DURATION", default_value = "7d", value_parser = duration::period)]
+    check_within: Duration,
     /// Delete several existing chains at once even though --keep is shorter than a day, which suggests a wrong unit
     #[arg(long)]
     accept_data_loss: bool,
@@ -117,11 +145,13 @@ pub struct Schedule {
     node: Option<String>,
     #[command(flatten)]
     compression: Compression,
+    #[command(flatten)]
+    encryption: Encryption,
 }
 
 impl Schedule {
-    pub fn into_options(self) -> ScheduleOptions {
-        ScheduleOptions {
+    pub fn into_options(self) -> Result<ScheduleOptions, Failure> {
+        Ok(ScheduleOptions {
             to: self.to,
             every: self.every,
             full_every: self.full_every,
@@ -130,20 +160,26 @@ impl Schedule {
             accept_data_loss: self.accept_data_loss,
             node: self.node,
             compression: self.compression.into_options(),
-        }
+            recipients: Recipients::parse(&self.encryption.encrypt_to)?,
+            check_within: self.check_within,
+        })
     }
 }
 
 /// Arguments of `holdfast restore`.
 #[derive(Debug, Args)]
 pub struct Restore {
-    /// A full backup and its incremental backups, in any order; or the directory or s3://BUCKET/PREFIX of scheduled backups
+    /// A full backup and its incremental backups, in any order; or the directory or s3://BUCKET/PREFIX of scheduled backups,
+    /// with any incremental backups that continue them
     #[arg(required = true)]
     files: Vec<PathBuf>,
+    /// File with the age identity that decrypts the backups, as age-keygen writes it. May be repeated
+    #[arg(long, value_name = "FILE")]
+    identity: Vec<PathBuf>,
     /// Comma-separated members of the new cluster, each as ID=PEER/HTTP
     #[arg(long, value_name = "MEMBERS")]
     cluster: String,
-    /// Directory in which to create the data directories node-1, node-2 and so on
+    /// Directory in which to create the data directories, each named node-ID after its member
     #[arg(long, value_name = "DIR")]
     into: PathBuf,
     /// Restore the state right after this sequence number instead of the latest state
@@ -152,16 +188,21 @@ pub struct Restore {
     /// Restore the state at this UTC time, such as 2026-11-24T13:05:00Z
     #[arg(long, value_name = "TIME")]
     time: Option<String>,
+    /// Restore the stock even if history files are corrupt, missing or unreadable, and report which records are lost
+    #[arg(long)]
+    skip_damaged_history: bool,
 }
 
 impl Restore {
     pub fn into_options(self) -> RestoreOptions {
         RestoreOptions {
             files: self.files,
+            identity: self.identity,
             cluster: self.cluster,
             into: self.into,
             seq: self.seq,
             time: self.time,
+            skip_damaged_history: self.skip_damaged_history,
         }
     }
 }

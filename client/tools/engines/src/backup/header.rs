@@ -11,16 +11,25 @@ use crate::output::failure::Failure;
 /// An upper bound on the length of the header line.
 pub const MAX_HEADER_BYTES: u64 = 2048;
 
-/// The first line of a backup, which contains space-separated `name=value` fields.
+/// The start of the second line of an encrypted backup.
+pub const ENCRYPTED_MAGIC: &str = "holdfast-encrypted ";
+
+/// The first line of a backup, which contains space-separated `name=value` fields, and the second line of an encrypted one.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BackupHeader(String);
+pub struct BackupHeader {
+    line: String,
+    encryption: Option<String>,
+}
 
 impl BackupHeader {
     /// Parses the header at the start of `bytes`. Returns `None` if they do not start with a complete header line.
     pub fn of(bytes: &[u8]) -> Option<Self> {
         let end = bytes.iter().position(|&byte| byte == b'\n')?;
         let line = std::str::from_utf8(&bytes[..end]).ok()?;
-        line.starts_with("holdfast-backup ").then(|| Self(line.to_owned()))
+        let second = bytes[end + 1..].split(|&byte| byte == b'\n').next().unwrap_or_default();
+        let encryption = second.strip_prefix(ENCRYPTED_MAGIC.as_bytes());
+        let encryption = encryption.map(|fields| String::from_utf8_lossy(fields).into_owned());
+        line.starts_with("holdfast-backup ").then(|| Self { line: line.to_owned(), encryption })
     }
 
     /// Reads the header of a backup file.
@@ -33,7 +42,21 @@ impl BackupHeader {
 
     /// Returns the header line without its newline.
     pub fn line(&self) -> &str {
-        &self.0
+        &self.line
+    }
+
+    /// Returns the fingerprint of the recipients, or `None` if the backup is plain.
+    pub fn recipients(&self) -> Option<&str> {
+        self.encryption.as_ref().map(|_| self.encryption_field("recipients=").unwrap_or_default())
+    }
+
+    /// Returns whether the backup's state failed a check before it was encrypted.
+    pub fn is_inconsistent(&self) -> bool {
+        self.encryption_field("inconsistent=").is_some()
+    }
+
+    fn encryption_field(&self, prefix: &str) -> Option<&str> {
+        self.encryption.as_ref()?.split(' ').find_map(|field| field.strip_prefix(prefix))
     }
 
     /// Returns the value of the field `name`.
@@ -53,7 +76,7 @@ impl BackupHeader {
     }
 
     fn fields(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.split(' ').filter_map(|part| part.split_once('='))
+        self.line.split(' ').filter_map(|part| part.split_once('='))
     }
 }
 

@@ -62,6 +62,11 @@ impl HistoryName {
         (name.to_string() == text).then_some(name)
     }
 
+    /// Returns the log entry at which the file ends.
+    pub fn end(&self) -> u64 {
+        self.upto
+    }
+
     /// Returns whether nothing happened since the file that this one continues.
     pub fn is_empty(&self) -> bool {
         self.after.is_some_and(|after| after.index == self.upto)
@@ -91,15 +96,6 @@ pub struct Needed {
     pub has_gap: bool,
 }
 
-impl Needed {
-    /// Returns the file whose turn it is to be read back. The series grows by one file per turn, so the position is the offset from
-    /// the last power of two: each doubling of the series reads all files that were there before it.
-    pub fn next_to_check(&self) -> Option<&HistoryName> {
-        let count = self.files.len();
-        self.files.iter().rev().nth(count - (1 << count.checked_ilog2()?))
-    }
-}
-
 impl FromIterator<HistoryName> for History {
     fn from_iter<I: IntoIterator<Item = HistoryName>>(names: I) -> Self {
         let mut names = Vec::from_iter(names);
@@ -120,9 +116,47 @@ impl History {
         self.0.iter().find(|name| name.cluster == cluster)
     }
 
+    /// Returns the file of `cluster` that a restore reads for the records up to log entry `end`.
+    pub fn ending_at(&self, cluster: &str, end: u64) -> Option<&HistoryName> {
+        self.0.iter().find(|name| name.upto == end && !name.is_empty() && name.cluster == cluster)
+    }
+
+    /// Returns the files that a replacement which ends at log entry `end` could continue, newest first. `lost` is the file that it
+    /// replaces, if its name is known.
+    pub fn candidates_before(
+        &self,
+        cluster: &str,
+        end: u64,
+        lost: Option<&HistoryName>,
+    ) -> Vec<&HistoryName> {
+        let fits = |name: &&HistoryName| {
+            name.cluster == cluster
+                && name.upto < end
+                && lost.is_none_or(|lost| lost.after.is_some_and(|after| name.upto <= after.index))
+        };
+        self.0.iter().filter(fits).collect()
+    }
+
+    /// Returns the files that a backup which ends at log entry `end` might need, for when its header cannot be read.
+    pub fn up_to(&self, end: u64) -> impl Iterator<Item = &HistoryName> {
+        self.0.iter().filter(move |name| name.upto <= end)
+    }
+
     /// Returns the newest file of each cluster.
     pub fn ends(&self) -> impl Iterator<Item = &HistoryName> {
         self.0.iter().filter(|name| self.newest(&name.cluster) == Some(name))
+    }
+
+    /// Returns the files that a restore of the checkpoint `head` can use: those that it needs, and any before a missing one.
+    pub fn usable_by(&self, head: &BackupHeader) -> Vec<HistoryName> {
+        let Needed { mut files, has_gap } = self.needed_by(head);
+        let gap_end = files.last().map_or_else(|| Base::of(head), |oldest| oldest.after).filter(|_| has_gap);
+        let is_older = |name: &&HistoryName| {
+            gap_end.is_some_and(|end| name.upto < end.index)
+                && Some(name.cluster.as_str()) == head.text("cluster")
+        };
+        files.extend(self.0.iter().filter(is_older).cloned());
+        files
     }
 
     /// Returns what the checkpoint or history file with the header `head` is based on. Files that have only what its cluster had
@@ -133,12 +167,8 @@ impl History {
         let (ledger_start, archive_start) = (start("ledger-start"), start("archive-start"));
         let mut wanted = head.text("kind").and_then(|_| Base::of(head));
         while let Some(end) = wanted.filter(|end| end.seq >= ledger_start || end.archived >= archive_start) {
-            let ends_there = |name: &&HistoryName| {
-                name.upto == end.index
-                    && !name.is_empty()
-                    && Some(name.cluster.as_str()) == head.text("cluster")
-            };
-            let Some(file) = self.0.iter().find(ends_there) else {
+            let Some(file) = head.text("cluster").and_then(|cluster| self.ending_at(cluster, end.index))
+            else {
                 needed.has_gap = true;
                 break;
             };

@@ -12,11 +12,18 @@ mod bucket {
     pub const fn is_full(_: &object_store::Error) -> bool {
         false
     }
+
+    pub const fn is_archived(_: &object_store::Error) -> bool {
+        false
+    }
 }
 mod compression;
 mod copies;
+mod decryption;
+mod encryption;
 mod header;
 mod history;
+mod increments;
 mod names;
 mod program;
 mod recover;
@@ -24,6 +31,10 @@ mod repository;
 mod restore;
 mod retention;
 mod schedule;
+mod scrub;
+mod scrub_log;
+mod service_report;
+mod staging;
 mod upload;
 mod verification;
 mod writer;
@@ -37,11 +48,13 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use bytes::Bytes;
-use futures_util::{Stream, TryStreamExt, stream};
+use futures_util::{Stream, StreamExt, TryStreamExt, stream};
 use holdfast_sdk::{Client, Download};
 use serde_json::{Value, json};
 
 pub use self::compression::Compression;
+use self::decryption::decrypted;
+pub use self::encryption::{Identities, Recipients};
 use self::header::BackupHeader;
 use self::names::{BackupName, chains, orphans};
 pub use self::recover::RecoverOptions;
@@ -66,6 +79,8 @@ pub struct BackupOptions {
     pub node: Option<String>,
     /// How the backup is stored.
     pub compression: Compression,
+    /// Whom the backup is encrypted to.
+    pub recipients: Recipients,
 }
 
 impl BackupOptions {
@@ -80,12 +95,22 @@ impl BackupOptions {
         if file.exists() {
             return Err(Failure::file(&file, &"the file already exists; choose another name"));
         }
-        let since = self.since.as_deref().map(BackupHeader::of_file).transpose()?;
+        let since = match &self.since {
+            Some(since) => Some(increments::base_header(since).await?),
+            None => None,
+        };
+        if since.as_ref().is_some_and(|since| since.recipients().is_some())
+            && self.recipients.fingerprint().is_none()
+        {
+            out.note("warning: the base backup is encrypted, but this one is not; pass --encrypt-to");
+        }
         let begun = Instant::now();
         let nodes = nodes(client, self.node.as_deref()).await;
-        let download = client.backup_to_confirm(&nodes, since.as_ref().map(BackupHeader::line)).await?;
+        let mut download = client.backup_to_confirm(&nodes, since.as_ref().map(BackupHeader::line)).await?;
         let node = download.node().to_owned();
-        let size = write(self.compression.apply(chunks(download)), &file, out).await?;
+        let (start, head) = writer::read_header(&mut download).await?;
+        let parts = self.compression.apply(stream::iter([Ok(start.freeze())]).chain(chunks(download)));
+        let size = write(self.recipients.encrypt(&head, false, parts), &file, out).await?;
         confirm(client, &node, out).await;
         report(out, &file, &node, size, begun.elapsed().as_secs_f64())
     }
@@ -93,14 +118,24 @@ impl BackupOptions {
 
 /// Verifies the given backup files. If `files` names a repository of scheduled backups, verifies each of its chains in turn.
 #[inline(never)]
-pub fn verify(files: Vec<PathBuf>, out: &Output) -> Task<'_> {
-    Box::pin(verify_chains(files, out))
+pub fn verify(files: Vec<PathBuf>, identities: Identities, out: &Output) -> Task<'_> {
+    Box::pin(verify_chains(files, identities, out))
 }
 
-async fn verify_chains(files: Vec<PathBuf>, out: &Output) -> CliResult {
+async fn verify_chains(files: Vec<PathBuf>, identities: Identities, out: &Output) -> CliResult {
     let options = if out.is_json() { &["--json"][..] } else { &[] };
-    let Some(place) = Repository::from_paths(&files)? else {
-        return run_node(verify_args(&files, options)).await;
+    let (place, files) = match increments::split(&files)? {
+        (Some(place), files) if !files.is_empty() => {
+            let chain = increments::base_chain(&place, &files, out).await?;
+            let mut all = place.chain_files(&chain, Reach::Whole).await?;
+            all.paths.extend(files);
+            (None, all)
+        }
+        (place, files) => (place, files.into()),
+    };
+    let Some(place) = place else {
+        let files = decrypted(files, &identities, out).await?;
+        return run_node(verify_args(&files.paths, options)).await;
     };
     let (chains, whole) = if place.is_named() {
         (vec![place.chain(|_| false).await?], Ok(()))
@@ -115,9 +150,20 @@ async fn verify_chains(files: Vec<PathBuf>, out: &Output) -> CliResult {
     for chain in &chains {
         let names: Vec<String> = chain.iter().map(ToString::to_string).collect();
         out.line(&names.join("\n"))?;
-        let files = place.chain_files(chain, Reach::Whole).await?;
-        // A corrupt chain does not affect the others, so verification continues.
-        done = run_node(verify_args(&files.paths, options)).await.and(done);
+        let verified = async {
+            let files = decrypted(place.chain_files(chain, Reach::Whole).await?, &identities, out).await?;
+            run_node(verify_args(&files.paths, options)).await
+        };
+        // A corrupt or unreadable chain does not affect the others, so verification continues.
+        match verified.await {
+            Ok(()) => {}
+            Err(failure @ Failure::Program(_)) => done = Err(failure),
+            Err(failure) if chains.len() == 1 => return Err(failure),
+            Err(failure) => {
+                out.failure(&failure);
+                done = Err(Failure::Program(failure.exit_code()));
+            }
+        }
     }
     whole.and(done)
 }

@@ -24,7 +24,7 @@ use super::upload::{WriteError, send_parts, write_file};
 use crate::files::atomic_file::dir_of;
 use crate::output::failure::{CliResult, Failure};
 
-const S3_SCHEME: &str = "s3://";
+pub const S3_SCHEME: &str = "s3://";
 
 /// A handle to a directory or bucket of backups. It is cheap to clone.
 #[derive(Debug, Clone)]
@@ -52,7 +52,7 @@ pub enum Reach {
 pub struct LocalFiles {
     /// The local path of each requested backup.
     pub paths: Vec<PathBuf>,
-    _copies: Option<TempCopies>,
+    pub copies: Option<TempCopies>,
 }
 
 impl Repository {
@@ -155,10 +155,26 @@ impl Repository {
             .collect())
     }
 
-    /// Reads a file's header. Returns `None` if the object does not start with one.
+    /// Returns when each backup and history file was written, in milliseconds since 1970.
+    pub async fn write_times(&self) -> Result<BTreeMap<String, i64>, Failure> {
+        let listed = self.store.list_with_delimiter(None).await.map_err(|error| self.failed(&error))?;
+        let files = listed.objects.iter().filter_map(|object| {
+            let name = object.location.filename().filter(|name| is_backup_file(name))?;
+            Some((name.to_owned(), object.last_modified.timestamp_millis()))
+        });
+        Ok(files.collect())
+    }
+
+    /// Returns whether a file cannot be read because it is in an archive storage class, such as Glacier.
+    pub async fn is_archived(&self, name: &impl Display) -> bool {
+        self.store.get_range(&key(name), 0..1).await.is_err_and(|error| bucket::is_archived(&error))
+    }
+
+    /// Reads a file's header. Returns `None` if the object does not start with one, or is archived.
     pub async fn head(&self, name: &impl Display) -> Result<Option<BackupHeader>, Failure> {
         match self.store.get_range(&key(name), 0..MAX_HEADER_BYTES).await {
             Ok(start) => Ok(BackupHeader::of(&start)),
+            Err(error) if bucket::is_archived(&error) => Ok(None),
             // An empty object has no range to read.
             Err(_) if self.store.head(&key(name)).await.is_ok_and(|object| object.size == 0) => Ok(None),
             Err(error) => Err(self.failed(&error)),
@@ -183,6 +199,11 @@ impl Repository {
             self.check_end(&found, &names)?;
         }
         while let Some(chain) = all.pop() {
+            if let Some(last) = chain.last()
+                && self.is_archived(last).await
+            {
+                break;
+            }
             let end = self.end_of(&chain).await?;
             if end.text("cluster") != newest.text("cluster") || !reaches(&end) {
                 break;
@@ -198,6 +219,14 @@ impl Repository {
         for chain in chains(names) {
             let Some(last) = chain.last() else { continue };
             let head = self.head(last).await?;
+            // An old archived chain counts as lost, unless it may be all that is left of another cluster.
+            if head.is_none()
+                && names.last() != Some(last)
+                && self.is_archived(last).await
+                && self.history().await?.ends().count() <= 1
+            {
+                continue;
+            }
             newest.insert(head.and_then(|head| head.text("cluster").map(str::to_owned)), chain);
         }
         Ok(newest)
@@ -231,9 +260,15 @@ impl Repository {
         format!("{}/{name}", self.text.trim_end_matches('/'))
     }
 
-    async fn end_of(&self, chain: &Chain) -> Result<BackupHeader, Failure> {
+    /// Reads the header of a chain's last backup.
+    pub async fn end_of(&self, chain: &Chain) -> Result<BackupHeader, Failure> {
         let last = chain.last().ok_or_else(|| self.failed(&"no backups found"))?;
-        self.head(last).await?.ok_or_else(|| self.failed(&format!("{last} is not a Holdfast backup")))
+        let head = self.head(last).await?;
+        if head.is_none() && self.is_archived(last).await {
+            return Err(self
+                .failed(&format!("{last} is in an archive storage class; restore it in the bucket first")));
+        }
+        head.ok_or_else(|| self.failed(&format!("{last} is not a Holdfast backup")))
     }
 
     /// Writes a backup from a stream of chunks. It becomes visible only when it is complete. Returns its size in bytes.
@@ -285,7 +320,7 @@ impl Repository {
     pub async fn files(&self, names: &[impl Display], beside: &[HistoryName]) -> Result<LocalFiles, Failure> {
         if let Some(dir) = &self.dir {
             let paths = names.iter().map(|name| dir.join(name.to_string())).collect();
-            return Ok(LocalFiles { paths, _copies: None });
+            return Ok(LocalFiles { paths, copies: None });
         }
         let mut copies = TempCopies::new()?;
         if self.is_for_once {
@@ -300,16 +335,24 @@ impl Repository {
             paths.push(path);
         }
         paths.truncate(names.len());
-        Ok(LocalFiles { paths, _copies: Some(copies) })
+        Ok(LocalFiles { paths, copies: Some(copies) })
+    }
+
+    /// Streams a file.
+    pub fn read(&self, name: &impl Display) -> impl Stream<Item = Result<Bytes, Failure>> {
+        let key = key(name);
+        let parts = async move { self.store.get(&key).await.map(object_store::GetResult::into_stream) };
+        futures_util::stream::once(parts).try_flatten().map_err(|error| self.failed(&error))
     }
 
     /// Reads a small object that is not a backup, such as the writer's lease (see `writer_lock`). Returns `None` if it does not
-    /// exist.
+    /// exist or is archived.
     pub async fn read_object(&self, name: &str) -> Result<Option<Bytes>, Failure> {
         let read = async { self.store.get(&name.into()).await?.bytes().await };
         match read.await {
             Ok(text) => Ok(Some(text)),
             Err(object_store::Error::NotFound { .. }) => Ok(None),
+            Err(error) if bucket::is_archived(&error) => Ok(None),
             Err(error) => Err(self.failed(&error)),
         }
     }
@@ -326,12 +369,17 @@ impl Repository {
 
 impl From<Vec<PathBuf>> for LocalFiles {
     fn from(paths: Vec<PathBuf>) -> Self {
-        Self { paths, _copies: None }
+        Self { paths, copies: None }
     }
 }
 
+/// Returns whether `name` is that of a scheduled backup or a history file.
+pub fn is_backup_file(name: &str) -> bool {
+    BackupName::parse(name).is_some() || HistoryName::parse(name).is_some()
+}
+
 /// Writes a stream of chunks to a file and returns the number of bytes written.
-async fn save(
+pub async fn save(
     parts: impl Stream<Item = Result<Bytes, Failure>>,
     path: &Path,
     mut file: &File,

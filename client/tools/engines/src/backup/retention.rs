@@ -74,6 +74,13 @@ impl<'a> Pruner<'a> {
         self.verdicts.borrow().iter().any(is_corrupt)
     }
 
+    /// Returns the backups of the chains in which this run has found a corrupt file.
+    pub fn suspects(&self) -> BTreeSet<String> {
+        let verdicts = self.verdicts.borrow();
+        let corrupt = verdicts.iter().filter(|(_, verdict)| *verdict == Verdict::Corrupt);
+        corrupt.flat_map(|(chain, _)| chain).map(ToString::to_string).collect()
+    }
+
     /// Returns whether backups within the retention period were deleted, and nothing has been stored since.
     pub fn has_evicted_in_vain(&self) -> bool {
         self.evicted_bytes.get() > 0
@@ -119,12 +126,15 @@ impl<'a> Pruner<'a> {
             return Ok(false);
         }
         let mut needed: BTreeSet<String> = history.ends().map(ToString::to_string).collect();
-        let mut users = Vec::from_iter(needed.clone());
-        users.extend(self.place.names().await?.iter().filter(|name| name.is_full()).map(ToString::to_string));
-        for user in users {
-            // What a file with a corrupt header needs is unknown, and it may yet be repaired from a copy.
-            let Some(head) = self.place.head(&user).await? else { return Ok(false) };
-            needed.extend(history.needed_by(&head).files.iter().map(ToString::to_string));
+        let mut users = Vec::from_iter(history.ends().map(|name| (name.to_string(), name.end())));
+        let fulls = self.place.names().await?.into_iter().filter(BackupName::is_full);
+        users.extend(fulls.map(|name| (name.to_string(), name.upto)));
+        for (user, end) in users {
+            // A file whose header is corrupt or archived may yet come back, and so may a file before a gap.
+            match self.place.head(&user).await?.map(|head| history.needed_by(&head)) {
+                Some(known) if !known.has_gap => needed.extend(known.files.iter().map(ToString::to_string)),
+                _ => needed.extend(history.up_to(end).map(ToString::to_string)),
+            }
         }
         let names = history.all().iter().map(ToString::to_string);
         let unused: Vec<String> = names.filter(|name| !needed.contains(name)).collect();

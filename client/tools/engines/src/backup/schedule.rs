@@ -1,20 +1,26 @@
 //! `holdfast backup schedule`: takes periodic backups of a running cluster and enforces their retention.
 //!
-//! The scheduler stores no state. The names in the repository determine when a backup is due, which backup it continues, and which
+//! The scheduler has no local state. The names in the repository determine when a backup is due, which backup it continues, and which
 //! backups can be deleted.
 
 use std::pin::{Pin, pin};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use holdfast_sdk::Client;
 use tokio::select;
 use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::watch;
 use tokio::time::sleep;
 
 use super::compression::Compression;
+use super::copies::remove_abandoned;
+use super::encryption::Recipients;
 use super::names::BackupName;
 use super::repository::{Repository, now};
 use super::retention::{Policy, Pruner};
+use super::scrub_log::ScrubLog;
+use super::service_report::{Status, keep_reporting};
+use super::staging::Staging;
 use super::writer::Writer;
 use super::writer_lock::LeaseObserver;
 use crate::Task;
@@ -43,6 +49,10 @@ pub struct ScheduleOptions {
     pub node: Option<String>,
     /// How the backup is stored.
     pub compression: Compression,
+    /// Whom the backups are encrypted to.
+    pub recipients: Recipients,
+    /// Every stored file is read back within this period.
+    pub check_within: Duration,
 }
 
 impl ScheduleOptions {
@@ -62,63 +72,136 @@ impl ScheduleOptions {
         let mut stop = pin!(async {
             select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
         });
-        let (mut others, mut trouble) = (LeaseObserver::default(), RetryState::default());
-        let mut last_inherited = None;
-        loop {
-            let pause =
-                match self.run_once(client, out, &mut others, &mut last_inherited, stop.as_mut()).await {
-                    Ok(None) => return Ok(()),
-                    Ok(Some(pause)) => {
+        remove_abandoned(&std::env::temp_dir());
+        let (status, reported) = watch::channel(Status::default());
+        let mut state =
+            LoopState { others: LeaseObserver::default(), last_inherited: None, failed: None, status };
+        let mut trouble = RetryState::default();
+        let backing_up = async {
+            loop {
+                let (pause, failure) = match self.run_once(client, out, &mut state, stop.as_mut()).await {
+                    Ok(Outcome::Stopped) => return,
+                    Ok(Outcome::Done { pause, setback }) => {
                         trouble = RetryState::default();
-                        pause
+                        if let Some(text) = &setback {
+                            report_retry(out, text);
+                        }
+                        (pause, setback)
+                    }
+                    // Another scheduler is at work, which is no failure of the backups.
+                    Ok(Outcome::Locked) => {
+                        let text =
+                            format!("{}: another process is writing backups to this destination", self.to);
+                        (trouble.fail(&text, out).min(self.every), None)
                     }
                     Err(failure) => {
-                        let text = failure.text();
-                        if trouble.is_new(&text) {
-                            report_retry(out, &text);
-                        }
-                        trouble.next_backoff().min(self.every)
+                        (trouble.fail(&failure.text(), out).min(self.every), Some(failure.text()))
                     }
                 };
-            select! { () = sleep(pause) => {}, () = stop.as_mut() => return Ok(()) }
+                let failure = failure.or_else(|| state.recent_failure(self.every));
+                state.status.send_modify(|status| status.failure = failure);
+                select! { () = sleep(pause) => {}, () = stop.as_mut() => return }
+            }
+        };
+        select! {
+            () = backing_up => Ok(()),
+            never = keep_reporting(client, &self.to, reported) => match never {},
         }
     }
 
-    /// Takes a backup if one is due and no other writer holds the lock. Returns the time until the next one, or `None` if a stop
-    /// signal arrived.
+    /// Takes a backup if one is due and no other writer holds the lock.
     async fn run_once(
         &self,
         client: &Client,
         out: &Output,
-        others: &mut LeaseObserver,
-        last_inherited: &mut Option<u64>,
+        state: &mut LoopState,
         stop: Pin<&mut impl Future<Output = ()>>,
-    ) -> Result<Option<Duration>, Failure> {
+    ) -> Result<Outcome, Failure> {
         let place = Repository::open(&self.to)?;
-        let names = place.names().await?;
-        if let Some(left) = self.left(&names) {
-            return Ok(Some(left));
+        if let Some(pause) = self.left(&place.names().await?) {
+            state.note_files(&ScrubLog::load(&place).await?, self.check_within);
+            return Ok(Outcome::Done { pause, setback: None });
         }
-        let claim = others.claim(&place).await?;
-        let last_inherited = *last_inherited.get_or_insert(names.last().map_or(0, |last| last.number));
-        let policy = Policy { keep: self.keep, last_inherited, accepts_data_loss: self.accept_data_loss };
-        let writer =
-            Writer { schedule: self, place: &place, pruner: Pruner::new(policy, &place, out), client, out };
+        let Some(claim) = state.others.claim(&place).await? else { return Ok(Outcome::Locked) };
         let done = select! {
-            done = writer.make() => done.map(Some),
-            () = stop => Ok(None),
+            done = self.run_locked(&place, client, out, state) => done,
+            () = stop => Ok(Outcome::Stopped),
         };
         claim.release().await;
         done
     }
 
+    async fn run_locked(
+        &self,
+        place: &Repository,
+        client: &Client,
+        out: &Output,
+        state: &mut LoopState,
+    ) -> Result<Outcome, Failure> {
+        let (names, loaded) = (place.names().await?, ScrubLog::load(place).await?);
+        // Another writer may have taken the backup just before this one got the lock.
+        if let Some(pause) = self.left(&names) {
+            return Ok(Outcome::Done { pause, setback: None });
+        }
+        let last_inherited = *state.last_inherited.get_or_insert(names.last().map_or(0, |last| last.number));
+        let policy = Policy { keep: self.keep, last_inherited, accepts_data_loss: self.accept_data_loss };
+        let (pruner, log) = (Pruner::new(policy, place, out), loaded.clone().into());
+        let writer = Writer { schedule: self, place, pruner, log, staging: Staging::default(), client, out };
+        let made = writer.make(&names).await;
+        let mut log = writer.log.take();
+        let saved = if log == loaded { Ok(()) } else { log.save(place).await };
+        let refreshed = log.refresh(place).await;
+        state.note_files(&log, self.check_within);
+        let made = made.map(|setback| setback.or(saved.and(refreshed).err().map(|failure| failure.text())));
+        let cause = made.as_ref().map_or_else(|failure| Some(failure.text()), Clone::clone);
+        state.failed = cause.map(|cause| (cause, Instant::now()));
+        Ok(Outcome::Done { pause: self.every, setback: made? })
+    }
+
     /// Returns the time until the next backup is due, or `None` if it is due now.
-    pub(super) fn left(&self, names: &[BackupName]) -> Option<Duration> {
+    fn left(&self, names: &[BackupName]) -> Option<Duration> {
         names.last().and_then(|last| self.every.checked_sub(age(last))).filter(|left| !left.is_zero())
     }
 }
 
-pub(super) fn report_retry(out: &Output, cause: &str) {
+/// How one run of the schedule ended.
+enum Outcome {
+    /// The next run is due after `pause`. `setback` is the cause of a failure that is not retried sooner.
+    Done { pause: Duration, setback: Option<String> },
+    /// Another writer holds the lock.
+    Locked,
+    /// A stop signal arrived.
+    Stopped,
+}
+
+/// What the scheduler remembers between runs.
+struct LoopState {
+    others: LeaseObserver,
+    /// See [`Policy::last_inherited`].
+    last_inherited: Option<u64>,
+    /// Why and when the last attempt failed.
+    failed: Option<(String, Instant)>,
+    status: watch::Sender<Status>,
+}
+
+impl LoopState {
+    /// A failure stands while no backup is due, as after an incremental backup whose full one failed. If this scheduler has made no
+    /// attempt for two intervals, another one has taken over.
+    fn recent_failure(&self, every: Duration) -> Option<String> {
+        let (cause, at) = self.failed.as_ref()?;
+        (at.elapsed() < every.saturating_mul(2)).then(|| cause.clone())
+    }
+
+    /// The problems are sent with the outcome of the run.
+    fn note_files(&self, log: &ScrubLog, within: Duration) {
+        self.status.send_if_modified(|status| {
+            status.files = log.problems(within);
+            false
+        });
+    }
+}
+
+fn report_retry(out: &Output, cause: &str) {
     out.failure(&Failure::Check(format!("the backup failed and will be tried again: {cause}")));
 }
 
@@ -131,6 +214,14 @@ struct RetryState {
 }
 
 impl RetryState {
+    /// Prints `cause` unless it is a repetition, and returns the delay before the next attempt.
+    fn fail(&mut self, cause: &str, out: &Output) -> Duration {
+        if self.is_new(cause) {
+            report_retry(out, cause);
+        }
+        self.next_backoff()
+    }
+
     /// Records an error message and returns whether it differs from the previous one. Digits, such as elapsed times, are ignored.
     fn is_new(&mut self, text: &str) -> bool {
         let text = text.replace(|letter: char| letter.is_ascii_digit(), "");
@@ -176,6 +267,8 @@ mod tests {
             accept_data_loss: false,
             node: None,
             compression: Compression { no_compress: false },
+            recipients: Recipients::default(),
+            check_within: day,
         };
         let client = Client::new(["127.0.0.1:1"], holdfast_sdk::Options::default()).unwrap();
         let out = Output::new(crate::output::Format::Json);

@@ -1,10 +1,11 @@
 //! One run of `holdfast backup schedule`: downloads, stores and verifies the backups that are due.
 
+use std::cell::RefCell;
 use std::fmt::Display;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-use bytes::BytesMut;
-use futures_util::{StreamExt, stream};
+use bytes::{Bytes, BytesMut};
+use futures_util::{Stream, StreamExt, stream};
 use holdfast_sdk::api::ErrorCode;
 use holdfast_sdk::model::VERSION_9;
 use holdfast_sdk::{Client, Download, Error};
@@ -15,9 +16,11 @@ use super::history::HistoryName;
 use super::names::{BackupName, chains};
 use super::repository::{Repository, now};
 use super::retention::Pruner;
-use super::schedule::{ScheduleOptions, age, report_retry};
+use super::schedule::{ScheduleOptions, age};
+use super::scrub_log::ScrubLog;
+use super::staging::{Staging, read_parts};
 use super::upload::WriteError;
-use super::verification::{Verdict, check_file};
+use super::verification::{Verdict, check, check_file};
 use super::{chunks, confirm, nodes, report_event};
 use crate::cluster::model_version;
 use crate::output::Output;
@@ -39,49 +42,74 @@ pub struct Writer<'a> {
     pub schedule: &'a ScheduleOptions,
     pub place: &'a Repository,
     pub pruner: Pruner<'a>,
+    pub log: RefCell<ScrubLog>,
+    pub staging: Staging,
     pub client: &'a Client,
     pub out: &'a Output,
 }
 
 impl Writer<'_> {
-    /// Takes the backups that are due, and returns the time until the next one.
-    pub async fn make(&self) -> Result<Duration, Failure> {
-        let names = self.place.names().await?;
-        // Another writer may have taken the backup just before this one got the lock.
-        if let Some(left) = self.schedule.left(&names) {
-            return Ok(left);
-        }
-        match self.back_up(&names).await {
+    /// Takes the backups that are due. Returns the cause of a failure that is retried only after the usual interval.
+    pub async fn make(&self, names: &[BackupName]) -> Result<Option<String>, Failure> {
+        let setback = match self.back_up(names).await {
             // A store may be slow to count freed space. Quick retries would meanwhile delete one chain each.
-            Err(failure) if self.pruner.has_evicted_in_vain() => report_retry(self.out, &failure.text()),
+            Err(failure) if self.pruner.has_evicted_in_vain() => Some(failure),
             done => done?,
+        };
+        let existing = self.place.write_times().await?;
+        for name in self.pruner.suspects().iter().filter(|name| existing.contains_key(*name)) {
+            if !self.log.borrow().is_damaged(name) {
+                self.examine(name).await?;
+            }
         }
-        Ok(self.schedule.every)
+        Ok(setback.map(|failure| failure.text()))
     }
 
-    /// Takes an incremental backup, then a full backup if one is due or the chain cannot be continued. The incremental backup is
-    /// taken even when a full one is due, so that every point in time between two chains stays restorable. Finally deletes the
-    /// backups that are past retention.
-    async fn back_up(&self, names: &[BackupName]) -> CliResult {
+    /// Takes an incremental backup, scrubs, then takes a full backup if one is due or the chain cannot be continued. The incremental
+    /// backup is taken even when a full one is due, so that every point in time between two chains stays restorable. Finally deletes
+    /// the backups that are past retention. A failure to scrub stops none of this, and is returned.
+    async fn back_up(&self, names: &[BackupName]) -> Result<Option<Failure>, Failure> {
         let number = names.last().map_or(1, |last| last.number + 1);
         let mut chain = chains(names).pop().unwrap_or_default();
         let next = self.write_incremental(&chain, number).await?;
         let goes_on = next.is_some();
         let full_number = number + u64::from(goes_on);
         chain.extend(next);
-        if !goes_on || chain.first().is_some_and(|full| age(full) >= self.schedule.full_every) {
+        let unscrubbed = self.scrub().await.err();
+        let unscrubbed =
+            unscrubbed.map(|cause| Failure::Check(format!("cannot check or repair: {}", cause.text())));
+        if !goes_on
+            || chain.first().is_some_and(|full| age(full) >= self.schedule.full_every)
+            || self.is_broken(&chain).await?
+        {
             if !chain.is_empty() {
                 self.pruner.verify(&chain).await?;
             }
             self.write_full(full_number, chain.first()).await?;
             self.pruner.remove_expired().await?;
-            return self.pruner.remove_unused_history().await.map(drop);
+            self.pruner.remove_unused_history().await?;
+            return Ok(unscrubbed);
         }
         self.pruner.remove_expired().await?;
         if self.pruner.has_found_corrupt(&chain) {
             self.write_full(full_number, chain.first()).await?;
         }
-        Ok(())
+        Ok(unscrubbed)
+    }
+
+    /// Returns whether a file that `chain` needs is known to be unusable.
+    async fn is_broken(&self, chain: &[BackupName]) -> Result<bool, Failure> {
+        if chain.iter().any(|name| self.log.borrow().is_damaged(&name.to_string())) {
+            return Ok(true);
+        }
+        let Some(full) = chain.first() else { return Ok(false) };
+        let history = self.usable_history().await?;
+        Ok(self.place.head(full).await?.is_none_or(|head| history.needed_by(&head).has_gap))
+    }
+
+    /// Returns whether a file is encrypted as new ones are, so that they may rest on it.
+    fn has_current_recipients(&self, head: &BackupHeader) -> bool {
+        head.recipients() == self.schedule.recipients.fingerprint().as_deref()
     }
 
     /// Starts a chain. `previous` is the full backup before it.
@@ -103,44 +131,69 @@ impl Writer<'_> {
     }
 
     /// Returns the header of the history file to continue, or `None` if the ledger must be copied from its start. Reads back the
-    /// newest file and one older one, in rotation, so that the cost does not grow with their number.
+    /// newest file, and only the headers of the others.
     async fn intact_history(&self, previous: Option<&BackupName>) -> Result<Option<BackupHeader>, Failure> {
         let Some(previous) = previous else { return Ok(None) };
-        let (history, previous_head) = (self.place.history().await?, self.place.head(previous).await?);
-        let cluster = previous_head.as_ref().and_then(|head| head.text("cluster"));
-        let Some(newest) = cluster.and_then(|cluster| history.newest(cluster)) else { return Ok(None) };
-        if let Some(head) = self.place.head(newest).await? {
-            let needed = history.needed_by(&head);
-            let mut is_intact = !needed.has_gap;
-            for name in needed.next_to_check().into_iter().chain([newest]) {
-                is_intact = is_intact && check_file(self.place, name, self.out).await? == Verdict::Good;
-            }
-            if is_intact {
-                return Ok(Some(head));
+        let previous_head = self.place.head(previous).await?;
+        let Some(cluster) = previous_head.as_ref().and_then(|head| head.text("cluster")) else {
+            return Ok(None);
+        };
+        let history = self.usable_history().await?;
+        let Some(newest) = history.newest(cluster) else { return Ok(None) };
+        let mut is_intact = self.examine(&newest.to_string()).await?;
+        let older = self.place.head(newest).await?.map(|head| history.needed_by(&head));
+        for name in older.unwrap_or_default().files.iter().chain([newest]) {
+            match self.checked_head(&name.to_string()).await? {
+                Some(head) if !self.has_current_recipients(&head) => return Ok(None),
+                head => is_intact &= head.is_some(),
             }
         }
+        if !is_intact && let Err(failure) = self.repair_history().await {
+            self.out.failure(&failure);
+        }
+        let history = self.usable_history().await?;
+        if history.all().contains(newest)
+            && let Some(head) = self.place.head(newest).await?
+            && !history.needed_by(&head).has_gap
+        {
+            return Ok(Some(head));
+        }
         self.out.failure(&Failure::Check(format!(
-            "a history file up to {newest} is missing or corrupt, so the ledger is copied again. The earlier backups that are \
-             based on it cannot be restored until it is put back"
+            "a history file up to {newest} is lost and could not be repaired, so the ledger is copied again. The earlier backups \
+             that are based on it cannot be restored in full until it is put back"
         )));
         Ok(None)
     }
 
     /// Writes and verifies the history file that continues `since`. Returns the header of the file that is now the newest.
     async fn write_history(&self, since: Option<&BackupHeader>) -> Result<BackupHeader, WriteError> {
-        let begun = Instant::now();
         let nodes = nodes(self.client, self.schedule.node.as_deref()).await;
         let download = self.client.backup_history(&nodes, since.map(BackupHeader::line)).await;
-        let mut download = download.map_err(Failure::from)?;
+        self.store_history(download.map_err(Failure::from)?, since).await
+    }
+
+    /// Stores and verifies a history file, and returns its header. If it adds nothing to `since`, returns that instead.
+    pub(super) async fn store_history(
+        &self,
+        mut download: Download,
+        since: Option<&BackupHeader>,
+    ) -> Result<BackupHeader, WriteError> {
+        let begun = Instant::now();
         let (start, head) = read_header(&mut download).await?;
         let name = HistoryName::new(&head).ok_or_else(|| invalid_backup(&download))?;
         if let Some(since) = since.filter(|_| name.is_empty()) {
-            // A node serves few backups at a time.
-            while download.next().await.map_err(Failure::from)?.is_some() {}
+            if self.schedule.recipients.fingerprint().is_some() {
+                // The empty file stands in for the encrypted one when the checkpoint is verified.
+                self.staging.stage(&name.to_string(), self.plain_parts(start, download)).await?;
+            } else {
+                // A node serves few backups at a time.
+                while download.next().await.map_err(Failure::from)?.is_some() {}
+            }
             return Ok(since.clone());
         }
-        let size = self.store(&name, start, download).await?;
+        let size = self.store(&name, &head, start, download).await?;
         self.discard_if_corrupt(&name, check_file(self.place, &name, self.out).await?).await?;
+        self.log.borrow_mut().note_repaired(&name.to_string());
         let (seq, seconds) = (head.number("seq").unwrap_or_default(), begun.elapsed().as_secs_f64());
         let text = format!("copied the ledger up to record {seq} to {name}: {size} bytes in {seconds:.1} s");
         let event = json!({"history": name.to_string(), "sizeBytes": size, "seconds": seconds});
@@ -155,7 +208,13 @@ impl Writer<'_> {
         number: u64,
     ) -> Result<Option<BackupName>, Failure> {
         let Some(last) = chain.last() else { return Ok(None) };
-        let Some(head) = self.place.head(last).await? else { return Ok(None) };
+        let Some(head) = self.checked_head(&last.to_string()).await? else { return Ok(None) };
+        if !self.has_current_recipients(&head) {
+            let detail = "--encrypt-to has changed";
+            let text = format!("cannot continue from {last}, taking a full backup instead: {detail}");
+            report_event(self.out, &text, &json!({"ended": last.to_string(), "detail": detail}))?;
+            return Ok(None);
+        }
         let failure = match self.write(number, Content::Incremental(&head)).await {
             Ok(name) => return Ok(Some(name)),
             Err(failure) => failure,
@@ -171,7 +230,7 @@ impl Writer<'_> {
     }
 
     /// Runs `write`, and deletes old backups if that is needed to store its file.
-    async fn making_room<T, F>(&self, write: impl Fn() -> F) -> Result<T, Failure>
+    pub(super) async fn making_room<T, F>(&self, write: impl Fn() -> F) -> Result<T, Failure>
     where
         F: Future<Output = Result<T, WriteError>>,
     {
@@ -208,7 +267,7 @@ impl Writer<'_> {
         let node = download.node().to_owned();
         let (start, head) = read_header(&mut download).await?;
         let name = BackupName::new(number, now(), &head).ok_or_else(|| invalid_backup(&download))?;
-        let size = self.store(&name, start, download).await?;
+        let size = self.store(&name, &head, start, download).await?;
         let verdict = match content {
             Content::Incremental(_) => check_file(self.place, &name, self.out).await?,
             Content::Full | Content::Checkpoint(_) => self.pruner.verify(std::slice::from_ref(&name)).await?,
@@ -228,17 +287,35 @@ impl Writer<'_> {
         Ok(name)
     }
 
-    /// Stores a download, of which `start` has been read. Returns its size in bytes.
+    /// Stores a download, of which `start` has been read. Returns its size in bytes. A file to encrypt is verified first, while that is
+    /// still possible.
     async fn store(
         &self,
         name: &impl Display,
+        head: &BackupHeader,
         start: BytesMut,
         download: Download,
     ) -> Result<u64, WriteError> {
-        let parts = stream::iter([Ok(start.freeze())]).chain(chunks(download));
-        let size = self.place.write(name, self.schedule.compression.apply(parts)).await?;
+        let (parts, recipients) = (self.plain_parts(start, download), &self.schedule.recipients);
+        let size = if recipients.fingerprint().is_none() {
+            self.place.write(name, parts).await?
+        } else {
+            let path = self.staging.stage(&name.to_string(), parts).await?;
+            let is_full = BackupName::parse(&name.to_string()).is_some_and(|name| name.is_full());
+            let option = if is_full { "--recent" } else { "--each" };
+            let verdict = check(std::slice::from_ref(&path), &[name], option, self.out).await?;
+            if verdict == Verdict::Corrupt {
+                return Err(Failure::Check(format!("{name} failed verification and was not stored")).into());
+            }
+            let parts = recipients.encrypt(head, verdict == Verdict::Inconsistent, read_parts(path)?);
+            self.place.write(name, parts).await?
+        };
         self.pruner.note_stored();
         Ok(size)
+    }
+
+    fn plain_parts(&self, start: BytesMut, download: Download) -> impl Stream<Item = Result<Bytes, Failure>> {
+        self.schedule.compression.apply(stream::iter([Ok(start.freeze())]).chain(chunks(download)))
     }
 
     async fn discard_if_corrupt(&self, name: &impl Display, verdict: Verdict) -> CliResult {
@@ -264,7 +341,7 @@ fn refused_base(failure: &Failure) -> Option<&str> {
 }
 
 /// Reads from a download until the header is complete. Returns the bytes read so far and the header.
-async fn read_header(download: &mut Download) -> Result<(BytesMut, BackupHeader), Failure> {
+pub async fn read_header(download: &mut Download) -> Result<(BytesMut, BackupHeader), Failure> {
     let mut start = BytesMut::new();
     while (start.len() as u64) < MAX_HEADER_BYTES
         && let Some(part) = download.next().await?

@@ -13,8 +13,8 @@ use bytes::Bytes;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep};
 
-use super::names::BackupName;
-use super::repository::Repository;
+use super::repository::{Repository, is_backup_file};
+use super::scrub_log;
 use crate::output::failure::Failure;
 
 /// The name of the lock file or lease object.
@@ -35,10 +35,10 @@ pub struct WriterLock {
 pub struct LeaseObserver(Option<(Bytes, Instant)>);
 
 impl LeaseObserver {
-    /// Takes the repository's lock or lease. Fails without waiting if another writer holds it.
-    pub async fn claim(&mut self, place: &Repository) -> Result<WriterLock, Failure> {
+    /// Takes the repository's lock or lease. Returns `None` without waiting if another writer holds it.
+    pub async fn claim(&mut self, place: &Repository) -> Result<Option<WriterLock>, Failure> {
         if let Some(dir) = place.dir() {
-            return lock(dir).map(|lock| WriterLock { _lock: Some(lock), object: None });
+            return Ok(lock(dir)?.map(|lock| WriterLock { _lock: Some(lock), object: None }));
         }
         if let Some(seen) = place.read_object(NAME).await? {
             let (_, since) = match self.0.take() {
@@ -46,7 +46,7 @@ impl LeaseObserver {
                 _ => self.0.insert((seen, Instant::now())),
             };
             if since.elapsed() < LEASE_TIMEOUT {
-                return Err(place.failed(&"another process is writing backups to this destination"));
+                return Ok(None);
             }
         }
         let sign = || Some(fastrand::u64(..).to_string());
@@ -60,7 +60,7 @@ impl LeaseObserver {
                 let _ = renewed.set_object(NAME, sign()).await;
             }
         });
-        Ok(WriterLock { _lock: None, object: Some((place.clone(), renewing)) })
+        Ok(Some(WriterLock { _lock: None, object: Some((place.clone(), renewing)) }))
     }
 }
 
@@ -76,25 +76,24 @@ impl WriterLock {
 }
 
 /// Locks a directory and removes the temporary files that a killed writer left behind.
-fn lock(dir: &Path) -> Result<File, Failure> {
+fn lock(dir: &Path) -> Result<Option<File>, Failure> {
     let path = dir.join(NAME);
     let failed = |error: std::io::Error| Failure::file(&path, &error);
     let file = File::create(&path).map_err(failed)?;
     match file.try_lock() {
         Ok(()) => {}
-        Err(TryLockError::WouldBlock) => {
-            return Err(Failure::file(dir, &"another process is writing backups to this destination"));
-        }
+        Err(TryLockError::WouldBlock) => return Ok(None),
         Err(TryLockError::Error(error)) => return Err(failed(error)),
     }
     for entry in std::fs::read_dir(dir).map_err(failed)? {
         let entry = entry.map_err(failed)?;
         let name = entry.file_name();
-        if name.to_string_lossy().split_once('#').is_some_and(|(name, _)| BackupName::parse(name).is_some()) {
+        let is_ours = |name: &str| is_backup_file(name) || name == scrub_log::NAME;
+        if name.to_string_lossy().split_once('#').is_some_and(|(name, _)| is_ours(name)) {
             std::fs::remove_file(entry.path()).map_err(failed)?;
         }
     }
-    Ok(file)
+    Ok(Some(file))
 }
 
 #[cfg(test)]
@@ -105,13 +104,15 @@ mod tests {
     fn a_directory_has_one_writer_which_removes_partial_backups() {
         let dir = tempfile::tempdir().unwrap();
         let whole = "000001_2026-11-24T130500Z_full_7";
-        for name in [whole, "000002_2026-11-24T130500Z_7_9#1", "mine#1"] {
+        for name in
+            [whole, "000002_2026-11-24T130500Z_7_9#1", "history_a_9_start#x", "checks.json#1", "mine#1"]
+        {
             File::create(dir.path().join(name)).unwrap();
         }
         let held = lock(dir.path()).ok().unwrap();
-        assert!(lock(dir.path()).err().unwrap().text().contains("another process"));
+        assert!(lock(dir.path()).unwrap().is_none());
         drop(held);
-        assert!(lock(dir.path()).is_ok());
+        assert!(lock(dir.path()).unwrap().is_some());
         let left = std::fs::read_dir(dir.path()).unwrap().map(|entry| entry.unwrap().file_name());
         let mut left: Vec<_> = left.collect();
         left.sort();
@@ -121,18 +122,18 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_bucket_has_one_writer_until_its_lease_is_released_or_expires() {
         let (repository, mut others) = (Repository::in_memory(), LeaseObserver::default());
-        let first = LeaseObserver::default().claim(&repository).await.ok().unwrap();
+        let first = LeaseObserver::default().claim(&repository).await.unwrap().unwrap();
         for _ in 0..10 {
-            assert!(others.claim(&repository).await.err().unwrap().text().contains("another process"));
+            assert!(others.claim(&repository).await.unwrap().is_none());
             sleep(LEASE_TIMEOUT / 2).await;
         }
         first.release().await;
-        let second = others.claim(&repository).await.ok().unwrap();
+        let second = others.claim(&repository).await.unwrap().unwrap();
         // Simulate a crash of the second writer: it stops renewing its lease without releasing it.
         second.object.unwrap().1.abort();
         let mut third = LeaseObserver::default();
-        assert!(third.claim(&repository).await.is_err());
+        assert!(third.claim(&repository).await.unwrap().is_none());
         sleep(LEASE_TIMEOUT).await;
-        assert!(third.claim(&repository).await.is_ok());
+        assert!(third.claim(&repository).await.unwrap().is_some());
     }
 }

@@ -2,10 +2,12 @@
 
 pub mod archive_backup;
 pub mod backup;
-pub mod backup_history;
+pub mod backup_encryption;
+mod backup_history;
 pub mod backup_retention;
 pub mod backup_storage;
 pub mod cluster_script;
+pub mod damaged_history;
 pub mod diagnostics;
 pub mod kubernetes;
 pub mod losing_a_site;

@@ -1,0 +1,81 @@
+//! Backups that are encrypted with `--encrypt-to`.
+
+use holdfast_kit::scenario::backup::{Shop, assert_consistent, run_offline};
+
+use super::backup::Schedule;
+use super::backup_history::{back_up_a_day, first_history_files, flip_a_bit, is_repair};
+
+/// The output of `age-keygen`, for these tests only.
+const IDENTITIES: [&str; 2] = [
+    "# created: 2027-01-04T15:07:37Z\n\
+     # public key: age1glthjqj3ayt0u9ta7xwryvkpzl8udey6rf76dtarzh9fhssdyqfqkxpx9e\n\
+     AGE-SECRET-KEY-15CZX8QR5PR9TNL2KNXY60FA3RKKRKZJ6EP3WU9FKSLFZ8LSZYP8QJ9GL96\n",
+    "# created: 2027-01-04T15:07:37Z\n\
+     # public key: age1ap2va8eflxxa00hh4cchy7fdvk54xv90jzyrfnd6vf8nc4cfj3fsrnjftr\n\
+     AGE-SECRET-KEY-1WLQY5SF5CK32D5TP4L0RGJ9GFZGE55G3SM9ELVLN5XWQK3G95YDSJD7KMX\n",
+];
+const RECIPIENTS: [&str; 2] = [
+    "age1glthjqj3ayt0u9ta7xwryvkpzl8udey6rf76dtarzh9fhssdyqfqkxpx9e",
+    "age1ap2va8eflxxa00hh4cchy7fdvk54xv90jzyrfnd6vf8nc4cfj3fsrnjftr",
+];
+
+fn write_identities(shop: &Shop) -> [String; 2] {
+    [0, 1].map(|index| {
+        let path = shop.path(&format!("identity-{index}"));
+        std::fs::write(&path, IDENTITIES[index]).unwrap();
+        path
+    })
+}
+
+#[tokio::test]
+async fn an_encrypted_chain_needs_one_of_its_identities() {
+    let mut shop = Shop::with_one_node().await;
+    let [first, second] = write_identities(&shop);
+    let (full, more) = (shop.path("full"), shop.path("more"));
+    shop.trade("a", 20).await;
+    shop.back_up("full", &["--no-compress", "--encrypt-to", &RECIPIENTS.join(",")]).await;
+    shop.trade("b", 5).await;
+    shop.back_up("more", &["--since", &full, "--encrypt-to", RECIPIENTS[0]]).await;
+    assert!(!String::from_utf8_lossy(&std::fs::read(&full).unwrap()).contains("a-19"));
+    let checked = run_offline(&["backup", "verify", &full, &more, "--identity", &first]).await;
+    assert_eq!(checked["seq"], shop.seq().await);
+    run_offline(&["backup", "verify", &full, "--identity", &second]).await;
+    for (args, expected) in [
+        (&["verify", &full][..], "is encrypted; pass --identity"),
+        (&["verify", &full, &more, "--identity", &second], "more: it is encrypted to another key"),
+        (&["verify", &full, "--identity", &more], "line 1 is not a key"),
+        (&[&shop.path("other"), "--encrypt-to", "age1typo"], "is not an age"),
+    ] {
+        let (code, text) = shop.run(&[&["backup"], args].concat()).await;
+        assert!(code == 2 && text.contains(expected), "{args:?}: {text}");
+    }
+}
+
+#[tokio::test]
+async fn a_schedule_starts_afresh_for_each_recipient_and_repairs_and_prunes_without_the_identity() {
+    let mut shop = Shop::with_one_node().await;
+    let [_, identity] = write_identities(&shop);
+    let (plain, _) = back_up_a_day(&mut shop, "a", &[]).await;
+    assert_eq!(back_up_a_day(&mut shop, "b", &["--encrypt-to", RECIPIENTS[0]]).await.1, "");
+    let flags = ["--encrypt-to", RECIPIENTS[1]];
+    for day in ["c", "d"] {
+        assert_eq!(back_up_a_day(&mut shop, day, &flags).await.1, "");
+    }
+    assert_eq!(first_history_files(&shop.path("")).len(), 3);
+    let pruning = [&flags[..], &["--full-every", "1ms", "--keep", "1ms", "--accept-data-loss"]].concat();
+    let mut schedule = Schedule::start(&shop, &shop.path(""), &pruning);
+    schedule.until("the plain backup is deleted", |event| event["removed"] == plain.as_str()).await;
+    schedule.until("its history is deleted", |event| event["reason"] == "unused").await;
+    schedule.reaches(shop.seq().await).await;
+    assert_eq!(schedule.stop().await, "");
+    let [first] = &first_history_files(&shop.path(""))[..] else { panic!("one series remains") };
+
+    flip_a_bit(first);
+    let mut schedule =
+        Schedule::start(&shop, &shop.path(""), &[&flags[..], &["--check-within", "1s"]].concat());
+    schedule.until("a repair", is_repair).await;
+    assert!(schedule.stop().await.contains("the checksum of the encrypted file is wrong"));
+    let seq = shop.seq().await;
+    let (mut restored, _) = shop.restore("again", &[""], &["--identity", &identity]).await;
+    assert_consistent(&mut restored, seq).await;
+}
