@@ -3,7 +3,7 @@
 pub mod archive_backup;
 pub mod backup;
 pub mod backup_encryption;
-mod backup_history;
+pub mod backup_history;
 pub mod backup_retention;
 pub mod backup_storage;
 pub mod cluster_script;
