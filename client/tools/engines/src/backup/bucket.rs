@@ -1,14 +1,17 @@
 //! Opens an S3-compatible bucket for the backup repository. It adapts `object_store` to the HTTP client that the rest of this
 //! program already links.
 
+mod resume;
+
 use std::error::Error;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
 
 use async_trait::async_trait;
 use http_body_util::BodyExt;
-use object_store::aws::AmazonS3Builder;
+use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey, Checksum};
 use object_store::client::{
     HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpResponseBody,
     HttpService,
@@ -17,6 +20,8 @@ use object_store::prefix::PrefixStore;
 use object_store::{ClientConfigKey, ClientOptions, ObjectStore, RetryConfig};
 use reqwest::{Certificate, StatusCode};
 use rustls::CertificateError::{BadSignature, UnknownIssuer};
+
+use self::resume::Resuming;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The read timeout for requests to the object store. It also limits how long the upload of one part may take.
@@ -28,6 +33,9 @@ const MAX_RETRIES: usize = 4;
 
 /// The variable that names a PEM file of CA certificates to trust besides the system's. The AWS tools read it too.
 const CA_BUNDLE: &str = "AWS_CA_BUNDLE";
+
+/// The variable with which the AWS tools turn off upload checksums, for a store that rejects them.
+const CHECKSUM_CALCULATION: &str = "AWS_REQUEST_CHECKSUM_CALCULATION";
 
 /// The error codes with which Ceph, MinIO and other stores refuse a write for lack of space. Status 507 needs no code.
 const FULL_CODES: [&str; 5] = [
@@ -42,15 +50,41 @@ const FULL_CODES: [&str; 5] = [
 pub fn open(url: &str) -> object_store::Result<impl ObjectStore> {
     let retry =
         RetryConfig { max_retries: MAX_RETRIES, retry_timeout: RETRY_TIMEOUT, ..RetryConfig::default() };
-    let bucket = AmazonS3Builder::from_env().with_url(url).with_http_connector(Connector).with_retry(retry);
+    let mut bucket =
+        AmazonS3Builder::from_env().with_url(url).with_http_connector(Connector).with_retry(retry);
+    let is_declined =
+        std::env::var(CHECKSUM_CALCULATION).is_ok_and(|when| when.eq_ignore_ascii_case("when_required"));
+    // A bucket with Object Lock refuses an upload without a checksum.
+    if !is_declined && bucket.get_config_value(&AmazonS3ConfigKey::Checksum).is_none() {
+        bucket = bucket.with_checksum_algorithm(Checksum::SHA256);
+    }
     let path = url.splitn(4, '/').nth(3).unwrap_or_default();
-    Ok(PrefixStore::new(bucket.build()?, path))
+    Ok(Resuming(Arc::new(PrefixStore::new(bucket.build()?, path))))
 }
 
 /// Returns whether the store refused a request because the bucket is full or over its quota.
 pub fn is_full(error: &object_store::Error) -> bool {
     causes(error).any(<dyn Error>::is::<BucketFull>)
 }
+
+/// Returns whether the store refused a read because the object is in an archive storage class, such as Glacier.
+pub fn is_archived(error: &object_store::Error) -> bool {
+    causes(error).any(<dyn Error>::is::<ObjectArchived>)
+}
+
+/// A store's response `InvalidObjectState`.
+#[derive(Debug)]
+struct ObjectArchived;
+
+impl fmt::Display for ObjectArchived {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(
+            "the object is in an archive storage class (InvalidObjectState); restore it in the bucket first",
+        )
+    }
+}
+
+impl Error for ObjectArchived {}
 
 /// A store's response that it has no space.
 #[derive(Debug)]
@@ -115,6 +149,9 @@ impl HttpService for Service {
             let text = String::from_utf8_lossy(&body);
             if reports_no_space(status, &text) {
                 return Err(HttpError::new(HttpErrorKind::Unknown, BucketFull(format!("{status}: {text}"))));
+            }
+            if status == StatusCode::FORBIDDEN && text.contains("<Code>InvalidObjectState</Code>") {
+                return Err(HttpError::new(HttpErrorKind::Unknown, ObjectArchived));
             }
             HttpResponseBody::from(body)
         } else {
