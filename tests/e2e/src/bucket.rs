@@ -76,6 +76,16 @@ impl Bucket {
         (self.url, self.proxy) = (url, Some(proxy));
     }
 
+    /// Starts a proxy that requires checksums, cuts downloads, and cannot read an object whose name ends with `archived`. Returns
+    /// the variables that point a client at it, and its task.
+    pub async fn with_faults(&self, archived: Option<&str>) -> (Vec<(&'static str, String)>, JoinHandle<()>) {
+        let (url, proxy) = crate::bucket_faults::start(self.url.clone(), archived.map(str::to_owned)).await;
+        let mut variables = self.variables();
+        variables.retain(|(name, _)| *name != "AWS_ENDPOINT_URL");
+        variables.push(("AWS_ENDPOINT_URL", url));
+        (variables, proxy)
+    }
+
     /// The environment variables that point an S3 client at the mock.
     #[must_use]
     pub fn variables(&self) -> Vec<(&'static str, String)> {

@@ -1,6 +1,7 @@
 //! The servers and clients that only these end-to-end tests use, and the recorder of compatibility fixtures.
 
 mod bucket;
+mod bucket_faults;
 mod bucket_quota;
 mod caller;
 mod collector;

@@ -5,7 +5,7 @@ use holdfast_kit::scenario::requests::{assert_fields, create, line, new_id, paid
 use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
-fn new_order() -> Value {
+pub fn new_order() -> Value {
     json!({"orderId": new_id("O"), "lines": [line("S1", "lamp", 1)]})
 }
 
@@ -14,7 +14,7 @@ fn payment() -> Value {
 }
 
 /// Places and pays `order`, and sends dummy writes until it has moved from memory to the on-disk archive. Returns the order's path.
-async fn sell_and_archive(leader: &Http, order: &Value) -> String {
+pub async fn sell_and_archive(leader: &Http, order: &Value) -> String {
     let path = paid_order(leader, order.clone()).await;
     let write = || async { put(leader, "/config", json!({"recentHistoryBytes": 0})).await.expect(200) };
     write().await;
@@ -29,7 +29,7 @@ async fn sell_and_archive(leader: &Http, order: &Value) -> String {
 }
 
 /// Retries the order and its payment, and checks that no stock is sold twice. Then records a customer return for the order.
-async fn retry_and_return(cluster: &mut Cluster, order: &Value, path: &str) {
+pub async fn retry_and_return(cluster: &mut Cluster, order: &Value, path: &str) {
     for index in 0..3 {
         assert_eq!(cluster.http(index).get(path).await.expect(200).body["status"], "PAID");
     }
