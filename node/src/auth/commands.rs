@@ -30,7 +30,9 @@ pub async fn check_commands(
     timeout: Duration,
 ) -> Result<Vec<(usize, Refusal)>, Problem> {
     for request in requests {
-        if let Err(missing) = request.command.check_roles(caller.roles) {
+        if let Err(missing) = request.command.check_roles(caller.roles)
+            && !caller.service().is_some_and(|service| service.may_execute(&request.command))
+        {
             caller.judged().needs_role(missing)?;
         }
         check_key_name(&request.command)?;

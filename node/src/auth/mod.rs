@@ -11,7 +11,9 @@ mod caller;
 mod changes;
 mod commands;
 mod jwt;
+mod key_uses;
 mod refusals;
+mod services;
 mod stores;
 mod ticket;
 mod visibility;
@@ -35,11 +37,12 @@ use sha2::{Digest, Sha256};
 
 pub use self::admin_keys::AdminKeys;
 pub use self::audited::{Audited, AuditedByLeader, SecretReadLog};
-use self::caller::Credential;
-pub use self::caller::{ADMINISTRATOR, Caller, Principal};
+pub use self::caller::{ADMINISTRATOR, Caller, Credential, Principal};
 pub use self::commands::{check_commands, needs_admin};
 pub use self::jwt::{ClaimSettings, GroupMap, KeySource, TokenSettings, Tokens, jwks_url};
+use self::key_uses::KeyUses;
 use self::refusals::RefusalLog;
+pub use self::services::Service;
 use self::ticket::{Ticket, TicketKey, revoked};
 pub use self::visibility::restrict_replies;
 
@@ -62,6 +65,7 @@ pub struct Auth {
     unknown: RateLimiter,
     looks: SecretReadLog,
     refusals: RefusalLog,
+    key_uses: KeyUses,
     is_on: AtomicBool,
 }
 
@@ -103,6 +107,7 @@ impl Auth {
             unknown,
             looks: SecretReadLog::default(),
             refusals: RefusalLog::default(),
+            key_uses: KeyUses::new(),
             is_on,
         })
     }
@@ -117,6 +122,12 @@ impl Auth {
     #[must_use]
     pub fn secret_reads(&self) -> &SecretReadLog {
         &self.looks
+    }
+
+    /// When this node last accepted each secret.
+    #[must_use]
+    pub fn key_uses(&self) -> &KeyUses {
+        &self.key_uses
     }
 
     /// Writes `problem` to the audit log if it refuses the request's credentials or a permission.
@@ -170,7 +181,11 @@ impl Auth {
             (Some(_), Scope::Parameter) => Query::<Vec<(String, String)>>::try_from_uri(request.uri()),
             _ => Ok(Query(Vec::new())),
         };
-        let judged = caller.judged().may(access, store, &pairs.map_or(Vec::new(), |pairs| pairs.0));
+        let judged = if caller.service().is_some_and(|service| service.may_use(access)) {
+            Ok(())
+        } else {
+            caller.judged().may(access, store, &pairs.map_or(Vec::new(), |pairs| pairs.0))
+        };
         if let Err(refused) = &judged {
             self.refusals.write(request.method(), request.uri(), Some(&caller), refused);
         } else {
@@ -239,7 +254,12 @@ impl Auth {
     /// Fails if the secret has expired, or if an unknown key cannot be checked with the cluster.
     async fn api_key(&self, replica: &Replica, secret: SecretHash) -> Result<Option<Caller>, Problem> {
         let key = self.find_key(replica, |inventory| inventory.api_key_of_any_secret(&secret)).await?;
-        key.map(|(key, lifetime)| Caller::of_api_key(key, secret, lifetime, replica.utc_now())).transpose()
+        let Some((key, lifetime)) = key else { return Ok(None) };
+        let now = replica.utc_now();
+        let number = lifetime.as_ref().map_or(1, |lifetime| lifetime.number);
+        let caller = Caller::of_api_key(key, secret, lifetime, now)?;
+        self.key_uses.record(replica, secret, &caller.name, number, now);
+        Ok(Some(caller))
     }
 
     /// Looks up an API key or an enrolment with `look`, for a client that is not authenticated yet.

@@ -53,6 +53,9 @@ open_responses! {
         /// The key's secrets, oldest first. Absent if it has never been rotated, and so has one that does not expire.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         secrets: Vec<ListedSecret>,
+        /// When the responding node last accepted any of the key's secrets, in RFC 3339. Absent if it has not since `usesSince`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        last_used_at: Option<String>,
     }
 
     /// All API keys.
@@ -60,6 +63,9 @@ open_responses! {
     KeyList {
         /// The keys, sorted by name.
         keys: Vec<ListedKey>,
+        /// When the responding node started to record the use of keys, in RFC 3339. Absent from a node of release 0.5.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        uses_since: Option<String>,
     }
 
     /// The caller's authenticated identity.
@@ -131,13 +137,15 @@ impl ListedKey {
             stores: view.stores,
             at: rfc3339(view.at_utc),
             secrets,
+            last_used_at: None,
         }
     }
 }
 
 impl From<Vec<ApiKeyView>> for KeyList {
     fn from(views: Vec<ApiKeyView>) -> Self {
-        Self { keys: views.into_iter().map(|view| ListedKey::new(view, Vec::new())).collect() }
+        let keys = views.into_iter().map(|view| ListedKey::new(view, Vec::new()));
+        Self { keys: keys.collect(), uses_since: None }
     }
 }
 
@@ -147,7 +155,7 @@ impl KeyList {
     pub fn with_secrets(keys: Vec<(ApiKeyView, Vec<KeySecret>)>, now: UtcMillis) -> Self {
         let keys =
             keys.into_iter().map(|(view, secrets)| ListedKey::new(view, ListedSecret::all(&secrets, now)));
-        Self { keys: keys.collect() }
+        Self { keys: keys.collect(), uses_since: None }
     }
 }
 

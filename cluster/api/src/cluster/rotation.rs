@@ -55,6 +55,9 @@ open_responses! {
         expires_at: Option<String>,
         /// Whether the secret no longer authenticates.
         expired: bool,
+        /// When the responding node last accepted the secret, in RFC 3339. Only the list of keys has it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        last_used_at: Option<String>,
     }
 }
 
@@ -103,6 +106,7 @@ impl ListedSecret {
             created_at: rfc3339(secret.created_at),
             expires_at: secret.expires_at.map(rfc3339),
             expired: secret.is_expired(now),
+            last_used_at: None,
         };
         secrets.iter().map(listed).collect()
     }

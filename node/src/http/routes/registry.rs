@@ -18,7 +18,7 @@ use holdfast_model::{
     SubscriptionView,
 };
 
-use crate::auth::Principal;
+use crate::auth::{Principal, Service};
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
@@ -212,9 +212,10 @@ fn with_summary(inventory: &Inventory, letter: DeadLetterView) -> Option<(DeadLe
     Some((letter, summary))
 }
 
-/// The letters of webhooks tell of subscriptions, which only an administrator may read.
+/// The letters of webhooks tell of subscriptions, which only an administrator and the sync service may read.
 fn sees_webhook_letters(parts: &Parts) -> bool {
-    Principal::of(parts).is_none_or(|caller| caller.roles.allow(Role::Admin))
+    Principal::of(parts)
+        .is_none_or(|caller| caller.roles.allow(Role::Admin) || caller.service() == Some(Service::Sync))
 }
 
 async fn letter_groups(State(app): State<App>, parts: Parts) -> HandlerResult {

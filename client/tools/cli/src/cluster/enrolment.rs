@@ -91,6 +91,11 @@ impl EnrolArgs {
         {
             out.note(&format!("warning: the store {store_id} has no rows; check its spelling"));
         }
+        if self.role.is_none() {
+            out.note(
+                "warning: without --role the device gets stock, which sees costs and can reopen a store; pass --role floor for staff",
+            );
+        }
         if is_loopback(&url) {
             out.note("warning: only this machine can open that address; pass the one that the device reaches as --url");
         } else if url.scheme() == "http" {

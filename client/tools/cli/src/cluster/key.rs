@@ -6,10 +6,12 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Subcommand;
+use futures_util::future::join_all;
+use holdfast_engines::cluster::members::discover_live;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{one_row, table};
-use holdfast_sdk::api::{KeyRotation, ListedKey, ListedSecret, NewKey, SecretExpiry};
+use holdfast_sdk::api::{KeyList, KeyRotation, ListedKey, ListedSecret, NewKey, SecretExpiry};
 use holdfast_sdk::model::{Actor, Role, RoleName, SecretHash, StoreId};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
@@ -78,7 +80,9 @@ pub enum KeyCommand {
     Enrol(EnrolArgs),
     /// List the enrolments that no device has used yet
     Enrolments,
-    /// List all API keys, and when their old secrets expire
+    /// List all API keys, when their old secrets expire, and when each secret was last used
+    ///
+    /// Each node remembers the uses since its start, and this command asks all of them.
     List,
     /// Revoke an API key, so that it can no longer authenticate requests
     Revoke {
@@ -118,7 +122,7 @@ impl KeyCommand {
                     one_row(&["name", "secrets"], vec![name.to_string(), valid_secrets(&key.secrets)])
                 })
             }
-            Self::List => out.print(&client.keys().await?, |list| listing(&list.keys)),
+            Self::List => list(client, out).await,
             Self::Revoke { name } => {
                 client.revoke_api_key(&name).await?;
                 if out.is_json() {
@@ -142,6 +146,54 @@ impl KeyCommand {
             }
         }
     }
+}
+
+async fn list(client: &Client, out: &Output) -> CliResult {
+    let mut list = client.keys().await?;
+    let of_nodes = discover_live(client).await.into_iter().map(|(node, status)| async move {
+        let own = async { status.and_then(|_| client.of([&node]))?.keys().await }.await;
+        (node, own)
+    });
+    for (node, own) in join_all(of_nodes).await {
+        match own {
+            Ok(own) if own.uses_since.is_some() => merge_uses(&mut list, own),
+            Ok(_) => {
+                out.note(&format!("warning: {node} runs release 0.5, which does not record the use of keys"))
+            }
+            Err(error) => out.note(&format!("warning: uses at {node} are missing: {error}")),
+        }
+    }
+    out.print(&list, |list| listing(&list.keys))?;
+    if let Some(since) = &list.uses_since {
+        out.note(&format!("A node forgets uses when it restarts, so those before {since} may be missing."));
+    }
+    Ok(())
+}
+
+/// Keeps the later of each time. Both lists are sorted by name, and their times have one format.
+fn merge_uses(list: &mut KeyList, other: KeyList) {
+    list.uses_since = list.uses_since.take().max(other.uses_since);
+    for theirs in other.keys {
+        let Ok(place) = list.keys.binary_search_by(|key| key.name.cmp(&theirs.name)) else { continue };
+        let key = &mut list.keys[place];
+        key.last_used_at = key.last_used_at.take().max(theirs.last_used_at);
+        for theirs in theirs.secrets {
+            if let Some(secret) = key.secrets.iter_mut().find(|secret| secret.number == theirs.number) {
+                secret.last_used_at = secret.last_used_at.take().max(theirs.last_used_at);
+            }
+        }
+    }
+}
+
+/// Lists when each valid secret of a key was last used.
+fn last_uses(key: &ListedKey) -> String {
+    if key.secrets.is_empty() {
+        return key.last_used_at.as_deref().unwrap_or("-").to_owned();
+    }
+    let valid = key.secrets.iter().filter(|secret| !secret.expired);
+    let shown =
+        valid.map(|secret| format!("#{} {}", secret.number, secret.last_used_at.as_deref().unwrap_or("-")));
+    shown.collect::<Vec<_>>().join(", ")
 }
 
 async fn create(
@@ -191,7 +243,7 @@ async fn rotate(
     Ok(())
 }
 
-fn hash(secret: &str) -> String {
+pub fn hash(secret: &str) -> String {
     SecretHash::new(Sha256::digest(secret.as_bytes()).into()).to_hex()
 }
 
@@ -227,7 +279,7 @@ pub fn read_secret(path: &Path) -> Result<String, Failure> {
 }
 
 fn listing(keys: &[ListedKey]) -> comfy_table::Table {
-    let mut shown = table(&["name", "roles", "stores", "made", "secrets"]);
+    let mut shown = table(&["name", "roles", "stores", "made", "secrets", "last used"]);
     for key in keys {
         let stores = stores(key.stores.as_deref());
         shown.add_row(vec![
@@ -236,6 +288,7 @@ fn listing(keys: &[ListedKey]) -> comfy_table::Table {
             stores,
             key.at.clone(),
             valid_secrets(&key.secrets),
+            last_uses(key),
         ]);
     }
     shown

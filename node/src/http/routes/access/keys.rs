@@ -37,7 +37,13 @@ async fn who_am_i(asker: Principal, uri: Uri) -> HandlerResult {
 }
 
 async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
-    list_keys(&app, &uri, Inventory::api_key_listing_with_secrets, KeyList::with_secrets).await
+    let node = app.clone();
+    let body = move |keys, now| {
+        let mut list = KeyList::with_secrets(keys, now);
+        node.auth().key_uses().add_to(&mut list);
+        list
+    };
+    list_keys(&app, &uri, Inventory::api_key_listing_with_secrets, body).await
 }
 
 /// Responds with the `body` of all keys or enrolments. These lists have no pages, so they are built without the lock.
@@ -45,7 +51,7 @@ pub async fn list_keys<K: 'static, L: FnOnce() -> K + Send + 'static, B: Seriali
     app: &App,
     uri: &Uri,
     listing: fn(&Inventory) -> L,
-    body: fn(K, UtcMillis) -> B,
+    body: impl FnOnce(K, UtcMillis) -> B + Send + 'static,
 ) -> HandlerResult {
     await_consistency(app, &parse_query(uri, &[])?).await?;
     let (count, list) = app.replica().read(|inventory| (inventory.api_key_count(), listing(inventory)));

@@ -1,4 +1,4 @@
-//! Tokens of a real Keycloak, set up as `docs/operating/security.md` describes. `scripts/test --all` runs this test.
+//! Tokens of a real Keycloak, set up as `docs/operating/identity-providers.md` describes. `scripts/test --all` runs this test.
 
 use holdfast_e2e::Keycloak;
 use holdfast_kit::scenario::requests::{assert_fields, create};

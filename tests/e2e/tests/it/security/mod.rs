@@ -8,5 +8,6 @@ pub mod keycloak;
 pub mod limited_roles;
 pub mod office_sign_in;
 pub mod rotation;
+pub mod service_keys;
 pub mod store_keys;
 pub mod tls;

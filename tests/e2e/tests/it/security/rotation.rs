@@ -52,7 +52,9 @@ async fn a_receipt_that_is_retried_under_the_new_secret_is_booked_once() {
     std::fs::write(shell.dir.path().join("third"), NEW_SECRET).unwrap();
     let rotated = shell.json("key rotate till --secret-file third").await;
     assert_eq!(shell.json("key rotate till --secret-file third").await, rotated);
-    shell.shows("key list", 0, &["#1 until", "#2 until", "#3"]).await;
+    shell.shows("key list", 0, &["#1 until", "#2 until", "#3", "last used", "#3 -"]).await;
+    let secrets = &shell.json("key list").await["keys"][0]["secrets"];
+    assert_eq!([0, 1, 2].map(|place| secrets[place]["lastUsedAt"].is_string()), [true, true, false]);
     shell.shows("key expire till --number 3", 1, &["no old secret 3"]).await;
     shell.shows("key rotate till --overlap 400d", 1, &["365 days"]).await;
     shell.shows("key rotate administrator", 1, &["--admin-key-file"]).await;

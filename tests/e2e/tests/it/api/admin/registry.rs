@@ -139,7 +139,10 @@ async fn the_timestamps_of_dead_letters_and_api_keys_are_unchanged_after_downtim
     http.post("/dead-letters", letter).await.expect(201);
     crate::security::authorization::key(&http, "till", &["sell"], None).await;
     let lists = async |http: &holdfast_kit::Http| {
-        [http.get("/dead-letters").await.expect(200).body, http.get("/keys").await.expect(200).body]
+        [
+            http.get("/dead-letters").await.expect(200).body,
+            http.get("/keys").await.expect(200).body["keys"].take(),
+        ]
     };
     let before = lists(&http).await;
 

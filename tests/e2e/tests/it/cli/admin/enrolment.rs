@@ -10,11 +10,19 @@ async fn the_printed_link_enrols_one_device_until_it_is_revoked() {
     let enrol = "key enrol phone-3 --store S1";
     let replaced = shell.json(enrol).await;
     assert!(text_of(&replaced, "link").starts_with("http://127."), "{replaced}");
-    shell.shows(enrol, 0, &["only this machine", "--url", "S1 has no rows"]).await;
+    shell
+        .shows(
+            enrol,
+            0,
+            &["only this machine", "--url", "S1 has no rows", "sees costs and can reopen a store"],
+        )
+        .await;
     shell.shows("key enrol administrator --store S1", 1, &["name of the admin key"]).await;
     shell.json("sku create S1/A 1").await;
 
-    let shown = shell.shows(&format!("{enrol} --url https://stock.example"), 0, &["█", "works once"]).await;
+    let shown = shell
+        .shows(&format!("{enrol} --role stock --url https://stock.example"), 0, &["█", "works once"])
+        .await;
     assert!(!shown.contains("warning") && !shown.contains('\u{1b}'), "{shown}");
     let code =
         shown.split(' ').find_map(|word| word.strip_prefix("https://stock.example/#enrol=")).expect(&shown);
