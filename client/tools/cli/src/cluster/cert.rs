@@ -5,6 +5,7 @@ use std::fs::{DirBuilder, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use holdfast_engines::output::Output;
@@ -24,6 +25,9 @@ const AUTHORITY: &str = "ca.crt";
 const SECRET_MODE: u32 = 0o600;
 /// The mode of generated directories, which gives access only to their owner.
 const SECRET_DIR_MODE: u32 = 0o700;
+
+/// Apple's devices refuse a server certificate that is valid for longer, even from a CA that the user trusts.
+const APPLE_MAX_LIFETIME: Duration = Duration::from_secs(825 * 86_400);
 
 /// Subcommands of `holdfast cert`.
 #[derive(Debug, Subcommand)]
@@ -63,6 +67,7 @@ impl Dev {
         for (name, what) in [("server", "Holdfast development"), ("peer", "Holdfast development, peers")] {
             make(&self.out.join(name), what, &hosts)?;
         }
+        warn_of_lifetime(Duration::MAX, "use holdfast setup for them", out);
         let (server, peer) = (self.out.join("server"), self.out.join("peer"));
         if out.is_json() {
             return out.json(
@@ -90,11 +95,20 @@ fn make(dir: &Path, name: &str, hosts: &[String]) -> CliResult {
     write(&dir.join(KEY), &key.serialize_pem())
 }
 
+/// Warns if a server certificate is valid for too long, from its start to its end.
+pub fn warn_of_lifetime(lifetime: Duration, remedy: &str, out: &Output) {
+    if lifetime > APPLE_MAX_LIFETIME {
+        out.note(&format!(
+            "warning: iPhones, iPads and Macs refuse a server certificate that is valid for more than 825 days; {remedy}"
+        ));
+    }
+}
+
 pub fn generation_failure(error: rcgen::Error) -> Failure {
     Failure::Usage(format!("cannot generate a certificate: {error}"))
 }
 
-/// The profile of a CA. `setup` rebuilds a stored CA's subject from it, so that must not change.
+/// The profile of a CA.
 pub fn authority_params(name: &str) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name.push(DnType::CommonName, format!("{name} authority"));

@@ -3,28 +3,24 @@
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 use holdfast_dev::quote;
+use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
-use holdfast_tls::{AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE};
-use rcgen::KeyPair;
+use holdfast_tls::AUTHORITY_FILE;
 
-use super::authority::{Authority, read_key};
+use super::authority::Authority;
 use super::files::{create, create_dir, read, replace};
+use super::folder::{self, Certificates};
+use super::keys::Key;
 use super::manifest::{Host, Manifest};
-use crate::cluster::cert::generation_failure;
-use crate::cluster::key::{random_secret, read_secret};
+use crate::cluster::key::random_secret;
 
 const MANIFEST_FILE: &str = "cluster.json";
 
 /// The two CAs. They are separate because any certificate from the peer CA can act as a member.
-const SERVER: &str = "server";
-const PEER: &str = "peer";
-
-pub const ADMIN_KEY: &str = "admin";
-/// The names and roles of the other keys. The sync service and backups read webhook secrets, which only an admin may do.
-pub const SERVICE_KEYS: [(&str, &str); 3] = [("order", "sell"), ("sync", "admin"), ("backup", "admin")];
+pub const SERVER: &str = "server";
+pub const PEER: &str = "peer";
 
 pub struct Directory {
     pub path: PathBuf,
@@ -34,8 +30,8 @@ pub struct Directory {
 }
 
 impl Directory {
-    /// Generates the CAs and the API keys in a new or empty directory.
-    pub fn create(path: &Path, manifest: Manifest) -> Result<Self, Failure> {
+    /// Generates the CAs and the API keys in a new or empty directory. A `company`'s CA serves only clients.
+    pub fn create(path: &Path, manifest: Manifest, company: Option<Authority>) -> Result<Self, Failure> {
         create_dir(path)?;
         let (path, lock) = lock(path)?;
         if path.read_dir().map_err(|error| Failure::file(&path, &error))?.next().is_some() {
@@ -45,11 +41,10 @@ impl Directory {
             ));
         }
         let directory = Self { path, manifest, _lock: lock };
-        for kind in [SERVER, PEER] {
-            Authority::generate(&directory.authority_dir(kind), &directory.authority_name(kind))?;
-        }
-        for name in key_names(true) {
-            create(&directory.key_file(name), &format!("{}\n", random_secret()))?;
+        company.map_or_else(|| Authority::generate(SERVER), Ok)?.save(&directory.authority_dir(SERVER))?;
+        Authority::generate(PEER)?.save(&directory.authority_dir(PEER))?;
+        for key in Key::ALL {
+            create(&directory.key_file(key), &format!("{}\n", random_secret()))?;
         }
         Ok(directory)
     }
@@ -74,54 +69,48 @@ impl Directory {
              export HOLDFAST_ENDPOINTS='{}'\nexport HOLDFAST_CA={}\nexport HOLDFAST_API_KEY_FILE={}\n",
             self.manifest.endpoints().join(","),
             quote(&self.ca_file()),
-            quote(&self.key_file(ADMIN_KEY)),
+            quote(&self.key_file(Key::Admin)),
         );
         replace(&self.env_file(), &env)?;
         let manifest = serde_json::to_string_pretty(&self.manifest).expect("a manifest is valid JSON");
         replace(&self.path.join(MANIFEST_FILE), &format!("{manifest}\n"))
     }
 
-    /// Issues the certificates of `host`, and writes whatever else its folder lacks. It reads everything before it writes.
-    ///
-    /// An existing private key is kept, so a renewal replaces one file and is atomic.
-    pub fn write_host(&self, host: &Host, expiry: SystemTime) -> CliResult {
-        let folder = self.folder(host);
-        let mut files = self.manifest.settings(host);
-        for name in key_names(host.node_id.is_some()) {
-            files.push((format!("secrets/{name}-key"), format!("{}\n", read_secret(&self.key_file(name))?)));
-        }
-        let node_id = host.node_id.map(|id| id.to_string()).unwrap_or_default();
-        let script = |name: &str, text: &str| (name.to_owned(), text.replace("@NODE_ID@", &node_id));
-        files.push(script("install", include_str!("install.sh")));
-        files.extend(host.node_id.map(|_| script("run-node", include_str!("run-node.sh"))));
+    /// Checks that no folder has an API key that is newer than the directory's.
+    pub fn check_keys(&self) -> CliResult {
+        self.manifest.hosts.iter().try_for_each(|host| folder::api_keys(self, host).map(drop))
+    }
 
-        let mut certificates = Vec::new();
-        for kind in [SERVER].into_iter().chain(host.node_id.map(|_| PEER)) {
-            let authority = Authority::open(&self.authority_dir(kind), &self.authority_name(kind))?;
-            let key_file = format!("secrets/{kind}/{KEY_FILE}");
-            let key_path = folder.join(&key_file);
-            let key = if key_path.exists() {
-                read_key(&key_path)?
-            } else {
-                KeyPair::generate().map_err(generation_failure)?
-            };
-            let mut names = vec![host.address.name.to_string()];
-            if kind == SERVER {
-                names.extend(self.manifest.aliases.iter().map(ToString::to_string));
-            }
-            // A common name has at most 64 characters.
-            let certificate = authority.issue(&format!("{:.64}", names[0]), &names, &key, expiry)?;
-            certificates.push((format!("secrets/{kind}/{CERTIFICATE_FILE}"), certificate));
-            files.push((key_file, key.serialize_pem()));
-            files.push((format!("secrets/{kind}/{AUTHORITY_FILE}"), authority.pem));
+    /// Brings every host's folder up to date, and saves the manifest.
+    pub fn write_all(&self, certificates: Certificates) -> CliResult {
+        self.write(&self.manifest.hosts, certificates)
+    }
+
+    /// Like [`Self::write_all`], but only `hosts` get `certificates`.
+    pub fn write(&self, hosts: &[Host], certificates: Certificates) -> CliResult {
+        self.check_keys()?;
+        for host in hosts {
+            folder::write(self, host, certificates)?;
         }
-        for (name, text) in files {
-            create(&folder.join(name), &text)?;
+        let is_other = |host: &&Host| hosts.iter().all(|named| named.address.http() != host.address.http());
+        for host in self.manifest.hosts.iter().filter(is_other) {
+            folder::write(self, host, Certificates::Keep)?;
         }
-        for (name, text) in certificates {
-            replace(&folder.join(name), &text)?;
+        self.save()
+    }
+
+    pub fn warn_of_admin_services(&self, out: &Output) {
+        for key in &self.manifest.admin_services {
+            let fix = self.command(&format!("rotate-key {key}"));
+            out.note(&format!(
+                "warning: the {key} key is a full admin. Once every node is upgraded, run: {fix}"
+            ));
         }
-        Ok(())
+    }
+
+    /// The command line of a `holdfast setup` subcommand for this directory.
+    pub fn command(&self, subcommand: &str) -> String {
+        format!("holdfast setup {subcommand} --dir {}", quote(&self.path))
     }
 
     pub fn folder(&self, host: &Host) -> PathBuf {
@@ -137,22 +126,18 @@ impl Directory {
         self.authority_dir(SERVER).join(AUTHORITY_FILE)
     }
 
-    pub fn key_file(&self, name: &str) -> PathBuf {
-        self.path.join(format!("keys/{name}-key"))
+    pub fn key_file(&self, key: Key) -> PathBuf {
+        self.path.join(format!("keys/{key}-key"))
     }
 
-    fn authority_dir(&self, kind: &str) -> PathBuf {
+    /// Holds a key's new secret until it becomes the current one.
+    pub fn next_key_file(&self, key: Key) -> PathBuf {
+        self.key_file(key).with_extension("next")
+    }
+
+    pub fn authority_dir(&self, kind: &str) -> PathBuf {
         self.path.join("ca").join(kind)
     }
-
-    /// This is storage format: a certificate names its issuer.
-    fn authority_name(&self, kind: &str) -> String {
-        format!("Holdfast {} {kind}", self.manifest.id)
-    }
-}
-
-fn key_names(with_admin: bool) -> impl Iterator<Item = &'static str> {
-    SERVICE_KEYS.into_iter().map(|(name, _)| name).chain(with_admin.then_some(ADMIN_KEY))
 }
 
 /// Returns the absolute path of a directory, and an exclusive lock on it.

@@ -35,3 +35,7 @@ pub fn replace(path: &Path, text: &str) -> CliResult {
     file.file().write_all(text.as_bytes()).map_err(|error| Failure::file(path, &error))?;
     file.finish()
 }
+
+pub fn remove(path: &Path) -> CliResult {
+    std::fs::remove_file(path).map_err(|error| Failure::file(path, &error))
+}

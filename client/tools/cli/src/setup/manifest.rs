@@ -5,12 +5,14 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::host::{HostAddress, HostName};
+use super::keys::Key;
+use super::rotate_ca::Step;
 
 /// The contents of `cluster.json`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Manifest {
-    /// Tells this cluster's CAs from those of others, in their names.
+    /// Tells this cluster's folders from those of others.
     pub id: String,
     /// Further names in every certificate for clients.
     pub aliases: Vec<HostName>,
@@ -19,6 +21,29 @@ pub struct Manifest {
     initial_members: Vec<String>,
     /// A node ID is never reused, not even that of a removed host.
     last_node_id: u64,
+    /// Counts the steps of rotations, so that a host can refuse a folder from before one.
+    #[serde(default)]
+    pub revision: u64,
+    /// The last step that `rotate-ca` has taken.
+    #[serde(default)]
+    pub ca_rotation: Option<Step>,
+    /// The services that still use the admin keys that release 0.5 gave them.
+    #[serde(default = "released_admin_services")]
+    pub admin_services: Vec<Key>,
+    /// The services whose admin keys have been replaced, but are still valid.
+    #[serde(default)]
+    pub keys_to_revoke: Vec<Key>,
+    /// The recipients of encrypted backups.
+    #[serde(default)]
+    pub encrypt_to: Vec<String>,
+}
+
+fn released_admin_services() -> Vec<Key> {
+    vec![Key::Sync, Key::Backup]
+}
+
+fn all_services() -> Vec<Key> {
+    Key::SERVICES.to_vec()
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -28,9 +53,16 @@ pub struct Host {
     pub address: HostAddress,
     /// `None` on a host that runs only backups or services.
     pub node_id: Option<u64>,
+    /// The services whose keys the host gets.
+    #[serde(default = "all_services")]
+    pub services: Vec<Key>,
 }
 
 impl Host {
+    pub fn gets(&self, key: Key) -> bool {
+        if key == Key::Admin { self.node_id.is_some() } else { self.services.contains(&key) }
+    }
+
     /// The host's entry in a `--cluster` setting.
     fn member(&self) -> Option<String> {
         self.node_id.map(|id| format!("{id}={}/{}", self.address.peer(), self.address.http()))
@@ -40,16 +72,32 @@ impl Host {
 impl Manifest {
     pub fn new(addresses: Vec<HostAddress>, aliases: Vec<HostName>) -> Result<Self, Failure> {
         let id = Uuid::new_v4().simple().to_string()[..8].to_owned();
-        let mut manifest =
-            Self { id, aliases, hosts: Vec::new(), initial_members: Vec::new(), last_node_id: 0 };
+        let mut manifest = Self {
+            id,
+            aliases,
+            hosts: Vec::new(),
+            initial_members: Vec::new(),
+            last_node_id: 0,
+            revision: 0,
+            ca_rotation: None,
+            admin_services: Vec::new(),
+            keys_to_revoke: Vec::new(),
+            encrypt_to: Vec::new(),
+        };
         for address in addresses {
-            let host = manifest.add(address, true)?;
+            let host = manifest.add(address, true, None)?;
             manifest.initial_members.extend(host.member());
         }
         Ok(manifest)
     }
 
-    pub fn add(&mut self, address: HostAddress, has_node: bool) -> Result<Host, Failure> {
+    /// Adds a host. By default, one with a node gets the keys of all services, and any other only that of backups.
+    pub fn add(
+        &mut self,
+        address: HostAddress,
+        has_node: bool,
+        services: Option<Vec<Key>>,
+    ) -> Result<Host, Failure> {
         if self.find(&address).is_ok() {
             return Err(Failure::Usage(format!("{} is already one of the hosts", address.http())));
         }
@@ -61,7 +109,8 @@ impl Manifest {
             )));
         }
         self.last_node_id += u64::from(has_node);
-        let host = Host { address, node_id: has_node.then_some(self.last_node_id) };
+        let services = services.unwrap_or_else(|| if has_node { all_services() } else { vec![Key::Backup] });
+        let host = Host { address, node_id: has_node.then_some(self.last_node_id), services };
         self.hosts.push(host.clone());
         Ok(host)
     }

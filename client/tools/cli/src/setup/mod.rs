@@ -1,10 +1,14 @@
 //! `holdfast setup`: writes the settings, certificates and API keys of a production cluster's hosts.
 
 mod authority;
+mod der;
 mod directory;
 mod files;
+mod folder;
 mod host;
+mod keys;
 mod manifest;
+mod rotate_ca;
 
 use std::io::ErrorKind;
 use std::path::PathBuf;
@@ -12,20 +16,20 @@ use std::time::{Duration, SystemTime};
 
 use clap::{Args, Subcommand};
 use holdfast_dev::quote;
+use holdfast_engines::backup::Recipients;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::table;
-use holdfast_sdk::api::NewKey;
-use holdfast_sdk::model::{Actor, RoleName, SecretHash};
-use holdfast_sdk::{ApiKey, Client, Options};
 use serde_json::json;
-use sha2::{Digest, Sha256};
 
-use self::authority::AUTHORITY_LIFETIME;
-use self::directory::{ADMIN_KEY, Directory, SERVICE_KEYS};
+use self::authority::{AUTHORITY_LIFETIME, BACKDATING, CompanyCa};
+use self::directory::Directory;
+use self::folder::Certificates;
 use self::host::{HostAddress, HostName};
+use self::keys::{Key, Keys};
 use self::manifest::{Host, Manifest};
-use crate::cluster::key::read_secret;
+use self::rotate_ca::RotateCa;
+use crate::cluster::cert::warn_of_lifetime;
 use crate::duration;
 
 /// A shorter lifetime suggests a wrong unit, such as `12m` for months.
@@ -57,6 +61,10 @@ enum SetupCommand {
         #[arg(long, value_name = "NAME", value_delimiter = ',')]
         alias: Vec<HostName>,
         #[command(flatten)]
+        company: CompanyCa,
+        #[command(flatten)]
+        encryption: Encryption,
+        #[command(flatten)]
         lifetime: Lifetime,
     },
     /// Register the API keys of the services and of backups with the running cluster
@@ -70,6 +78,9 @@ enum SetupCommand {
         /// The host runs only backups or services, so it gets no peer certificate and no admin key
         #[arg(long)]
         no_node: bool,
+        /// Services whose keys the host gets: order, sync or backup. Defaults to all, and with --no-node to backup
+        #[arg(long, value_name = "SERVICE", value_delimiter = ',', value_parser = parse_service)]
+        services: Option<Vec<Key>>,
         #[command(flatten)]
         lifetime: Lifetime,
     },
@@ -80,7 +91,7 @@ enum SetupCommand {
         /// The host, as HOST or HOST:PORT
         host: HostAddress,
     },
-    /// Issue new certificates from the same CAs, and keep all keys and settings
+    /// Issue new certificates from the same CAs, and copy the directory's API keys into the folders
     ///
     /// Install the folders again afterwards. Running processes load the certificates without a restart.
     Renew {
@@ -90,9 +101,61 @@ enum SetupCommand {
         /// Add a name or IP address by which clients reach any host. May be repeated
         #[arg(long, value_name = "NAME", value_delimiter = ',')]
         alias: Vec<HostName>,
+        /// Give the named hosts the keys of these services, and take away the others: order, sync or backup
+        #[arg(long, value_name = "SERVICE", value_delimiter = ',', value_parser = parse_service, requires = "hosts")]
+        services: Option<Vec<Key>>,
+        #[command(flatten)]
+        encryption: Encryption,
         #[command(flatten)]
         lifetime: Lifetime,
     },
+    /// Give the admin key or a service's key a new secret, without an outage
+    ///
+    /// Install the folders, and then run it again with --finish. Until then the old secret is valid too, a service's for at most
+    /// 7 days. This also replaces the admin keys that release 0.5 gave to backups and the sync service.
+    ///
+    /// Example: holdfast setup rotate-key backup
+    RotateKey {
+        /// The key to rotate
+        key: Key,
+        /// End the old secret. For the admin key, install the folders once more afterwards
+        #[arg(long)]
+        finish: bool,
+    },
+    /// Replace both CAs and every host's private keys, without an outage
+    ///
+    /// Take the steps trust, reissue and finish in this order, and install every folder after each. To lock out a stolen host,
+    /// first remove it with remove-host, and also use rotate-key for each key that it had.
+    ///
+    /// Example: holdfast setup rotate-ca trust
+    RotateCa(RotateCa),
+}
+
+#[derive(Debug, Args)]
+struct Encryption {
+    /// Encrypt scheduled backups to this age public key (age1…). May be repeated, and replaces earlier recipients
+    #[arg(long, value_name = "RECIPIENT", value_delimiter = ',')]
+    encrypt_to: Vec<String>,
+}
+
+impl Encryption {
+    /// This is no value parser, because clap would print an identity that was passed by mistake.
+    fn apply(self, manifest: &mut Manifest) -> CliResult {
+        Recipients::parse(&self.encrypt_to)?;
+        let recipients = Vec::from_iter(self.encrypt_to.iter().map(|text| text.trim().to_owned()));
+        if recipients.iter().any(String::is_empty) {
+            return Err(Failure::Usage("--encrypt-to has an empty recipient".to_owned()));
+        }
+        if !recipients.is_empty() {
+            manifest.encrypt_to = recipients;
+        }
+        Ok(())
+    }
+}
+
+fn parse_service(text: &str) -> Result<Key, String> {
+    let service = Key::SERVICES.into_iter().find(|key| key.to_string() == text);
+    service.ok_or_else(|| "expected order, sync or backup".to_owned())
 }
 
 #[derive(Debug, Args)]
@@ -100,6 +163,13 @@ struct Lifetime {
     /// Lifetime of the hosts' certificates. The CAs last ten years
     #[arg(long, value_name = "DURATION", default_value = "365d", value_parser = parse_lifetime)]
     valid_for: Duration,
+}
+
+impl Lifetime {
+    fn expiry(&self, out: &Output) -> SystemTime {
+        warn_of_lifetime(self.valid_for + BACKDATING, "pass --valid-for 824d or less", out);
+        SystemTime::now() + self.valid_for
+    }
 }
 
 fn parse_lifetime(text: &str) -> Result<Duration, String> {
@@ -113,9 +183,16 @@ fn parse_lifetime(text: &str) -> Result<Duration, String> {
 impl Setup {
     pub async fn run(self, out: &Output, timeout: Duration) -> CliResult {
         match self.command {
-            SetupCommand::Init { hosts, alias, lifetime } => {
-                let directory = Directory::create(&self.dir, Manifest::new(hosts, alias)?)?;
+            SetupCommand::Init { hosts, alias, company, encryption, lifetime } => {
+                let company = company.open(&hosts[0].name.to_string())?;
+                let mut manifest = Manifest::new(hosts, alias)?;
+                encryption.apply(&mut manifest)?;
+                let directory = Directory::create(&self.dir, manifest, company)?;
                 write_hosts(&directory, &directory.manifest.hosts, &lifetime, out)?;
+                if directory.manifest.encrypt_to.is_empty() {
+                    let fix = directory.command("renew --encrypt-to RECIPIENT");
+                    out.note(&format!("Backups will not be encrypted. To change that, run: {fix}"));
+                }
                 out.note(&format!(
                     "When the nodes run: holdfast setup register-keys --dir {} && . {} && holdfast doctor",
                     quote(&self.dir),
@@ -123,21 +200,41 @@ impl Setup {
                 ));
                 Ok(())
             }
-            SetupCommand::RegisterKeys => register_keys(&Directory::open(&self.dir)?, timeout, out).await,
-            SetupCommand::AddHost { host, no_node, lifetime } => {
+            SetupCommand::RegisterKeys => {
+                Keys { directory: Directory::open(&self.dir)?, timeout }.register(out).await
+            }
+            SetupCommand::RotateKey { key, finish } => {
+                Keys { directory: Directory::open(&self.dir)?, timeout }.rotate(key, finish, out).await
+            }
+            SetupCommand::RotateCa(rotation) => rotation.run(Directory::open(&self.dir)?, out),
+            SetupCommand::AddHost { host, no_node, services, lifetime } => {
                 let mut directory = Directory::open(&self.dir)?;
-                let host = directory.manifest.add(host, !no_node)?;
+                let host = directory.manifest.add(host, !no_node, services)?;
                 let folder = directory.folder(&host);
                 if folder.exists() {
                     return Err(Failure::file(&folder, &"it already exists; move it away first"));
                 }
-                write_hosts(&directory, &[host], &lifetime, out)
+                let keys = Vec::from_iter(Key::ALL.iter().filter(|key| host.gets(**key)).map(Key::to_string));
+                write_hosts(&directory, &[host], &lifetime, out)?;
+                out.note(&format!(
+                    "The host gets these keys: {}. --services chooses others.",
+                    keys.join(", ")
+                ));
+                Ok(())
             }
             SetupCommand::RemoveHost { host } => remove_host(Directory::open(&self.dir)?, &host, out),
-            SetupCommand::Renew { hosts, mut alias, lifetime } => {
+            SetupCommand::Renew { hosts, mut alias, services, encryption, lifetime } => {
                 let mut directory = Directory::open(&self.dir)?;
                 alias.retain(|name| !directory.manifest.aliases.contains(name));
                 directory.manifest.aliases.extend(alias);
+                encryption.apply(&mut directory.manifest)?;
+                for host in &mut directory.manifest.hosts {
+                    if let Some(services) = &services
+                        && hosts.iter().any(|named| named.http() == host.address.http())
+                    {
+                        host.services.clone_from(services);
+                    }
+                }
                 let named =
                     hosts.iter().map(|host| directory.manifest.find(host)).collect::<Result<Vec<_>, _>>()?;
                 let hosts = if named.is_empty() { &directory.manifest.hosts } else { &named };
@@ -148,12 +245,12 @@ impl Setup {
 }
 
 fn write_hosts(directory: &Directory, hosts: &[Host], lifetime: &Lifetime, out: &Output) -> CliResult {
-    let expiry = SystemTime::now() + lifetime.valid_for;
+    let expiry = lifetime.expiry(out);
+    directory.write(hosts, Certificates::Renew(expiry))?;
     let expires_at = humantime::format_rfc3339_seconds(expiry).to_string();
     let mut shown = table(&["host", "node", "folder", "expires"]);
     let mut listed = Vec::new();
     for host in hosts {
-        directory.write_host(host, expiry)?;
         let folder = directory.folder(host).display().to_string();
         listed.push(json!({
             "host": host.address.name,
@@ -166,17 +263,17 @@ fn write_hosts(directory: &Directory, hosts: &[Host], lifetime: &Lifetime, out: 
         let node = host.node_id.map_or_else(|| "-".to_owned(), |id| id.to_string());
         shown.add_row(vec![host.address.name.to_string(), node, folder, expires_at.clone()]);
     }
-    directory.save()?;
     let report = json!({
         "dir": directory.path,
         "env": directory.env_file(),
         "ca": directory.ca_file(),
-        "adminKeyFile": directory.key_file(ADMIN_KEY),
+        "adminKeyFile": directory.key_file(Key::Admin),
         "endpoints": directory.manifest.endpoints(),
         "hosts": listed,
     });
     out.print(&report, |_| shown)?;
     out.note("Copy each folder to its host, and run its install script there as root.");
+    directory.warn_of_admin_services(out);
     Ok(())
 }
 
@@ -196,33 +293,4 @@ fn remove_host(mut directory: Directory, address: &HostAddress, out: &Output) ->
         out.note(&format!("If its node is still a member, run: holdfast cluster remove {id}"));
     }
     Ok(())
-}
-
-async fn register_keys(directory: &Directory, timeout: Duration, out: &Output) -> CliResult {
-    let options = Options {
-        call_timeout: timeout,
-        ca: Some(directory.ca_file()),
-        api_key: Some(ApiKey::new(&read_secret(&directory.key_file(ADMIN_KEY))?)),
-        ..Options::default()
-    };
-    let client = Client::new(directory.manifest.endpoints(), options)?;
-    for (name, role) in SERVICE_KEYS {
-        let actor: Actor = name.parse().expect("the name is valid");
-        let role: RoleName = role.parse().expect("the role exists");
-        let mut key = NewKey::new(actor, vec![role]);
-        key.secret_hash =
-            Some(SecretHash::new(Sha256::digest(read_secret(&directory.key_file(name))?).into()).to_hex());
-        client.create_key(&key).await.map_err(|error| match error.code() {
-            Some(holdfast_sdk::api::ErrorCode::ApiKeyExists) => Failure::Check(format!(
-                "the cluster has the key {name} with another secret or role; if you have rotated it, put its new secret into {}",
-                directory.key_file(name).display()
-            )),
-            _ => error.into(),
-        })?;
-    }
-    let names = SERVICE_KEYS.map(|(name, _)| name);
-    if out.is_json() {
-        return out.json(&json!({"keys": names}));
-    }
-    out.line(&format!("API keys are registered: {}", names.join(", ")))
 }

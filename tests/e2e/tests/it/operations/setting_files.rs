@@ -71,6 +71,7 @@ async fn a_tilde_is_expanded_in_files_flags_and_the_environment() {
 
     let (code, message) = sandbox.run("holdfast cert dev --out=~/certs", &[]).await;
     assert_eq!(code, Some(0), "{message}");
+    assert!(message.contains("825 days"), "{message}");
     assert!(sandbox.home.join("certs").is_dir());
     assert!(!sandbox.work.path().join("~").exists());
 }

@@ -10,6 +10,10 @@ use holdfast_kit::binary;
 use serde_json::Value;
 use tempfile::TempDir;
 
+use super::setup_page::STAND_INS;
+
+const RECIPIENT: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+
 fn setup(dir: &Path, line: &str) -> Output {
     Command::new(binary("holdfast"))
         .args(["-o", "json", "setup"])
@@ -79,6 +83,7 @@ fn a_replaced_host_joins_with_a_new_id_and_one_without_a_node_cannot_act_as_one(
     assert_eq!(succeeds(dir, "add-host c.test --no-node")["endpoints"].as_array().unwrap().len(), 2);
     let has = |name| dir.join("hosts/c.test/secrets").join(name).exists();
     assert_eq!(["backup-key", "server", "admin-key", "peer"].map(has), [true, true, false, false]);
+    assert_eq!(["order-key", "sync-key"].map(has), [false, false]);
 }
 
 #[test]
@@ -89,7 +94,9 @@ fn a_refused_command_names_the_cause_and_changes_nothing() {
     is_refused(dir, "init a.test A.test", "already one of the hosts");
     is_refused(dir, "init localhost:9000 127.0.0.1:9005", "already uses 127.0.0.1:9005");
     is_refused(dir, "init a.test --valid-for 12m", "between an hour and ten years");
+    is_refused(dir, "init a.test --encrypt-to age1typo", "not an age");
     succeeds(dir, "init a.test");
+    is_refused(dir, "rotate-ca finish", "rotate-ca trust");
     is_refused(dir, "init b.test", "not empty");
     is_refused(dir, "add-host a.test", "already one of the hosts");
     is_refused(dir, "renew a.test b.test", "not one of the hosts");
@@ -98,4 +105,87 @@ fn a_refused_command_names_the_cause_and_changes_nothing() {
     is_refused(dir, "renew", "not this cluster's pair");
     fs::remove_file(dir.join("ca/peer/ca.key")).unwrap();
     is_refused(dir, "add-host b.test", "ca/peer/ca.key");
+}
+
+/// Runs `script` in `dir`, which stands for a host's root too. The programs that need root are stand-ins.
+fn shell(dir: &Path, script: &str) -> String {
+    fs::create_dir_all(dir.join("bin")).unwrap();
+    for (name, text) in STAND_INS {
+        fs::write(dir.join("bin").join(name), format!("#!/bin/sh\n{text}\n")).unwrap();
+        fs::set_permissions(dir.join("bin").join(name), fs::Permissions::from_mode(0o700)).unwrap();
+    }
+    let programs = binary("holdfast").parent().unwrap().display().to_string();
+    let path = format!("{}/bin:{programs}:{}", dir.display(), std::env::var("PATH").unwrap());
+    let names = "C=holdfast-cluster; F=$C/hosts/a.test; E=etc/holdfast; fails() { ! \"$@\"; }";
+    let mut command = Command::new("sh");
+    command.args(["-exc", &format!("{names}\n{script}")]).current_dir(dir).env_clear();
+    let output = command.env("PATH", path).env("DESTDIR", dir).output().unwrap();
+    let printed = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(output.status.success(), "{printed}");
+    printed
+}
+
+#[test]
+fn installing_never_revives_a_retired_key_and_delivers_a_rotated_one() {
+    let dir = TempDir::new().unwrap();
+    let printed = shell(
+        dir.path(),
+        "holdfast setup init a.test b.test; $F/install; cp -r $F stale; cp $C/keys/order-key retired
+        printf %040d 1 >$E/secrets/admin-key
+        $F/install --replace; grep -x '0*1' $E/secrets/admin-key
+        cp $E/secrets/admin-key $C/keys/; printf %040d 2 >$C/keys/order-key
+        holdfast setup renew b.test; $F/install; grep -x '0*2' $E/secrets/order-key
+        stale/install --replace; grep -x '0*1' $E/secrets/admin-key; grep -x '0*2' $E/secrets/order-key
+        fails $C/hosts/b.test/install
+        holdfast setup rotate-ca; $F/install; fails stale/install --replace
+        cp retired $C/keys/order-key; fails holdfast setup renew
+        holdfast setup init a.test --dir other; other/hosts/a.test/install --replace
+        cmp other/keys/admin-key $E/secrets/admin-key",
+    );
+    for message in
+        ["admin-key, which was changed on this host", "another host's", "before a rotation", "is retired"]
+    {
+        assert!(printed.contains(message), "{message}: {printed}");
+    }
+}
+
+#[test]
+fn a_host_of_release_0_5_is_updated_and_keeps_its_own_settings() {
+    let dir = TempDir::new().unwrap();
+    let script = format!(
+        r#"holdfast setup init b.test; holdfast setup add-host a.test --no-node --services order,sync,backup
+        $F/install; rm -r $E/.installed $C/ca/*/chain.crt; echo '#!/bin/false' >$F/install
+        sed -i '/"lastNodeId"/{{s/,$/}}/;q}}' $C/cluster.json
+        printf 'AWS_REGION=eu\nHOLDFAST_ENDPOINTS=own:1\n' >$E/backup.env; cp $E/backup.env expected
+        holdfast setup renew a.test --services backup --encrypt-to {RECIPIENT}; $F/install --replace
+        echo HOLDFAST_BACKUP_ENCRYPT_TO={RECIPIENT} >>expected; cmp expected $E/backup.env
+        test "$(cd $E/secrets; echo *-key)" = backup-key
+        echo HOLDFAST_SYNC_HTTP=edited >$F/sync.env; $F/install; cmp $F/sync.env $E/sync.env"#
+    );
+    let printed = shell(dir.path(), &script);
+    assert!(printed.contains("the backup key is a full admin"), "{printed}");
+}
+
+#[test]
+fn a_companys_intermediate_issues_only_server_certificates_and_can_be_rotated_in() {
+    let dir = TempDir::new().unwrap();
+    let printed = shell(
+        dir.path(),
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout root.key -out root.crt -subj /CN=root
+        openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.crt -subj /DC=example/DC=corp/CN=issuing -CA root.crt -CAkey root.key
+        cat ca.crt root.crt >chain.crt
+        verifies() { openssl verify -CAfile $2 -untrusted $1/tls.crt $1/tls.crt; }
+        fails holdfast setup init a.test --ca-cert chain.crt --ca-key root.key
+        holdfast setup init a.test --dir direct --ca-cert chain.crt --ca-key ca.key --valid-for 824d
+        verifies direct/hosts/a.test/secrets/server root.crt; fails verifies direct/hosts/a.test/secrets/peer root.crt
+        holdfast setup init a.test --valid-for 825d; cp -r $F/secrets old
+        holdfast setup rotate-ca trust --ca-cert chain.crt --ca-key ca.key
+        holdfast setup rotate-ca reissue
+        for kind in server peer; do verifies old/$kind $F/secrets/$kind/ca.crt; fails cmp old/$kind/tls.key $F/secrets/$kind/tls.key; done
+        holdfast setup rotate-ca finish
+        for kind in server peer; do fails verifies old/$kind $F/secrets/$kind/ca.crt; verifies $F/secrets/$kind $C/ca/$kind/ca.crt; done
+        cmp root.crt $C/ca/server/ca.crt",
+    );
+    assert!(printed.contains("start it with the certificate of --ca-key"), "{printed}");
+    assert_eq!(printed.matches("more than 825 days").count(), 1, "{printed}");
 }

@@ -1,5 +1,7 @@
 //! Runs the commands of docs/operating/setup.md. A host is a directory and a loopback address, and its units run as plain processes.
 
+mod restore;
+
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
@@ -13,10 +15,11 @@ use tempfile::TempDir;
 use super::packaging::{launchers, package};
 
 const PAGE: &str = include_str!("../../../../../docs/operating/setup.md");
+const CERTIFICATES: &str = include_str!("../../../../../docs/operating/certificates.md");
 const TRIAL_HEADING: &str = "## Try it on one machine";
 
 /// Stand-ins for the programs that need root or another machine.
-const STAND_INS: [(&str, &str); 5] = [
+pub(super) const STAND_INS: [(&str, &str); 5] = [
     ("sudo", r#"exec "$@""#),
     ("ssh", r#"cd "${1#root@}"; shift; DESTDIR=$PWD sh -c "$*""#),
     ("systemctl", r#"if [ "$1 $2" = 'enable --now' ]; then shift 2; echo "$@" >>"$DESTDIR/enabled"; fi"#),
@@ -98,13 +101,40 @@ impl Site {
             .with_key(Some(key.trim()))
     }
 
+    /// Waits until every node has loaded both of its directories this many times.
+    async fn until_certificates_are_loaded(&self, times: usize) {
+        for id in 1..=4 {
+            let log = self.path(&format!("db{id}/holdfast-node@{id}.log"));
+            eventually("the node loads both changed directories", || async {
+                let loads = fs::read_to_string(&log).unwrap().matches("new certificates are in use").count();
+                (loads == 2 * times).then_some(())
+            })
+            .await;
+        }
+    }
+
+    /// Waits until the first node responds to `secret` with `status`.
+    async fn until_key_gets(&self, secret: &str, status: u16) {
+        let http = self.http("db1:8082").with_key(Some(secret.trim()));
+        eventually("the key's validity changes", || async {
+            (http.get("/whoami").await.status == status).then_some(())
+        })
+        .await;
+    }
+
+    fn installed_key(&self, name: &str) -> String {
+        fs::read_to_string(self.path(&format!("db1/etc/holdfast/secrets/{name}-key"))).unwrap()
+    }
+
     async fn until_healthy(&self) {
         eventually("doctor has no findings", || async {
             let output = self.shell("holdfast doctor -o json");
             println!("{output:?}");
             let report: Value = serde_json::from_slice(&output.stdout).ok()?;
             // Other tests share the disk.
-            report["findings"].as_array()?.iter().all(|finding| finding["code"] == "slow_fsync").then_some(())
+            let mut findings = report["findings"].as_array()?.iter().filter(|it| it["code"] != "slow_fsync");
+            // The page grows the cluster by one host.
+            findings.all(|it| it["message"].to_string().contains("has 4 voters")).then_some(())
         })
         .await;
     }
@@ -155,24 +185,44 @@ async fn the_page_leads_from_the_tarball_to_a_healthy_cluster_that_grows_and_ren
             eventually(address, || async { (service.get(path).await.status == 200).then_some(()) }).await;
         }
     }
-    for id in 1..=4 {
-        let log = site.path(&format!("db{id}/holdfast-node@{id}.log"));
-        eventually("the node loads both renewed certificates", || async {
-            (fs::read_to_string(&log).unwrap().matches("new certificates are in use").count() == 2)
-                .then_some(())
-        })
-        .await;
-    }
+    site.until_certificates_are_loaded(1).await;
     site.run("holdfast sku create S1/MUG 10");
     site.run("test -n \"$(ls db3/var/lib/holdfast/backups)\"");
     site.run("test -z \"$(find db1/etc/holdfast/* -perm /027 -o -name ca.key)\"");
     site.run("holdfast setup register-keys");
 
-    // Installing keeps what was changed on the host, and refuses another host's folder.
-    site.run("echo rotated >db2/etc/holdfast/secrets/order-key; push db2; grep rotated db2/etc/holdfast/secrets/order-key");
-    let refused = site.shell("ssh root@db2 ../holdfast-cluster/hosts/db1/install");
-    assert!(!refused.status.success() && String::from_utf8_lossy(&refused.stderr).contains("another host's"));
-    site.run("ssh root@db2 ../holdfast-cluster/hosts/db2/install --replace; grep hfk_ db2/etc/holdfast/secrets/order-key");
+    site.run("cp holdfast-cluster/ca/server/ca.crt old-ca.crt");
+    for (times, step) in (2..).zip(commands(CERTIFICATES)) {
+        site.run(&step);
+        site.until_certificates_are_loaded(times).await;
+        site.run(&format!("holdfast sku create S1/CUP{times} 1"));
+    }
+    site.run("! holdfast --ca old-ca.crt --timeout 1s key whoami");
+
+    // The directory and the cluster become those of release 0.5, whose sync key is an admin.
+    site.run("holdfast key revoke holdfast~sync; holdfast key create sync --role admin --secret-file holdfast-cluster/keys/sync-key");
+    site.run(r#"sed -i 's/"adminServices": \[/&"sync"/' holdfast-cluster/cluster.json; holdfast setup register-keys"#);
+    let push = "for host in db1 db2 db3 db4; do push $host; done";
+    for name in ["sync", "order", "admin"] {
+        let old = site.installed_key(name);
+        let finish = format!("holdfast setup rotate-key {name} --finish");
+        site.run(&format!("holdfast setup rotate-key {name}"));
+        assert!(name != "admin" || !site.shell(&format!("{finish} --timeout 1s")).status.success());
+        site.run(push);
+        site.until_key_gets(&old, 200).await;
+        eventually("every node has the new key", || async {
+            site.shell(&finish).status.success().then_some(())
+        })
+        .await;
+        site.run(push);
+        site.until_key_gets(&old, 401).await;
+        site.until_key_gets(&site.installed_key(name), 200).await;
+    }
+    for name in ["sync", "backup"] {
+        site.http("db1:8082").with_key(Some(site.installed_key(name).trim())).get("/keys").await.expect(403);
+    }
+    site.until_healthy().await;
+    restore::follow_the_backup_page(&mut site).await;
     for (_, process) in std::mem::take(&mut site.units) {
         process.kill().await.unwrap();
     }
