@@ -24,7 +24,7 @@ async fn assert_says_removed(cluster: &Cluster, index: usize) {
         "/batch",
         json!({"commands": [{"op": "createSku", "storeId": "S1", "itemId": "B", "onHand": 1}]}),
     );
-    for response in [http.get("/stores").await, write.await] {
+    for response in [http.get("/cluster/model-version").await, write.await] {
         assert!(response.code() == "stopped" && response.text.contains("was removed"), "{}", response.text);
     }
     let health = http.get("/cluster/health").await.text;
