@@ -9,6 +9,10 @@ use serde_json::{Value, json};
 use super::backup::Schedule;
 use super::backup_retention::is_full;
 
+/// The mock reads the region from this, and checks no signature.
+const MOCK_AUTHORIZATION: &str =
+    "AWS4-HMAC-SHA256 Credential=someone/20260101/us-east-1/s3/aws4_request, SignedHeaders=host, Signature=0";
+
 /// Trades, and runs the scheduler until it has a full backup of that. Returns its name, and what the scheduler warned of.
 pub async fn back_up_a_day(shop: &mut Shop, day: &str, flags: &[&str]) -> (String, String) {
     shop.trade(day, 20).await;
@@ -123,7 +127,7 @@ async fn files_in_glacier_count_as_lost_and_backups_and_pruning_continue() {
         let path = format!("/backups/shop/{}", name.as_str().unwrap());
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
         let copy = client.put(format!("{}{path}", bucket.variables()[0].1)).header("x-amz-copy-source", path);
-        let copy = copy.header("x-amz-storage-class", "GLACIER").header("authorization", "someone");
+        let copy = copy.header("x-amz-storage-class", "GLACIER").header("authorization", MOCK_AUTHORIZATION);
         copy.send().await.unwrap().error_for_status().unwrap();
     };
 
