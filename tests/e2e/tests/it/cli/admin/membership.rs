@@ -22,7 +22,7 @@ async fn assert_says_removed(cluster: &Cluster, index: usize) {
     assert!(ready.status == 503 && ready.text.contains("was removed"), "{}", ready.text);
     let write = http.post(
         "/batch",
-        json!({"commands": [{"op": "createSku", "storeId": "S1", "itemId": "B", "onHand": 1}]}),
+        json!({"commands": [{"op": "createSku", "storeId": "S1", "itemId": "B", "available": 1}]}),
     );
     for response in [http.get("/cluster/model-version").await, write.await] {
         assert!(response.code() == "stopped" && response.text.contains("was removed"), "{}", response.text);
