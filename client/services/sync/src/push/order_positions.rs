@@ -155,7 +155,7 @@ impl OrderPositions {
             (Ok(()), None) => {}
             // The watermark stays, because a subscription without a file starts from it again after a restart.
             (Err(error), _) => {
-                tracing::warn!(%error, "cannot store the positions of subscriptions to order events")
+                tracing::warn!(%error, "cannot store the positions of subscriptions to order events");
             }
         }
     }

@@ -48,9 +48,9 @@ impl Worker {
     /// Delivers messages until shutdown, or until the subscription is disabled.
     pub async fn run(self) {
         if self.subscription.order_events {
-            self.deliver_order_events().await
+            self.deliver_order_events().await;
         } else {
-            self.deliver_stock().await
+            self.deliver_stock().await;
         }
     }
 
@@ -207,7 +207,7 @@ impl Worker {
     pub(super) fn note_seq(&self, seq: Option<u64>) {
         let Subscription { store, id, order_events, .. } = &self.subscription;
         self.shared.delivered.note(store, *id, |standing| {
-            (standing.delivered_seq, standing.is_of_orders) = (seq, *order_events)
+            (standing.delivered_seq, standing.is_of_orders) = (seq, *order_events);
         });
     }
 
