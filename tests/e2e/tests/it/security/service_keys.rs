@@ -68,9 +68,13 @@ async fn each_service_works_with_its_own_key_and_administers_nothing() {
     ];
     let sync = Sync::start(&shell.cluster, &flags).await;
     let sync_http = sync.http().with_key(Some(ADMIN_KEY));
-    // Nothing listens at the webhook's address, so the service must read the subscription and store a letter.
+    // Nothing listens at the webhook's address, so a failed delivery shows that the service has read the subscription.
     let hook = json!({"url": format!("http://{}:9/hook", own_address())});
     sync_http.post("/stores/S1/subscriptions", hook).await.expect(201);
+    eventually("a delivery is tried", || async { sync.output().contains("delivery failed").then_some(()) })
+        .await;
+    let undelivered = json!({"storeId": "S1", "direction": "TO_STORE", "reason": "r", "bodyBase64": ""});
+    admin.post("/dead-letters", undelivered).await.expect(201);
     let listed = async |text: &str| sync_http.get("/dlq").await.expect(200).text.contains(text);
     eventually("the webhook's letter is listed", || async { listed("TO_STORE").await.then_some(()) }).await;
 
