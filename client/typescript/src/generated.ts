@@ -148,6 +148,8 @@ export interface components {
     ApiKey: {
       /** The creation time in RFC 3339. */
       at: string;
+      /** When the responding node last accepted any of the key's secrets, in RFC 3339. Absent if it has not since `usesSince`. */
+      lastUsedAt?: string | null;
       /** The roles among `browse`, `till` and `floor`. Absent if there are none. */
       limitedRoles?: RoleName[];
       /** The key's name, which is recorded as the actor of every command sent with it. */
@@ -163,6 +165,8 @@ export interface components {
     ApiKeyList: {
       /** The keys, sorted by name. */
       keys: ApiKey[];
+      /** When the responding node started to record the use of keys, in RFC 3339. Absent from a node of release 0.5. */
+      usesSince?: string | null;
     };
     /** Consecutive records of the archive. */
     ArchiveRange: {
@@ -861,7 +865,7 @@ export interface components {
       message: string;
       /** What to do about it. */
       remedy: string;
-      /** What has the fault, such as `cluster`, `node 2`, `link 1-2` or `store S1`. */
+      /** What has the fault, such as `cluster`, `node 2`, `link 1-2`, `store S1` or `service sync/host:8083`. */
       subject: string;
     };
     /** How serious a finding is. - `OK`: Nothing was found. - `WARNING`: The cluster works, and something needs attention. - `FAILURE`: A part of the cluster does not work. */
@@ -1189,6 +1193,8 @@ export interface components {
       expired: boolean;
       /** When the secret stops authenticating, in RFC 3339. Null for the newest. */
       expiresAt: string | null;
+      /** When the responding node last accepted the secret, in RFC 3339. Only the list of keys has it. */
+      lastUsedAt?: string | null;
       /** 1 for the key's first secret, and one more for each rotation. */
       number: number;
     };
@@ -2104,6 +2110,8 @@ export interface components {
       checks?: { [key: string]: boolean; } | null;
       /** Whether all checks pass. */
       ready: boolean;
+      /** Why the cluster rejects a service's own API key. Present only while it does. */
+      reason?: string | null;
     };
     /** A store that has picked all of its open units of an order. */
     ReadyStore: {
@@ -2599,6 +2607,12 @@ export interface components {
       };
       "POST /cluster/model-version": { body?: RaiseModelVersion; response: Status; };
       "GET /cluster/nodes": { response: Nodes; };
+      "GET /cluster/services": { response: ServiceList; };
+      "POST /cluster/services": { body: ServiceReport; response: ServiceReceipt; };
+      "DELETE /cluster/services/{kind}/{instance}": {
+        path: { kind: string; instance: string; };
+        response: ServiceReceipt;
+      };
       "POST /cluster/snapshot": { response: SnapshotTaken; };
       "GET /config": {
         query?: { consistency?: Consistency; };
@@ -3349,6 +3363,61 @@ export interface components {
     SecretExpiry: {
       /** The number of the secret to end. Defaults to all but the newest. */
       number?: number | null;
+    };
+    /** The instances that a node knows of. */
+    ServiceList: {
+      /** The instances, sorted by kind and name. */
+      services: ServiceRecord[];
+    };
+    /** A fault that a service has found. */
+    ServiceProblem: {
+      /** The code of a health check, such as `backup_failing`. A node ignores one that is not for services to report. */
+      code: string;
+      /** What is wrong, in at most 600 bytes. */
+      message: string;
+    };
+    /** The result of reporting or forgetting an instance. */
+    ServiceReceipt: {
+      /** Whether the node has a record of the instance. */
+      recorded: boolean;
+    };
+    /** What a node knows of one instance of a service. */
+    ServiceRecord: {
+      /** The Unix time of its first report, in milliseconds. */
+      firstSeenMs: number;
+      /** Whether it was retired or replaced. It then has no findings until it reports again. */
+      forgotten: boolean;
+      /** Milliseconds between its reports. */
+      intervalMs: number;
+      /** The name of the API key that it reported with, if any. */
+      key: string | null;
+      /** `order`, `sync` or `backup`. */
+      kind: string;
+      /** The instance. */
+      name: string;
+      /** What failed at the time of its last report. */
+      problems: ServiceProblem[];
+      /** Whether it has taken the place of an instance that fell silent. */
+      replacement: boolean;
+      /** The number of that key's secret. */
+      secretNumber: number | null;
+      /** Whether it was shut down on request. */
+      stopping: boolean;
+      /** The Unix time of its last report, or of when it was forgotten, in milliseconds. */
+      updatedMs: number;
+    };
+    /** A service's sign of life. It replaces the instance's previous report. */
+    ServiceReport: {
+      /** Milliseconds until the next report. */
+      intervalMs: number;
+      /** `order`, `sync` or `backup`. */
+      kind: string;
+      /** The instance. Its name is the same after a restart. */
+      name: string;
+      /** What fails at present. At most 8. */
+      problems?: ServiceProblem[];
+      /** Whether the instance is shutting down on request. */
+      stopping?: boolean;
     };
     /** A line that asks for more than there is. */
     ShortLine: {
@@ -4126,7 +4195,9 @@ export interface components {
     };
     /** What one model version changes. */
     VersionChange: {
-      /** Its main changes. The changelog lists all of them. */
+      /** Every changed result to prepare for, as the changelog lists them. Absent if there is none. */
+      results?: string[];
+      /** Its main changes. */
       summary: string;
       /** The model version. */
       version: number;
@@ -4423,6 +4494,11 @@ export type ScaleLabel = components['schemas']['ScaleLabel'];
 export type ScaleLabels = components['schemas']['ScaleLabels'];
 export type Secret = components['schemas']['Secret'];
 export type SecretExpiry = components['schemas']['SecretExpiry'];
+export type ServiceList = components['schemas']['ServiceList'];
+export type ServiceProblem = components['schemas']['ServiceProblem'];
+export type ServiceReceipt = components['schemas']['ServiceReceipt'];
+export type ServiceRecord = components['schemas']['ServiceRecord'];
+export type ServiceReport = components['schemas']['ServiceReport'];
 export type ShortLine = components['schemas']['ShortLine'];
 export type SignalBasis = components['schemas']['SignalBasis'];
 export type Silence = components['schemas']['Silence'];
@@ -4501,6 +4577,8 @@ export const WRITES_WITHOUT_IDEMPOTENCY_KEY: readonly (keyof Routes)[] = [
   "DELETE /cluster/members/{id}",
   "POST /cluster/members/{id}/promote",
   "POST /cluster/model-version",
+  "POST /cluster/services",
+  "DELETE /cluster/services/{kind}/{instance}",
   "POST /cluster/snapshot",
   "POST /enrolments",
   "POST /enrolments/redeem",

@@ -603,6 +603,8 @@ class Ready(TypedDict):
     """The result of each check by name. Present only with `verbose`."""
     ready: bool
     """Whether all checks pass."""
+    reason: NotRequired[str | None]
+    """Why the cluster rejects a service's own API key. Present only while it does."""
 
 
 Reason: TypeAlias = str

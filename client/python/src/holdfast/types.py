@@ -670,6 +670,8 @@ class ListedSecret(TypedDict):
     """Whether the secret no longer authenticates."""
     expiresAt: str | None
     """When the secret stops authenticating, in RFC 3339. Null for the newest."""
+    lastUsedAt: NotRequired[str | None]
+    """When the responding node last accepted the secret, in RFC 3339. Only the list of keys has it."""
     number: int
     """1 for the key's first secret, and one more for each rotation."""
 
@@ -937,6 +939,8 @@ class Ready(TypedDict):
     """The result of each check by name. Present only with `verbose`."""
     ready: bool
     """Whether all checks pass."""
+    reason: NotRequired[str | None]
+    """Why the cluster rejects a service's own API key. Present only while it does."""
 
 
 @final
@@ -1258,6 +1262,68 @@ class SecretExpiry(TypedDict):
 
     number: NotRequired[int | None]
     """The number of the secret to end. Defaults to all but the newest."""
+
+
+@final
+class ServiceProblem(TypedDict):
+    """A fault that a service has found."""
+
+    code: str
+    """The code of a health check, such as `backup_failing`. A node ignores one that is not for services to report."""
+    message: str
+    """What is wrong, in at most 600 bytes."""
+
+
+@final
+class ServiceReceipt(TypedDict):
+    """The result of reporting or forgetting an instance."""
+
+    recorded: bool
+    """Whether the node has a record of the instance."""
+
+
+@final
+class ServiceRecord(TypedDict):
+    """What a node knows of one instance of a service."""
+
+    firstSeenMs: int
+    """The Unix time of its first report, in milliseconds."""
+    forgotten: bool
+    """Whether it was retired or replaced. It then has no findings until it reports again."""
+    intervalMs: int
+    """Milliseconds between its reports."""
+    key: str | None
+    """The name of the API key that it reported with, if any."""
+    kind: str
+    """`order`, `sync` or `backup`."""
+    name: str
+    """The instance."""
+    problems: list[ServiceProblem]
+    """What failed at the time of its last report."""
+    replacement: bool
+    """Whether it has taken the place of an instance that fell silent."""
+    secretNumber: int | None
+    """The number of that key's secret."""
+    stopping: bool
+    """Whether it was shut down on request."""
+    updatedMs: int
+    """The Unix time of its last report, or of when it was forgotten, in milliseconds."""
+
+
+@final
+class ServiceReport(TypedDict):
+    """A service's sign of life. It replaces the instance's previous report."""
+
+    intervalMs: int
+    """Milliseconds until the next report."""
+    kind: str
+    """`order`, `sync` or `backup`."""
+    name: str
+    """The instance. Its name is the same after a restart."""
+    problems: NotRequired[list[ServiceProblem]]
+    """What fails at present. At most 8."""
+    stopping: NotRequired[bool]
+    """Whether the instance is shutting down on request."""
 
 
 @final
@@ -1734,8 +1800,10 @@ class UnknownPair(TypedDict):
 class VersionChange(TypedDict):
     """What one model version changes."""
 
+    results: NotRequired[list[str]]
+    """Every changed result to prepare for, as the changelog lists them. Absent if there is none."""
     summary: str
-    """Its main changes. The changelog lists all of them."""
+    """Its main changes."""
     version: int
     """The model version."""
     warning: NotRequired[str | None]
@@ -1891,6 +1959,8 @@ class ApiKey(TypedDict):
 
     at: str
     """The creation time in RFC 3339."""
+    lastUsedAt: NotRequired[str | None]
+    """When the responding node last accepted any of the key's secrets, in RFC 3339. Absent if it has not since `usesSince`."""
     limitedRoles: NotRequired[list[RoleName]]
     """The roles among `browse`, `till` and `floor`. Empty if there are none."""
     name: Actor
@@ -1909,6 +1979,8 @@ class ApiKeyList(TypedDict):
 
     keys: list[ApiKey]
     """The keys, sorted by name."""
+    usesSince: NotRequired[str | None]
+    """When the responding node started to record the use of keys, in RFC 3339. Absent from a node of release 0.5."""
 
 
 @final
@@ -3055,7 +3127,7 @@ class HealthFinding(TypedDict):
     remedy: str
     """What to do about it."""
     subject: str
-    """What has the fault, such as `cluster`, `node 2`, `link 1-2` or `store S1`."""
+    """What has the fault, such as `cluster`, `node 2`, `link 1-2`, `store S1` or `service sync/host:8083`."""
 
 
 @final
@@ -4181,6 +4253,14 @@ class ScaleLabels(TypedDict):
 
     rules: list[ScaleLabel]
     """One rule for each prefix."""
+
+
+@final
+class ServiceList(TypedDict):
+    """The instances that a node knows of."""
+
+    services: list[ServiceRecord]
+    """The instances, sorted by kind and name."""
 
 
 @final

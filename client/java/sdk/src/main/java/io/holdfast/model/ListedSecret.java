@@ -23,6 +23,9 @@ public final class ListedSecret extends JsonModel {
   /** When the secret stops authenticating, in RFC 3339. Null for the newest. May be null. */
   public String expiresAt() { return read("expiresAt", JsonNode::asText); }
 
+  /** When the responding node last accepted the secret, in RFC 3339. Only the list of keys has it. May be null. */
+  public String lastUsedAt() { return read("lastUsedAt", JsonNode::asText); }
+
   /** 1 for the key's first secret, and one more for each rotation. */
   public long number() { return at("number").asLong(); }
 }
