@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
+use futures_util::future::BoxFuture;
 use holdfast_model::{Command, ItemId, Request, StoreId, UtcMillis, codec};
 use holdfast_replica::storage::archive::LsmIndex;
 use holdfast_replica::storage::block_log::DirLocation;
@@ -115,6 +116,11 @@ pub struct WiredNetwork {
     network: Arc<Mutex<NetworkState>>,
 }
 
+/// Boxed, because handling a request can call other members, which makes the future's type recursive.
+fn deliver(peer: &Replica<WiredHost>, request: Bytes) -> BoxFuture<'_, Bytes> {
+    Box::pin(peer.handle_peer_message(request))
+}
+
 impl Network for WiredNetwork {
     async fn call(
         &self,
@@ -164,7 +170,7 @@ impl Network for WiredNetwork {
             Some(Fault::DropRequest | Fault::PartitionSender) => return Err(connection_reset()),
             Some(Fault::Timeout) => sleep(call_timeout).await,
             None | Some(Fault::DropResponse) => {
-                if let Ok(response) = timeout(call_timeout, peer.handle_peer_message(request)).await {
+                if let Ok(response) = timeout(call_timeout, deliver(&peer, request)).await {
                     sleep(response_delay).await;
                     if let Some(resume_at) = resumes_at(&self.me) {
                         sleep_until(resume_at + Duration::from_millis(peer.me().id)).await;
