@@ -5,10 +5,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use clap::ValueEnum;
-use holdfast_engines::cluster::members::discover_live;
+use holdfast_engines::cluster::members::{discover_live, status_with_leader};
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
-use holdfast_sdk::api::{ErrorCode, KeyRotation, NewKey, SecretExpiry};
+use holdfast_sdk::api::{ErrorCode, HealthCheck, HealthFinding, KeyRotation, NewKey, SecretExpiry};
 use holdfast_sdk::model::{Actor, RoleName};
 use holdfast_sdk::{ApiKey, Client, Options};
 use serde::{Deserialize, Serialize};
@@ -17,6 +17,7 @@ use serde_json::json;
 use super::directory::Directory;
 use super::files::{create, remove, replace};
 use super::folder::Certificates;
+use crate::cluster::doctor::diagnose;
 use crate::cluster::key::{hash, random_secret, read_secret};
 
 /// How long a service's old secret stays valid without `--finish`. It leaves time to reach a host that is down.
@@ -61,11 +62,12 @@ pub struct Keys {
 }
 
 impl Keys {
-    pub async fn register(&self, out: &Output) -> CliResult {
+    pub async fn register(mut self, out: &Output) -> CliResult {
         let (client, admins) = (self.admin()?, &self.directory.manifest.admin_services);
         if admins.is_empty() {
             check_nodes_know_service_keys(&client).await?;
         }
+        let cluster = self.check_none_is_revoked(&client).await?;
         for key in Key::SERVICES {
             let file = self.directory.key_file(key);
             let mut registration = key.registration(admins.contains(&key));
@@ -79,11 +81,32 @@ impl Keys {
                 _ => error.into(),
             })?;
         }
+        self.directory.manifest.registered_in = cluster;
+        self.directory.save()?;
         self.directory.warn_of_admin_services(out);
         if out.is_json() {
             return out.json(&json!({"keys": Key::SERVICES}));
         }
         out.line(&format!("API keys are registered: {}", Key::SERVICES.map(|key| key.to_string()).join(", ")))
+    }
+
+    /// Refuses to make a revoked secret valid again, and returns the cluster's ID.
+    async fn check_none_is_revoked(&self, client: &Client) -> Result<Option<String>, Failure> {
+        let (manifest, listed) = (&self.directory.manifest, client.keys().await?.keys);
+        let cluster = status_with_leader(client).await?.cluster_id;
+        let exists = |key: &Key| {
+            let name = key.registration(manifest.admin_services.contains(key)).name;
+            listed.iter().any(|listed| listed.name == name)
+        };
+        // Release 0.5 kept no record, but registered the keys in this order.
+        let mut later = Key::SERVICES.iter();
+        match later.find(|key| !exists(key)) {
+            Some(key) if (cluster.is_some() && manifest.registered_in == cluster) || later.any(exists) => {
+                let remedy = self.directory.command(&format!("rotate-key {key}"));
+                Err(Failure::Check(format!("the {key} key was revoked; give it a new secret with: {remedy}")))
+            }
+            _ => Ok(cluster),
+        }
     }
 
     /// Gives `key` a new secret, or ends its old ones. Each step can be repeated after an interruption.
@@ -131,9 +154,15 @@ impl Keys {
             self.directory.save()?;
         } else {
             let mut rotation = KeyRotation::new();
-            rotation.secret_hash = registration.secret_hash;
+            rotation.secret_hash.clone_from(&registration.secret_hash);
             rotation.overlap_seconds = Some(OVERLAP_SECONDS);
-            client.rotate_key(&registration.name, &rotation).await?;
+            match client.rotate_key(&registration.name, &rotation).await {
+                // The key was revoked, so the new secret is its only one.
+                Err(error) if error.code() == Some(ErrorCode::UnknownApiKey) => {
+                    _ = client.create_key(&registration).await?;
+                }
+                rotated => _ = rotated?,
+            }
         }
         self.promote(key, next)
     }
@@ -142,6 +171,7 @@ impl Keys {
         let client = self.admin()?;
         let manifest = &mut self.directory.manifest;
         let name = key.registration(manifest.admin_services.contains(&key)).name;
+        check_old_secret_is_unused(&client, key, &name).await?;
         if manifest.keys_to_revoke.contains(&key) {
             match client.revoke_api_key(&key.registration(true).name).await {
                 Err(error) if error.code() != Some(ErrorCode::UnknownApiKey) => return Err(error.into()),
@@ -187,6 +217,21 @@ impl Keys {
             ..Options::default()
         };
         Ok(Client::new(self.directory.manifest.endpoints(), options)?)
+    }
+}
+
+/// Refuses while the last report of a service was sent with an old secret of its key, because ending that would cut it off.
+async fn check_old_secret_is_unused(client: &Client, key: Key, name: &Actor) -> CliResult {
+    let report = diagnose(client, &discover_live(client).await).await.report;
+    let uses_old_secret = |finding: &&HealthFinding| {
+        finding.code == HealthCheck::ServiceKeyExpiring.code() && finding.subject.contains(&format!("{key}/"))
+    };
+    match report.findings.iter().find(uses_old_secret) {
+        Some(finding) => Err(Failure::Check(format!(
+            "{} Install its host's folder and wait for its next report, or cut it off with: holdfast key expire {name}",
+            finding.message
+        ))),
+        None => Ok(()),
     }
 }
 

@@ -33,6 +33,9 @@ pub struct Manifest {
     /// The services whose admin keys have been replaced, but are still valid.
     #[serde(default)]
     pub keys_to_revoke: Vec<Key>,
+    /// The ID of the cluster in which the services' keys were registered. A key that it lacks has been revoked.
+    #[serde(default)]
+    pub registered_in: Option<String>,
     /// The recipients of encrypted backups.
     #[serde(default)]
     pub encrypt_to: Vec<String>,
@@ -82,6 +85,7 @@ impl Manifest {
             ca_rotation: None,
             admin_services: Vec::new(),
             keys_to_revoke: Vec::new(),
+            registered_in: None,
             encrypt_to: Vec::new(),
         };
         for address in addresses {

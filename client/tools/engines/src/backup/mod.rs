@@ -146,7 +146,7 @@ async fn verify_chains(files: Vec<PathBuf>, identities: Identities, out: &Output
     if chains.is_empty() {
         return whole.and(Err(place.failed(&"no backups found")));
     }
-    let mut done = Ok(());
+    let (mut done, mut intact) = (Ok(()), 0);
     for chain in &chains {
         let names: Vec<String> = chain.iter().map(ToString::to_string).collect();
         out.line(&names.join("\n"))?;
@@ -156,7 +156,7 @@ async fn verify_chains(files: Vec<PathBuf>, identities: Identities, out: &Output
         };
         // A corrupt or unreadable chain does not affect the others, so verification continues.
         match verified.await {
-            Ok(()) => {}
+            Ok(()) => intact += 1,
             Err(failure @ Failure::Program(_)) => done = Err(failure),
             Err(failure) if chains.len() == 1 => return Err(failure),
             Err(failure) => {
@@ -164,6 +164,9 @@ async fn verify_chains(files: Vec<PathBuf>, identities: Identities, out: &Output
                 done = Err(Failure::Program(failure.exit_code()));
             }
         }
+    }
+    if (1..chains.len()).contains(&intact) {
+        out.failure(&Failure::Check(format!("only {intact} of {} chains can be restored", chains.len())));
     }
     whole.and(done)
 }

@@ -76,6 +76,11 @@ impl Repository {
         } else {
             let dir = holdfast_process::expand_home(text.as_ref())
                 .map_err(|error| Failure::Usage(format!("{text}: {error}")))?;
+            if let Err(error) = dir.metadata() {
+                return Err(Failure::Usage(format!(
+                    "{text}: {error}; create the directory, or mount its disk"
+                )));
+            }
             let files = LocalFileSystem::new_with_prefix(&dir).map_err(failed)?;
             (Arc::new(files.with_fsync(true)), Some(dir))
         };

@@ -218,6 +218,20 @@ async fn the_page_leads_from_the_tarball_to_a_healthy_cluster_that_grows_and_ren
         site.until_key_gets(&old, 401).await;
         site.until_key_gets(&site.installed_key(name), 200).await;
     }
+    // A rotation does not cut off a service that still has the old secret, and a revoked secret stays revoked.
+    let leaked = site.installed_key("order");
+    let report = serde_json::json!({"kind": "order", "name": "stale", "intervalMs": 60_000});
+    let reported =
+        site.http("db1:8082").with_key(Some(leaked.trim())).post("/cluster/services", report).await;
+    assert!(reported.status < 300, "{}", reported.text);
+    site.run("holdfast setup rotate-key order");
+    site.run("holdfast setup rotate-key order --finish 2>&1 | grep 'uses secret .* key expire order'");
+    site.run("holdfast doctor --forget order/stale; holdfast key revoke order");
+    site.run("holdfast setup register-keys 2>&1 | grep 'the order key was revoked'");
+    site.run("holdfast setup rotate-key order && holdfast setup register-keys");
+    site.run(push);
+    site.until_key_gets(&leaked, 401).await;
+    site.until_key_gets(&site.installed_key("order"), 200).await;
     for name in ["sync", "backup"] {
         site.http("db1:8082").with_key(Some(site.installed_key(name).trim())).get("/keys").await.expect(403);
     }
