@@ -96,7 +96,7 @@ fn under_version_10(mut state: Value) -> Value {
             _ => {}
         }
     }
-    serve_paid_order(&mut state["contents"]);
+    serve_paid_order(&mut state);
     state
 }
 
@@ -109,8 +109,10 @@ fn is_dropped_refusal(recorded: &Value) -> bool {
     recorded["response"]["body"]["code"] == "store_silent"
 }
 
+/// Runs after the raise. A retry that is recognised by its order's id returns the order as it is now.
 async fn check_stored_retries(node: &Http, expected: &Value) {
-    for recorded in recorded_retries(expected).filter(|it| !is_dropped_refusal(it)) {
+    let expected = under_version_10(expected.clone());
+    for recorded in recorded_retries(&expected).filter(|it| !is_dropped_refusal(it)) {
         check_retry(node, recorded).await;
     }
 }

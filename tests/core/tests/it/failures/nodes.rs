@@ -185,15 +185,16 @@ async fn two_wiped_nodes_do_not_bootstrap_a_second_cluster() {
     for index in 0..3 {
         cluster.nodes[index].kill().await;
     }
+    // The nodes may also have waited for member 3 at their first start.
+    let earlier = [0, 1].map(|index| cluster.nodes[index].output().len());
     for index in 0..2 {
         std::fs::remove_dir_all(&cluster.nodes[index].dir).unwrap();
         cluster.start_node(index);
     }
     // The wiped nodes must not bootstrap, because the third member may still hold the cluster's data.
-    for index in 0..2 {
-        let node = &cluster.nodes[index];
+    for (node, earlier) in cluster.nodes.iter().zip(earlier) {
         eventually("the wiped node waits only for member 3", || async {
-            let output = node.output();
+            let output = node.output().split_off(earlier);
             let waits = |line: &str| {
                 line.contains("waiting for the peers") && line.contains("member 3 does not respond")
             };
