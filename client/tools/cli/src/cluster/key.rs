@@ -158,7 +158,7 @@ async fn list(client: &Client, out: &Output) -> CliResult {
         match own {
             Ok(own) if own.uses_since.is_some() => merge_uses(&mut list, own),
             Ok(_) => {
-                out.note(&format!("warning: {node} runs release 0.5, which does not record the use of keys"))
+                out.note(&format!("warning: {node} runs release 0.5, which does not record the use of keys"));
             }
             Err(error) => out.note(&format!("warning: uses at {node} are missing: {error}")),
         }
