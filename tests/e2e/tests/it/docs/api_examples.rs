@@ -43,6 +43,7 @@ const VARYING: &[&str] = &[
     "lagMs",
     "lastHeartbeatAt",
     "lastLogIndex",
+    "lastUsedAt",
     "leader",
     "ledgerSizeBytes",
     "logSizeBytes",
@@ -63,6 +64,7 @@ const VARYING: &[&str] = &[
     "snapshotSizeBytes",
     "term",
     "timestamp",
+    "usesSince",
 ];
 
 /// One example: the text that precedes it in the page, its opening fence, its request and the documented response.
