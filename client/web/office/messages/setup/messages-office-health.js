@@ -46,6 +46,11 @@ export const checks = messages({
     es: "Un servidor se detuvo solo. Corrija la causa y reinícielo.",
     pt: "Um servidor parou sozinho. Corrija a causa e reinicie-o.",
   },
+  node_removed: {
+    en: "A server that was removed is still running. Stop it.",
+    es: "Un servidor que se retiró sigue en marcha. Deténgalo.",
+    pt: "Um servidor que foi removido continua em execução. Pare-o.",
+  },
   peer_unreachable: {
     en: "Two servers cannot reach each other. Check both, and the network.",
     es: "Dos servidores no se comunican. Revise ambos y la red.",
@@ -171,11 +176,6 @@ export const checks = messages({
     es: "Un reembolso espera una decisión, en Requiere atención.",
     pt: "Um reembolso aguarda uma decisão, em Requer atenção.",
   },
-  orders_never_expire: {
-    en: "Many old unpaid orders have no deadline and keep their stock reserved. Cancel the abandoned ones.",
-    es: "Muchos pedidos antiguos sin pagar no tienen plazo y mantienen su stock reservado. Cancele los abandonados.",
-    pt: "Muitos pedidos antigos não pagos estão sem prazo e mantêm o estoque reservado. Cancele os abandonados.",
-  },
   backup_overdue: {
     en: "No backup is known from the last 26 hours. Take one, and schedule them.",
     es: "No consta ninguna copia de seguridad de las últimas 26 horas. Haga una y prográmelas.",
@@ -190,5 +190,70 @@ export const checks = messages({
     en: "A server did not run its checks. Check its version and its load.",
     es: "Un servidor no hizo sus comprobaciones. Revise su versión y su carga.",
     pt: "Um servidor não fez suas verificações. Confira a versão e a carga.",
+  },
+  orders_never_expire: {
+    en: "Many old unpaid orders have no deadline and keep their stock reserved. Cancel the abandoned ones.",
+    es: "Muchos pedidos antiguos sin pagar no tienen plazo y mantienen su stock reservado. Cancele los abandonados.",
+    pt: "Muitos pedidos antigos não pagos estão sem prazo e mantêm o estoque reservado. Cancele os abandonados.",
+  },
+  order_service_down: {
+    en: "The order service does not respond, so checkouts through it fail. Start it.",
+    es: "El servicio de pedidos no responde y las compras que lo usan fallan. Inícielo.",
+    pt: "O serviço de pedidos não responde, e as compras que o usam falham. Inicie-o.",
+  },
+  backups_stopped: {
+    en: "Scheduled backups have stopped. Start them, or remove the cause.",
+    es: "Las copias de seguridad programadas se detuvieron. Inícielas o corrija la causa.",
+    pt: "Os backups agendados pararam. Inicie-os ou corrija a causa.",
+  },
+  service_silent: {
+    en: "A service has stopped reporting. Start it.",
+    es: "Un servicio dejó de informar. Inícielo.",
+    pt: "Um serviço parou de informar. Inicie-o.",
+  },
+  service_key_expired: {
+    en: "A service's key has expired or was revoked. Give it a new one.",
+    es: "La clave de un servicio caducó o se revocó. Asígnele una nueva.",
+    pt: "A chave de um serviço expirou ou foi revogada. Dê-lhe uma nova.",
+  },
+  service_key_expiring: {
+    en: "A service's key expires within 7 days. Install the new one.",
+    es: "La clave de un servicio caduca en 7 días o menos. Instale la nueva.",
+    pt: "A chave de um serviço expira em até 7 dias. Instale a nova.",
+  },
+  refunds_failing: {
+    en: "Refunds cannot be sent for payment. Check the system that pays them.",
+    es: "No se pueden enviar los reembolsos para su pago. Revise el sistema que los paga.",
+    pt: "Não é possível enviar os reembolsos para pagamento. Verifique o sistema que os paga.",
+  },
+  refund_overdue: {
+    en: "A refund has been due for more than an hour. Pay it, and record it.",
+    es: "Un reembolso lleva más de una hora pendiente. Páguelo y regístrelo.",
+    pt: "Um reembolso está pendente há mais de uma hora. Pague-o e registre-o.",
+  },
+  webhooks_failing: {
+    en: "Another system does not receive its updates. Check that system.",
+    es: "Otro sistema no recibe sus actualizaciones. Revise ese sistema.",
+    pt: "Outro sistema não recebe suas atualizações. Verifique esse sistema.",
+  },
+  backup_failing: {
+    en: "The last scheduled backup failed. Check its destination.",
+    es: "La última copia de seguridad programada falló. Revise su destino.",
+    pt: "O último backup agendado falhou. Verifique o destino.",
+  },
+  backup_damaged: {
+    en: "A backup file is corrupt or lost. Check the destination, and verify the backups.",
+    es: "Un archivo de copia está dañado o perdido. Revise el destino y verifique las copias.",
+    pt: "Um arquivo de backup está corrompido ou perdido. Confira o destino e verifique os backups.",
+  },
+  backup_unchecked: {
+    en: "A backup file was not checked in time. Check that the destination can be read.",
+    es: "Un archivo de copia no se comprobó a tiempo. Revise que el destino se pueda leer.",
+    pt: "Um arquivo de backup não foi conferido a tempo. Verifique se o destino pode ser lido.",
+  },
+  even_voters: {
+    en: "An even number of servers tolerates no more failures than one fewer. Add or remove one.",
+    es: "Un número par de servidores no tolera más fallos que uno menos. Añada o retire uno.",
+    pt: "Um número par de servidores não tolera mais falhas do que um a menos. Adicione ou remova um.",
   },
 });
