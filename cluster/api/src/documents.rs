@@ -1,6 +1,6 @@
 //! Assembles the OpenAPI document of a node from the resources' descriptions. The order and sync services assemble their own.
 
-pub use crate::catalog::routes::openapi::describe_catalog;
+pub use crate::catalog::routes::openapi::{describe_catalog, describe_launch_status};
 pub use crate::cluster::routes::openapi::{
     describe_cluster, describe_itself, describe_keys, describe_service, describe_settings,
 };

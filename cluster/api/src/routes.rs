@@ -5,7 +5,9 @@
 //! variants, so code outside this repository should not match on them exhaustively.
 
 pub use crate::batch::routes::BatchRoute;
-pub use crate::catalog::routes::{CatalogRoute, CategoryRoute, MergePreviewRoute, StopSaleRoute};
+pub use crate::catalog::routes::{
+    CatalogRoute, CategoryRoute, LaunchRoute, MergePreviewRoute, StopSaleRoute,
+};
 pub use crate::cluster::model_version::ModelVersionRoute;
 pub use crate::cluster::rotation::SecretRoute;
 pub use crate::cluster::routes::{
@@ -50,6 +52,7 @@ pub const NODE: &[Access] = routes_of![
     CatalogRoute,
     MergePreviewRoute,
     StopSaleRoute,
+    LaunchRoute,
     CategoryRoute,
     StoreRoute,
     StoreRecordRoute,

@@ -39,7 +39,7 @@ pub use types::commands::qualified::{
 };
 pub use types::encoding::reply::{
     decode_replies, encode_released_replies, encode_replies, encode_version_6_replies,
-    encode_version_7_replies, encode_version_8_replies,
+    encode_version_7_replies, encode_version_8_replies, encode_version_9_replies,
 };
 pub use types::ledger::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
 pub use types::ledger::links::{NEGATIVE_BALANCE, ReasonCode, SUPPLIER_RETURN, StatedCount, TaggedMovement};
@@ -82,6 +82,7 @@ pub use types::stores::catalog::{
 };
 pub use types::stores::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
 pub use types::stores::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
+pub use types::stores::launch::{Launch, LaunchCause, LaunchRefusal, MAX_LAUNCH_OWNERS};
 pub use types::stores::letter::{
     CauseCode, CauseCodeError, LetterCause, LetterKind, LetterSummary, letter_id,
 };

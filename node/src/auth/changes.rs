@@ -75,6 +75,8 @@ impl Change {
                 Action::DeleteStore { store } => Self::new("delete_store", store),
                 Action::SetStopSale { item, reason: Some(_) } => Self::new("stop_sale", item),
                 Action::SetStopSale { item, reason: None } => Self::new("resume_sale", item),
+                Action::SetLaunch { item, .. } => Self::new("set_launch", item),
+                Action::EndLaunch { item } => Self::new("end_launch", item),
                 Action::ReverseChargeback { order, payment } => {
                     Self::of_money("reverse_chargeback", *order, &Owed::Payment(payment.clone()))
                 }

@@ -1,11 +1,14 @@
 //! The catalog: the names, barcodes and components of items.
 
-use holdfast_api::routes::{CatalogRoute, CategoryRoute, MergePreviewRoute, StopSaleRoute};
+use holdfast_api::routes::{CatalogRoute, CategoryRoute, LaunchRoute, MergePreviewRoute, StopSaleRoute};
 use holdfast_api::{
     CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, CategoryList, ItemMerge,
-    ItemOrderPage, MergePreview, NewScaleLabels, NewStopSale, OffSale, Retire, ScaleLabels,
+    ItemOrderPage, LaunchStatus, MergePreview, NewLaunch, NewScaleLabels, NewStopSale, OffSale, Retire,
+    ScaleLabels,
 };
-use holdfast_model::{Action, Code, Command, ItemId, ItemName, Quantity, Reference, ScaleLabel, StoreId};
+use holdfast_model::{
+    Action, Code, Command, ItemId, ItemName, Owner, Quantity, Reference, ScaleLabel, StoreId,
+};
 
 use crate::routes::write::at;
 use crate::transport::url::{Url, path};
@@ -128,6 +131,22 @@ impl Client {
     pub async fn resume_sale(&self, item: &ItemId) -> Result<CatalogItem, Error> {
         let command = Command::from(Action::SetStopSale { item: item.clone(), reason: None });
         self.execute(at(StopSaleRoute::Resume, &[item]), &Retire {}, command).await
+    }
+
+    /// Gives an item a timed start and a limit per owner, and returns its entry. Calling it again replaces both, and keeps the counters.
+    pub async fn set_launch(&self, item: &ItemId, body: &NewLaunch) -> Result<CatalogItem, Error> {
+        self.execute(at(LaunchRoute::Set, &[item]), body, body.clone().into_command(item.clone())).await
+    }
+
+    /// Ends an item's launch and its counters, and returns its entry.
+    pub async fn end_launch(&self, item: &ItemId) -> Result<CatalogItem, Error> {
+        let command = Command::from(Action::EndLaunch { item: item.clone() });
+        self.execute(at(LaunchRoute::End, &[item]), &Retire {}, command).await
+    }
+
+    /// Returns an item's launch, and what `owner` has of it.
+    pub async fn launch(&self, item: &ItemId, owner: Option<&Owner>) -> Result<LaunchStatus, Error> {
+        self.get(&Url(path(LaunchRoute::Get, &[item])).with("owner", owner).0).await
     }
 
     /// Returns the stopped items, and the caller's stores that are paused or closed.

@@ -4,7 +4,7 @@ use holdfast_model::{
     self as model, Action, Code, Command, ItemId, ItemName, Metadata, Quantity, Reference, ScaleLabel, Unit,
 };
 
-use super::{ItemCost, StopSale};
+use super::{ItemCost, Launch, StopSale};
 
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::parameters::present;
@@ -56,6 +56,11 @@ open_requests! {
         #[serde(default, skip_serializing)]
         #[cfg_attr(feature = "openapi", schemars(skip))]
         stop_sale: Option<StopSale>,
+        /// Accepted and ignored, like `stopSale`.
+        #[doc(hidden)]
+        #[serde(default, skip_serializing)]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        launch: Option<Launch>,
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
@@ -140,6 +145,9 @@ open_responses! {
         /// Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         stop_sale: Option<StopSale>,
+        /// Present while the item has a launch of its own.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        launch: Option<Launch>,
         /// The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
@@ -305,6 +313,7 @@ impl From<&model::CatalogItem> for CatalogItem {
             attributes: entry.tagged.attributes.clone(),
             cost: entry.tagged.cost.map(Into::into),
             stop_sale: entry.tagged.stop_sale.as_deref().map(Into::into),
+            launch: entry.tagged.launch.as_deref().map(Into::into),
             version: Some(entry.version()),
             uncataloged: false,
         }

@@ -30,6 +30,13 @@ families! {
         Orders: ("GET", "/catalog/{itemId}/orders", READ, AllStores),
         OffSale: ("GET", "/off-sale", ANY_ROLE, NoStore),
     }
+    /// Routes that begin, end and show an item's launch.
+    #[non_exhaustive]
+    LaunchRoute {
+        Get: ("GET", "/catalog/{itemId}/launch", READ, AllStores),
+        Set: ("PUT", "/catalog/{itemId}/launch", STOCK, AllStores),
+        End: ("DELETE", "/catalog/{itemId}/launch", STOCK, AllStores),
+    }
     /// The route that lists the catalog's categories.
     #[non_exhaustive]
     CategoryRoute {
@@ -50,17 +57,17 @@ operations! {
 pub(crate) mod openapi {
     use holdfast_model::ItemName;
 
-    use super::{CatalogRoute, CategoryRoute, MergePreviewRoute, StopSaleRoute};
+    use super::{CatalogRoute, CategoryRoute, LaunchRoute, MergePreviewRoute, StopSaleRoute};
     use crate::catalog::{
         CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, MergePreview, NewScaleLabels,
         ScaleLabels,
     };
-    use crate::catalog::{CategoryList, ItemOrderPage, NewStopSale, OffSale};
+    use crate::catalog::{CategoryList, ItemOrderPage, LaunchStatus, NewLaunch, NewStopSale, OffSale};
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
 
-    /// Adds the operations of stop-sales and categories.
+    /// Adds the operations of stop-sales, launches and categories.
     pub fn describe_stop_sales(document: &mut Document) {
         for &route in StopSaleRoute::ALL {
             match route {
@@ -98,11 +105,33 @@ pub(crate) mod openapi {
                     .answers::<OffSale>(200, "The items and the stores."),
             };
         }
+        describe_launch_status(document, LaunchRoute::Get);
+        document
+            .operation(LaunchRoute::Set, "setLaunch", "Give an item a timed start and a limit per owner")
+            .takes::<NewLaunch>()
+            .changes()
+            .answers::<CatalogItem>(200, "The item's entry.")
+            .refuses(&[Code::UnknownItem, Code::CatalogFull, Code::ModelVersion]);
+        document
+            .operation(LaunchRoute::End, "endLaunch", "End an item's launch and its counters")
+            .changes()
+            .answers::<CatalogItem>(200, "The item's entry.")
+            .refuses(&[Code::UnknownItem, Code::ModelVersion, Code::UnsupportedMediaType]);
         document
             .operation(CategoryRoute::List, "categories", "List the catalog's categories")
             .looks()
             .answers::<CategoryList>(200, "The categories.")
             .refuses(&[Code::Overloaded]);
+    }
+
+    /// Adds the read of a launch, which the order service relays too.
+    pub fn describe_launch_status(document: &mut Document, route: impl Route) {
+        document
+            .operation(route, "launch", "Get an item's launch, and what an owner may still add")
+            .query::<holdfast_model::Owner>("owner", "The owner whose units are shown.")
+            .looks()
+            .answers::<LaunchStatus>(200, "The terms and the counters.")
+            .refuses(&[Code::UnknownItem]);
     }
 
     /// Adds the catalog operations.

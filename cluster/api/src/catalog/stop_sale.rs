@@ -2,6 +2,7 @@
 
 use holdfast_model::{self as model, Action, Actor, Command, Inventory, ItemId, Reason, RunId, StoreId};
 
+use super::UpcomingItem;
 use crate::stores::StoreEntry;
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::time::rfc3339;
@@ -38,6 +39,9 @@ open_responses! {
         item_ids: Vec<ItemId>,
         /// The caller's stores that are paused or closed now, ordered by id.
         stores: Vec<StoreEntry>,
+        /// The items whose launch has yet to start, with their aliases and kits, ordered by id. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        upcoming: Vec<UpcomingItem>,
     }
 
     /// Units of an item that a buyer is waiting for or has got.
@@ -102,7 +106,13 @@ impl OffSale {
         let stores = inventory.store_records().filter(|(store, record)| {
             record.state != model::TradingState::Open && own.is_none_or(|own| own.contains(store))
         });
+        let upcoming =
+            inventory.upcoming_starts(inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or_default()));
         Self {
+            upcoming: upcoming
+                .into_iter()
+                .map(|(item_id, at)| UpcomingItem { item_id, starts_at: at.into() })
+                .collect(),
             seq: inventory.last_seq().0,
             item_ids: inventory.stopped_items(),
             stores: stores.map(|(store, record)| StoreEntry::new(store.clone(), Some(record))).collect(),

@@ -18,7 +18,7 @@ const SUMMARIES: [&str; MODEL_VERSION as usize - 1] = [
     "An API key can be rotated, with an expiry for its old secrets. A count or sale that a wrong clock dated in the future no \
      longer hides later sales and counts. An import writes no movement for a row that agrees with the records.",
     "Checkout and commit refuse goods that are gone, and a payment for them is due for a refund, unless the order's group can \
-     supply them. An oversold row serves committed units before unpaid ones.",
+     supply them. An oversold row serves committed units before unpaid ones. Adds launches.",
 ];
 
 /// The changelog's statements on each model version, one a line, each after its version and a space. A test keeps them equal to the

@@ -113,7 +113,11 @@ fn unsourced(lines: &[UnsourcedLine], omitted: u32) -> Problem {
     });
     let names = lines.iter().map(|line| format!("{}/{}", source(line).1, line.item));
     let problem = Problem::new(ErrorCode::InsufficientStock, format!("short of: {}", first_few(names)));
-    with_omitted(problem.with("lines", listed.collect::<Vec<_>>()), omitted)
+    let problem = problem.with("lines", listed.collect::<Vec<_>>());
+    match lines.first() {
+        Some(line @ UnsourcedLine { launch: Some(launch), .. }) => problem.with_launch(line, launch),
+        _ => with_omitted(problem, omitted),
+    }
 }
 
 fn with_omitted(problem: Problem, omitted: u32) -> Problem {

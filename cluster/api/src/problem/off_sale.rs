@@ -1,11 +1,12 @@
-//! Explains a refusal whose cause is a stop-sale, a store's state, an unknown store, a changed basket or a transfer that is only
+//! Explains a refusal whose cause is a stop-sale, a launch, a store's state, an unknown store, a changed basket or a transfer that is only
 //! requested.
 //!
-//! These get the codes that released clients already handle, such as `insufficient_stock`. The refusal's encoding cannot say more, so
-//! the cause is read from the state.
+//! These get the codes that released clients already handle, such as `insufficient_stock`. Only a launch's refusal has its cause in
+//! it, so the others are read from the state.
 
 use holdfast_model::{
-    Inventory, ItemId, OrderStatus, Refusal, Source, StoreId, TradingState, TransferStatus,
+    Inventory, ItemId, LaunchCause, LaunchRefusal, MAX_LAUNCH_OWNERS, OrderStatus, Refusal, Source, StoreId,
+    TradingState, TransferStatus, UnsourcedLine,
 };
 
 use super::Problem;
@@ -16,6 +17,7 @@ impl Problem {
     #[must_use]
     pub fn explained(self, refusal: &Refusal, inventory: &Inventory) -> Self {
         match refusal {
+            _ if refusal.launch().is_some() => self,
             Refusal::InsufficientStock { lines, .. } => {
                 let stores = lines.iter().filter(|line| line.available == 0).map(|line| &line.row.store);
                 self.with_stop_sale(inventory, lines.iter().map(|line| &line.row.item))
@@ -90,6 +92,32 @@ impl Problem {
             self.caused_by("SALE_STOPPED", &text)
         };
         explained.with_first("itemId", item.as_str())
+    }
+
+    pub(super) fn with_launch(self, line: &UnsourcedLine, launch: &LaunchRefusal) -> Self {
+        let (item, remaining) = (&line.item, line.available);
+        let limit = launch.limit_per_owner.map_or(0, holdfast_model::Quantity::get);
+        let (detail, problem) = match launch.cause {
+            LaunchCause::NotStarted => {
+                let start = launch.starts_at.map(rfc3339).unwrap_or_default();
+                (format!("the sale of {item} starts at {start}"), self.with("startsAt", start))
+            }
+            LaunchCause::OwnerLimit => (
+                format!("{item} is limited to {limit} per owner, and this owner may add {remaining}"),
+                self.with("limit", limit).with("remaining", remaining),
+            ),
+            LaunchCause::OwnerRequired => (
+                format!("{item} is limited to {limit} per owner, so its cart or order needs an owner"),
+                self.with("limit", limit),
+            ),
+            _ => (
+                format!(
+                    "the launch of {item} has {MAX_LAUNCH_OWNERS} owners, and takes no new one until another gives up its units"
+                ),
+                self.with("limit", limit).with("maxOwners", MAX_LAUNCH_OWNERS),
+            ),
+        };
+        Self { detail, ..problem }.with("cause", launch.cause.name()).with("itemId", item.as_str())
     }
 
     fn with_store_state<'a>(

@@ -69,6 +69,9 @@ open_responses! {
         /// Whether the item's sale is stopped, so that nothing is sellable. Absent if not.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         sale_stopped: bool,
+        /// When the item's launch starts, in RFC 3339. Until then carts and orders are refused, whatever is `sellable`. Absent afterwards.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        starts_at: Option<String>,
         /// The sum of `sellable` over the stores where it is positive.
         total: u64,
         /// The stores that have a row for the item, in request or group order.
@@ -244,7 +247,7 @@ impl Availability {
                     trading_state: None,
                 });
             }
-            ItemAvailability { item_id, sale_stopped: false, total, stores: found }
+            ItemAvailability { item_id, sale_stopped: false, starts_at: None, total, stores: found }
         };
         let items = items.into_iter().map(of_item).collect();
         Self { seq, lag_ms: None, items, unknown }
@@ -259,6 +262,15 @@ impl Availability {
                 store.sellable = if live_only { store.sellable.min(0) } else { store.sellable };
             }
             item.update_total();
+        }
+        self
+    }
+
+    /// Gives each item the time for which `upcoming` says that it waits.
+    #[must_use]
+    pub fn with_starts(mut self, upcoming: impl Fn(&ItemId) -> Option<UtcMillis>) -> Self {
+        for item in &mut self.items {
+            item.starts_at = upcoming(&item.item_id).map(time::rfc3339);
         }
         self
     }

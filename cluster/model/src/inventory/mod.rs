@@ -126,6 +126,7 @@ impl Inventory {
         self.raise_due_reviews(&mut step);
         self.stop_new_rows(&mut step);
         self.sweep_pauses(&mut step);
+        self.sweep_launches();
         self.forget_recent(entry.requests.len());
         let mut rest = &entry.requests[..];
         if !self.archives() {

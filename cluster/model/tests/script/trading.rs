@@ -1,4 +1,4 @@
-//! The script commands for stores' records, stop-sales, transfer requests and the details of catalog entries.
+//! The script commands for stores' records, stop-sales, launches, transfer requests and the details of catalog entries.
 
 use std::error::Error;
 use std::str::FromStr;
@@ -23,6 +23,12 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             item: args.word("an item")?.parse()?,
             reason: (name == "stop_sale").then(|| "recall".parse()).transpose()?,
         },
+        "launch" => Action::SetLaunch {
+            item: args.word("an item")?.parse()?,
+            starts_at: args.parse("starts")?.map(UtcMillis),
+            limit_per_owner: args.parse::<u64>("limit")?.map(TryInto::try_into).transpose()?,
+        },
+        "end_launch" => Action::EndLaunch { item: args.word("an item")?.parse()? },
         "ship_request" => Action::ShipRequest {
             transfer: args.transfer()?,
             qty: args.more().map(|qty| number(&qty)).transpose()?,
@@ -57,6 +63,18 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<S
             format!("{store} {name}: {}, pause {from}..{until}", it.state.name())
         })),
         "stopped_items" => inventory.stopped_items().iter().map(ToString::to_string).collect(),
+        "counted" => {
+            let item = args.word("an item")?.parse()?;
+            let mut text = format!("{item}: owners {}", inventory.launch_owners(&item));
+            while let Some(owner) = args.more() {
+                text = format!("{text}, {owner} has {}", inventory.launch_units(&item, &owner.parse()?));
+            }
+            vec![text]
+        }
+        "upcoming" => {
+            let starts = inventory.upcoming_starts(inventory.now().to_utc(0));
+            starts.iter().map(|(item, start)| format!("{item} starts at {}", start.0)).collect()
+        }
         "stays" => {
             let (order, store) = (args.order()?, args.word("a store")?.parse()?);
             let reason = inventory.stay_reason(order, &store, &mut RerouteSearches::default());

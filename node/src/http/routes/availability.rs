@@ -32,7 +32,8 @@ async fn availability(State(app): State<App>, principal: Principal, request: Req
     let buffered = BufferedRequest::read(&app, request, MAX_QUERY_BYTES).await?;
     let params = parse_query(&buffered.parts.uri, &[])?;
     let query: AvailabilityQuery = buffered.json()?;
-    let (due, live_only) = (query.accepted_times(app.replica().utc_now())?, query.live_only);
+    let now = app.replica().utc_now();
+    let (due, live_only) = (query.accepted_times(now)?, query.live_only);
     await_consistency(&app, &params).await?;
     // The turn comes before the read, so that large reads neither follow each other under the lock nor wait with their results.
     let mut turn = None;
@@ -44,25 +45,37 @@ async fn availability(State(app): State<App>, principal: Principal, request: Req
             })?);
     }
     // One lock covers the group, the rows and the sequence number, so that they agree.
-    let (seq, items, stores, pairs, (silent, stopped, not_open)) = app.replica().read(|inventory| {
-        let (items, stores) = query.resolve(|group| inventory.group(group).map(<[StoreId]>::to_vec))?;
-        AvailabilityQuery::check_pairs((inventory.rows_per_store(&items) * stores.len()) as u64)?;
-        principal.may_see_stores(&stores)?;
-        let pairs = inventory.availability_accepting(&items, &stores, due.as_ref());
-        let silent = stores.iter().filter(|store| inventory.is_silent(store)).cloned().collect();
-        let stopped = items.iter().filter(|item| inventory.stop_sale(item).is_some()).cloned().collect();
-        let states = stores.iter().map(|store| (store, inventory.trading_state(store)));
-        let not_open = states.filter(|(_, state)| *state != holdfast_model::TradingState::Open);
-        let not_open = not_open.map(|(store, state)| (store.clone(), state)).collect();
-        Ok::<_, Problem>((inventory.last_seq(), items, stores, pairs, (silent, stopped, not_open)))
-    })?;
+    let (seq, items, stores, pairs, (silent, stopped, not_open, starts)) =
+        app.replica().read(|inventory| {
+            let (items, stores) = query.resolve(|group| inventory.group(group).map(<[StoreId]>::to_vec))?;
+            AvailabilityQuery::check_pairs((inventory.rows_per_store(&items) * stores.len()) as u64)?;
+            principal.may_see_stores(&stores)?;
+            let pairs = inventory.availability_accepting(&items, &stores, due.as_ref());
+            let silent = stores.iter().filter(|store| inventory.is_silent(store)).cloned().collect();
+            let stopped = items.iter().filter(|item| inventory.stop_sale(item).is_some()).cloned().collect();
+            let starts = items
+                .iter()
+                .filter_map(|item| inventory.upcoming_start(item, now).map(|at| (item.clone(), at)));
+            let starts = std::collections::BTreeMap::from_iter(starts);
+            let states = stores.iter().map(|store| (store, inventory.trading_state(store)));
+            let not_open = states.filter(|(_, state)| *state != holdfast_model::TradingState::Open);
+            let not_open = not_open.map(|(store, state)| (store.clone(), state)).collect();
+            Ok::<_, Problem>((
+                inventory.last_seq(),
+                items,
+                stores,
+                pairs,
+                (silent, stopped, not_open, starts),
+            ))
+        })?;
     let is_inline = turn.is_none();
     let encode = move || {
         let _turn = turn;
         let mut bytes = Vec::with_capacity(response_bytes(&items, &stores));
         let availability = Availability::of(seq.0, items, &stores, pairs)
             .with_silent(&silent, live_only)
-            .with_off_sale(&stopped, &not_open);
+            .with_off_sale(&stopped, &not_open)
+            .with_starts(|item| starts.get(item).copied());
         serde_json::to_writer(&mut bytes, &availability).expect("the response has only strings and numbers");
         with_body(200, JSON, bytes)
     };

@@ -13,7 +13,7 @@ use holdfast_http::{BODIES_BYTES, Routes, endpoint};
 use holdfast_model::{
     Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, VERSION_8, codec,
     encode_released_replies, encode_replies, encode_version_6_replies, encode_version_7_replies,
-    encode_version_8_replies,
+    encode_version_8_replies, encode_version_9_replies,
 };
 use serde::{Serialize, Serializer};
 
@@ -64,6 +64,8 @@ enum Encoding {
     Version7,
     /// The binary encoding that does not say whether a row's sale is stopped.
     Version8,
+    /// The binary encoding in which the refusal of a launch is a plain shortage.
+    Version9,
     /// The binary encoding with every field and variant of this release.
     Current,
 }
@@ -74,7 +76,8 @@ impl Encoding {
         let version = value("modelVersion=").and_then(|text| text.parse::<u32>().ok());
         let binary = match value("details=") {
             None | Some("false") => Self::Released,
-            Some("true") if version >= Some(holdfast_model::VERSION_9) => Self::Current,
+            Some("true") if version >= Some(holdfast_model::VERSION_10) => Self::Current,
+            Some("true") if version >= Some(holdfast_model::VERSION_9) => Self::Version9,
             Some("true") if version >= Some(VERSION_8) => Self::Version8,
             Some("true") if version >= Some(SHOP_FLOOR_VERSION) => Self::Version7,
             Some("true") => Self::Version6,
@@ -100,6 +103,7 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
         | Encoding::Version6
         | Encoding::Version7
         | Encoding::Version8
+        | Encoding::Version9
         | Encoding::Current => without_marker(decode_compact(&buffered.body)?)?,
     };
     if let Some(turn) = &mut turn {
@@ -272,6 +276,7 @@ fn answer(
         (Encoding::Version6, _) => with_body(200, OCTET_STREAM, encode_version_6_replies(replies)),
         (Encoding::Version7, _) => with_body(200, OCTET_STREAM, encode_version_7_replies(&replies)),
         (Encoding::Version8, _) => with_body(200, OCTET_STREAM, encode_version_8_replies(replies)),
+        (Encoding::Version9, _) => with_body(200, OCTET_STREAM, encode_version_9_replies(replies)),
         (Encoding::Current, _) => with_body(200, OCTET_STREAM, encode_replies(&replies)),
         (Encoding::Json, Some((marker, rest))) if is_atomic => match marker.result {
             Ok(_) => outcomes(ended, created, rest),

@@ -1,17 +1,18 @@
-//! Handlers for what takes goods off sale: stop-sales, and the records of stores.
+//! Handlers for what takes goods off sale: stop-sales, launches, and the records of stores.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use holdfast_api::routes::{StopSaleRoute, StoreRecordRoute};
+use holdfast_api::routes::{LaunchRoute, StopSaleRoute, StoreRecordRoute};
 use holdfast_api::{
-    CatalogItem, NewStopSale, OffSale, Retire, StoreChange, StoreDirectory, StoreEntry, StoreOrder,
-    StoreOrderPage, StoreStatus,
+    CatalogItem, LaunchStatus, NewLaunch, NewStopSale, OffSale, Problem, Retire, StoreChange, StoreDirectory,
+    StoreEntry, StoreOrder, StoreOrderPage, StoreStatus,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed, problem};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    Action, Command, Inventory, ItemId, OrderQuery, OrderSelection, RerouteSearches, StoreId, TradingState,
+    Action, CatalogRefusal, Command, Inventory, ItemId, OrderQuery, OrderSelection, Owner, Refusal,
+    RerouteSearches, StoreId, TradingState,
 };
 use serde::Serialize;
 
@@ -29,7 +30,12 @@ pub fn routes() -> Routes<App> {
         StopSaleRoute::Orders => endpoint(super::ledger::item_orders),
         _ => endpoint(off_sale),
     });
-    stop_sales.merge(Routes::of(|route| match route {
+    let launches = Routes::of(|route| match route {
+        LaunchRoute::Set => endpoint(set_launch),
+        LaunchRoute::End => endpoint(end_launch),
+        _ => endpoint(launch),
+    });
+    stop_sales.merge(launches).merge(Routes::of(|route| match route {
         StoreRecordRoute::Put => endpoint(put_store),
         StoreRecordRoute::Delete => endpoint(delete_store),
         StoreRecordRoute::OpenOrders => endpoint(open_orders),
@@ -77,10 +83,44 @@ async fn resume_sale(State(app): State<App>, Path(item): Path<String>, request: 
     .await
 }
 
+async fn set_launch(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let item: ItemId = id(&item)?;
+    let command = buffered.json::<NewLaunch>()?.into_command(item.clone());
+    execute_and_read(&app, &buffered, (command, "catalog/launch"), |it| {
+        CatalogItem::from(&entry_or_blank(it, &item))
+    })
+    .await
+}
+
+async fn end_launch(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let item: ItemId = id(&item)?;
+    let Retire {} = buffered.json()?;
+    let command = Action::EndLaunch { item: item.clone() }.into();
+    execute_and_read(&app, &buffered, (command, "catalog/end-launch"), |it| {
+        CatalogItem::from(&entry_or_blank(it, &item))
+    })
+    .await
+}
+
+async fn launch(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
+    let item: ItemId = id(&item)?;
+    let params = parse_query(&uri, &["owner"])?;
+    let owner = params.id::<Owner>("owner")?;
+    await_consistency(&app, &params).await?;
+    let now = app.replica().utc_now();
+    let status = app.replica().read(|inventory| {
+        inventory.is_known_item(&item).then(|| LaunchStatus::read(inventory, &item, owner.as_ref(), now))
+    });
+    let status = status.ok_or_else(|| Problem::from(&Refusal::from(CatalogRefusal::UnknownItem(item))))?;
+    Ok(json(200, &status))
+}
+
 async fn off_sale(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
     await_consistency(&app, &parse_query(&uri, &[])?).await?;
     let lists = app.replica().read(|inventory| OffSale::read(inventory, principal.stores()));
-    page_response(&app, lists.item_ids.len() + lists.stores.len(), || lists).await
+    page_response(&app, lists.item_ids.len() + lists.stores.len() + lists.upcoming.len(), || lists).await
 }
 
 async fn put_store(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {

@@ -4,6 +4,7 @@ mod admission;
 mod agreements;
 mod checkouts;
 mod commands;
+mod launches;
 mod mixed;
 #[cfg(feature = "planted-bugs")]
 mod planted;

@@ -2,13 +2,13 @@
 //!
 //! A storefront may pass an entry on to a browser, so no caller gets costs here, whatever its role.
 
-use holdfast_api::openapi::Document;
-use holdfast_api::routes::{Access, CatalogRoute, Route};
+use holdfast_api::openapi::{Document, describe_launch_status};
+use holdfast_api::routes::{Access, CatalogRoute, LaunchRoute, Route};
 use holdfast_api::{CatalogItem, CatalogPage, ErrorCode};
 use holdfast_http::Routes;
 use holdfast_sdk::model::{Code, ItemId, ItemName, Reference};
 
-use super::endpoints::redacted_read;
+use super::endpoints::{read, redacted_read};
 use crate::app::App;
 
 /// The reads among the cluster's catalog routes.
@@ -16,15 +16,17 @@ use crate::app::App;
 enum CatalogRead {
     List,
     Get,
+    Launch,
 }
 
 impl Route for CatalogRead {
-    const ALL: &'static [Self] = &[Self::List, Self::Get];
+    const ALL: &'static [Self] = &[Self::List, Self::Get, Self::Launch];
 
     fn definition(self) -> Access {
         match self {
             Self::List => CatalogRoute::List.definition(),
             Self::Get => CatalogRoute::Get.definition(),
+            Self::Launch => LaunchRoute::Get.definition(),
         }
     }
 }
@@ -36,6 +38,7 @@ pub fn routes() -> Routes<App> {
             page.items.iter_mut().for_each(CatalogItem::hide_cost);
         }),
         CatalogRead::Get => redacted_read::<ItemId, _>(route, CatalogItem::hide_cost),
+        CatalogRead::Launch => read::<ItemId>(route),
     })
 }
 
@@ -69,4 +72,5 @@ pub fn describe(document: &mut Document) {
         .looks()
         .answers::<CatalogItem>(200, "The entry, without its cost.")
         .refuses(&[ErrorCode::UnknownItem]);
+    describe_launch_status(document, CatalogRead::Launch);
 }

@@ -1,7 +1,7 @@
-//! Keeps the stopped items and the stores that are not open, for stock reads and resets.
+//! Keeps the stopped items, the stores that are not open and the starts of launches, for stock reads and resets.
 //!
 //! The follower passes on each movement that changes them before the view shows it, so they are never behind the rows. Neither a
-//! snapshot nor the feed has all of them, since a kit has no row, so a task that `run` spawns also polls the cluster. A file keeps them
+//! snapshot nor the feed has all of them, since a kit has no row and a launch no movement, so a task that `run` spawns also polls the cluster. A file keeps them
 //! across a restart during an outage.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use holdfast_api::routes::StopSaleRoute;
 use holdfast_api::{Availability, ErrorCode, MovementDetails, OffSale};
-use holdfast_sdk::model::{ItemId, ReasonCode, StoreId, TradingState};
+use holdfast_sdk::model::{ItemId, ReasonCode, StoreId, TradingState, UtcMillis};
 use holdfast_sdk::{Client, Error, Relay};
 use holdfast_service::successful_body;
 use parking_lot::{MappedRwLockReadGuard, RwLock, RwLockReadGuard};
@@ -23,7 +23,7 @@ use crate::caches::kits::Kits;
 
 /// The name of the file in the service's directory.
 const FILE: &str = "off-sale.json";
-/// How long the stop-sale of a kit, which no movement announces, can go unnoticed.
+/// How long a launch or the stop-sale of a kit, which no movement announces, can go unnoticed.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest pause between two polls. A stop-sale has a movement in every store, and each asks for one.
 const MIN_POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -37,6 +37,8 @@ pub struct OffSaleLists {
     seq: u64,
     items: BTreeSet<String>,
     stores: BTreeMap<StoreId, TradingState>,
+    #[serde(default)]
+    starts: BTreeMap<ItemId, UtcMillis>,
 }
 
 impl OffSaleLists {
@@ -62,7 +64,10 @@ impl OffSaleLists {
         };
         let stopped =
             availability.items.iter().map(|item| &item.item_id).filter(is_stopped).cloned().collect();
-        availability.with_off_sale(&stopped, &self.stores)
+        let now = UtcMillis(crate::clock::now_ms());
+        availability
+            .with_off_sale(&stopped, &self.stores)
+            .with_starts(|item| self.starts.get(item).copied().filter(|&at| at > now))
     }
 
     fn apply(&mut self, movement: &MovementDetails, code: ReasonCode) {
@@ -89,6 +94,7 @@ impl From<OffSale> for OffSaleLists {
             seq: body.seq,
             items: body.item_ids.iter().map(ToString::to_string).collect(),
             stores: stores.collect(),
+            starts: body.upcoming.into_iter().map(|it| (it.item_id, it.starts_at.get())).collect(),
         }
     }
 }
@@ -186,7 +192,9 @@ impl OffSaleCache {
         let lists = {
             let lists = self.lists();
             // After a restore, the stored sequence number would hide the movements of the new history.
-            if (&lists.items, &lists.stores) == (&stored.items, &stored.stores) && lists.seq >= stored.seq {
+            if (&lists.items, &lists.stores, &lists.starts) == (&stored.items, &stored.stores, &stored.starts)
+                && lists.seq >= stored.seq
+            {
                 return;
             }
             lists.clone()

@@ -482,6 +482,8 @@ fn has_applied(order: &Order, action: &Action) -> bool {
         | Action::PutStore { .. }
         | Action::DeleteStore { .. }
         | Action::SetStopSale { .. }
+        | Action::SetLaunch { .. }
+        | Action::EndLaunch { .. }
         | Action::ShipRequest { .. } => false,
     }
 }

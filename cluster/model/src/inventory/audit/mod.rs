@@ -45,6 +45,7 @@ impl Frozen {
         self.audit_items(&mut audit);
         self.audit_keys(&mut audit);
         self.audit_orders(&mut audit);
+        self.audit_launches(&mut audit);
         self.audit_registry(&mut audit);
         if !is_explained {
             audit.fault(0, || "the digest does not match the records".to_owned());

@@ -8,6 +8,7 @@ use super::report::Audit;
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::recent::keys::DerivedId;
 use crate::inventory::tables::registry::{LIVE_SECRETS, Subscription, have_valid_numbers};
 use crate::{HoldId, HoldStatus, ItemId, Line, OrderStatus, Owed, PaymentState, Seq, StoreId};
 
@@ -32,6 +33,26 @@ impl Frozen {
         }
         if let Some(hold) = kept.keys().next() {
             audit.fault(6, || format!("hold {hold} belongs to an order that does not exist"));
+        }
+    }
+
+    /// Checks that each cart and order in memory counts against launches under its own owner, and no units that it has given up.
+    pub(super) fn audit_launches(&self, audit: &mut Audit) {
+        let records = self.recent.iter().flatten();
+        let baskets = BTreeMap::from_iter(records.filter_map(|it| Some((it.id, it.launch_basket()?))));
+        if baskets.is_empty() {
+            return;
+        }
+        let orders = BTreeMap::from_iter(self.orders().map(|order| (order.hold, order.made_seq)));
+        for hold in self.holds() {
+            let id = DerivedId::LaunchBasket(orders.get(&hold.id).copied().unwrap_or(hold.made_seq)).get();
+            let Some(basket) = baskets.get(&id) else { continue };
+            let held: u128 = hold.lines.iter().map(|line| u128::from(line.reserved + line.confirmed)).sum();
+            if (basket.hold, &basket.owner) != (Some(hold.id), &hold.owner)
+                || basket.units.iter().any(|it| it.counted == 0 || u128::from(it.counted + it.exempt) > held)
+            {
+                audit.fault(3, || format!("hold {} does not match what it counts against launches", hold.id));
+            }
         }
     }
 

@@ -309,6 +309,10 @@ impl Inventory {
                     Action::SetStopSale { ref item, ref reason } => {
                         self.set_stop_sale(step, by, item, reason.as_ref())
                     }
+                    Action::SetLaunch { ref item, starts_at, limit_per_owner } => {
+                        self.set_launch(item, starts_at, limit_per_owner)
+                    }
+                    Action::EndLaunch { ref item } => self.end_launch(item),
                     Action::ShipRequest { transfer, qty } => {
                         let ix = subject.transfer().ok_or(Refusal::UnknownTransfer { transfer })?;
                         self.ship_request(step, by, ix, qty, timing)

@@ -210,6 +210,8 @@ impl Inventory {
             | Action::PutStore { .. }
             | Action::DeleteStore { .. }
             | Action::SetStopSale { .. }
+            | Action::SetLaunch { .. }
+            | Action::EndLaunch { .. }
             | Action::SetScaleLabels { .. } => return None,
             Action::ShipRequest { qty, .. } => {
                 let ix = subject.transfer()?;

@@ -62,7 +62,7 @@ pub struct Frozen {
     pub(crate) catalog: CatalogPages,
     pub(super) catalog_revisions: RevisionPages,
     pub(super) scale_labels: Vec<ScaleLabel>,
-    pub(super) recent: Paged<Option<Recent>>,
+    pub(in crate::inventory) recent: Paged<Option<Recent>>,
     pub(crate) archive: ArchiveMarks,
     pub(crate) archive_tail: Vec<ArchivedRecord>,
     /// Built on first use, because most readers need neither.

@@ -1,11 +1,12 @@
-//! Tells which goods are off sale whatever their stock: those of a stopped item, and those of a store that is not open.
+//! Tells which goods are off sale whatever their stock: those of a stopped item or a store that is not open, and those that a
+//! launch withholds.
 
 use super::Inventory;
 use crate::collections::btree::set_of;
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::slots::RowSlot;
-use crate::{ItemId, RowKey, Seq, StopSale, Target, TradingState};
+use crate::{ItemId, Launch, Owner, RowKey, Seq, StopSale, Target, TradingState, UtcMillis};
 
 impl Inventory {
     /// The stop-sale of an item, or of a component if it is a kit.
@@ -22,7 +23,65 @@ impl Inventory {
     /// Every id under which stopped goods can be asked for: the items, their aliases and their kits, in order.
     #[must_use]
     pub fn stopped_items(&self) -> Vec<ItemId> {
-        let ids = Vec::from_iter(self.catalog.stopped_items().flat_map(|item| self.ids_of(&item)));
+        self.with_aliases_and_kits(self.catalog.stopped_items())
+    }
+
+    /// Whether an item has a catalog entry or a row, so that it can have a stop-sale or a launch.
+    #[must_use]
+    pub fn is_known_item(&self, item: &ItemId) -> bool {
+        self.catalog.contains(item) || self.has_rows(item)
+    }
+
+    /// The launch of an item, without those of its components.
+    #[must_use]
+    pub fn launch(&self, item: &ItemId) -> Option<&Launch> {
+        self.catalog.launches().get(self.final_id(item))
+    }
+
+    /// The number of owners that have counted units of an item's launch.
+    #[must_use]
+    pub fn launch_owners(&self, item: &ItemId) -> u64 {
+        self.launch(item).map_or(0, |launch| self.recent.launch_totals.owner_count(launch.id))
+    }
+
+    /// The units of an item that count against an owner's limit.
+    #[must_use]
+    pub fn launch_units(&self, item: &ItemId, owner: &Owner) -> u64 {
+        let counted =
+            self.launch(item).map_or(0, |launch| self.recent.launch_totals.counted(launch.id, owner));
+        counted.min(crate::MAX_TOTAL)
+    }
+
+    /// When the launches of an item and of its components have all started, if that is after `now`.
+    #[must_use]
+    pub fn upcoming_start(&self, item: &ItemId, now: UtcMillis) -> Option<UtcMillis> {
+        if !self.catalog.has_launches() {
+            return None;
+        }
+        let starts = self.launches_in(item).filter_map(|(item, _)| self.launch(item)?.starts_at);
+        starts.max().filter(|&start| start > now)
+    }
+
+    /// Every id that has an [`Self::upcoming_start`], in order and with that time.
+    #[must_use]
+    pub fn upcoming_starts(&self, now: UtcMillis) -> Vec<(ItemId, UtcMillis)> {
+        let upcoming = self.catalog.launches().iter().filter(|(_, launch)| launch.starts_at > Some(now));
+        let ids = self.with_aliases_and_kits(upcoming.map(|(item, _)| item.clone()));
+        ids.into_iter().filter_map(|id| self.upcoming_start(&id, now).map(|start| (id, start))).collect()
+    }
+
+    /// The items with a launch among `item` and its components, each with its units in one `item`.
+    pub(in crate::inventory) fn launches_in<'a>(
+        &'a self,
+        item: &'a ItemId,
+    ) -> impl Iterator<Item = (&'a ItemId, u64)> {
+        let parts = self.catalog.components(item).into_iter().flat_map(|parts| parts.iter());
+        let goods = [(item, 1)].into_iter().chain(parts.map(|(part, per)| (part, per.get())));
+        goods.filter(|(item, _)| self.launch(item).is_some())
+    }
+
+    fn with_aliases_and_kits(&self, items: impl Iterator<Item = ItemId>) -> Vec<ItemId> {
+        let ids = Vec::from_iter(items.flat_map(|item| self.ids_of(&item)));
         let kits = ids.iter().flat_map(|id| self.catalog.kit_entries_with(id)).map(|kit| kit.item);
         set_of(kits.chain(ids.iter().cloned())).into_iter().collect()
     }

@@ -114,6 +114,7 @@ impl Inventory {
                 | Class::Surpluses
                 | Class::References => (170, 50),
                 Class::RunChanges => (170, 180),
+                Class::Launches => (300, 300),
             };
             self.recent.count(class) * record + self.recent.weight(class) * line
         };

@@ -132,6 +132,20 @@ pub enum Action {
         /// The units that leave, or `None` for all that were requested. 0 cancels the request.
         qty: Option<u64>,
     },
+    /// Begins an item's launch, or replaces its terms and keeps its counters.
+    SetLaunch {
+        /// The item, which has a catalog entry or a row.
+        item: ItemId,
+        /// Until this time, no cart or order can take units.
+        starts_at: Option<UtcMillis>,
+        /// The most units that one owner may hold and have bought.
+        limit_per_owner: Option<Quantity>,
+    },
+    /// Ends an item's launch and its counters.
+    EndLaunch {
+        /// The item, which has a catalog entry or a row.
+        item: ItemId,
+    },
 }
 
 impl From<Action> for Command {
@@ -175,6 +189,10 @@ impl Action {
                 batchable: false,
                 ..Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 9)
             },
+            Self::SetLaunch { .. } | Self::EndLaunch { .. } => Properties {
+                batchable: false,
+                ..Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 10)
+            },
             Self::ShipRequest { transfer, .. } => {
                 Properties::new(Role::Stock, Target::Transfer(transfer), Effect::Updates, true, 9)
             }
@@ -212,6 +230,8 @@ impl Action {
             | Self::PutStore { .. }
             | Self::DeleteStore { .. }
             | Self::SetStopSale { .. }
+            | Self::SetLaunch { .. }
+            | Self::EndLaunch { .. }
             | Self::ShipRequest { .. }
             | Self::SetScaleLabels { .. } => (None, None),
         }
@@ -227,6 +247,8 @@ impl Action {
             | Self::DeleteStore { .. }
             | Self::PauseWriteBack { .. } => 2,
             Self::ShipRequest { .. } => 4,
+            // They index the entry again.
+            Self::SetLaunch { .. } | Self::EndLaunch { .. } => crate::MAX_ITEM_PARTS as u64,
             // It books a movement in each store that has the item.
             Self::SetStopSale { .. } => crate::Caps::LATEST.group_stores as u64,
             Self::ReleaseRefund { .. } | Self::DismissRefund { .. } | Self::ReverseChargeback { .. } => 4,

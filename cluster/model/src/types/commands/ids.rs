@@ -145,7 +145,10 @@ impl Command {
                 {
                     visit(store.as_str());
                 }
-                if let Action::SetStopSale { item, .. } = &**action {
+                if let Action::SetStopSale { item, .. }
+                | Action::SetLaunch { item, .. }
+                | Action::EndLaunch { item } = &**action
+                {
                     visit(item.as_str());
                 }
                 if let Action::Agree(rows) = &**action {

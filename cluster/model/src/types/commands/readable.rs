@@ -36,6 +36,7 @@ impl Command {
             }
             Self::Action(action) => match &**action {
                 Action::AmendDelivery { expected_at, .. } => expected_at.flatten().is_some_and(is_extreme),
+                Action::SetLaunch { starts_at, .. } => starts_at.is_some_and(is_extreme),
                 Action::PutStore { change, .. } => {
                     [change.paused_from, change.paused_until].into_iter().flatten().flatten().any(is_extreme)
                 }
@@ -65,7 +66,9 @@ impl Command {
                 heartbeat.silent_after_ms = heartbeat.silent_after_ms.min(MAX_TOTAL);
             }
             Self::Action(action) => {
-                if let Action::AmendDelivery { expected_at: Some(Some(time)), .. } = &mut **action {
+                if let Action::AmendDelivery { expected_at: Some(Some(time)), .. }
+                | Action::SetLaunch { starts_at: Some(time), .. } = &mut **action
+                {
                     *time = time.readable();
                 }
                 if let Action::PutStore { change, .. } = &mut **action {

@@ -14,9 +14,9 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{self, AtMost, BorrowDecode, CodecError};
 use crate::types::replies::detail::TransferExtension;
 use crate::{
-    Backorder, CatalogRefusal, HoldDetail, HoldStatus, MergeRefusal, OrderDetail, OrderProgress, OrderStatus,
-    Outcome, RefundKey, Refusal, Reply, RowDetail, SignalBasis, Strategy, TaggedItem, TaggedOrder,
-    TaggedTransfer, TransferDetail, UtcMillis,
+    Backorder, CatalogRefusal, HoldDetail, HoldStatus, LaunchRefusal, MergeRefusal, OrderDetail,
+    OrderProgress, OrderStatus, Outcome, RefundKey, Refusal, Reply, RowDetail, RowKey, ShortLine,
+    SignalBasis, Source, Strategy, TaggedItem, TaggedOrder, TaggedTransfer, TransferDetail, UtcMillis,
 };
 
 /// The fields of an outcome that its released encoding omits.
@@ -41,11 +41,16 @@ pub(crate) enum TaggedOutcome {
     Strategy(Strategy),
     /// A row under a stop-sale, with its ranking buffer.
     StoppedRow(u64),
+    Launch(Box<LaunchRefusal>),
 }
 
 impl TaggedOutcome {
     fn of(reply: &Reply) -> Option<Self> {
-        match reply.result.as_ref().ok()? {
+        let outcome = match &reply.result {
+            Ok(outcome) => outcome,
+            Err(refusal) => return refusal.launch().cloned().map(Box::new).map(Self::Launch),
+        };
+        match outcome {
             Outcome::Order(order) => order.detail.as_ref()?.tagged.if_any().cloned().map(Self::Order),
             Outcome::Transfer(transfer) => transfer.detail.tagged.if_any().cloned().map(Self::Transfer),
             Outcome::CatalogItem(item) => item.tagged.if_any().cloned().map(Self::CatalogItem),
@@ -61,6 +66,10 @@ impl TaggedOutcome {
     }
 
     fn attach_to(self, reply: &mut Reply) -> Option<()> {
+        if let (Self::Launch(launch), Err(Refusal::Unsourced { lines, .. })) = (&self, &mut reply.result) {
+            lines.first_mut()?.launch = Some(launch.clone());
+            return Some(());
+        }
         match (self, reply.result.as_mut().ok()?) {
             (Self::Order(tagged), Outcome::Order(order)) => order.detail.as_mut()?.tagged = tagged,
             (Self::Transfer(tagged), Outcome::Transfer(transfer)) => transfer.detail.tagged = tagged,
@@ -172,6 +181,28 @@ pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
     }
 }
 
+/// Encodes replies for a client that knows no later model version than 9.
+#[must_use]
+pub fn encode_version_9_replies(mut replies: Vec<Reply>) -> Vec<u8> {
+    for (position, refusal) in by_position(&replies, without_launch) {
+        replies[position].result = Err(refusal);
+    }
+    encode_replies(&replies)
+}
+
+/// The refusal of a launch as the shortage that its line could get before there were launches.
+fn without_launch(reply: &Reply) -> Option<Refusal> {
+    let Err(Refusal::Unsourced { lines, .. }) = &reply.result else { return None };
+    let mut line = lines.first().filter(|line| line.launch.is_some())?.clone();
+    line.launch = None;
+    let Source::Store(store) = line.source else {
+        return Some(Refusal::Unsourced { lines: vec![line], omitted: 0 });
+    };
+    let row = RowKey { store, item: line.item };
+    let lines = vec![ShortLine { row, requested: line.requested, available: line.available }];
+    Some(Refusal::InsufficientStock { lines, omitted: 0 })
+}
+
 /// Encodes replies for a client that knows no later model version than 8.
 #[must_use]
 pub fn encode_version_8_replies(mut replies: Vec<Reply>) -> Vec<u8> {
@@ -180,7 +211,7 @@ pub fn encode_version_8_replies(mut replies: Vec<Reply>) -> Vec<u8> {
             row.detail.sale_stopped = false;
         }
     }
-    encode_replies(&replies)
+    encode_version_9_replies(replies)
 }
 
 /// Encodes replies without their tagged fields, for a client that knows no later model version than 7.
@@ -188,20 +219,20 @@ pub fn encode_version_8_replies(mut replies: Vec<Reply>) -> Vec<u8> {
 pub fn encode_version_7_replies(replies: &[Reply]) -> Vec<u8> {
     let mut known = Cow::Borrowed(replies);
     for (position, refusal) in by_position(replies, version_7_refusal) {
-        known.to_mut()[position].result = Err(refusal.into());
+        known.to_mut()[position].result = Err(refusal);
     }
     encode_with_details(&known)
 }
 
 /// The closest refusal of model version 7, if a released command has got a later one.
-fn version_7_refusal(reply: &Reply) -> Option<CatalogRefusal> {
-    let Err(Refusal::Catalog(refusal)) = &reply.result else { return None };
+fn version_7_refusal(reply: &Reply) -> Option<Refusal> {
+    let Err(Refusal::Catalog(refusal)) = &reply.result else { return without_launch(reply) };
     match refusal {
-        CatalogRefusal::UnitInUse(item) => Some(CatalogRefusal::HasRows(item.clone())),
+        CatalogRefusal::UnitInUse(item) => Some(CatalogRefusal::HasRows(item.clone()).into()),
         CatalogRefusal::WeightRequired(item)
         | CatalogRefusal::IsAlias(item, _)
         | CatalogRefusal::Merge(MergeRefusal::EarlierCount(item)) => {
-            Some(CatalogRefusal::UnknownItem(item.clone()))
+            Some(CatalogRefusal::UnknownItem(item.clone()).into())
         }
         _ => None,
     }
@@ -225,6 +256,9 @@ pub fn encode_version_6_replies(mut replies: Vec<Reply>) -> Vec<u8> {
 
 /// Replaces what a released command can get from model version 7 with the closest reply of version 6.
 fn downgrade_to_version_6(reply: &mut Reply) {
+    if let Some(refusal) = without_launch(reply) {
+        reply.result = Err(refusal);
+    }
     let refusal = match &mut reply.result {
         Ok(Outcome::Transfer(transfer)) => {
             return (transfer.detail.blocked, transfer.detail.excess) = Default::default();

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{ItemId, Quantity};
+use crate::{ItemId, LaunchCause, Quantity};
 
 /// What a request does if the goods of a line are gone: its item's sale is stopped, or its row is oversold and cannot cover it on top
 /// of the committed units.
@@ -53,6 +53,8 @@ pub enum RefundCause {
     OrderCancelled,
     /// Another payment has bought the order.
     AlreadyPaid,
+    /// The order expired, and a launch does not let it reserve its units again.
+    Launch(LaunchCause),
 }
 
 impl RefundCause {
@@ -66,6 +68,7 @@ impl RefundCause {
             Self::OrderExpired => "ORDER_EXPIRED",
             Self::OrderCancelled => "ORDER_CANCELLED",
             Self::AlreadyPaid => "ALREADY_PAID",
+            Self::Launch(cause) => cause.name(),
         }
     }
 }

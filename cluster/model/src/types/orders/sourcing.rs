@@ -73,6 +73,9 @@ pub struct UnsourcedLine {
     pub requested: u64,
     /// The most that the line could get: from the best single store, or from all stores together if it may be split.
     pub available: i64,
+    /// Set if the item's launch refuses the line. `requested` is then what the request adds, and `available` what its owner may add.
+    #[serde(skip)]
+    pub launch: Option<Box<crate::LaunchRefusal>>,
 }
 
 /// How a group chooses among stores that can supply equally many lines.

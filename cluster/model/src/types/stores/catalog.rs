@@ -6,7 +6,8 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::codec::tagged::tagged;
 use crate::{
-    Actor, Amount, Code, ItemId, ItemName, Metadata, Quantity, Reason, Reference, Unit, UtcMillis, codec,
+    Actor, Amount, Code, ItemId, ItemName, Launch, Metadata, Quantity, Reason, Reference, Unit, UtcMillis,
+    codec,
 };
 
 /// The most items that the catalog can have had. A deleted item counts until it is put back.
@@ -54,6 +55,8 @@ tagged! {
         7 => pub cost: Option<Amount>,
         /// Set while the item must not be sold anywhere.
         8 => pub stop_sale: Option<Box<StopSale>>,
+        /// Set while the item has a timed start or a limit per owner.
+        9 => pub launch: Option<Box<Launch>>,
     }
 }
 
@@ -93,6 +96,7 @@ impl TaggedItem {
         attributes: None,
         cost: None,
         stop_sale: None,
+        launch: None,
     };
 
     pub(crate) fn with_details(self, details: ItemDetails) -> Self {
@@ -113,6 +117,7 @@ impl TaggedItem {
             attributes: self.attributes.or(alias.attributes),
             cost: self.cost.or(alias.cost),
             stop_sale: self.stop_sale.or(alias.stop_sale),
+            launch: self.launch.or(alias.launch),
             ..self
         }
     }

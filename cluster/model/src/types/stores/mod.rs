@@ -5,6 +5,7 @@ pub mod agreement;
 pub mod catalog;
 pub mod fact;
 pub mod heartbeat;
+pub mod launch;
 mod legacy_letter;
 pub mod letter;
 pub mod merge;

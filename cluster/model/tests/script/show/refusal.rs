@@ -11,7 +11,8 @@ impl Show for UnsourcedLine {
             Source::Group { group, allow_split: false } => format!("any.{group}"),
             Source::Group { group, allow_split: true } => format!("split.{group}"),
         };
-        format!("{source}/{} wants {}, has {}", self.item, self.requested, self.available)
+        let cause = self.launch.as_ref().map_or_else(String::new, |it| format!(": {}", it.cause.name()));
+        format!("{source}/{} wants {}, has {}{cause}", self.item, self.requested, self.available)
     }
 }
 

@@ -4,8 +4,9 @@ use std::fmt::Debug;
 
 use holdfast_model::codec::{self, BorrowDecode, Encode};
 use holdfast_model::{
-    Applied, Command, Entry, MovementDetail, Outcome, Record, Reply, decode_replies, encode_released_replies,
-    encode_replies, encode_version_6_replies, encode_version_7_replies, encode_version_8_replies,
+    Applied, Command, Entry, MovementDetail, Outcome, Record, Refusal, Reply, decode_replies,
+    encode_released_replies, encode_replies, encode_version_6_replies, encode_version_7_replies,
+    encode_version_8_replies, encode_version_9_replies,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -71,6 +72,9 @@ fn replies_round_trip(replies: &[Reply]) -> Option<bool> {
             && decode(&released)? == stripped
             && detailed.starts_with(&released)
             && (detailed == released) == (stripped == replies)
+            && decode(&encode_version_9_replies(replies.to_vec()))?
+                .iter()
+                .all(|it| it.result.as_ref().err().and_then(Refusal::launch).is_none())
             && decode(&encode_version_8_replies(replies.to_vec()))?.len() == replies.len()
             && decode(&encode_version_7_replies(replies))?.len() == replies.len()
             && decode(&encode_version_6_replies(replies.to_vec()))?.len() == replies.len()

@@ -151,6 +151,8 @@ impl Draw<'_> {
             Kind::PutStore => self.put_store(),
             Kind::DeleteStore => Action::DeleteStore { store: self.store() }.into(),
             Kind::SetStopSale => self.set_stop_sale(),
+            Kind::SetLaunch => self.set_launch(),
+            Kind::EndLaunch => Action::EndLaunch { item: self.item_or_kit() }.into(),
             Kind::OpenStocktake => self.open_stocktake(),
             Kind::Tally => self.tally()?,
             Kind::PostStocktake => self.post_stocktake()?,

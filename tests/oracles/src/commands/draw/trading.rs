@@ -24,6 +24,11 @@ impl Draw<'_> {
         Action::SetStopSale { item, reason: stops.then(|| self.text()) }.into()
     }
 
+    pub fn set_launch(&mut self) -> Command {
+        let (starts_at, limit_per_owner) = (self.maybe(3, Self::future), self.maybe(2, Self::qty));
+        Action::SetLaunch { item: self.item_or_kit(), starts_at, limit_per_owner }.into()
+    }
+
     pub fn item_details(&mut self) -> ItemDetails {
         let mut details = ItemDetails::default();
         details.category =

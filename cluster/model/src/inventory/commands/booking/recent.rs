@@ -18,7 +18,7 @@ impl Inventory {
     /// Forgets the records that are past the event window, and all that the previous entry has put beyond a limit.
     pub(in crate::inventory) fn forget_recent(&mut self, requests: usize) {
         for class in Class::ALL {
-            let mut budget = if matches!(class, Class::Runs | Class::Reviews) {
+            let mut budget = if matches!(class, Class::Runs | Class::Reviews | Class::Launches) {
                 0
             } else {
                 FORGOTTEN_PER_ENTRY + requests

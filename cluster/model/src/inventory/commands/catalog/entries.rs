@@ -44,6 +44,18 @@ impl Inventory {
         if current_version == expected { Ok(()) } else { Err(Refusal::VersionConflict { current_version }) }
     }
 
+    /// The entry that takes a stop-sale or a launch of `named`. A mistyped id would leave the goods on sale, and look like a success.
+    pub(super) fn entry_to_mark(&self, named: &ItemId) -> Result<CatalogItem, CatalogRefusal> {
+        let item = self.final_id(named);
+        let entry =
+            self.catalog.get(item).or_else(|| self.has_rows(item).then(|| CatalogItem::new(item.clone())));
+        let entry = entry.ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
+        if self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(item).is_none() {
+            return Err(CatalogRefusal::Full);
+        }
+        Ok(entry)
+    }
+
     /// A put keeps the tagged fields that it does not mention, because a released client cannot send them back.
     pub(in crate::inventory::commands) fn entry_after_put(
         &self,
@@ -81,12 +93,13 @@ impl Inventory {
         self.check_not_alias(item)?;
         self.check_entry_version(item, options.if_version)?;
         self.check_unit_change(item, None)?;
-        // Tidying up the catalog must not put recalled goods back on sale.
+        // Tidying up the catalog must not put recalled goods back on sale, or end a launch.
         let mut blank = CatalogItem::new(item.clone());
         blank.tagged.stop_sale.clone_from(&self.catalog.tags(item).stop_sale);
+        blank.tagged.launch.clone_from(&self.catalog.tags(item).launch);
         self.set_catalog_entry(
             item,
-            Some(&blank).filter(|it| it.tagged.stop_sale.is_some()),
+            Some(&blank).filter(|it| it.tagged.if_any().is_some()),
             options.correction,
         );
         Ok(Success::applied(Outcome::CatalogItemDeleted(item.clone())))

@@ -2,4 +2,5 @@
 
 mod entries;
 pub mod kits;
+mod launches;
 pub mod stop_sales;

@@ -10,8 +10,8 @@ use crate::inventory::commands::op::Op;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::RowSlot;
 use crate::{
-    CatalogItem, CatalogRefusal, Cause, FactKind, ItemId, ItemRef, LetterCause, MAX_CATALOG_ITEMS, Movement,
-    MovementKind, Reason, ReasonCode, Record, StopSale, StoreEventKind, StoreId, UtcMillis, notice_id,
+    Cause, FactKind, ItemId, ItemRef, LetterCause, Movement, MovementKind, Reason, ReasonCode, Record,
+    StopSale, StoreEventKind, StoreId, UtcMillis, notice_id,
 };
 
 /// The cause of the notice for a sale that was reported in spite of a stop-sale.
@@ -26,14 +26,8 @@ impl Inventory {
         named: &ItemId,
         reason: Option<&Reason>,
     ) -> Decision {
-        let item = self.final_id(named).clone();
-        // Stopping a mistyped id would leave the goods on sale, and look like a success.
-        let entry =
-            self.catalog.get(&item).or_else(|| self.has_rows(&item).then(|| CatalogItem::new(item.clone())));
-        let mut entry = entry.ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
-        if self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(&item).is_none() {
-            return Err(CatalogRefusal::Full.into());
-        }
+        let mut entry = self.entry_to_mark(named)?;
+        let item = entry.item.clone();
         let old = entry.tagged.stop_sale.take();
         entry.tagged.stop_sale = reason.map(|reason| {
             let first = || StopSale { reason: None, since: self.clock.utc().0, by: by.actor.cloned() };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::allowance::Excess;
 use super::reserve::Claim;
 use crate::collections::btree::map_of;
 use crate::inventory::commands::booking::step::{Attribution, Step};
@@ -30,12 +31,18 @@ impl Inventory {
     ) -> Decision {
         self.check_is_cart(ix)?;
         self.check_open(ix)?;
+        let launches = self.plan_launches(step, (Some(ix), None), (&[], lines), terms, Excess::Refuse)?;
         let bound = self.source(terms, lines, Some(ix), false)?;
         // An emptied cart keeps its id and its deadline.
         let merged =
             if lines.is_empty() && self.rules().carts_can_be_empty { LineVec::new() } else { merge(&bound)? };
         if self.reserves_exactly(ix, &merged) {
-            if self.force_in_place(ix, terms) {
+            // The same units can be more or fewer kits.
+            let is_recounted = launches.as_ref().is_some_and(|plan| plan.changes_count);
+            if is_recounted {
+                self.count_units(ix, launches);
+            }
+            if self.force_in_place(ix, terms) || is_recounted {
                 return Ok(Success::applied(OutcomeRef::Hold(ix)));
             }
             return Ok(Success::unchanged(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)));
@@ -54,6 +61,7 @@ impl Inventory {
             (hold.lines, hold.last_seq) = (new_lines.into_iter().collect(), last_seq);
             hold.is_forced = claims.iter().any(|claim| claim.is_forced);
         });
+        self.count_units(ix, launches);
         debug_assert!(self.reserves_exactly(ix, &merged), "a cart reserves its new lines and no others");
         Ok(Success::applied(OutcomeRef::Hold(ix)))
     }

@@ -45,7 +45,10 @@ impl Inventory {
                 self.sell_parts(step, by, ix, lines, taking)
             }
             Some(EndedBy::Expiry) if reacquire || taking.timing.is_fact() => {
-                self.reacquire(step, by, ix, lines, taking.timing)
+                let launches = self.plan_reacquisition(step, ix, lines, taking.timing.is_fact())?;
+                let success = self.reacquire(step, by, ix, lines, taking.timing)?;
+                self.count_units(ix, launches);
+                Ok(success)
             }
             Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold: hold.id }),
             Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold: hold.id }),
@@ -257,6 +260,10 @@ impl Inventory {
             line.reserved -= qty;
             line.released += qty;
         });
+        // A replacement's units go on in the new hold.
+        if ended_by != EndedBy::Replacement {
+            self.return_allowance(ix);
+        }
         Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 

@@ -81,6 +81,7 @@ impl Inventory {
             hold.ended_at = now;
             hold.last_seq = last_seq;
         });
+        self.return_allowance(ix);
         if let Some(order) = order {
             self.expire_order(step, order);
         }

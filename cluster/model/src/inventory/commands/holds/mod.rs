@@ -1,5 +1,6 @@
 //! The rules for holds: reservations, carts and blocks.
 
+pub mod allowance;
 mod block;
 mod cart;
 mod ending;

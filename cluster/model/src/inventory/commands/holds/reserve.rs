@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::allowance::{Excess, LaunchPlan, refused};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::catalog::kits::ForcedRows;
@@ -22,6 +23,8 @@ pub struct Claim {
     /// When an order's lines are replaced, the quantity that its old hold reserves on this row; otherwise 0. This quantity can
     /// always be granted again.
     own: u64,
+    /// The most that a launch lets a partial grant have.
+    allowed: u64,
     granted: u64,
     /// The row's pre-ordered units once the line is reserved. They are fixed in advance, because releasing an old hold lowers them.
     preordered: u64,
@@ -58,13 +61,18 @@ impl Inventory {
         request: &HoldRequest<'_>,
         basket: &Basket<'_>,
     ) -> Decision {
-        let claims = &self.claim_basket(step, request, basket)?[..];
+        let (claims, launches) = self.claim_basket(step, request, basket)?;
+        let claims = &claims[..];
         #[cfg(feature = "planted-bugs")]
         let claims = &claims[..claims.len()
             - usize::from(crate::planted::is(crate::planted::Bug::LostLine) && claims.len() > 1)];
         self.keep_cart_kits(request.hold, basket.items());
         let made = (self.content(&(request, basket)), self.deadline_of(request.ttl_ms));
-        Ok(Success::applied(OutcomeRef::Hold(self.make_hold(step, by, request, made, claims))))
+        let ix = self.make_hold(step, by, request, made, claims);
+        if launches.is_some() {
+            self.count_units(ix, launches);
+        }
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
     /// Decides what a new hold is granted.
@@ -74,9 +82,12 @@ impl Inventory {
         step: &mut Step,
         request: &HoldRequest<'_>,
         basket: &Basket<'_>,
-    ) -> Result<LineVec<Claim>, Refusal> {
+    ) -> Result<(LineVec<Claim>, Option<LaunchPlan>), Refusal> {
         let fixed = basket.fixed.merged()?;
         fixed.map_or(Ok(()), |fixed| self.check_hold_limits(fixed.len(), request.ttl_ms))?;
+        let excess = if request.allow_partial { Excess::Cap } else { Excess::Refuse };
+        let launches =
+            self.plan_launches(step, (None, request.owner), basket.lines(), &basket.terms, excess)?;
         let mut claims = match self.bind(basket, None, request.allow_partial)? {
             None => self.claims(fixed.unwrap_or_default(), None)?,
             Some(bound) => {
@@ -85,8 +96,35 @@ impl Inventory {
                 self.claims(&merged, None)?
             }
         };
+        if let Some(plan) = launches.as_ref().filter(|plan| !plan.caps.is_empty()) {
+            self.cap_claims(&basket.terms, &mut claims, plan)?;
+        }
         self.grant(step, &basket.terms, &mut claims, request.allow_partial)?;
-        Ok(claims)
+        Ok((claims, launches))
+    }
+
+    /// Gives what each launch allows to the first lines that have stock. If nothing is left to grant, the launch's refusal stands.
+    #[cold]
+    fn cap_claims(
+        &mut self,
+        terms: &Terms<'_>,
+        claims: &mut [Claim],
+        plan: &LaunchPlan,
+    ) -> Result<(), Refusal> {
+        self.measure(terms, claims);
+        let has_stock = claims.iter().any(|claim| claim.granted > 0);
+        for cap in &plan.caps {
+            let mut left = cap.available.unsigned_abs();
+            for claim in
+                claims.iter_mut().filter(|it| !it.is_forced && *self.final_item_of(it.row) == cap.item)
+            {
+                claim.allowed = claim.granted.min(left);
+                left -= claim.allowed;
+            }
+        }
+        let first = &plan.caps[0];
+        let is_empty = claims.iter().all(|claim| claim.granted.min(claim.allowed) == 0);
+        if is_empty && (has_stock || first.available == 0) { Err(refused(first.clone())) } else { Ok(()) }
     }
 
     pub(in crate::inventory::commands) fn check_hold_limits(
@@ -139,6 +177,7 @@ impl Inventory {
                 requested: merged.qty,
                 row,
                 own,
+                allowed: u64::MAX,
                 granted: 0,
                 preordered: 0,
                 takes_incoming: false,
@@ -201,7 +240,7 @@ impl Inventory {
         for claim in claims {
             let requested = claim.requested;
             let available = self.available_to(terms, &forced, requested, claim.row, claim.own);
-            claim.granted = requested.min(available.unsigned_abs());
+            claim.granted = requested.min(available.unsigned_abs()).min(claim.allowed);
             claim.is_forced |= !terms.forced.is_empty() && self.is_recorded_as_forced(&forced, claim.row);
             if claim.granted < requested {
                 short.push(ShortLine { row: self.row_key(claim.row), requested, available });

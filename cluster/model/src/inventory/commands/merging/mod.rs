@@ -48,6 +48,11 @@ impl Inventory {
             target.codes.append(&mut alias.codes);
             self.replace_component(&alias.item, &target.item);
         }
+        // The alias's launch goes on under the target, unless that has one already.
+        let kept = target.tagged.launch.as_ref().map(|launch| launch.id);
+        if let Some(launch) = self.catalog.launches().get(&alias.item).filter(|it| Some(it.id) != kept) {
+            self.end_counters(launch.id);
+        }
         for entry in [alias, target] {
             self.set_catalog_entry(&entry.item, Some(&entry), false);
         }
@@ -101,6 +106,7 @@ impl Inventory {
             target.tagged = target.tagged.completed_from(alias.tagged.clone());
         }
         (alias.tagged.merged_into, alias.tagged.stop_sale) = (Some(into.clone()), None);
+        alias.tagged.launch = None;
         target.name = target.name.or_else(|| alias.name.clone());
         Ok((alias, target))
     }

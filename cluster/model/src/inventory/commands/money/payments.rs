@@ -86,7 +86,18 @@ impl Inventory {
                 return Err(RefundCause::LinesChanged);
             }
             OrderStatus::Placed => self.take_reserved_goods(step, by, ix, paying).is_ok(),
-            OrderStatus::Expired => self.take_expired_goods(step, by, ix, paying),
+            OrderStatus::Expired => {
+                let have_left = paying.taking.timing.is_fact() && !order.is_deferred();
+                let launches =
+                    self.plan_reacquisition(step, self.hold_of(ix), None, have_left).map_err(|refusal| {
+                        refusal
+                            .launch()
+                            .map_or(RefundCause::InsufficientStock, |it| RefundCause::Launch(it.cause))
+                    })?;
+                let has_goods = self.take_expired_goods(step, by, ix, paying);
+                self.count_units(self.hold_of(ix), launches.filter(|_| has_goods));
+                has_goods
+            }
         };
         if has_goods {
             return Ok(());

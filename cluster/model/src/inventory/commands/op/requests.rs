@@ -111,6 +111,10 @@ pub struct Basket<'a> {
 }
 
 impl Basket<'_> {
+    pub fn lines(&self) -> (&[Line], &[SourcedLine]) {
+        (self.fixed.lines.unwrap_or_default(), self.sourced)
+    }
+
     pub fn items(&self) -> impl Iterator<Item = (&ItemId, u64)> {
         let fixed = self.fixed.lines.unwrap_or_default().iter().map(|line| (&line.item, line.qty.get()));
         fixed.chain(self.sourced.iter().map(|line| (&line.item, line.qty.get())))

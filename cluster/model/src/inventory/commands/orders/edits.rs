@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::holds::allowance::Excess;
 use crate::inventory::commands::money::refunds::{NewRefund, unused_refund_id};
 use crate::inventory::commands::money::sharing::{Share, share_amount};
 use crate::inventory::commands::op::requests::{Conditions, OrderEdit};
@@ -29,8 +30,11 @@ impl Inventory {
         };
         let refund = (!shares.is_empty()).then(|| unused_refund_id(order, content));
         let before = self.open_rows(ix);
+        let launches =
+            self.plan_launches(step, (Some(old), None), (&[], &request.lines), terms, Excess::Refuse)?;
         let bound = self.source(terms, &request.lines, Some(old), false)?;
         self.swap_hold(step, by, ix, (request.hold, &content), &bound, terms)?;
+        self.count_units(self.hold_of(ix), launches);
         self.end_rerouting_unless_covering(ix, &request.lines);
         self.keep_kits(ix, request.lines.iter().map(|line| (&line.item, line.qty.get())));
         self.record_edit(step, by, ix, (request.id.clone(), content), &before, refund.clone());

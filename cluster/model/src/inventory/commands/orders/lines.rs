@@ -7,6 +7,7 @@ use super::basket::compare_totals;
 use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::holds::allowance::Excess;
 use crate::inventory::commands::holds::reserve::Claim;
 use crate::inventory::commands::op::content::{Content, NewLines, hash_of};
 use crate::inventory::commands::op::lines::merge;
@@ -37,13 +38,23 @@ impl Inventory {
     ) -> Decision {
         let order = self.orders.get(ix);
         self.check_changeable(ix, conditions, order.replacements().len())?;
-        if order.awaits_fulfillment() {
-            self.check_totals(ix, basket.items())?;
-        }
         let request = (hold, &NewLines(order.id, basket));
+        let launches = if order.awaits_fulfillment() {
+            self.check_totals(ix, basket.items())?;
+            None
+        } else {
+            self.plan_launches(
+                step,
+                (Some(self.hold_of(ix)), None),
+                basket.lines(),
+                &basket.terms,
+                Excess::Refuse,
+            )?
+        };
         let bound = self.bind(basket, Some(self.hold_of(ix)), false)?;
         let lines = bound.as_deref().or(basket.fixed.lines).unwrap_or_default();
         let success = self.replace_and_record(step, by, ix, request, lines, &basket.terms)?;
+        self.count_units(self.hold_of(ix), launches);
         if success.repeats.is_none() {
             self.keep_kits(ix, basket.items());
         }
@@ -219,6 +230,7 @@ impl Inventory {
             });
         }
         self.change_order(ix, |order| order.hold = hold);
+        self.return_allowance(new);
         debug_assert!(
             self.reserves_exactly(new, &merged),
             "the new hold reserves the new lines and no others"

@@ -2,6 +2,7 @@
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::holds::allowance::LaunchPlan;
 use crate::inventory::commands::op::content::OrderedLines;
 use crate::inventory::commands::op::requests::{Basket, HoldRequest, OrderRequest, Terms};
 use crate::inventory::state::Inventory;
@@ -25,17 +26,22 @@ impl Inventory {
                 return Err(Refusal::UnknownGroup { group: rerouting.group.clone() });
             }
         }
-        let place = if request.is_cart {
+        let (place, launches) = if request.is_cart {
             self.adopt_cart(step, by, request)?
         } else {
             self.check_expected_basket(*id, request.checks.expected, basket)?;
             self.check_new_hold(step, hold.hold)?;
-            let claims = self.claim_basket(step, hold, basket)?;
+            let (claims, launches) = self.claim_basket(step, hold, basket)?;
             let made = (self.content(&OrderedLines(*id, basket)), self.order_deadline(hold.ttl_ms));
             self.make_hold(step, by, hold, made, &claims);
-            self.clock.last_seq.0
+            (self.clock.last_seq.0, launches)
         };
-        Ok(self.add_order(step, Attribution { reference: request.reference, ..by }, request, place))
+        let success =
+            self.add_order(step, Attribution { reference: request.reference, ..by }, request, place);
+        if let Some(ix) = launches.as_ref().and_then(|_| self.holds.find(hold.hold)) {
+            self.count_units(ix, launches);
+        }
+        Ok(success)
     }
 
     /// The default is no part of the request's content, so a retry is recognised after the setting has changed.
@@ -51,16 +57,17 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         request: &OrderRequest<'_>,
-    ) -> Result<u64, Refusal> {
+    ) -> Result<(u64, Option<LaunchPlan>), Refusal> {
         let OrderRequest { id, hold: ask, basket: Basket { terms, .. }, checks, .. } = request;
         if !self.rules().checkout_keeps_cart {
-            return self.adopt_cart_as_it_is(step, by, ask, terms);
+            return Ok((self.adopt_cart_as_it_is(step, by, ask, terms)?, None));
         }
         let ix = self.find_cart_to_adopt(step, ask, terms)?;
         self.check_expected_hold(*id, checks.expected, ix)?;
         if checks.refuses_short {
             self.check_cart_is_supplied(ix, terms)?;
         }
+        let launches = self.plan_checkout(step, ix, ask.owner)?;
         let place = self.holds.get(ix).last_seq;
         let old_deadline = self.holds.get(ix).deadline();
         self.change_hold(ix, |hold| {
@@ -80,7 +87,7 @@ impl Inventory {
         if let Some(deadline) = self.checkout_deadline(ix, ask.ttl_ms).filter(may_set) {
             self.set_deadline(step, by, ix, deadline);
         }
-        Ok(place)
+        Ok((place, launches))
     }
 
     pub(in crate::inventory::commands) fn find_cart_to_adopt(

@@ -67,8 +67,11 @@ impl StoredOutcome {
     /// The memory that the outcome takes outside its record. Only a refusal without a compact form has any.
     #[inline]
     pub fn heap_bytes(&self) -> u64 {
-        let Err(Refused::Verbatim(refusal)) = &self.0 else { return 0 };
-        VERBATIM_BYTES + codec::encode(refusal).len() as u64
+        match &self.0 {
+            Err(Refused::Verbatim(refusal)) => VERBATIM_BYTES + codec::encode(refusal).len() as u64,
+            Err(Refused::Launch(refusal)) => VERBATIM_BYTES + codec::encode(refusal).len() as u64,
+            _ => 0,
+        }
     }
 
     /// A marker that only names an order or a transfer.

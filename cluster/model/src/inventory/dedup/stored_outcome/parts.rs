@@ -238,7 +238,7 @@ impl Lines {
                 all.get(usize::from(u16::from_le_bytes(position.0)))?.clone();
             let same = all.iter().filter(|line| line.source == source && line.item == item);
             let requested = same.fold(0, |sum: u64, line| sum.saturating_add(line.qty.get()));
-            Some(UnsourcedLine { source, item, requested, available: available.get() })
+            Some(UnsourcedLine { source, item, requested, available: available.get(), launch: None })
         };
         self.first.iter().take(self.rest.kept()).map(line).collect()
     }

@@ -15,7 +15,7 @@ use super::digest::{self, DigestKind};
 use crate::collections::index::Index;
 use crate::collections::paged::Paged;
 use crate::types::values::barcode::key_of;
-use crate::{CatalogItem, Code, ItemId, ItemName, Quantity, ScaleLabel, TaggedItem, codec};
+use crate::{CatalogItem, Code, ItemId, ItemName, Launch, Quantity, ScaleLabel, TaggedItem, codec};
 
 /// A kit's components, each with its quantity in one kit.
 pub type Components = Arc<[(ItemId, Quantity)]>;
@@ -119,6 +119,8 @@ pub struct Catalog {
     aliases: BTreeMap<ItemId, BTreeSet<u32>>,
     /// The slots of the entries with a stop-sale.
     stop_sales: BTreeSet<u32>,
+    /// The launches by item, so that a line without one needs no look-up among all entries.
+    launches: BTreeMap<ItemId, Launch>,
     scale_labels: Vec<ScaleLabel>,
     /// The sums of the digests of all entries and scale-label rules, and of the kits.
     digests: (u128, u128),
@@ -179,6 +181,15 @@ impl Catalog {
 
     pub fn stopped_items(&self) -> impl Iterator<Item = ItemId> {
         self.stop_sales.iter().map(|&ix| self.entries.get(ix).item())
+    }
+
+    #[inline]
+    pub fn has_launches(&self) -> bool {
+        !self.launches.is_empty()
+    }
+
+    pub const fn launches(&self) -> &BTreeMap<ItemId, Launch> {
+        &self.launches
     }
 
     pub fn scale_labels(&self) -> &[ScaleLabel] {
@@ -248,6 +259,7 @@ impl Catalog {
         entry.codes().for_each(|(code, _)| self.by_code.insert(hash(&key_of(code)), ix));
         self.tagged += u64::from(entry.tagged.is_some());
         self.stop_sales.extend(entry.tags().stop_sale.as_ref().map(|_| ix));
+        self.launches.extend(entry.tags().launch.as_deref().map(|launch| (entry.item(), launch.clone())));
         if let Some(into) = &entry.tags().merged_into {
             self.aliases.entry(into.clone()).or_default().insert(ix);
         }
@@ -268,6 +280,9 @@ impl Catalog {
         entry.codes().for_each(|(code, _)| self.by_code.remove(hash(&key_of(code)), ix));
         self.tagged -= u64::from(entry.tagged.is_some());
         self.stop_sales.remove(&ix);
+        if entry.tags().launch.is_some() {
+            self.launches.remove(&entry.item());
+        }
         if let Some(into) = &entry.tags().merged_into {
             remove_slot(&mut self.aliases, into, ix);
         }

@@ -44,6 +44,8 @@ pub(super) enum HashedKey<'a> {
     RunChanges(RunId),
     Spelling(&'a StoreId, &'a ItemId, &'a str),
     Arrivals(RowSlot),
+    LaunchBasket(u64),
+    EndedLaunches,
 }
 
 impl HashedKey<'_> {
@@ -52,7 +54,7 @@ impl HashedKey<'_> {
     }
 }
 
-/// The id of a report or a tracked event that has no event id from a store.
+/// The id of a record that has no event id from a store.
 #[derive(Clone, Copy)]
 pub enum DerivedId<'a> {
     /// The hand-over of an immediate order's units by the report with this id.
@@ -65,6 +67,8 @@ pub enum DerivedId<'a> {
     FirstMovement(Seq),
     /// Under model version 8, one store's part of the shop's return with this order event.
     Return(Seq, &'a StoreId),
+    /// What the cart or the order with this `made_seq` has of launches.
+    LaunchBasket(u64),
 }
 
 impl DerivedId<'_> {
@@ -75,6 +79,7 @@ impl DerivedId<'_> {
             Self::Request(seq) => HashedKey::Part(seq),
             Self::FirstMovement(seq) => HashedKey::Movement(seq),
             Self::Return(seq, store) => HashedKey::Return(seq, store),
+            Self::LaunchBasket(made_seq) => HashedKey::LaunchBasket(made_seq),
         };
         key.hash()
     }

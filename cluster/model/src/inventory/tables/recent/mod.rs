@@ -6,6 +6,7 @@
 
 pub mod events;
 pub mod keys;
+pub mod launches;
 pub mod typed;
 
 use std::collections::BTreeSet;
@@ -16,6 +17,7 @@ use uuid::Uuid;
 
 use self::events::{EventKind, MAX_VOID_CHAIN, Report, TrackedEvent};
 use self::keys::{IndexKey, ReferenceMatch, awaited_keys};
+use self::launches::{LaunchBasket, LaunchTotals};
 use self::typed::{RedatedCount, StoredValue};
 use super::arrivals::ARRIVALS_WINDOW_MS;
 use super::digest;
@@ -70,10 +72,12 @@ pub enum Class {
     Arrivals,
     /// The same for rows with a surplus while a delivery was due. They are kept longer.
     Surpluses,
+    /// The units that count against launches. They end with their launch, and have no window.
+    Launches,
 }
 
 impl Class {
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 18] = [
         Self::Pending,
         Self::Unannounced,
         Self::Settled,
@@ -91,6 +95,7 @@ impl Class {
         Self::RunChanges,
         Self::Arrivals,
         Self::Surpluses,
+        Self::Launches,
     ];
 
     /// How long the records are needed.
@@ -117,6 +122,7 @@ impl Class {
             Self::RunChanges => "settings and catalog entries that an undo can restore",
             Self::Arrivals => "receipts that are checked for a second booking",
             Self::Surpluses => "surpluses that may be unreceived deliveries",
+            Self::Launches => "units that count against launches",
             Self::Redated => "counts that a clock correction has moved",
         }
     }
@@ -130,6 +136,7 @@ impl Class {
                 100_000
             }
             Self::RunChanges => crate::MAX_RUN_CHANGES,
+            Self::Launches => u64::MAX,
         }
     }
 }
@@ -150,6 +157,10 @@ impl Identified for Recent {
 impl Recent {
     pub fn digest(&self) -> u128 {
         digest::hash(DigestKind::Recent, &codec::encode(self))
+    }
+
+    pub fn launch_basket(&self) -> Option<&LaunchBasket> {
+        if let StoredValue::LaunchBasket(basket) = &*self.value { Some(basket) } else { None }
     }
 
     /// The record's class, what it counts against that class's limit, and the index keys by which it is found.
@@ -173,6 +184,8 @@ impl Recent {
             StoredValue::Orders(orders) => (Class::References, orders.len()),
             StoredValue::Redated(_) => (Class::Redated, 1),
             StoredValue::Run(..) | StoredValue::RunChanges(_) => (Class::Runs, 1),
+            StoredValue::LaunchBasket(basket) => (Class::Launches, basket.units.len()),
+            StoredValue::EndedLaunches(_) => (Class::Launches, 1),
             StoredValue::RunChange(encoded) => {
                 (Class::RunChanges, 1 + encoded.as_bytes().len() / RUN_CHANGE_BYTES)
             }
@@ -225,6 +238,7 @@ pub struct RecentTable {
     by_age: [BTreeSet<(ClusterTime, u128)>; Class::ALL.len()],
     weights: [u64; Class::ALL.len()],
     event_index: BTreeSet<(IndexKey, u128)>,
+    pub launch_totals: LaunchTotals,
 }
 
 impl RecentTable {
@@ -311,12 +325,18 @@ impl RecentTable {
             self.by_age[class].remove(&(old.at, id));
             self.weights[class] -= weight;
             keys.into_iter().for_each(|key| _ = self.event_index.remove(&(key, id)));
+            if let Some(basket) = old.launch_basket() {
+                self.launch_totals.remove(id, basket);
+            }
         }
         if let Some(record) = record {
             let (class, weight, keys) = record.index_entries();
             self.by_age[class].insert((record.at, id));
             self.weights[class] += weight;
             self.event_index.extend(keys.into_iter().map(|key| (key, id)));
+            if let Some(basket) = record.launch_basket() {
+                self.launch_totals.add(id, basket);
+            }
             self.records.insert(record);
         }
         old

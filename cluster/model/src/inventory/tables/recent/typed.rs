@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::events::TrackedEvent;
 use super::keys::HashedKey;
+use super::launches::LaunchBasket;
 use super::{Class, Recent, RecentTable};
 use crate::codec::tagged::tagged;
 use crate::inventory::tables::arrivals::Arrivals;
@@ -90,6 +91,13 @@ tables! {
     /// The notice about a document's reports that is not due yet.
     reviews(ArchiveId) -> Review = Review, |document| HashedKey::Review(document).hash();
 
+    // Launches.
+
+    /// By its [`super::keys::DerivedId::LaunchBasket`], what a cart or an order counts against launches.
+    launch_baskets(u128) -> LaunchBasket = LaunchBasket, |id| id;
+    /// The ids of the ended launches that baskets may still have, oldest first.
+    ended_launches(()) -> Vec<u64> = EndedLaunches, |()| HashedKey::EndedLaunches.hash();
+
     // Transfers.
 
     /// When the goods of a transfer left.
@@ -136,6 +144,8 @@ pub(super) enum StoredValue {
     RunChange(LetterBody),
     RunChanges(u64),
     Arrivals(Arrivals),
+    LaunchBasket(Box<LaunchBasket>),
+    EndedLaunches(Vec<u64>),
 }
 
 tagged! {

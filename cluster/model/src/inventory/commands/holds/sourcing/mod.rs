@@ -241,7 +241,7 @@ impl Inventory {
             let available = self.available_to(plan.terms, &forced, merged.qty, row, own);
             if available < signed(merged.qty) {
                 let (source, item) = (Source::Store(merged.line.store.clone()), merged.line.item.clone());
-                short.push(UnsourcedLine { source, item, requested: merged.qty, available });
+                short.push(UnsourcedLine { source, item, requested: merged.qty, available, launch: None });
             }
             plan.taken.insert(row, merged.qty);
         }

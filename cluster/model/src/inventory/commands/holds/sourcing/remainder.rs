@@ -50,7 +50,13 @@ impl Plan<'_> {
             self.shortfall.missing_units.saturating_add(requested.saturating_sub(available));
         if available < requested && (!allow_partial || offers.is_empty() || (is_kit && available == 0)) {
             let (source, item) = (source.clone(), item.clone());
-            return Some(UnsourcedLine { source, item, requested, available: signed(available) });
+            return Some(UnsourcedLine {
+                source,
+                item,
+                requested,
+                available: signed(available),
+                launch: None,
+            });
         }
         if may_split && available > 0 {
             self.split(inventory, demand, offers);

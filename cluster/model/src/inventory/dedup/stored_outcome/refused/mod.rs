@@ -193,4 +193,6 @@ pub enum Refused {
     BoundInsufficientStock(FirstLine),
     /// A refusal that has no compact form, such as one that names a store or an item which its command does not.
     Verbatim(Box<Refusal>),
+    /// The refusal of a launch, with the part of its line that the line's encoding omits.
+    Launch(Box<(crate::UnsourcedLine, Option<Box<crate::LaunchRefusal>>)>),
 }

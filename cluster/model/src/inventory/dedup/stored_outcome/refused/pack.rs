@@ -12,6 +12,12 @@ use crate::{Command, CommandOptions, PaymentId, Refusal, RowKey, ShortLine, Sour
 impl Refused {
     /// `None` if the refusal is not stored, so that a retry is a new attempt.
     pub fn of(refusal: &Refusal, command: &Command, state: &impl StateReader) -> Option<Self> {
+        if let Refusal::Unsourced { lines, .. } = refusal
+            && let Some(mut line) = lines.first().filter(|line| line.launch.is_some()).cloned()
+        {
+            let launch = line.launch.take();
+            return Some(Self::Launch(Box::new((line, launch))));
+        }
         let (command, named) = as_performed(command, state);
         Self::by_slot(refusal, &command, state)
             .or_else(|| Self::by_position(refusal, command.plain(), &named, state.rules()))

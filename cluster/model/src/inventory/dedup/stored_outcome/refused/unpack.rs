@@ -12,6 +12,10 @@ impl Refused {
         let row = || named.first().cloned();
         Some(match self {
             Self::Verbatim(refusal) => (**refusal).clone(),
+            Self::Launch(stored) => {
+                let (line, launch) = (**stored).clone();
+                Refusal::Unsourced { lines: vec![crate::UnsourcedLine { launch, ..line }], omitted: 0 }
+            }
             Self::UnknownItem(rows) => {
                 Refusal::UnknownItem { rows: rows.find(&named)?, omitted: rows.rest.omitted() }
             }

@@ -1,0 +1,132 @@
+//! Launches under generated commands, at their cap on owners, and in the replies to released clients.
+
+use holdfast_model::{
+    Action, ClusterTime, Command, Entry, Fetched, HoldId, Inventory, ItemId, LaunchCause, Line,
+    MAX_LAUNCH_OWNERS, MODEL_VERSION, OrderAction, Owner, Quantity, Refusal, Reply, decode_replies,
+    encode_version_9_replies,
+};
+use holdfast_oracles::commands::{Generator, ITEMS, Kind, keyless, parsed};
+use holdfast_oracles::mixed::views::Views;
+use uuid::Uuid;
+
+const LIMIT: u64 = 4;
+
+fn launch(item: &str) -> Command {
+    Action::SetLaunch { item: parsed(item), starts_at: None, limit_per_owner: Quantity::new(LIMIT).ok() }
+        .into()
+}
+
+fn apply(state: &mut Inventory, commands: impl IntoIterator<Item = Command>) -> Vec<Reply> {
+    state
+        .apply_unasked(&Entry { requests: commands.into_iter().map(keyless).collect(), ..Entry::default() })
+        .replies
+}
+
+/// Gives a new cart or order an owner, so that the limit decides.
+fn with_owner(command: &Command, name: &Owner) -> Command {
+    let mut plain = command.plain().clone();
+    let owner = match &mut plain {
+        Command::Reserve { owner, .. }
+        | Command::ReserveSourced { owner, .. }
+        | Command::Order { action: OrderAction::Place { owner, .. }, .. } => owner,
+        Command::Order { action: OrderAction::Checkout(checkout), .. } => &mut checkout.owner,
+        _ => return command.clone(),
+    };
+    *owner = Some(name.clone());
+    plain.with_options(command.options().clone())
+}
+
+#[test]
+fn an_owner_is_counted_what_its_holds_show_and_never_more_than_the_limit() {
+    const EXCLUDED: &[Kind] = &[
+        Kind::SetLaunch,
+        Kind::EndLaunch,
+        Kind::Merge,
+        Kind::Configure,
+        Kind::TrimLedger,
+        Kind::TrimArchive,
+    ];
+    let owners: [Owner; 3] = ["ann", "bob", "cat"].map(parsed);
+    let mut refusals = 0;
+    for seed in 0..60 {
+        let (mut state, mut generator, fetched) =
+            (Inventory::new(), Generator::new(seed, EXCLUDED), Fetched::new());
+        apply(&mut state, [Command::RaiseModelVersion { to: MODEL_VERSION }]);
+        let requests = generator.opening(&state.history(&fetched));
+        let mut ledger = state.apply(&Entry { requests, ..Entry::default() }).records;
+        apply(&mut state, ITEMS[..2].iter().copied().map(launch));
+        let items: Vec<ItemId> =
+            ITEMS.into_iter().map(parsed).filter(|item| state.launch(item).is_some()).collect();
+        for turn in 0..200 {
+            if turn % 25 == 0 {
+                generator.change_mix();
+            }
+            let mut request = generator.request(&state.history(&fetched), &ledger);
+            let options = request.command.options();
+            // These are exempt.
+            if !options.forced.is_empty()
+                || options.occurred_at.is_some()
+                || request.command.event().is_some()
+            {
+                continue;
+            }
+            request.command = with_owner(&request.command, &owners[generator.rng.usize(..owners.len())]);
+            let entry =
+                Entry { stamp: ClusterTime(turn * 200), utc_offset_ms: Some(0), requests: vec![request] };
+            let applied = state.apply(&entry);
+            refusals +=
+                usize::from(applied.replies[0].result.as_ref().err().and_then(Refusal::launch).is_some());
+            ledger.extend(applied.records);
+            let holds = Views::of(&state).holds;
+            for (item, owner) in items.iter().flat_map(|item| owners.iter().map(move |owner| (item, owner))) {
+                let lines = holds
+                    .iter()
+                    .filter(|hold| hold.owner.as_ref() == Some(owner))
+                    .flat_map(|hold| &hold.lines);
+                let held: u64 = lines
+                    .filter(|line| line.row.item == *item)
+                    .map(|line| line.reserved + line.confirmed)
+                    .sum();
+                assert!(held <= LIMIT, "seed {seed}: {owner} has {held} of {item} after {entry:?}");
+                assert_eq!(state.launch_units(item, owner), held, "seed {seed}: {owner}, {item}, {entry:?}");
+            }
+        }
+    }
+    assert!(refusals > 50, "the limit refused only {refusals} requests");
+}
+
+#[test]
+fn at_the_cap_only_new_owners_are_refused_until_one_is_back_at_zero() {
+    let hold = |number: u64| HoldId::from_uuid(Uuid::from_u128(number.into()));
+    let reserve = |number: u64, owner: u64| Command::Reserve {
+        hold: hold(number),
+        lines: vec![Line { store: parsed("S"), item: parsed("A"), qty: Quantity::ONE }],
+        ttl_ms: None,
+        allow_partial: false,
+        owner: Some(parsed(&owner.to_string())),
+    };
+    let (mut state, cap) = (Inventory::new(), MAX_LAUNCH_OWNERS);
+    let row = Command::CreateSku { store: parsed("S"), item: parsed("A"), opening: 2 * cap };
+    assert_eq!(apply(&mut state, [Command::RaiseModelVersion { to: MODEL_VERSION }, row, launch("A")]), []);
+    assert_eq!(apply(&mut state, (0..cap).map(|number| reserve(number, number))), []);
+
+    let refused = apply(&mut state, [reserve(cap, cap), reserve(cap + 1, 0)]);
+    let [Reply { result: Err(refusal), .. }] = &refused[..] else { panic!("{refused:?}") };
+    assert_eq!(refusal.launch().map(|it| it.cause), Some(LaunchCause::TooManyOwners));
+    let released = decode_replies::<1>(&encode_version_9_replies(refused)).unwrap();
+    assert!(matches!(released[0].result, Err(Refusal::InsufficientStock { .. })), "{released:?}");
+    assert_eq!(
+        apply(&mut state, [Command::Release { hold: hold(1), lines: None, reason: None }, reserve(cap, cap)]),
+        []
+    );
+
+    // The end is immediate, and its counters go a few at a time.
+    apply(&mut state, [Action::EndLaunch { item: parsed("A") }.into()]);
+    let mut bytes = vec![state.late_report_bytes()];
+    for _ in 0..cap / 250 {
+        apply(&mut state, []);
+        bytes.push(state.late_report_bytes());
+    }
+    assert!(bytes.windows(2).all(|pair| pair[0] - pair[1] < bytes[0] / 500));
+    assert_eq!(bytes.last(), Some(&0));
+}
