@@ -22,7 +22,10 @@ use crate::deferred::Attempt;
 use crate::op::{Op, OpResponse};
 
 pub use agents::{Act, AgentEvent, Balances, FinalRow, FinalStore, TillEvent};
-pub use probes::{IsolatedFault, Probe, ProbeWrite, SyncRead, TransferAttempt};
+pub use probes::{
+    IsolatedFault, LAUNCH_ITEM, LAUNCH_LIMIT, LaunchAttempt, LaunchResult, Probe, ProbeWrite, SyncRead,
+    TransferAttempt, launch_owner,
+};
 
 /// The format version. Increment it when a reader of the previous version would misread the file.
 const FORMAT: u32 = 4;
@@ -133,6 +136,8 @@ pub enum Event {
     Deferred(Attempt),
     /// Something happened in a store that has an agent.
     Agent(AgentEvent),
+    /// A bot's attempt on the launch has ended.
+    Launch(LaunchAttempt),
 }
 
 /// The writer of a history file, shared by all clients and the nemesis.

@@ -175,6 +175,9 @@ async fn check_round(
     if !missing.is_empty() && plan.requires_coverage() {
         outcome.report.violation("coverage", format_args!("the deferred workload never reached {missing:?}"));
     }
+    if outcome.report.launch_refusals == 0 && plan.nodes_from.is_none() && plan.requires_coverage() {
+        outcome.report.violation("coverage", "no bot reached the launch's limit");
+    }
     for node in 0..MEMBERS {
         let output = cluster.output(node);
         // A corrupt ledger makes sled panic. The node catches and logs each such panic, so those are not violations.

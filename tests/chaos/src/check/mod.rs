@@ -6,6 +6,7 @@ mod clock;
 mod damage;
 mod deferred;
 mod feed;
+mod launch;
 mod ledger;
 mod linear;
 mod outage;
@@ -145,6 +146,8 @@ pub struct Report {
     pub probe_writes: usize,
     /// Responses of the sync service whose lag was checked.
     pub sync_reads: usize,
+    /// Reservations that a launch's limit refused.
+    pub launch_refusals: usize,
     /// The outage that each availability probe saw during each fault that was injected with no other fault active.
     pub outages: Vec<Outage>,
     /// The coverage cases that the deferred-order workload reached.
@@ -175,7 +178,7 @@ impl fmt::Display for Report {
         write!(
             f,
             "{} completed, {} unknown, {} rejected; {} records, {} shelves linearizable, {} undecided; {} reads, {} delivered; \
-             {} probe writes, {} sync reads",
+             {} probe writes, {} sync reads, {} refusals by the launch",
             self.completed,
             self.unknown,
             self.rejected,
@@ -185,7 +188,8 @@ impl fmt::Display for Report {
             self.reads,
             self.delivered,
             self.probe_writes,
-            self.sync_reads
+            self.sync_reads,
+            self.launch_refusals
         )
     }
 }
@@ -206,6 +210,7 @@ pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     clock::check(events, &calls[load..], &effects, ledger, &mut report);
     deferred::check(events, ledger, &mut report);
     agents::check(events, ledger, &mut report);
+    launch::check(events, ledger, &mut report);
     outage::check(events, &mut report);
     transfer::check(events, &mut report);
     feed::check(events, ledger, &mut report);
@@ -255,6 +260,7 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
             | Event::IsolatedFault(_)
             | Event::DeadTransfer(_)
             | Event::Deferred(_)
+            | Event::Launch(_)
             | Event::Agent(_) => {}
         }
     }

@@ -103,3 +103,41 @@ pub struct TransferAttempt {
     /// The leader's term shortly after the response.
     pub term_after: u64,
 }
+
+/// The item that is under a launch for the whole round.
+pub const LAUNCH_ITEM: &str = "LAUNCHED";
+/// Its limit per owner.
+pub const LAUNCH_LIMIT: u64 = 3;
+
+/// The owner of a bot's hold. Three owners buy at a time, and others take over after some ten seconds.
+#[must_use]
+pub const fn launch_owner(hold: u64) -> u64 {
+    hold / 1500 * 3 + hold % 3
+}
+
+/// A bot's attempt to reserve units of [`LAUNCH_ITEM`]. Each bot makes one at a time, and never retries it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LaunchAttempt {
+    /// The number of the bot.
+    pub bot: u64,
+    /// The number of the hold.
+    pub hold: u64,
+    /// The requested units.
+    pub qty: u64,
+    /// How it ended.
+    pub result: LaunchResult,
+}
+
+/// The response to a [`LaunchAttempt`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum LaunchResult {
+    /// The hold was created.
+    Granted,
+    /// It was refused with the cause `OWNER_LIMIT`.
+    OverLimit,
+    /// It may have been applied.
+    Unknown,
+    /// It got this other refusal.
+    Invalid(String),
+}

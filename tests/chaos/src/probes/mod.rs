@@ -2,6 +2,7 @@
 //! services run with default settings, outside any node's network namespace, and can always reach every node: faults affect only the
 //! nodes and the links between them.
 
+mod launch;
 mod progress;
 mod traffic;
 
@@ -52,6 +53,7 @@ impl Probes {
         for probe in [Probe::Cluster, Probe::Sdk, Probe::Orders, Probe::StoreEvents] {
             write::until_completed(cluster, history, (traffic::shelf(probe), &create), time_limit).await?;
         }
+        let has_launch = launch::prepare(&cluster.api, time_limit).await?;
         let nodes = cluster.api.addresses();
         let flags = ["--api-key-file", &cluster.admin_key_file];
         let (mut order, mut sync) =
@@ -81,6 +83,9 @@ impl Probes {
             tasks.spawn(traffic.clone().write(target));
         }
         tasks.spawn(traffic.clone().read_view(sync.address.clone()));
+        for bot in (0..launch::BOTS).filter(|_| has_launch) {
+            tasks.spawn(launch::run(traffic.clone(), cluster.api.clone(), bot));
+        }
 
         let stuck = traffic.progress.await_all(time_limit).await;
         let probes = Self { order, sync, traffic, tasks };

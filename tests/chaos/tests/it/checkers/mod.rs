@@ -3,6 +3,7 @@
 mod agents;
 mod conditions;
 mod deferred;
+mod launch;
 mod probes;
 mod story;
 
