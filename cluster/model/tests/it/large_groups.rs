@@ -1,10 +1,12 @@
 //! Baskets and availability reads over the groups of a large chain.
 
 use std::cmp::Reverse;
+use std::sync::Arc;
 
 use holdfast_model::{
-    Admission, CatalogItem, Command, Entry, HoldId, Inventory, ItemId, MODEL_VERSION, Outcome, Quantity,
-    Refusal, Request, Source, SourcedLine, StoreId, Strategy, Verdict, decode_replies, encode_replies,
+    Admission, CatalogItem, ClusterTime, Command, ConfigChange, Entry, HoldId, Inventory, ItemId, Line,
+    MODEL_VERSION, Outcome, Quantity, Refusal, Request, Setting, Source, SourcedLine, StoreId, Strategy,
+    Verdict, decode_replies, encode_replies,
 };
 use uuid::Uuid;
 
@@ -158,6 +160,97 @@ fn the_buyers_of_a_launch_are_spread_over_entries_unless_their_batch_is_atomic()
     assert!(matches!(admit(entry(buyers())), Verdict::Admit(20..40)));
     let atomic = [Command::Atomic { commands: 200 }].into_iter().chain(buyers());
     assert_eq!(admit(entry(atomic)), Verdict::Admit(201));
+}
+
+#[test]
+fn the_buyers_of_a_sold_out_item_are_charged_for_the_stores_that_may_have_it_by_then() {
+    let work = |inventory: &Inventory, earlier: Vec<Command>, stamp| {
+        let mut first = Admission::new(inventory, None, &[]);
+        assert_eq!(first.admit(&entry(earlier.clone()).requests), Verdict::Admit(earlier.len()));
+        let in_flight = [Arc::new(first.into_footprint())];
+        let mut admission = Admission::new(inventory, None, &in_flight).stamped_by(ClusterTime(stamp));
+        assert_eq!(
+            admission.admit(&entry((1..=20).map(|hold| basket(hold, 1))).requests),
+            Verdict::Admit(20)
+        );
+        admission.work()
+    };
+    let sold_out = |stores| chain(stores, 1, |_, _| Some(0));
+    let mut stocked = chain(800, 1, |_, _| Some(1));
+    let (in_full, of_ten) = (work(&stocked, vec![], 0), work(&sold_out(10), vec![], 0));
+    assert!(work(&sold_out(800), vec![], 0) <= of_ten);
+
+    let new_rows = (0..800).map(|at| Command::CreateSku { store: store(at), item: item(0), opening: 1 });
+    assert_eq!(work(&chain(800, 0, |_, _| None), new_rows.collect(), 0), in_full);
+
+    let lines = (0..800).map(|at| Line { store: store(at), item: item(0), qty: Quantity::ONE }).collect();
+    let hold = HoldId::from_uuid(Uuid::max());
+    apply_and_encode(
+        &mut stocked,
+        Command::Reserve { hold, lines, ttl_ms: Some(5), allow_partial: false, owner: None },
+    );
+    assert!(work(&stocked, vec![], 4) <= of_ten);
+    assert_eq!(work(&stocked, vec![], 5), in_full);
+    assert_eq!(work(&stocked, vec![Command::Release { hold, lines: None, reason: None }], 4), in_full);
+}
+
+/// The model's debug assertions compare each result with a search of all stores, and each examined row with the supply index.
+#[test]
+#[cfg(debug_assertions)]
+fn scarce_goods_are_sourced_as_if_every_store_were_examined() {
+    let mut random = fastrand::Rng::with_seed(1);
+    let mut inventory = chain(70, 4, |_, _| Some(0));
+    let mut kit = CatalogItem::new(item(4));
+    kit.components = vec![(item(0), Quantity::ONE), (item(1), Quantity::ONE)];
+    let changes = vec![ConfigChange { setting: Setting::ExpiriesPerEntry, value: 1 }];
+    let mut commands = vec![Command::PutCatalogItem(Box::new(kit)), Command::Configure { changes }];
+    let (groups, mut results) = (["all", "some", "others"], [0, 0]);
+    for step in 1..3000 {
+        if step % 100 == 1 {
+            let stores = (0..50).map(|_| store(random.usize(..75))).collect();
+            let group = Command::SetGroup { group: groups[random.usize(1..3)].parse().unwrap(), stores };
+            let strategy = random.choice([Strategy::Ordered, Strategy::Deepest]);
+            commands.push(group.with_tagged(|tagged| tagged.strategy = strategy));
+        }
+        let lines = Vec::from_iter((0..random.usize(1..4)).map(|_| {
+            let source = Source::Group {
+                group: groups[random.usize(..3)].parse().unwrap(),
+                allow_split: random.bool(),
+            };
+            SourcedLine {
+                source,
+                item: item(random.usize(..5)),
+                qty: Quantity::new(random.u64(1..3)).unwrap(),
+            }
+        }));
+        let id = |step: u64| HoldId::from_uuid(Uuid::from_u128(step.into()));
+        let (store, item) = (store(9 * random.usize(..8)), item(random.usize(..4)));
+        commands.extend(random.bool().then_some(Command::Atomic { commands: 2 }));
+        let counted = random.u64(..3);
+        commands.push(Command::Count {
+            store,
+            item,
+            counted,
+            as_of: None,
+            reason: None,
+            reference: None,
+            event: None,
+        });
+        commands.push(if step % 3 == 0 {
+            Command::ReplaceHoldLines { hold: id(step - 1), lines }
+        } else {
+            Command::ReserveSourced {
+                hold: id(step),
+                lines,
+                ttl_ms: Some(1),
+                allow_partial: false,
+                owner: None,
+            }
+        });
+        let entry = Entry { stamp: ClusterTime(step / 10), ..entry(commands.drain(..)) };
+        results[usize::from(inventory.apply(&entry).replies.pop().unwrap().result.is_ok())] += 1;
+    }
+    assert!(results.iter().all(|&count| count > 300), "{results:?}");
 }
 
 #[test]

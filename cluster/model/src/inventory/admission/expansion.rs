@@ -26,6 +26,8 @@ pub(super) struct Expansion {
     /// The lines for which sourcing chooses a store, and their alternatives.
     pub demands: u64,
     pub offers: u64,
+    /// The rows that those lines need in one store.
+    pub parts: u64,
     /// The rows that sourcing examines, and those of them that are components of a kit.
     pub pairs: u64,
     pub kit_pairs: u64,
@@ -63,6 +65,7 @@ impl Admission<'_> {
             if group.is_some() || kit.is_some() {
                 all.demands += 1;
                 all.offers += stores;
+                all.parts += parts;
                 all.pairs += stores * parts;
                 all.kit_pairs += stores * kit.unwrap_or(0);
             }

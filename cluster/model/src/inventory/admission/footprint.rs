@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Add;
 
 use crate::inventory::tables::recent::keys::IndexKey;
-use crate::{ArchiveId, Command, GroupId, ItemId, RowKey, Setting, Target};
+use crate::{ArchiveId, ClusterTime, Command, GroupId, ItemId, RowKey, Setting, Target};
 
 /// The size of a hold or an order, or an upper bound on its growth.
 #[derive(Clone, Copy, Default)]
@@ -47,6 +47,10 @@ pub struct Footprint {
     /// The events and lines that may come to wait for a document, by the index key under which they would.
     pub(super) waiting: BTreeMap<IndexKey, (u64, u64)>,
     pub(super) removed_rows: BTreeSet<RowKey>,
+    /// The rows that may have gained supply. A change of groups, kits or aliases counts as all.
+    pub(super) restocked_rows: u64,
+    /// The earliest time at which a hold that only took units may free them again.
+    pub(super) first_deadline: Option<ClusterTime>,
     pub(super) model_version: u32,
     pub(super) has_reversal: bool,
     /// Whether a row may have come to lack units that it has promised.
@@ -80,7 +84,11 @@ impl Footprint {
             Command::StoreEvent(_) => self.has_reversal |= command.voided_event().is_some(),
             _ => {}
         }
-        self.may_cause_shortage |= match command.properties().target {
+        let target = command.properties().target;
+        if matches!(target, Target::Cluster) {
+            self.restocked_rows = u64::MAX;
+        }
+        self.may_cause_shortage |= match target {
             Target::NewHold(_) | Target::Hold(_) | Target::Order(_) => {
                 let options = command.options();
                 matches!(command.plain(), Command::Block { .. })

@@ -8,8 +8,10 @@ mod consequences;
 mod expansion;
 mod footprint;
 mod hazards;
+mod scarcity;
 mod work;
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -17,7 +19,7 @@ pub use footprint::Footprint;
 
 use self::work::{COLD_PAIR, RESERVATION};
 use crate::inventory::state::{Body, Inventory};
-use crate::{ArchiveId, ArchiveLookup, ArchivedRecord, Caps, Command, Refusal, Request};
+use crate::{ArchiveId, ArchiveLookup, ArchivedRecord, Caps, ClusterTime, Command, Refusal, Request};
 
 /// The most work in one log entry, in reservations of one line. It is four times the largest batch of those, which leaves a margin
 /// for errors of the estimate. [`Refusal::TooManyLines`] has this limit if the cause is work rather than the size of a hold.
@@ -45,6 +47,11 @@ pub struct Admission<'a> {
     scope_stores: u64,
     /// The rows that sourcing examines for the command or atomic batch that is being judged.
     pairs: u64,
+    /// The work that sourcing saves on it by leaving out stores. A refusal does not depend on stock, so it counts that work.
+    saved: u64,
+    /// The latest time that the entry can have, and the lines of the holds that are overdue by then.
+    stamped_by: ClusterTime,
+    due_lines: OnceCell<Option<usize>>,
     /// The work of the admitted requests, in the unit of [`RESERVATION`].
     work: u64,
 }
@@ -66,8 +73,17 @@ impl<'a> Admission<'a> {
             footprint: Footprint::default(),
             scope_stores: 0,
             pairs: 0,
+            saved: 0,
+            stamped_by: inventory.now(),
+            due_lines: OnceCell::new(),
             work: 0,
         }
+    }
+
+    /// States the latest time that the entry can have. Otherwise it is taken to be the state's.
+    #[must_use]
+    pub fn stamped_by(self, time: ClusterTime) -> Self {
+        Self { stamped_by: time.max(self.stamped_by), ..self }
     }
 
     /// Judges one caller's requests, and never divides an atomic batch. The entry is complete unless all of them are admitted.
@@ -109,7 +125,7 @@ impl<'a> Admission<'a> {
     /// Returns the work of a command or an atomic batch, or the position and the refusal of its first offending request.
     fn judge(&mut self, unit: &[Request]) -> Result<u64, (usize, Refusal)> {
         let mut total = 0_u64;
-        self.pairs = 0;
+        (self.pairs, self.saved) = (0, 0);
         for (position, request) in unit.iter().enumerate() {
             let work = self.work_of(request, unit.len() > 1).map_err(|refusal| (position, refusal))?;
             total = total.saturating_add(work);
@@ -123,7 +139,7 @@ impl<'a> Admission<'a> {
             }
             self.footprint.note(&request.command);
         }
-        Ok(total.saturating_add(self.pairs * COLD_PAIR))
+        Ok((total - self.saved).saturating_add(self.pairs * COLD_PAIR))
     }
 
     /// The footprints of all requests that precede the current one and may not have been applied.

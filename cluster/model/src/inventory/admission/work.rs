@@ -90,12 +90,13 @@ impl Admission<'_> {
         let sourcing =
             search_work(&lines) + lines.deliveries * DELIVERY + lines.stores.min(lines.rows) * claim * 2;
         let scope = self.scope_stores(command) * COMPARISON;
+        let other = self.other_work(command, size);
         let avoidable = COMMAND
             + lines.listed * (LISTED + scope)
             + lines.candidates * scope
             + lines.rows * (BOOKED + claim)
             + sourcing
-            + self.other_work(command, size)
+            + other
             + access.changes.saturating_sub(1) * change;
         let inherent = change * (1 + size.deposits) + size.lines * (access.movements * BOOKED + scope);
         let refusable = if access.sets_lines { avoidable + inherent } else { avoidable };
@@ -124,7 +125,9 @@ impl Admission<'_> {
         }
         refusal.map_or(Ok(()), Err)?;
 
-        self.pairs += lines.pairs;
+        let narrowed = if lines.demands > 0 { self.narrowed(command, &lines) } else { None };
+        self.pairs += narrowed.as_ref().unwrap_or(&lines).pairs;
+        self.saved += narrowed.map_or(0, |it| search_work(&lines).saturating_sub(search_work(&it)));
         if command.event().is_some() {
             self.footprint.largest_event = self.footprint.largest_event.max(lines.rows);
         }
@@ -141,8 +144,9 @@ impl Admission<'_> {
             self.footprint.grow(id, growth);
         }
         let supplying = self.supplying_work(command, change);
-        Ok((avoidable + inherent + reply + supplying + self.consequent_work(command, lines.rows, change))
-            .max(RESERVATION))
+        let consequent = self.consequent_work(command, lines.rows, change);
+        self.note_restocking(command, lines.rows + size.lines, (other + consequent) / BOOKED);
+        Ok((avoidable + inherent + reply + supplying + consequent).max(RESERVATION))
     }
 
     fn access(command: &Command, lines: &Expansion, size: RecordSize) -> Access {
@@ -443,7 +447,7 @@ impl Admission<'_> {
     }
 
     /// The hold or order on which a command acts.
-    fn record_of(&self, command: &Command) -> Option<ArchiveId> {
+    pub(super) fn record_of(&self, command: &Command) -> Option<ArchiveId> {
         self.inventory
             .needed_records(command)
             .find(|id| matches!(id, ArchiveId::Hold(_) | ArchiveId::Order(_)))

@@ -17,14 +17,17 @@ impl Inventory {
     /// request of a few bytes can name a hold with a thousand lines, each of which produces a movement and appears in the reply.
     #[must_use]
     pub fn memory_bytes(&self, requests: &[Request]) -> usize {
+        let mut search_bytes = 0;
         let brought: usize = requests
             .iter()
             .map(|request| {
-                request.memory_bytes()
-                    + self.sourcing_bytes(&request.command)
-                    + self.kit_lines(&request.command) * LINE_BYTES
+                let (pairs, parts) = self.sourcing_size(&request.command);
+                // Commands are applied one after another, so only one search is in memory.
+                search_bytes = search_bytes.max(pairs * PAIR_BYTES);
+                request.memory_bytes() + (parts + self.kit_lines(&request.command)) * LINE_BYTES
             })
             .sum();
+        let brought = brought + search_bytes;
         let names_more = |request: &Request| {
             matches!(request.command.properties().target, Target::Hold(_) | Target::Order(_))
         };
@@ -49,19 +52,22 @@ impl Inventory {
         added.min(usize::try_from(self.config.max_hold_lines).unwrap_or(usize::MAX))
     }
 
-    /// The memory for the rows that a command's group lines are matched against, and for the lines that a split can produce.
-    fn sourcing_bytes(&self, command: &Command) -> usize {
-        let bytes = command.sourced_lines().iter().map(|line| {
-            let Source::Group { group, allow_split } = &line.source else { return 0 };
+    /// The rows that a command's group lines are matched against, and the lines that a split can produce.
+    fn sourcing_size(&self, command: &Command) -> (usize, usize) {
+        let (mut pairs, mut parts) = (0, 0);
+        for line in command.sourced_lines() {
+            let Source::Group { group, allow_split } = &line.source else { continue };
             // An earlier command of the batch may create the group.
             let stores = self.group(group).map_or(self.caps().group_stores, <[_]>::len);
-            let parts =
+            pairs += stores;
+            parts +=
                 if *allow_split { stores.min(usize::try_from(line.qty.get()).unwrap_or(stores)) } else { 0 };
-            stores * PAIR_BYTES + parts * LINE_BYTES
-        });
+        }
         // Sourcing stops at these numbers of pairs and of lines.
-        let pairs = usize::try_from(self.caps().sourcing_pairs).unwrap_or_default();
-        bytes.sum::<usize>().min(pairs * PAIR_BYTES + MAX_PAIRS as usize * LINE_BYTES)
+        (
+            pairs.min(usize::try_from(self.caps().sourcing_pairs).unwrap_or_default()),
+            parts.min(MAX_PAIRS as usize),
+        )
     }
 
     /// The number of hold lines and payments in the hold or order that a command refers to. `made` counts, by hold or order id,

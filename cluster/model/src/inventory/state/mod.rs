@@ -66,7 +66,7 @@ use crate::inventory::tables::orders::claims::Claims;
 use crate::inventory::tables::recent::RecentTable;
 use crate::inventory::tables::slots::RowSlot;
 use crate::version::Rules;
-use crate::{ClusterTime, Config, ItemId, Seq, StoreId};
+use crate::{ClusterTime, Config, GroupId, ItemId, Seq, StoreId};
 
 use crate::inventory::tables::store_records::StoreRecords;
 
@@ -82,6 +82,8 @@ pub struct Inventory {
     pub(super) holds: Holds,
     pub(super) blocks: Slab<BlockReason>,
     pub(super) groups: Groups,
+    /// The numbers under which the list of orders knows their groups. They are no part of the replicated state.
+    pub(super) rerouting_groups: Interner<GroupId>,
     pub(super) monitors: Monitors,
     pub(super) store_records: StoreRecords,
     pub(super) stocktakes: Stocktakes,
@@ -148,6 +150,7 @@ impl Inventory {
             oversold: ListIndex::default(),
             blocks: Slab::default(),
             groups: Groups::default(),
+            rerouting_groups: Interner::default(),
             monitors: Monitors::default(),
             store_records: StoreRecords::default(),
             stocktakes: Stocktakes::default(),

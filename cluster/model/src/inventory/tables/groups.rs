@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::digest::{self, DigestKind};
+use crate::collections::interner::hash_of;
 use crate::{GroupId, GroupView, StoreId, Strategy, codec};
 
 /// The map is shared with snapshots until it is next written.
@@ -14,11 +15,22 @@ pub struct Group {
     /// In order of preference.
     pub stores: Arc<[StoreId]>,
     pub strategy: Strategy,
+    /// A part of the hash of each store's id, with its position in `stores`, sorted.
+    positions: Arc<[(u32, u32)]>,
 }
 
 impl Group {
     pub fn of(view: &GroupView) -> Self {
-        Self { stores: view.stores.as_slice().into(), strategy: view.strategy }
+        let mut positions = Vec::from_iter(view.stores.iter().map(|id| hash_of(id.as_str()) as u32).zip(0..));
+        positions.sort_unstable();
+        Self { stores: view.stores.as_slice().into(), strategy: view.strategy, positions: positions.into() }
+    }
+
+    /// The position of `store`, whose id has this hash, if it is a member.
+    pub fn position(&self, store: &StoreId, hash: u128) -> Option<usize> {
+        let rest = &self.positions[self.positions.partition_point(|&(other, _)| other < hash as u32)..];
+        let alike = rest.iter().take_while(|&&(other, _)| other == hash as u32);
+        alike.map(|&(_, position)| position as usize).find(|&position| self.stores[position] == *store)
     }
 
     pub fn view(&self, id: &GroupId) -> GroupView {

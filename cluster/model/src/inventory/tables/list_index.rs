@@ -34,6 +34,8 @@ pub enum Facet {
     Row {
         item: u32,
         store: u32,
+        /// For an order, the number of the group within which it may be rerouted, or else 0.
+        group: u16,
     },
     Owner(u32),
     Reference(u32),
@@ -51,6 +53,11 @@ impl Facet {
 
     pub fn period(at: UtcMillis) -> Self {
         Self::Period((at.0 >> PERIOD_BITS).clamp(i32::MIN.into(), i32::MAX.into()) as i32)
+    }
+
+    /// The rows of an item in the stores from `first` to `last`.
+    pub const fn rows(item: u32, first: u32, last: u32) -> RangeInclusive<Self> {
+        Self::Row { item, store: first, group: 0 }..=Self::Row { item, store: last, group: u16::MAX }
     }
 
     pub const fn only(self) -> RangeInclusive<Self> {
@@ -242,26 +249,26 @@ impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
             && stores.all(|store| by_store.get(store as usize).is_none_or(|&number| number <= since.number))
     }
 
-    fn lists(
+    pub fn lists(
         &self,
         classes: Classes,
         facets: RangeInclusive<Facet>,
-    ) -> impl Iterator<Item = &Postings<K, S>> {
-        each(classes).flat_map(move |class| self.by_class[class].range(facets.clone()).map(|(_, list)| list))
+    ) -> impl Iterator<Item = (&Facet, &Postings<K, S>)> {
+        each(classes).flat_map(move |class| self.by_class[class].range(facets.clone()))
     }
 
     /// The number of records with `facet`, if no record is in two of `classes`.
     pub fn count(&self, classes: Classes, facet: Facet) -> usize {
-        self.lists(classes, facet.only()).map(Postings::len).sum()
+        self.lists(classes, facet.only()).map(|(_, list)| list.len()).sum()
     }
 
     /// The posting lists of the most selective condition. They include every record of `classes` that meets all `conditions`.
     pub fn candidates(&self, classes: Classes, conditions: &[Condition]) -> Vec<&Postings<K, S>> {
-        let mut best = Vec::from_iter(self.lists(classes, Facet::All.only()));
+        let mut best = Vec::from_iter(self.lists(classes, Facet::All.only()).map(|(_, list)| list));
         for condition in conditions {
             let mut allowance: usize = best.iter().map(|list| list.len()).sum();
             let lists = condition.iter().flat_map(|facets| self.lists(classes, facets.clone()));
-            let shorter = lists.enumerate().map(|(position, list)| {
+            let shorter = lists.enumerate().map(|(position, (_, list))| {
                 allowance = allowance.saturating_sub(list.len());
                 (allowance > 0 && position < MAX_MERGED).then_some(list)
             });

@@ -67,6 +67,12 @@ impl Chain {
         });
     }
 
+    fn stock_outside_the_group(&mut self, item: u64) {
+        for Line { store, item, .. } in [line(9000, item), line(9001, item)] {
+            self.apply(Command::CreateSku { store, item, opening: 1 });
+        }
+    }
+
     fn cart(&mut self, store: u64, item: u64) -> HoldId {
         let (hold, lines) = (HoldId::from_uuid(self.id()), vec![line(store, item)]);
         self.apply(Command::Reserve {
@@ -228,12 +234,12 @@ fn five_thousand_orders_on_a_short_row_share_the_search_of_eight_hundred_stores(
     let orders = Vec::from_iter((0..5000).map(|_| chain.order(0, 0)));
     assert_eq!(chain.reroutable(), (0, vec![0]));
     chain.count(line(0, 0), 4999);
-    for (elsewhere, expected) in [(0, 0), (9, 5000)] {
-        chain.count(line(799, 0), elsewhere);
-        let (listed, work) = chain.reroutable();
-        assert_eq!(listed, expected);
-        assert!(work.len() == 2 && work.iter().all(|&call| call <= 4096), "{work:?}");
-    }
+    assert_eq!(chain.reroutable(), (0, vec![0]), "no order is examined while no store has the item");
+    chain.stock_outside_the_group(0);
+    assert_eq!(chain.reroutable(), (0, vec![0]));
+    chain.count(line(799, 0), 9);
+    let (listed, work) = chain.reroutable();
+    assert!(listed == 5000 && work.len() == 2 && work.iter().all(|&call| call <= 4096), "{listed}, {work:?}");
     let hold = HoldId::from_uuid(chain.id());
     chain.apply(Command::Order { order: orders[4999], action: OrderAction::Reroute { hold } });
     assert_eq!(chain.reroutable(), (0, vec![0]));
@@ -246,6 +252,7 @@ fn searches_that_orders_cannot_share_end_a_call_early() {
         chain.count(line(0, item), 1);
         chain.order(0, item);
         chain.count(line(0, item), 0);
+        chain.stock_outside_the_group(item);
     }
     let (listed, work) = chain.reroutable();
     assert!(listed == 0 && work.len() >= 10, "{work:?}");

@@ -50,7 +50,7 @@ impl Inventory {
         let prev_seq = Seq(row.last_seq);
         // A new row is not yet part of the digest.
         let before = if prev_seq == Seq(0) { 0 } else { row.digest(names) };
-        let available_before = row.available;
+        let (available_before, had_supply) = (row.available, row.has_supply());
         apply_movement(row, &mut extra, kind, qty);
         change(row, &mut extra);
         if available_before.min(row.available) < 0 {
@@ -61,6 +61,9 @@ impl Inventory {
         row.version += 1;
         row.last_seq = seq.0;
         self.sums.stock = self.sums.stock.wrapping_sub(before).wrapping_add(row.digest(names));
+        if row.has_supply() != had_supply {
+            self.rows.index_supply(ix);
+        }
         if extra != old_extra {
             self.set_extra(ix, extra);
         }

@@ -23,6 +23,9 @@ impl Inventory {
                     self.oversold.changed.insert(row);
                 }
             }
+            if let Some(rerouting) = found.and_then(|(order, _)| order.progress().rerouting.as_ref()) {
+                self.rerouting_groups.intern(&rerouting.group);
+            }
             let listing = found.map(|(order, hold)| self.order_listing(order, hold));
             self.orders.lists.set(ix, listing);
         }

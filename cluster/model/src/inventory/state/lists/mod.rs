@@ -20,6 +20,8 @@ pub use text::{SearchText, fold};
 pub use transfers::TransferFilter;
 pub use validator::ListValidator;
 
+use std::ops::RangeInclusive;
+
 use super::Inventory;
 use crate::collections::slot::Slot;
 use crate::inventory::tables::holds::Hold;
@@ -107,7 +109,7 @@ fn dated_before(time: UtcMillis) -> Condition {
 impl Inventory {
     fn row_facet(&self, ix: RowSlot) -> Facet {
         let row = self.rows.get(ix);
-        Facet::Row { item: row.item, store: row.store }
+        Facet::Row { item: row.item, store: row.store, group: 0 }
     }
 
     /// The facets of a hold's owner and lines.
@@ -118,9 +120,9 @@ impl Inventory {
         facets.chain(hold.owner.as_ref().map(Facet::owner))
     }
 
-    /// The condition that a record has the `facet` of one of `stores`.
-    fn in_stores(&self, stores: &[StoreId], facet: impl Fn(u32) -> Facet) -> Condition {
-        stores.iter().filter_map(|store| Some(facet(self.stores.find(store.as_str())?).only())).collect()
+    /// The condition that a record has one of the `facets` of one of `stores`.
+    fn in_stores(&self, stores: &[StoreId], facets: impl Fn(u32) -> RangeInclusive<Facet>) -> Condition {
+        stores.iter().filter_map(|store| self.stores.find(store.as_str()).map(&facets)).collect()
     }
 
     /// The condition that a record is on a row that `row_test` accepts, unless it accepts all.
@@ -128,11 +130,11 @@ impl Inventory {
         Some(match (stores, item.map(|item| self.items.find(item.as_str()))) {
             (None, None) => return None,
             (_, Some(None)) => Vec::new(),
-            (Some(stores), None) => self.in_stores(stores, Facet::Store),
-            (Some(stores), Some(Some(item))) => self.in_stores(stores, |store| Facet::Row { item, store }),
-            (None, Some(Some(item))) => {
-                vec![Facet::Row { item, store: 0 }..=Facet::Row { item, store: u32::MAX }]
+            (Some(stores), None) => self.in_stores(stores, |store| Facet::Store(store).only()),
+            (Some(stores), Some(Some(item))) => {
+                self.in_stores(stores, |store| Facet::rows(item, store, store))
             }
+            (None, Some(Some(item))) => vec![Facet::rows(item, 0, u32::MAX)],
         })
     }
 

@@ -210,7 +210,14 @@ impl Inventory {
             | only_if(!order.progress().ready.is_empty(), READY)
             | only_if(order.active_rerouting(hold).is_some(), MOVABLE);
         let created = Facet::period(order.created_at().unwrap_or(UtcMillis(i64::MIN)));
-        Listing::new(order.made_seq, classes, self.hold_facets(hold, false).chain([created]))
+        let group =
+            order.progress().rerouting.as_ref().and_then(|it| self.rerouting_groups.find(it.group.as_str()));
+        let group = group.and_then(|number| u16::try_from(number + 1).ok()).unwrap_or(0);
+        let facets = self.hold_facets(hold, false).map(|facet| match facet {
+            Facet::Row { item, store, .. } => Facet::Row { item, store, group },
+            other => other,
+        });
+        Listing::new(order.made_seq, classes, facets.chain([created]))
     }
 
     /// A test of whether an order and its hold match `query`.

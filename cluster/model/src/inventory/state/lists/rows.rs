@@ -122,23 +122,39 @@ impl Inventory {
         })
     }
 
-    /// The condition that a movable order is on an oversold row or in a closed store, unless there are more than `most` of those.
+    /// The condition that a movable order is in a closed store, or on an oversold row whose item its group may have. Returns `None`
+    /// if there are more than `most` such stores and rows.
     pub(super) fn on_oversold_rows(&self, most: usize) -> Option<Condition> {
         let closed = self.store_records.closed();
         (self.oversold.count(WITH_MOVABLE_ORDERS, Facet::All) + closed.len() <= most.min(MAX_MERGED)).then(
             || {
-                let rows = merge(self.oversold.candidates(WITH_MOVABLE_ORDERS, &[]), 0)
-                    .map(|(_, ix)| self.row_facet(ix));
+                let rows =
+                    merge(self.oversold.candidates(WITH_MOVABLE_ORDERS, &[]), 0).flat_map(|(_, ix)| {
+                        self.movable_orders_on(ix).filter_map(move |(facet, orders)| match facet {
+                            Facet::Row { group: group @ 1.., .. } => {
+                                let group = self.rerouting_groups.text(u32::from(group) - 1);
+                                self.may_have_target(ix, group, orders).then_some(facet)
+                            }
+                            _ => Some(facet),
+                        })
+                    });
                 rows.chain(closed.iter().copied().map(Facet::Store)).map(Facet::only).collect()
             },
         )
+    }
+
+    /// The number of movable orders on a row, for each of their groups.
+    fn movable_orders_on(&self, ix: RowSlot) -> impl Iterator<Item = (Facet, usize)> {
+        let row = self.rows.get(ix);
+        let lists = self.orders.lists.lists(MOVABLE, Facet::rows(row.item, row.store, row.store));
+        lists.map(|(&facet, orders)| (facet, orders.len()))
     }
 
     /// The sort key is the slot plus one, because a list starts after 0. A rollback may have removed the slot.
     pub(in crate::inventory) fn oversold_listing(&self, ix: RowSlot) -> Option<Listing<u64>> {
         let row = (u64::from(ix) < self.rows.slot_count()).then(|| self.rows.get(ix))?;
         row.is_oversold(self.extras.get(ix).preordered).then(|| {
-            let has_movable = self.orders.lists.count(MOVABLE, self.row_facet(ix)) > 0;
+            let has_movable = self.movable_orders_on(ix).next().is_some();
             let classes = if has_movable { OVERSOLD | WITH_MOVABLE_ORDERS } else { OVERSOLD };
             Listing::new(u64::from(ix) + 1, classes, [Facet::Store(row.store)])
         })

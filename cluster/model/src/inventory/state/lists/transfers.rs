@@ -136,11 +136,16 @@ impl Inventory {
 
     fn transfer_conditions(&self, filter: &TransferFilter<'_>) -> Vec<Condition> {
         let (from, to) = (filter.from.map(from_ref), filter.to.map(from_ref));
-        let at_either_end =
-            |stores| [self.in_stores(stores, Facet::Store), self.in_stores(stores, Facet::Source)].concat();
+        let at_either_end = |stores| {
+            [
+                self.in_stores(stores, |it| Facet::Store(it).only()),
+                self.in_stores(stores, |it| Facet::Source(it).only()),
+            ]
+            .concat()
+        };
         let conditions = [
-            to.map(|to| self.in_stores(to, Facet::Store)),
-            from.map(|from| self.in_stores(from, Facet::Source)),
+            to.map(|to| self.in_stores(to, |it| Facet::Store(it).only())),
+            from.map(|from| self.in_stores(from, |it| Facet::Source(it).only())),
             filter.stores.map(at_either_end),
             filter.item.and_then(|item| self.on_rows(to.or(filter.stores).or(from), Some(item))),
             filter
@@ -154,7 +159,7 @@ impl Inventory {
     pub(in crate::inventory) fn transfer_listing(&self, transfer: &Transfer) -> Listing<u64> {
         let Transfer { from, to, .. } = *transfer;
         // While a merge has reached only one end, the transfer shows the item of its destination.
-        let shown = Facet::Row { item: self.rows.get(to).item, store: self.rows.get(from).store };
+        let shown = Facet::Row { item: self.rows.get(to).item, store: self.rows.get(from).store, group: 0 };
         let ends = [Facet::Store(self.rows.get(to).store), self.row_facet(to), self.row_facet(from), shown];
         let source = (!transfer.is_delivery()).then(|| Facet::Source(self.rows.get(from).store));
         let facets = ends.into_iter().chain(source).chain(transfer.expected_at().map(Facet::period));

@@ -4,3 +4,4 @@ pub mod allocation;
 pub mod movable;
 pub mod ranking;
 pub mod rerouting;
+pub mod supply;

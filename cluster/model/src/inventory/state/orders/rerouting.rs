@@ -152,9 +152,28 @@ impl Inventory {
 
     /// The interned numbers of a group's stores that are open and not silent, in order of preference.
     pub(in crate::inventory) fn live_stores(&self, group: &GroupId) -> Vec<u32> {
-        let live = self.group(group).unwrap_or_default().iter().filter(|store| !self.is_silent(store));
-        let numbers = live.filter_map(|store| self.stores.find(store.as_str()));
-        numbers.filter(|&store| self.store_records.state(store) == TradingState::Open).collect()
+        self.group(group).unwrap_or_default().iter().filter_map(|store| self.live_store(store)).collect()
+    }
+
+    fn live_store(&self, store: &StoreId) -> Option<u32> {
+        let number = self.stores.find(store.as_str()).filter(|_| !self.is_silent(store))?;
+        (self.store_records.state(number) == TradingState::Open).then_some(number)
+    }
+
+    /// Whether a store of `group` may offer a unit of the item of the row `from`. It may if finding out would examine more than
+    /// `most` stores.
+    pub(in crate::inventory::state) fn may_have_target(
+        &self,
+        from: RowSlot,
+        group: &GroupId,
+        most: usize,
+    ) -> bool {
+        let Some(group) = self.groups.get(group) else { return false };
+        let (stores, none) = (self.rows.supply().stores(Some(self.rows.get(from).item)), &Units::new());
+        let offer =
+            |position: usize| self.offer(from, self.live_store(&group.stores[position])?, (none, none), none);
+        stores.len().min(group.stores.len()) > most
+            || self.members_among(group, stores).filter_map(offer).any(|(_, free)| free > 0)
     }
 
     /// Those of `stores` that offer some of each line of `bundle`. The `used` ones come first, and then the group's ranking decides.

@@ -523,6 +523,16 @@ impl Holds {
         self.next_due().is_some_and(|(deadline, _)| deadline <= self.now)
     }
 
+    /// The row of each line that is overdue at the time `by`, which must not be in the past, unless there are more than `most`.
+    pub fn rows_due_by(&self, by: ClusterTime, most: usize) -> Option<Vec<RowSlot>> {
+        if self.due > most as u64 {
+            return None;
+        }
+        let due = self.deadlines.iter().take_while(|turn| **turn <= HoldSortKey::last_at(by));
+        let lines = due.flat_map(|turn| self.holds.get(turn.ix).lines.iter());
+        Some(Vec::from_iter(lines.map(|line| line.row).take(most + 1))).filter(|rows| rows.len() <= most)
+    }
+
     /// Open holds that have a deadline, the earliest first.
     pub fn by_deadline(&self) -> impl Iterator<Item = &Hold> {
         self.deadlines.iter().map(|turn| self.holds.get(turn.ix))

@@ -3,6 +3,7 @@
 //! Commands change a row's balances only by booking a movement. The ledger replay reuses the row type and its digest.
 
 pub mod extras;
+pub mod supply;
 
 use std::collections::BTreeMap;
 
@@ -10,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use self::extras::RowExtra;
+use self::supply::SupplyIndex;
 use super::digest::{DigestInput, DigestKind};
 use crate::collections::index::{Index, IndexBuilder};
 use crate::collections::interner::Interner;
@@ -101,6 +103,12 @@ impl Row {
     #[inline]
     pub fn offered(&self) -> i64 {
         if self.retired { 0 } else { self.sellable() }
+    }
+
+    /// Whether the supply index has the row.
+    #[inline]
+    pub fn has_supply(&self) -> bool {
+        self.offered() > 0 && !self.removed
     }
 
     /// Whether more is reserved or sold than the stock, the backorder limit and the pre-ordered units cover.
@@ -221,6 +229,7 @@ pub struct Rows {
     by_item: Vec<Vec<RowSlot>>,
     /// See [`Self::roster`]. A store that has never lost a row is left out, because its list in `by_store` is the same.
     rosters: BTreeMap<u32, Vec<RowSlot>>,
+    supply: SupplyIndex,
     live: u64,
     next_number: Number,
 }
@@ -245,8 +254,17 @@ impl Rows {
         self.rows.get(ix)
     }
 
+    /// The caller must call [`Self::index_supply`] if it changes [`Row::has_supply`].
     pub fn get_mut(&mut self, ix: RowSlot) -> &mut Row {
         self.rows.get_mut(ix)
+    }
+
+    pub fn index_supply(&mut self, ix: RowSlot) {
+        self.supply.update(self.rows.get(ix));
+    }
+
+    pub const fn supply(&self) -> &SupplyIndex {
+        &self.supply
     }
 
     /// Creates a row and returns its slot. A row that was removed earlier gets its old slot back.
@@ -277,6 +295,7 @@ impl Rows {
             self.remove(ix);
         }
         *self.rows.get_mut(ix) = old;
+        self.index_supply(ix);
         if is_removed && !was_removed {
             self.add_to_indexes(ix);
         }
@@ -304,6 +323,7 @@ impl Rows {
     pub fn remove(&mut self, ix: RowSlot) {
         let row = self.rows.get_mut(ix);
         row.removed = true;
+        self.supply.update(row);
         let (store, item, number) = (row.store, row.item, row.number);
         self.rosters.entry(store).or_insert_with(|| list_of(&mut self.by_store, store).clone());
         let rows = &self.rows;
@@ -319,6 +339,7 @@ impl Rows {
         let row = self.rows.get(ix);
         let (store, item, number) = (row.store, row.item, row.number);
         self.next_number = self.next_number.max(number.next());
+        self.supply.update(row);
         let rows = &self.rows;
         for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
             // The row nearly always belongs at the end.
@@ -378,6 +399,7 @@ pub struct RowsBuilder {
     by_item: Vec<ListBuilder>,
     /// The slots of the removed rows, by store.
     removed: BTreeMap<u32, Vec<RowSlot>>,
+    supply: SupplyIndex,
     live: u64,
     last_number: Option<Number>,
 }
@@ -396,6 +418,7 @@ impl RowsBuilder {
     #[inline]
     pub fn push(&mut self, hash: u64, row: Row) {
         let Row { store, item, number, removed, .. } = row;
+        self.supply.update(&row);
         let ix = self.rows.push(row);
         self.index.add(hash, ix);
         // Later rows must get higher numbers than removed ones too.
@@ -435,7 +458,16 @@ impl RowsBuilder {
         let [by_store, by_item] =
             [self.by_store, self.by_item].map(|lists| lists.into_iter().map(sorted).collect());
         let next_number = self.last_number.map(Number::next).unwrap_or_default();
-        Some(Rows { rows, index, by_store, by_item, rosters, live: self.live, next_number })
+        Some(Rows {
+            rows,
+            index,
+            by_store,
+            by_item,
+            rosters,
+            supply: self.supply,
+            live: self.live,
+            next_number,
+        })
     }
 }
 

@@ -77,7 +77,7 @@ impl Plan<'_> {
 
     /// Step 2 among the candidates of `window`.
     fn cover_window(&mut self, inventory: &mut Inventory, window: Range<usize>) -> Result<(), Refusal> {
-        let mut unbound = self.unbound().count();
+        let mut unbound = self.unbound().filter(|demand| !demand.is_sold_out).count();
         // What a store covers only shrinks, so it is counted again only if its last count would win.
         let mut counts = vec![unbound; window.len()];
         while unbound > 0 {

@@ -20,6 +20,7 @@
 //! that it may have harmed is sourced once more without it, and gets the better result.
 
 mod cover;
+mod narrowing;
 mod offers;
 mod remainder;
 
@@ -34,6 +35,7 @@ use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::orders::ranking::Penalty;
 use crate::inventory::state::{Inventory, components_of};
 use crate::inventory::tables::catalog::Components;
+use crate::inventory::tables::groups::Groups;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{
@@ -57,6 +59,8 @@ struct Demand<'a> {
     qty: u64,
     /// The components, if the item is a kit.
     kit: Option<Components>,
+    /// Whether it is known that no store of its group has any, so that none is examined for it.
+    is_sold_out: bool,
     /// The chosen stores, as positions in [`Plan::candidates`], with their quantities.
     bound: Vec<(usize, u64)>,
 }
@@ -158,21 +162,19 @@ impl Inventory {
             return Ok(fixed);
         }
         let groups = Arc::clone(&self.groups);
-        let new_plan = |inventory: &Self| {
-            Plan::new(inventory, terms, lines, |source| match source {
-                Source::Group { group, .. } => groups
-                    .get(group)
-                    .map(|known| (&*known.stores, known.strategy))
-                    .ok_or_else(|| Refusal::UnknownGroup { group: group.clone() }),
-                Source::Store(store) => Ok((std::slice::from_ref(store), Strategy::default())),
-            })
+        let mut search = |may_narrow: bool| {
+            let mut plan = Plan::new(self, &groups, terms, lines, old, may_narrow)?;
+            let ranked = self.run_plan(&mut plan, lines, &fixed, old, allow_partial);
+            let Some(shortfall) = plan.into_avoidable_shortfall() else { return ranked };
+            let mut plan =
+                Plan { is_ranked: false, ..Plan::new(self, &groups, terms, lines, old, may_narrow)? };
+            let unranked = self.run_plan(&mut plan, lines, &fixed, old, allow_partial);
+            if plan.shortfall < shortfall { unranked } else { ranked }
         };
-        let mut plan = new_plan(self)?;
-        let ranked = self.run_plan(&mut plan, lines, &fixed, old, allow_partial);
-        let Some(shortfall) = plan.into_avoidable_shortfall() else { return ranked };
-        let mut plan = Plan { is_ranked: false, ..new_plan(self)? };
-        let unranked = self.run_plan(&mut plan, lines, &fixed, old, allow_partial);
-        if plan.shortfall < shortfall { unranked } else { ranked }
+        // A partial hold can be bound to a row that has nothing.
+        let result = search(!allow_partial);
+        debug_assert_eq!(result, search(false), "narrowing changes no result");
+        result
     }
 
     fn run_plan(
@@ -311,24 +313,32 @@ impl<'a> Plan<'a> {
     /// Collects the demands and their candidate stores. A kit in a named store is a demand with one candidate.
     fn new(
         inventory: &Inventory,
+        all_groups: &'a Groups,
         terms: &'a Terms<'a>,
         lines: &'a [SourcedLine],
-        stores_of: impl Fn(&'a Source) -> Result<(&'a [StoreId], Strategy), Refusal>,
+        old: Option<HoldSlot>,
+        may_narrow: bool,
     ) -> Result<Self, Refusal> {
         let (mut demands, mut members): (Vec<Demand<'a>>, Vec<&'a [StoreId]>) =
             (Vec::with_capacity(lines.len()), Vec::new());
         let (mut demand_positions, mut group_positions, mut pairs) = (BTreeMap::new(), BTreeMap::new(), 0);
+        let mut named_groups = Vec::new();
         for SourcedLine { source, item, qty } in lines {
             let kit = inventory.stocked_components(item);
-            if kit.is_none() && matches!(source, Source::Store(_)) {
-                continue;
-            }
-            let (stores, strategy) = stores_of(source)?;
+            let (stores, known) = match source {
+                Source::Store(_) if kit.is_none() => continue,
+                Source::Store(store) => (std::slice::from_ref(store), None),
+                Source::Group { group, .. } => match all_groups.get(group) {
+                    Some(known) => (&*known.stores, Some(known)),
+                    None => return Err(Refusal::UnknownGroup { group: group.clone() }),
+                },
+            };
             let position = *demand_positions.entry((item, source)).or_insert(demands.len());
             if position == demands.len() {
                 let group = *group_positions.entry(source).or_insert(members.len());
                 if group == members.len() {
                     members.push(stores);
+                    named_groups.extend(known);
                 }
                 pairs += (stores.len() * kit.as_ref().map_or(1, |components| components.len())) as u64;
                 demands.push(Demand {
@@ -336,9 +346,10 @@ impl<'a> Plan<'a> {
                     item,
                     item_number: inventory.items.find(item.as_str()),
                     group,
-                    strategy,
+                    strategy: known.map(|known| known.strategy).unwrap_or_default(),
                     qty: 0,
                     kit,
+                    is_sold_out: false,
                     bound: Vec::new(),
                 });
             }
@@ -360,7 +371,12 @@ impl<'a> Plan<'a> {
         inventory.check_hold_limits(demands.len(), None)?;
         let mut priority: Vec<usize> = (0..demands.len()).collect();
         priority.sort_by_key(|&demand| members[demands[demand].group].len());
-        let (stores, groups) = rank_stores(&members);
+        // The windows and the refusal of a search with a budget depend on all stores.
+        let budget = (pairs > limit).then_some(limit);
+        let narrowed = (may_narrow && budget.is_none() && named_groups.len() == members.len())
+            .then(|| inventory.narrow(terms, old, &mut demands, &named_groups));
+        let everywhere = || members.iter().map(|stores| stores.iter().collect()).collect();
+        let (stores, groups) = rank_stores(narrowed.flatten().unwrap_or_else(everywhere));
         let candidates = stores
             .into_iter()
             .map(|store| Candidate { store, is_used: false, is_silent: false, offers: None })
@@ -368,7 +384,6 @@ impl<'a> Plan<'a> {
         let stock = demands.iter().any(|demand| demand.kit.is_some()).then(BTreeMap::new);
         let (own, taken, kit_rows) = Default::default();
         let early = inventory.early_hand_overs(terms.order.map(|(order, _)| order), terms.reference);
-        let budget = (pairs > limit).then_some(limit);
         let is_ranked = inventory.extras.has_ranking_buffers()
             || demands.iter().any(|demand| demand.strategy != Strategy::Ordered);
         Ok(Self {
@@ -471,9 +486,10 @@ impl<'a> Plan<'a> {
 }
 
 /// The distinct stores of `groups` in order of first appearance, and each group's stores as sorted positions in that list.
-fn rank_stores<'a>(groups: &[&'a [StoreId]]) -> (Vec<&'a StoreId>, Vec<Vec<usize>>) {
-    if let [stores] = groups {
-        return (stores.iter().collect(), vec![(0..stores.len()).collect()]);
+fn rank_stores<'a>(mut groups: Vec<Vec<&'a StoreId>>) -> (Vec<&'a StoreId>, Vec<Vec<usize>>) {
+    if let [stores] = &mut groups[..] {
+        let positions = (0..stores.len()).collect();
+        return (std::mem::take(stores), vec![positions]);
     }
     let (mut ranked, mut positions) = (Vec::new(), BTreeMap::new());
     let mut position_of = |store: &'a StoreId| {
@@ -483,7 +499,7 @@ fn rank_stores<'a>(groups: &[&'a [StoreId]]) -> (Vec<&'a StoreId>, Vec<Vec<usize
         })
     };
     let mut members: Vec<Vec<usize>> =
-        groups.iter().map(|stores| stores.iter().map(&mut position_of).collect()).collect();
+        groups.into_iter().map(|stores| stores.into_iter().map(&mut position_of).collect()).collect();
     members.iter_mut().for_each(|positions| positions.sort_unstable());
     (ranked, members)
 }

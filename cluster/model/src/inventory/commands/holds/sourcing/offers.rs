@@ -49,8 +49,8 @@ impl Plan<'_> {
         let (mut rows, mut by_group) = (Vec::new(), BTreeMap::new());
         for turn in 0..self.priority.len() {
             let demand = self.priority[turn];
-            let Demand { item_number, group, ref bound, ref kit, .. } = self.demands[demand];
-            if !bound.is_empty() {
+            let Demand { item_number, group, ref bound, ref kit, is_sold_out, .. } = self.demands[demand];
+            if is_sold_out || !bound.is_empty() {
                 continue;
             }
             let stores = if self.groups.len() == 1 {
@@ -118,10 +118,15 @@ impl Plan<'_> {
     #[inline]
     fn supply_of(&mut self, inventory: &mut Inventory, candidate: usize, row: RowSlot) -> Option<Supply> {
         let [own, taken] = [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
-        if own == 0 && inventory.rows.get(row).retired {
+        let known = inventory.rows.get(row);
+        debug_assert_eq!(
+            inventory.rows.supply().stores(Some(known.item)).contains(known.store),
+            known.has_supply()
+        );
+        if own == 0 && known.retired {
             return None;
         }
-        let own = own + self.early.get(&inventory.rows.get(row).number.get()).copied().unwrap_or_default();
+        let own = own + self.early.get(&known.number.get()).copied().unwrap_or_default();
         let is_silent = self.candidates[candidate].is_silent;
         let free = without(inventory.free_for_sourcing(self.terms, row, own, is_silent), taken);
         Some(self.stock.as_mut().map_or(free, |stock| *stock.entry(row).or_insert(free)))
