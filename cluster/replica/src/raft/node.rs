@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_model::{Inventory, Reply, Request, Seq, split_requests};
+use holdfast_model::{Command, Inventory, Reply, Request, Seq, split_requests};
 use openraft::alias::InstantOf;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, Raft};
@@ -22,6 +22,10 @@ use crate::types::{ArchiveError, Member, ReadError, Stop, SubmitError, Submitted
 
 /// How often to retry while there is no leader, or the leader cannot accept commands yet.
 pub const LEADER_POLL: Duration = Duration::from_millis(10);
+
+/// The commands on orders that a batch submits at a time. Each takes as long as 20 to 30 plain reservations, so another caller's
+/// write waits about as long behind these as behind the largest batch of those.
+const ORDER_COMMANDS_PER_TURN: usize = 250;
 
 pub struct RaftNode<H: Host> {
     pub raft: Raft<Types<H>, Machine<H>>,
@@ -54,6 +58,15 @@ struct Progress {
     refused: Vec<Request>,
 }
 
+/// The position of the first request that waits for a later turn. An atomic batch is never divided.
+fn end_of_turn(requests: &[Request]) -> Option<usize> {
+    requests.get(ORDER_COMMANDS_PER_TURN)?;
+    let divisible = requests.iter().take_while(|it| !matches!(it.command, Command::Atomic { .. }));
+    let mut on_orders =
+        divisible.enumerate().filter(|(_, it)| matches!(it.command.plain(), Command::Order { .. }));
+    on_orders.nth(ORDER_COMMANDS_PER_TURN).map(|(position, _)| position)
+}
+
 impl<H: Host> RaftNode<H> {
     /// Proposes `requests` and waits until they are applied. They take several entries, in order, if they are too much work for one.
     pub async fn submit(
@@ -62,8 +75,21 @@ impl<H: Host> RaftNode<H> {
         timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
         let mut progress = Progress::default();
-        let attempt =
-            H::Runtime::timeout(timeout, self.submit_with_retries(requests, &mut progress, timeout)).await;
+        let (start, mut later) = (Moment::<H>::now(), Vec::new());
+        let in_turns = async {
+            loop {
+                // Each turn takes a round trip, which must not make a batch miss its deadline if the members are far apart.
+                if let Some(end) = end_of_turn(requests).filter(|_| start.elapsed() < timeout / 3) {
+                    later = split_requests(requests, end);
+                }
+                self.submit_with_retries(requests, &mut progress, &start, timeout).await?;
+                if later.is_empty() {
+                    return Ok(());
+                }
+                *requests = std::mem::take(&mut later);
+            }
+        };
+        let attempt = H::Runtime::timeout(timeout, in_turns).await;
         let Progress { ticket, obstacle, replies, mut refused } = progress;
         let error = match attempt {
             Ok(Ok(())) => return Ok(Submitted { replies, applied_seq: self.state.applied_seq() }),
@@ -76,6 +102,7 @@ impl<H: Host> RaftNode<H> {
             return Err(SubmitError::OutcomeUnknown);
         }
         refused.append(requests);
+        refused.append(&mut later);
         *requests = refused;
         Err(error)
     }
@@ -84,10 +111,10 @@ impl<H: Host> RaftNode<H> {
         &self,
         requests: &mut Vec<Request>,
         progress: &mut Progress,
+        start: &Moment<H>,
         timeout: Duration,
     ) -> Result<(), SubmitError> {
         let Progress { ticket, obstacle, replies, refused } = progress;
-        let start = Moment::<H>::now();
         loop {
             self.check_running().map_err(SubmitError::Stopped)?;
             match self.leader() {

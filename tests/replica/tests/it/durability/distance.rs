@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use holdfast_model::{Command, OrderAction, OrderId};
 use tokio::time::{Instant, sleep};
 
+use super::archiving::{hold, submit};
 use super::create;
 use super::wired::{Cluster, LONG_TIMEOUT, run_in_virtual_time};
 
@@ -30,5 +32,27 @@ fn pipelined_writes_do_not_wait_for_entries_in_flight() {
             times.iter().all(|time| *time < ROUND_TRIP * 3 / 2),
             "each write should take one round trip: {times:?}"
         );
+    });
+}
+
+#[test]
+fn a_batch_of_order_commands_takes_turns_unless_it_is_atomic_or_its_deadline_is_near() {
+    run_in_virtual_time(async {
+        let cluster = Cluster::start(&Default::default(), 0, Default::default()).await;
+        let leader = &cluster.members[cluster.leader().await];
+        leader.submit(&mut vec![create(0)], LONG_TIMEOUT).await.unwrap();
+        cluster.network().entries_response_delay = ROUND_TRIP;
+        let commit =
+            Command::Order { order: OrderId::from_uuid(hold(1).uuid()), action: OrderAction::Commit };
+        for (marker, timeout, entries) in [
+            (None, LONG_TIMEOUT, 4),
+            (Some(Command::Atomic { commands: 1000 }), LONG_TIMEOUT, 1),
+            (None, ROUND_TRIP * 5 / 2, 2),
+        ] {
+            let batch = Vec::from_iter(marker.into_iter().chain(vec![commit.clone(); 1000]));
+            let (commands, began) = (batch.len(), Instant::now());
+            assert_eq!(submit(leader, batch, timeout).await.unwrap().replies.len(), commands);
+            assert_eq!(began.elapsed().as_millis() / ROUND_TRIP.as_millis(), entries);
+        }
     });
 }
