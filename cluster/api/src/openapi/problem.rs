@@ -24,7 +24,7 @@ pub(super) fn extension_members(document: &mut Document) -> Vec<(&'static str, V
             "cause",
             string(
                 "What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE`, `NOT_SHIPPED`, \
-                 `AMOUNT_NEEDED` or `UNPRICED_REFUND`.",
+                 `AMOUNT_NEEDED`, `UNPRICED_REFUND`, or for a launch `NOT_STARTED`, `OWNER_LIMIT`, `OWNER_REQUIRED` or `TOO_MANY_OWNERS`.",
             ),
         ),
         ("currentVersion", integer("The row's version.")),
@@ -36,7 +36,7 @@ pub(super) fn extension_members(document: &mut Document) -> Vec<(&'static str, V
         (
             "itemId",
             string(
-                "The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped.",
+                "The item that the catalog lacks, whose entry the request contradicts, whose sale is stopped, or whose launch refuses it.",
             ),
         ),
         (
@@ -51,7 +51,14 @@ pub(super) fn extension_members(document: &mut Document) -> Vec<(&'static str, V
         ("onHand", integer("The row's quantity on hand.")),
         ("reserved", integer("The row's reserved quantity.")),
         ("inTransit", integer("The row's quantity in transit.")),
-        ("remaining", integer("The transfer's units that are still in transit.")),
+        (
+            "remaining",
+            integer(
+                "The transfer's units that are still in transit, or those that a launch's owner may still add.",
+            ),
+        ),
+        ("startsAt", string("When the item's launch starts, in RFC 3339.")),
+        ("maxOwners", integer("The most owners that a launch counts.")),
         ("received", integer("The transfer's units that have arrived.")),
         ("remainingMinor", integer("The amount that can still be refunded, in minor units of `currency`.")),
         ("currency", string("The ISO 4217 code of the payment's currency.")),
