@@ -13,7 +13,6 @@ from collections.abc import Callable, Coroutine
 from io import BytesIO
 from typing import Any
 
-import httpcore
 import pytest
 from balancers import admin_key, balancer
 from fakes import DROP, HANG, Reply, Request, encode, eventually, problem
@@ -240,7 +239,7 @@ async def test_a_write_that_ends_in_the_queue_is_never_sent(serve: Any) -> None:
 
 @on_loop
 async def test_a_write_cancelled_while_connecting_is_never_sent(serve: Any, monkeypatch: Any) -> None:
-    node, connect_tcp = serve(DROP, echo), httpcore.AnyIOBackend.connect_tcp
+    node, connect_tcp = serve(DROP, echo), asyncio.BaseEventLoop.create_connection
 
     async def cancel_and_connect(*arguments: Any, **options: Any) -> Any:
         cancelled.cancel()
@@ -248,7 +247,7 @@ async def test_a_write_cancelled_while_connecting_is_never_sent(serve: Any, monk
 
     # Probes would leave connections in the pool.
     monkeypatch.setattr("holdfast._core.nodes.Nodes.begin_probes", lambda _: [])
-    monkeypatch.setattr(httpcore.AnyIOBackend, "connect_tcp", cancel_and_connect)
+    monkeypatch.setattr(asyncio.BaseEventLoop, "create_connection", cancel_and_connect)
     async with client_of(node.address) as client:
         cancelled, kept = start(client, "A"), start(client, "B")
         assert await kept == {"itemId": "B"}

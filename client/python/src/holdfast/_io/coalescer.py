@@ -15,8 +15,9 @@ import httpcore
 from holdfast._core.attempts import Failed
 from holdfast._core.calls import Call, timeout_header
 from holdfast._core.coalescing import CALLS_PATH, MAX_CALLS, decode_answers, encode_calls, may_be_coalesced
+from holdfast._io.connection import enforce
 from holdfast._io.runtime import STALL_SECONDS, Limit
-from holdfast._io.tasks import TaskRuntime, enforce
+from holdfast._io.tasks import TaskRuntime
 from holdfast._io.transport import NETWORK_ERRORS, Exchange, Response, Sender, Transport, describe
 
 # A node and an Authorization header. All calls in a request have that request's credential.

@@ -285,7 +285,7 @@ class Session:
             if is_problem(body) and body["code"] == "malformed":
                 # A TLS port responds like this to plain HTTP.
                 self.nodes.unreachable(node, refusal(body, response.status_code))
-            elif response.is_server_error or not (response.is_success or node in self.settings.seeds):
+            elif response.status_code >= (500 if node in self.settings.seeds else 300):
                 self.nodes.unreachable(node)
             else:
                 self.nodes.probed(node, Topology.parse(response.headers.get("holdfast-topology", "")))

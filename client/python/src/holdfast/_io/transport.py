@@ -1,12 +1,15 @@
 """Sends single HTTP requests. It owns the connection pool and never retries."""
 
+import re
 import ssl
 import weakref
 from collections import deque
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from typing import Protocol
+from functools import lru_cache
+from typing import NamedTuple, Protocol
 
+import h11
 import httpcore
 import httpx
 
@@ -18,8 +21,11 @@ from holdfast.errors import InvalidRequestError
 
 # Per node. Busy connections have no limit, so no request queues while its deadline goes stale.
 _MAX_IDLE_CONNECTIONS = 100
+# A path and query that URL parsing would neither change nor refuse, unless it has a dot segment.
+_NORMAL_TARGET = re.compile(r"/[\w%&,./:=?@~-]{0,8000}", re.ASCII)
 
 NETWORK_ERRORS = (
+    h11.ProtocolError,
     httpcore.ConnectionNotAvailable,
     httpcore.NetworkError,
     httpcore.ProtocolError,
@@ -39,6 +45,12 @@ class Response(Protocol):
 
     @property
     def content(self) -> bytes: ...
+
+
+class _Reply(NamedTuple):
+    status_code: int
+    headers: Mapping[str, str]
+    content: bytes
 
 
 class Sender(Protocol):
@@ -66,16 +78,17 @@ class Transport:
         self, node: str, call: Call, headers: Mapping[str, str], *, is_fresh: bool = False
     ) -> "Exchange":
         """`is_fresh` demands a new connection, for which a load balancer chooses a node anew."""
-        try:
-            url = httpx.URL(f"{self._scheme}://{node}{call.target}")
-        except httpx.InvalidURL as error:
-            raise InvalidRequestError(f"cannot build the request's URL: {error}") from error
+        origin = _parse_origin(self._scheme, node)
+        is_normal = _NORMAL_TARGET.fullmatch(call.target) and "/." not in call.target
+        target = call.target if is_normal else _parse_url(f"{self._scheme}://{node}{call.target}").raw_path
+        fields = [("host", origin.netloc.decode()), *headers.items()]
+        if call.body or call.method in ("POST", "PUT", "PATCH"):
+            fields.append(("content-length", str(len(call.body or b""))))
         request = httpcore.Request(
             call.method,
-            httpcore.URL(scheme=url.raw_scheme, host=url.raw_host, port=url.port, target=url.raw_path),
-            headers=httpx.Request(call.method, url, headers=headers, content=call.body).headers.raw,
+            httpcore.URL(scheme=origin.raw_scheme, host=origin.raw_host, port=origin.port, target=target),
+            headers=fields,
             content=call.body,
-            extensions={"timeout": {"connect": self._settings.connect_timeout}},
         )
         return Exchange(self, node, request, is_fresh)
 
@@ -116,6 +129,18 @@ class Transport:
         self._is_closed = True
         for connection in self._open.copy():
             await self.discard(connection)
+
+
+def _parse_url(url: str) -> httpx.URL:
+    try:
+        return httpx.URL(url)
+    except httpx.InvalidURL as error:
+        raise InvalidRequestError(f"cannot build the request's URL: {error}") from error
+
+
+@lru_cache
+def _parse_origin(scheme: str, node: str) -> httpx.URL:
+    return _parse_url(f"{scheme}://{node}")
 
 
 def _close_soon(connections: set[Connection]) -> None:
@@ -164,14 +189,19 @@ class Exchange:
             await self.close()
             raise
 
-    async def finish(self, head: httpcore.Response, limit: Limit) -> httpx.Response:
+    async def finish(self, head: httpcore.Response, limit: Limit) -> Response:
         chunks = []
         while (chunk := await self.read(limit)) is not None:
             chunks.append(chunk)
         await self._transport.release(self._node, self._connection)
-        return httpx.Response(head.status, headers=head.headers, content=b"".join(chunks))
+        headers = {name.decode().lower(): value.decode("latin-1") for name, value in head.headers}
+        content = b"".join(chunks)
+        if "content-encoding" in headers:
+            # A proxy may compress without being asked.
+            content = httpx.Response(head.status, headers=head.headers, content=content).content
+        return _Reply(head.status, headers, content)
 
-    async def complete(self, limit: Limit) -> httpx.Response:
+    async def complete(self, limit: Limit) -> Response:
         return await self.finish(await self.start(limit), limit)
 
     async def close(self) -> None:
