@@ -23,7 +23,7 @@ use crate::types::{ArchiveError, Member, ReadError, Stop, SubmitError, Submitted
 /// How often to retry while there is no leader, or the leader cannot accept commands yet.
 pub const LEADER_POLL: Duration = Duration::from_millis(10);
 
-/// The commands on orders that a batch submits at a time. Each takes as long as 20 to 30 plain reservations, so another caller's
+/// The commands on orders that a batch submits at a time. Each takes as long as 15 to 60 plain reservations, so another caller's
 /// write waits about as long behind these as behind the largest batch of those.
 const ORDER_COMMANDS_PER_TURN: usize = 250;
 
