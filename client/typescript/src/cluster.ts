@@ -16,9 +16,10 @@ import type { Problem } from "./generated.js";
 import { type Copy, type Hedged, Hedger, type RaceRules } from "./hedging.js";
 import { Nodes, type Target } from "./nodes.js";
 import { type CallOptions, type Config, checkTimeout } from "./options.js";
+import type { Signal } from "./platform/types.js";
 import { type ApiResponse, type Attempt, type Failure, classify, isVerdict, noSuccessor } from "./response.js";
 import { Semaphore } from "./semaphore.js";
-import { Backoff, Lifetime, Scope, Superseded } from "./timing.js";
+import { Backoff, Scope, Superseded } from "./timing.js";
 import { Transport, transportFailure } from "./transport.js";
 
 /** Redirects that are followed without a delay. Nodes that disagree about the leader could cause a tight loop. */
@@ -45,7 +46,8 @@ export class Cluster {
   readonly #hedger = new Hedger();
   readonly #inFlight: Semaphore;
   readonly #coalescer: Coalescer | undefined;
-  readonly closed = new Lifetime();
+  /** Aborts when the client is closed. */
+  readonly closed = new Scope();
   readonly attemptTimeoutMs: number;
   readonly nodes: Nodes;
   readonly transport: Transport;
@@ -79,7 +81,7 @@ export class Cluster {
     node: string,
     send: (node: string, copy: Copy) => Promise<Outcome | Failure>,
     timeoutMs: number,
-    signal: AbortSignal,
+    signal: Signal,
     rules: RaceRules<Outcome> = {},
   ): Promise<Hedged<Outcome>> {
     if (!this.#needsHedging) {
@@ -99,7 +101,7 @@ export class Cluster {
     if (call.idempotencyKey !== undefined) headers["idempotency-key"] = call.idempotencyKey;
     const scope = new Scope(this.closed, options.signal);
     // A pending fetch keeps a process alive, so the core ends the probes that can no longer matter.
-    const probes = platform.isLongLived ? undefined : new AbortController();
+    const probes = platform.isLongLived ? undefined : new Scope();
     try {
       return await this.#retry(call, headers, backoff, scope.signal, probes?.signal);
     } finally {
@@ -109,7 +111,7 @@ export class Cluster {
   }
 
   close(): void {
-    this.closed.end();
+    this.closed.abort(new Error("the client is closed"));
     this.discovery.stop();
     this.transport.close();
   }
@@ -118,8 +120,8 @@ export class Cluster {
     call: Call,
     headers: Record<string, string>,
     backoff: Backoff,
-    signal: AbortSignal,
-    probeSignal: AbortSignal | undefined,
+    signal: Signal,
+    probeSignal: Signal | undefined,
   ): Promise<ApiResponse<unknown>> {
     // Describes an attempt that may have been applied. Only a verdict on the request itself overrides it.
     let unknown: string | undefined;
@@ -217,7 +219,7 @@ export class Cluster {
     call: Call,
     headers: Record<string, string>,
     { timeoutMs, mustForward, slowdown }: { timeoutMs: number; mustForward: boolean; slowdown: number },
-    signal: AbortSignal,
+    signal: Signal,
   ): Promise<Hedged<Attempt> & { address: string }> {
     const target = this.nodes.target();
     const forwards = target.forwards || mustForward || this.#needsHedging;
@@ -280,7 +282,7 @@ export class Cluster {
   }
 
   /** Records a transport error against `node`, unless the caller's `signal` caused it. */
-  noResponse(node: string, error: unknown, signal: AbortSignal): Failure {
+  noResponse(node: string, error: unknown, signal: Signal): Failure {
     const { kind, detail } = transportFailure(node, error);
     if (!signal.aborted) {
       this.nodes.unreachable(node, kind === "misconfigured" ? detail : undefined);

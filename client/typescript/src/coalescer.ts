@@ -6,8 +6,8 @@
 import { platform } from "#platform";
 import { type WireCall, decodeAnswers, encodeCalls } from "./calls-codec.js";
 import { messageOf } from "./errors.js";
-import type { HttpResponse } from "./platform/types.js";
-import { Superseded } from "./timing.js";
+import type { HttpResponse, Signal } from "./platform/types.js";
+import { Scope, Superseded } from "./timing.js";
 import type { HttpRequest, Transport } from "./transport.js";
 
 /** A node's limit on the calls in one request. */
@@ -32,7 +32,7 @@ export class NeverSent extends Error {}
 interface Waiter {
   call: WireCall;
   deadline: number;
-  signal: AbortSignal;
+  signal: Signal;
   /** Undefined while the call is queued. */
   shared: SharedRequest | undefined;
   resolve(response: HttpResponse | Promise<HttpResponse>): void;
@@ -40,7 +40,7 @@ interface Waiter {
 }
 
 interface SharedRequest {
-  controller: AbortController;
+  controller: Scope;
   /** How many of its calls still wait for the response. */
   waiting: number;
   /** The calls in its body. Undefined while it is connecting. */
@@ -65,7 +65,7 @@ export class Coalescer {
    * Like `Transport.send`, for a write that is safe to retry and whose attempt ends at `deadline`. Rejects with
    * `NeverSent` if it ends before it is sent.
    */
-  send(node: string, request: HttpRequest, deadline: number, signal: AbortSignal): Promise<HttpResponse> {
+  send(node: string, request: HttpRequest, deadline: number, signal: Signal): Promise<HttpResponse> {
     const { method, path, body } = request;
     const { authorization, ...headers } = request.headers ?? {};
     if (typeof body !== "string" || !isEligible(path, headers, body) || this.#isUnsupported(node)) {
@@ -112,7 +112,7 @@ export class Coalescer {
 
   /** Settles every waiter, and never rejects. */
   async #sendTogether(lane: Lane, waiters: Waiter[]): Promise<void> {
-    const shared: SharedRequest = { controller: new AbortController(), waiting: waiters.length, sent: undefined };
+    const shared: SharedRequest = { controller: new Scope(), waiting: waiters.length, sent: undefined };
     for (const waiter of waiters) waiter.shared = shared;
     try {
       const body = (): Uint8Array => {

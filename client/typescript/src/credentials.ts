@@ -1,6 +1,7 @@
 // The bearer token of one call, or of one connection of a stream.
 import { UnavailableError, messageOf } from "./errors.js";
 import { type Config, checkToken } from "./options.js";
+import { type Signal, toAbortSignal } from "./platform/types.js";
 import { Scope, whenAborted } from "./timing.js";
 
 export class Credentials {
@@ -9,15 +10,15 @@ export class Credentials {
   constructor(private readonly config: Pick<Config, "apiKey" | "tokenProvider">) {}
 
   /** The headers for the next attempt. Throws `UnavailableError` if the provider fails or takes too long. */
-  async headers(timeoutMs: number, signal: AbortSignal): Promise<Record<string, string>> {
+  async headers(timeoutMs: number, signal: Signal): Promise<Record<string, string>> {
     const { apiKey, tokenProvider } = this.config;
     if (tokenProvider === undefined) return apiKey === undefined ? {} : { authorization: `Bearer ${apiKey}` };
     const refresh = this.#refresh === "due";
     const scope = new Scope(signal).setTimeout(Math.ceil(timeoutMs), "it timed out");
     let token;
     try {
-      token = await Promise.race([tokenProvider({ refresh, signal: scope.signal }), whenAborted(scope.signal)]);
-      scope.signal.throwIfAborted();
+      token = await Promise.race([tokenProvider({ refresh, signal: toAbortSignal(scope) }), whenAborted(scope.signal)]);
+      if (scope.aborted) throw scope.reason;
     } catch (cause) {
       throw new UnavailableError(`the token provider failed: ${messageOf(cause)}`, { cause });
     } finally {

@@ -2,9 +2,10 @@
 import { platform } from "#platform";
 import { parseObject } from "./encoding.js";
 import { type Nodes, parseTopology } from "./nodes.js";
+import type { Signal } from "./platform/types.js";
 import { isProblem } from "./response.js";
 import { SURVEY_PROBE_TIMEOUT_MS } from "./sites.js";
-import { type Lifetime, Scope, sleep, whenAborted } from "./timing.js";
+import { Scope, sleep, whenAborted } from "./timing.js";
 import { type Transport, transportFailure } from "./transport.js";
 
 /** The pause between two rounds of background probes. */
@@ -30,14 +31,14 @@ export class Discovery {
     private readonly nodes: Nodes,
     private readonly transport: Transport,
     private readonly probeTimeoutMs: number,
-    private readonly closed: Lifetime,
+    private readonly closed: Signal,
   ) {}
 
   /**
    * Until some node has responded, probes the seeds and waits for the first response. The members are then known
    * before the first request is sent, so its seed may die at any time, and a paused seed never receives it.
    */
-  async bootstrap(signal: AbortSignal, timeoutMs: number): Promise<void> {
+  async bootstrap(signal: Signal, timeoutMs: number): Promise<void> {
     if (this.nodes.hasConnected || signal.aborted || !platform.isLongLived) return;
     const scope = new Scope(signal).setTimeout(Math.min(timeoutMs, this.probeTimeoutMs), "timed out");
     const done = whenAborted(scope.signal);
@@ -61,7 +62,7 @@ export class Discovery {
   }
 
   /** Starts a survey if one is due. Its probes outlive the call that starts them, unless that call aborts `unneeded`. */
-  survey(unneeded: AbortSignal | undefined): void {
+  survey(unneeded: Signal | undefined): void {
     const { sites } = this.nodes;
     for (const seed of sites.beginSurvey()) {
       const isObsolete = (): boolean => unneeded?.aborted === true || !sites.isPending(seed);
@@ -75,7 +76,7 @@ export class Discovery {
     }
   }
 
-  async awaitSurvey(signal: AbortSignal, deadline: number): Promise<void> {
+  async awaitSurvey(signal: Signal, deadline: number): Promise<void> {
     while (this.nodes.sites.isSurveying && !signal.aborted && performance.now() < deadline) {
       await sleep(SURVEY_POLL_MS, signal);
     }
@@ -125,7 +126,7 @@ export class Discovery {
   }
 
   /** The failure of a probe that `isObsolete` says nothing about the node. */
-  async #send(node: string, timeoutMs = this.probeTimeoutMs, signal?: AbortSignal, isObsolete?: () => boolean): Promise<void> {
+  async #send(node: string, timeoutMs = this.probeTimeoutMs, signal?: Signal, isObsolete?: () => boolean): Promise<void> {
     const scope = new Scope(this.closed, signal).setTimeout(timeoutMs, "the probe timed out");
     if (platform.isLongLived) scope.unref();
     try {

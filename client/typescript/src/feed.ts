@@ -5,6 +5,7 @@ import { InvalidArgumentError, UnavailableError } from "./errors.js";
 import type { FeedLine, LedgerRecord, NewSubscription } from "./generated.js";
 import { LineStream, awaitReconnect, streamError } from "./line-stream.js";
 import { type CallOptions, checkTimeout } from "./options.js";
+import type { Signal } from "./platform/types.js";
 import { Backoff, Scope } from "./timing.js";
 
 /** A node that sends nothing for this long is considered dead. A healthy one sends a bookmark after three idle seconds. */
@@ -95,7 +96,7 @@ export class Feed implements AsyncIterable<FeedEvent> {
     }
   }
 
-  async *#follow(signal: AbortSignal): AsyncGenerator<FeedEvent, void, undefined> {
+  async *#follow(signal: Signal): AsyncGenerator<FeedEvent, void, undefined> {
     const cluster = this.#cluster;
     const { maxOutageMs = Infinity, onReconnect } = this.#options;
     const headers = traceHeaders(this.#options);

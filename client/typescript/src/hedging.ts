@@ -1,5 +1,6 @@
 // Hedged requests. Behind a load balancer, a client cannot tell which node has its request, so it cannot tell a paused
 // node from a slow call. It sends copies while the first request stays open, and takes the first final response.
+import type { Signal } from "./platform/types.js";
 import type { Failure } from "./response.js";
 import { Scope, Superseded } from "./timing.js";
 
@@ -21,7 +22,7 @@ const SUSPICION_MS = 5_000;
 export interface Copy {
   isFirst: boolean;
   newConnection: boolean;
-  signal: AbortSignal;
+  signal: Signal;
 }
 
 export interface Hedged<Outcome> {
@@ -49,7 +50,7 @@ export class Hedger {
   async race<Outcome extends { kind: string }>(
     send: (copy: Copy) => Promise<Outcome | Failure>,
     timeoutMs: number,
-    signal: AbortSignal,
+    signal: Signal,
     { slowdown = 1, isInconclusive }: RaceRules<Outcome> = {},
   ): Promise<Hedged<Outcome>> {
     const deadline = performance.now() + timeoutMs;

@@ -4,6 +4,7 @@ import { parseObject } from "./encoding.js";
 import { AbortError, ProtocolError, UnavailableError, refusal } from "./errors.js";
 import type { Problem } from "./generated.js";
 import type { Copy } from "./hedging.js";
+import type { Signal } from "./platform/types.js";
 import { type Attempt, classify, noSuccessor } from "./response.js";
 import { type Backoff, Scope } from "./timing.js";
 import { transportFailure } from "./transport.js";
@@ -40,7 +41,7 @@ export class LineStream<Line> {
     cluster: Cluster,
     node: string,
     request: StreamRequest,
-    signal: AbortSignal,
+    signal: Signal,
   ): Promise<LineStream<Line>> {
     const { misconfiguration } = cluster.nodes;
     if (misconfiguration !== undefined) throw new UnavailableError(misconfiguration);
@@ -74,7 +75,7 @@ export class LineStream<Line> {
     node: string,
     { path, headers, openTimeoutMs, idleTimeoutMs }: StreamRequest,
     copy: Copy,
-    signal: AbortSignal,
+    signal: Signal,
   ): Promise<Opening<Line>> {
     if (!cluster.nodes.sites.allows(node)) return noSuccessor(node);
     const { newConnection } = copy;
@@ -180,7 +181,7 @@ export async function awaitReconnect(
   cluster: Cluster,
   error: unknown,
   backoff: Backoff,
-  signal: AbortSignal,
+  signal: Signal,
 ): Promise<void> {
   const mayRetry =
     error instanceof UnavailableError &&

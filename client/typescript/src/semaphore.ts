@@ -1,5 +1,6 @@
 // Limits the requests in flight. Each needs its own connection, and the TLS handshakes of a large burst would
 // otherwise delay each other until all of them time out, again on every retry.
+import type { Signal } from "./platform/types.js";
 import { Scope } from "./timing.js";
 
 export class Semaphore {
@@ -12,7 +13,7 @@ export class Semaphore {
   }
 
   /** Resolves to false, without a permit, if `signal` aborts or `timeoutMs` passes first. */
-  async acquire(signal: AbortSignal, timeoutMs: number): Promise<boolean> {
+  async acquire(signal: Signal, timeoutMs: number): Promise<boolean> {
     if (signal.aborted) return false;
     if (this.#free > 0) {
       this.#free--;

@@ -1,5 +1,6 @@
 // Cancellation and backoff.
 import { platform } from "#platform";
+import type { Signal } from "./platform/types.js";
 
 /** The upper bound of the random delay before the first retry. It doubles with each retry. */
 const FIRST_BACKOFF_MS = 10;
@@ -16,15 +17,37 @@ const MIN_ATTEMPT_MS = 50;
 /** The reason for aborting a request whose call goes on, or has ended, with another copy of it. */
 export class Superseded extends Error {}
 
-/** Aborts when the client is closed. workerd would tie an `AbortSignal` to one request, and a client may serve many. */
-export class Lifetime {
+/**
+ * An abort controller and its signal, which follows other signals until it is disposed. It replaces the standard ones: on Node 20
+ * they are slow to create, and `AbortSignal.any` leaks memory for every call that shares a long-lived signal. workerd ties them
+ * to one request, and a client may serve many.
+ */
+export class Scope implements Signal {
   readonly #listeners = new Set<() => void>();
+  readonly #parents: Signal[];
+  readonly #follow = this.#abortWithParent.bind(this);
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly signal: Signal = this;
   aborted = false;
   reason: unknown;
 
-  end(): void {
+  constructor(...parents: (Signal | undefined)[]) {
+    this.#parents = parents.filter((parent) => parent !== undefined);
+    for (const parent of this.#parents) {
+      if (!(parent instanceof Scope)) platform.allowManyListeners(parent as AbortSignal);
+      parent.addEventListener("abort", this.#follow);
+    }
+    if (this.#parents.some((parent) => parent.aborted)) this.#follow();
+  }
+
+  #abortWithParent(): void {
+    this.abort(this.#parents.find((parent) => parent.aborted)?.reason);
+  }
+
+  abort(reason: unknown = new Error("aborted")): void {
+    if (this.aborted) return;
     this.aborted = true;
-    this.reason = new Error("the client is closed");
+    this.reason = reason;
     for (const listener of this.#listeners) listener();
   }
 
@@ -34,31 +57,6 @@ export class Lifetime {
 
   removeEventListener(_: "abort", listener: () => void): void {
     this.#listeners.delete(listener);
-  }
-}
-
-/**
- * An abort controller that follows other signals until it is disposed. `AbortSignal.any` has no way to detach, and on
- * Node 20 it leaks memory for every call that shares a long-lived signal.
- */
-export class Scope {
-  readonly #controller = new AbortController();
-  readonly #parents: (AbortSignal | Lifetime)[];
-  readonly #follow = (): void => this.abort(this.#parents.find((parent) => parent.aborted)?.reason);
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  readonly signal: AbortSignal = this.#controller.signal;
-
-  constructor(...parents: (AbortSignal | Lifetime | undefined)[]) {
-    this.#parents = parents.filter((parent) => parent !== undefined);
-    for (const parent of this.#parents) {
-      if (!(parent instanceof Lifetime)) platform.allowManyListeners(parent);
-      parent.addEventListener("abort", this.#follow);
-    }
-    if (this.#parents.some((parent) => parent.aborted)) this.#follow();
-  }
-
-  abort(reason?: unknown): void {
-    this.#controller.abort(reason);
   }
 
   /** Aborts with `message` after `ms`, replacing any earlier time limit. */
@@ -99,7 +97,7 @@ export class Backoff {
   }
 
   /** Sleeps for `atLeastMs` plus jitter, or until `signal` aborts. Returns false if the deadline leaves no time to retry. */
-  async wait(signal: AbortSignal, atLeastMs = 0): Promise<boolean> {
+  async wait(signal: Signal, atLeastMs = 0): Promise<boolean> {
     const ms = atLeastMs + Math.random() * this.#boundMs;
     if (ms + this.#minAttemptMs >= this.remainingMs) return false;
     this.#boundMs = Math.min(this.#boundMs * 2, MAX_BACKOFF_MS);
@@ -108,13 +106,13 @@ export class Backoff {
   }
 }
 
-export function whenAborted(signal: AbortSignal): Promise<void> {
+export function whenAborted(signal: Signal): Promise<void> {
   if (signal.aborted) return Promise.resolve();
   return new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
 }
 
 /** Resolves after `ms`, or as soon as `signal` aborts. */
-export async function sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {
+export async function sleep(ms: number, signal: Signal | undefined): Promise<void> {
   const scope = new Scope(signal).setTimeout(ms, "elapsed");
   await whenAborted(scope.signal);
   scope.dispose();

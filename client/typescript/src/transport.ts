@@ -2,7 +2,7 @@
 import { platform } from "#platform";
 import { messageOf } from "./errors.js";
 import type { Config } from "./options.js";
-import { ConnectError, type Connections, type HttpMessage, type HttpResponse } from "./platform/types.js";
+import { ConnectError, type Connections, type HttpMessage, type HttpResponse, type Signal } from "./platform/types.js";
 
 export interface HttpRequest extends HttpMessage {
   path: string;
@@ -24,7 +24,7 @@ export class Transport {
   }
 
   /** Resolves when the response's headers have arrived. Aborting `signal` closes the connection. */
-  send(node: string, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
+  send(node: string, request: HttpRequest, signal: Signal): Promise<HttpResponse> {
     const headers = { ...request.headers };
     if (request.body !== undefined) {
       headers["content-type"] = typeof request.body === "string" ? "application/json" : "application/octet-stream";

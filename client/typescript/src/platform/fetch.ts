@@ -1,6 +1,6 @@
 // The platform of the core, which uses only web standards.
 import { InvalidArgumentError } from "../errors.js";
-import type { Platform } from "./types.js";
+import { type Platform, toAbortSignal } from "./types.js";
 
 export const platform: Platform = {
   isLongLived: false,
@@ -16,7 +16,7 @@ export const platform: Platform = {
   connect: () => ({
     async send(url, { method, headers = {}, body = null }, signal) {
       const content = typeof body === "function" ? body() : body;
-      const response = await fetch(url, { method, headers, body: content, redirect: "manual", signal });
+      const response = await fetch(url, { method, headers, body: content, redirect: "manual", signal: toAbortSignal(signal) });
       return {
         status: response.status,
         headers: response.headers,

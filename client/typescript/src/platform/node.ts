@@ -4,7 +4,6 @@ import { setMaxListeners } from "node:events";
 import { readFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
-import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
 import { createSecureContext } from "node:tls";
 import { InvalidArgumentError, messageOf } from "../errors.js";
@@ -15,10 +14,13 @@ import {
   type HttpMessage,
   type HttpResponse,
   type Platform,
+  type Signal,
 } from "./types.js";
 
 /** Shorter than a node's 20 s, so that no request is sent on a connection that the node is closing. */
 const IDLE_CONNECTION_MS = 10_000;
+
+const decoder = new TextDecoder();
 
 export const platform: Platform = {
   isLongLived: true,
@@ -44,10 +46,10 @@ class Pool implements Connections {
     this.#unpooled = new Agent({ ...trust, keepAlive: false });
   }
 
-  send(url: string, { method, headers, body, newConnection, isBackground }: HttpMessage, signal: AbortSignal): Promise<HttpResponse> {
+  send(url: string, { method, headers, body, newConnection, isBackground }: HttpMessage, signal: Signal): Promise<HttpResponse> {
     const { tls, connectTimeoutMs } = this.settings;
     return new Promise((resolve, reject) => {
-      signal.throwIfAborted();
+      if (signal.aborted) throw signal.reason;
       const request = (tls ? https : http).request(url, {
         method,
         headers,
@@ -55,8 +57,7 @@ class Pool implements Connections {
       });
       let response: http.IncomingMessage | undefined;
       let isSent = false;
-      const timer = setTimeout(() => request.destroy(new Error("the connection timed out")), connectTimeoutMs);
-      if (isBackground) timer.unref();
+      let timer: NodeJS.Timeout | undefined;
       const abort = (): void => void (response ?? request).destroy(new Error(messageOf(signal.reason)));
       const connected = (): void => {
         clearTimeout(timer);
@@ -70,8 +71,10 @@ class Pool implements Connections {
       request.on("socket", (socket) => {
         // The agent undoes this when it reuses the socket.
         if (isBackground) socket.unref();
-        if (!socket.connecting) connected();
-        else socket.setNoDelay().once(tls ? "secureConnect" : "connect", connected);
+        if (!socket.connecting) return connected();
+        timer = setTimeout(() => request.destroy(new Error("the connection timed out")), connectTimeoutMs);
+        if (isBackground) timer.unref();
+        socket.setNoDelay().once(tls ? "secureConnect" : "connect", connected);
       });
       request.on("response", (message) => {
         response = message;
@@ -96,8 +99,19 @@ function responseOf(message: http.IncomingMessage): HttpResponse {
     status: message.statusCode ?? 0,
     headers: { get: (name) => message.headers[name]?.toString() ?? null },
     body: message,
-    text: () => text(message),
+    text: () => textOf(message),
   };
+}
+
+/** Listens for events, which costs less than the async iterator behind `stream/consumers`. */
+function textOf(message: http.IncomingMessage): Promise<string> {
+  return new Promise((resolve, reject) => {
+    if (message.destroyed) return reject(message.errored ?? new Error("the response was interrupted"));
+    const chunks: Buffer[] = [];
+    message.on("data", (chunk: Buffer) => chunks.push(chunk));
+    message.on("end", () => resolve(decoder.decode(Buffer.concat(chunks))));
+    message.on("error", reject);
+  });
 }
 
 function loadCa(ca: string | Uint8Array): string {

@@ -19,6 +19,22 @@ export interface Platform {
   warn(message: string): void;
 }
 
+/** The part of `AbortSignal` that the SDK uses. */
+export interface Signal {
+  readonly aborted: boolean;
+  readonly reason: unknown;
+  addEventListener(type: "abort", listener: () => void): void;
+  removeEventListener(type: "abort", listener: () => void): void;
+}
+
+/** Converts a signal for code outside the SDK. It must be short-lived, because the listener is never removed. */
+export function toAbortSignal(signal: Signal): AbortSignal {
+  const controller = new AbortController();
+  if (signal.aborted) controller.abort(signal.reason);
+  signal.addEventListener("abort", () => controller.abort(signal.reason));
+  return controller.signal;
+}
+
 export interface ConnectionSettings {
   tls: boolean;
   ca: string | undefined;
@@ -27,7 +43,7 @@ export interface ConnectionSettings {
 
 export interface Connections {
   /** Resolves when the headers have arrived, and follows no redirect. Aborting `signal` closes the connection. */
-  send(url: string, request: HttpMessage, signal: AbortSignal): Promise<HttpResponse>;
+  send(url: string, request: HttpMessage, signal: Signal): Promise<HttpResponse>;
   close(): void;
 }
 
