@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.error.ClientClosedException;
 import io.holdfast.error.TokenProviderException;
 import io.holdfast.json.Json;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,8 +17,9 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,11 @@ public final class Session {
   private static final double DISCOVERY_SHARE = 0.3;
   /** Each call in flight takes a connection. Further calls wait, within their timeout. */
   private static final int MAX_CALLS_IN_FLIGHT = 128;
+  /**
+   * With one or two processors, {@link CompletableFuture} does without the common pool. {@link HttpClient#sendAsync} then starts a thread
+   * for every response, which doubles a call's CPU time.
+   */
+  private static final boolean HAS_COMMON_POOL = ForkJoinPool.getCommonPoolParallelism() > 1;
 
   final Settings settings;
   final Nodes nodes;
@@ -39,7 +46,7 @@ public final class Session {
   /** Runs every {@link Invocation}, which therefore needs no lock. Application code never runs here. */
   final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1, Session::daemon);
   /** Runs token providers, callbacks and anything else that may block. */
-  final Executor workers = Executors.newCachedThreadPool(Session::daemon);
+  final ExecutorService workers = Executors.newCachedThreadPool(Session::daemon);
 
   private final Set<Invocation> running = new HashSet<>();
   private final Set<Invocation> waiting = new LinkedHashSet<>();
@@ -142,8 +149,29 @@ public final class Session {
 
   <T> CompletableFuture<HttpResponse<T>> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> handler) {
     HttpClient client = http;
-    return client == null
-        ? CompletableFuture.failedFuture(new ConnectException("the client is closed")) : client.sendAsync(request.build(), handler);
+    if (client == null) {
+      return CompletableFuture.failedFuture(new ConnectException("the client is closed"));
+    }
+    return HAS_COMMON_POOL ? client.sendAsync(request.build(), handler) : sendOnWorker(client, request.build(), handler);
+  }
+
+  /** Behaves like {@link HttpClient#sendAsync}: cancelling the result closes the connection. */
+  private <T> CompletableFuture<HttpResponse<T>> sendOnWorker(HttpClient client, HttpRequest request, HttpResponse.BodyHandler<T> handler) {
+    var result = new CompletableFuture<HttpResponse<T>>();
+    Future<?> task = workers.submit(() -> {
+      try {
+        result.complete(client.send(request, handler));
+      } catch (IOException | InterruptedException | RuntimeException error) {
+        // The blocking method wraps the exchange's error.
+        result.completeExceptionally(error.getCause() == null ? error : error.getCause());
+      }
+    });
+    result.whenComplete((response, error) -> {
+      if (result.isCancelled()) {
+        task.cancel(true);
+      }
+    });
+    return result;
   }
 
   void probeAll() {
