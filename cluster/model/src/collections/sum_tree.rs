@@ -24,29 +24,35 @@ impl<K: Copy + Ord + Default> SumTree<K> {
         }
     }
 
-    fn update_below(&mut self, key: K, change: impl FnOnce(u128) -> u128) {
+    /// Returns the wrapping difference of the quantity, so that an inner node need not read all entries of its child.
+    fn update_below(&mut self, key: K, change: impl FnOnce(u128) -> u128) -> u128 {
         let found = self.entries.binary_search_by_key(&key, |&(key, _)| key);
         if self.children.is_empty() {
-            match (found, change(found.map_or(0, |at| self.entries[at].1))) {
+            let old = found.map_or(0, |at| self.entries[at].1);
+            let new = change(old);
+            match (found, new) {
                 (Ok(at), 0) => _ = self.entries.remove(at),
                 (Ok(at), qty) => self.entries[at].1 = qty,
                 (Err(_), 0) => {}
                 (Err(at), qty) => self.entries.insert(at, (key, qty)),
             }
-            return;
+            return new.wrapping_sub(old);
         }
         let at = found.unwrap_or_else(|next| next.saturating_sub(1));
-        self.children[at].update_below(key, change);
+        let difference = self.children[at].update_below(key, change);
+        let mut total = self.entries[at].1.wrapping_add(difference);
         if let Some(upper) = self.children[at].split_if_full() {
             self.entries.insert(at + 1, upper.summary().expect("half of a full node is not empty"));
             self.children.insert(at + 1, upper);
+            total -= self.entries[at + 1].1;
         }
-        if let Some(summary) = self.children[at].summary() {
-            self.entries[at] = summary;
+        if let Some(&(least, _)) = self.children[at].entries.first() {
+            self.entries[at] = (least, total);
         } else {
             self.entries.remove(at);
             self.children.remove(at);
         }
+        difference
     }
 
     /// The node's entry in its parent, unless the node is empty.

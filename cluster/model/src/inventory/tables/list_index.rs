@@ -20,6 +20,9 @@ use crate::{Owner, Reference, UtcMillis};
 /// The most posting lists that one scan merges, which takes about a millisecond. Beyond it, the scan filters whole classes.
 pub const MAX_MERGED: usize = 8192;
 
+/// The longest posting list that is a plain vector. That saves two cache misses, and a removal shifts less than a kilobyte.
+const MAX_FEW: usize = 32;
+
 /// A period has 2^20 ms, or 17 minutes. A list up to a time examines the rest of that time's period in vain.
 const PERIOD_BITS: u32 = 20;
 
@@ -72,7 +75,8 @@ pub type Condition = Vec<RangeInclusive<Facet>>;
 pub type Classes = u16;
 
 fn each(classes: Classes) -> impl Iterator<Item = usize> {
-    (0..Classes::BITS as usize).filter(move |class| classes >> class & 1 == 1)
+    let rests = std::iter::successors(Some(classes), |rest| Some(rest & rest.wrapping_sub(1)));
+    rests.take_while(|&rest| rest != 0).map(|rest| rest.trailing_zeros() as usize)
 }
 
 /// Where a record is listed, and the key by which it is sorted there.
@@ -103,6 +107,7 @@ impl<K: Eq> Listing<K> {
 /// A posting list: sort keys with their slots. Most rows and owners have one record, which needs no allocation.
 pub enum Postings<K, S> {
     One(K, S),
+    Few(Vec<(K, S)>),
     Many(Box<SortedSet<(K, S)>>),
 }
 
@@ -110,6 +115,7 @@ impl<K: Copy + Ord, S: Slot> Postings<K, S> {
     pub fn len(&self) -> usize {
         match self {
             Self::One(..) => 1,
+            Self::Few(few) => few.len(),
             Self::Many(set) => set.len(),
         }
     }
@@ -117,29 +123,41 @@ impl<K: Copy + Ord, S: Slot> Postings<K, S> {
     fn insert(&mut self, key: K, slot: S) {
         match self {
             Self::Many(set) => set.insert((key, slot)),
-            Self::One(first_key, first_slot) => {
+            Self::Few(few) if few.len() < MAX_FEW => {
+                few.insert(few.partition_point(|other| *other < (key, slot)), (key, slot));
+            }
+            Self::Few(few) => {
                 let mut set = SortedSet::default();
-                set.insert((*first_key, *first_slot));
-                set.insert((key, slot));
+                few.iter().chain([&(key, slot)]).for_each(|&posting| set.insert(posting));
                 *self = Self::Many(Box::new(set));
+            }
+            Self::One(first_key, first_slot) => {
+                let (first, new) = ((*first_key, *first_slot), (key, slot));
+                *self = Self::Few(vec![first.min(new), first.max(new)]);
             }
         }
     }
 
-    fn after(&self, after: K) -> impl Iterator<Item = (K, S)> {
-        let (one, many) = match self {
-            Self::One(key, slot) => ((*key > after).then_some((*key, *slot)), None),
-            Self::Many(set) => (None, Some(set.after((after, u32::MAX.into())))),
+    /// The postings of a short list, or else its set.
+    fn split(&self) -> (impl DoubleEndedIterator<Item = (K, S)>, Option<&SortedSet<(K, S)>>) {
+        let (one, few, many) = match self {
+            Self::One(key, slot) => (Some((*key, *slot)), &[][..], None),
+            Self::Few(few) => (None, &few[..], None),
+            Self::Many(set) => (None, &[][..], Some(&**set)),
         };
-        one.into_iter().chain(many.into_iter().flatten().copied())
+        (one.into_iter().chain(few.iter().copied()), many)
+    }
+
+    fn after(&self, after: K) -> impl Iterator<Item = (K, S)> {
+        let (short, set) = self.split();
+        let long = set.map(|set| set.after((after, u32::MAX.into())));
+        short.filter(move |(key, _)| *key > after).chain(long.into_iter().flatten().copied())
     }
 
     fn before(&self, before: K) -> impl Iterator<Item = (K, S)> {
-        let (one, many) = match self {
-            Self::One(key, slot) => ((*key < before).then_some((*key, *slot)), None),
-            Self::Many(set) => (None, Some(set.before((before, u32::MIN.into())))),
-        };
-        one.into_iter().chain(many.into_iter().flatten().copied())
+        let (short, set) = self.split();
+        let long = set.map(|set| set.before((before, u32::MIN.into())));
+        short.rev().filter(move |(key, _)| *key < before).chain(long.into_iter().flatten().copied())
     }
 }
 
@@ -217,7 +235,8 @@ impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
                 };
                 match list.get_mut() {
                     Postings::Many(set) if set.len() > 1 => set.remove(&(old.key, slot)),
-                    Postings::Many(_) | Postings::One(..) => _ = list.remove(),
+                    Postings::Few(few) if few.len() > 1 => few.retain(|&(_, other)| other != slot),
+                    Postings::Many(_) | Postings::Few(_) | Postings::One(..) => _ = list.remove(),
                 }
             }
         }

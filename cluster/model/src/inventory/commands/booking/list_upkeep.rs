@@ -1,4 +1,4 @@
-//! Brings the list indexes up to date with the slots that have changed. Each entry and each restore ends with it.
+//! Brings the list indexes and the digest of orders up to date with the slots that have changed. Each entry and each restore ends with it.
 
 use crate::inventory::state::Inventory;
 
@@ -10,10 +10,11 @@ impl Inventory {
             if let Some(order) = hold.and_then(|hold| self.orders.find(hold.order?)) {
                 self.orders.lists.changed.insert(order);
             }
-            let listing = hold.map(|hold| self.hold_listing(hold));
+            let listing = hold.filter(|hold| !hold.is_listed_lazily()).map(|hold| self.hold_listing(hold));
             self.holds.lists.set(ix, listing);
         }
         while let Some(ix) = self.orders.lists.changed.pop() {
+            self.sums.orders = self.orders.rehash(ix);
             let found = self
                 .orders
                 .slot(ix)

@@ -1,6 +1,6 @@
 //! The context that command handlers receive, and the mutations that they share.
 //!
-//! Each mutation updates the digest and the undo log together with the record.
+//! Each mutation updates the digest and the undo log together with the record. Orders alone are hashed at the end of the entry.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

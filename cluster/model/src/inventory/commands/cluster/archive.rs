@@ -179,7 +179,6 @@ impl Inventory {
                 if self.orders.find(order.id).is_none() && self.holds.find(order.hold).is_none() =>
             {
                 self.put_back_hold(stored);
-                self.sums.orders = self.sums.orders.wrapping_add(order.digest());
                 self.orders.insert(order);
             }
             Body::Transfer(transfer) if self.transfers.find(transfer.id).is_none() => {

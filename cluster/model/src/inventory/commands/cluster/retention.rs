@@ -92,9 +92,7 @@ impl Inventory {
 
     pub(super) fn remove_order(&mut self, ix: OrderSlot) -> (Order, StoredHold) {
         let hold = self.remove_hold(self.hold_of(ix));
-        let order = self.orders.evict(ix);
-        self.sums.orders = self.sums.orders.wrapping_sub(order.digest());
-        (order, hold)
+        (self.orders.evict(ix), hold)
     }
 
     fn evict_transfer(&mut self) -> bool {

@@ -187,7 +187,6 @@ impl Inventory {
             order.progress_mut().rerouting = terms.rerouting.cloned();
             order.tagged.records_all_kits = self.rules().reroutes_by_line;
         }
-        self.sums.orders = self.sums.orders.wrapping_add(order.digest());
         let ix = self.orders.insert(order);
         self.undo.push(|| Undo::OrderAdded(ix));
         self.emit_order_event(step, by, ix, OrderEventKind::Placed, None);

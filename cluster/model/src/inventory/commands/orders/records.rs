@@ -132,30 +132,22 @@ impl Inventory {
         }
     }
 
-    /// Changes an order and updates the digest.
+    /// Changes an order. The digest follows at the end of the entry.
     pub(in crate::inventory::commands) fn change_order(
         &mut self,
         ix: OrderSlot,
         change: impl FnOnce(&mut Order),
     ) {
-        let before = self.orders.get(ix).digest();
         self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
         self.orders.change(ix, change);
-        let after = self.orders.get(ix).digest();
-        self.sums.orders = self.sums.orders.wrapping_sub(before).wrapping_add(after);
     }
 
-    /// Like [`Self::change_order`], without hashing the rest of the order.
     pub(in crate::inventory::commands) fn change_order_tags(
         &mut self,
         ix: OrderSlot,
         change: impl FnOnce(&mut OrderTags),
     ) {
-        let before = self.orders.get(ix).tagged_digest();
-        self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
-        self.orders.change(ix, |order| change(&mut order.tagged));
-        self.sums.orders =
-            self.sums.orders.wrapping_sub(before).wrapping_add(self.orders.get(ix).tagged_digest());
+        self.change_order(ix, |order| change(&mut order.tagged));
     }
 
     /// The final ids of the items that an order has, that an edit has removed from it, or that were packed for it.
@@ -177,11 +169,8 @@ impl Inventory {
 
     pub(in crate::inventory::commands) fn raise_version(&mut self, ix: OrderSlot) {
         if self.rules().order_versions {
-            let before = self.orders.get(ix).tagged_digest();
             self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
             self.orders.count_change(ix);
-            self.sums.orders =
-                self.sums.orders.wrapping_sub(before).wrapping_add(self.orders.get(ix).tagged_digest());
         }
     }
 }

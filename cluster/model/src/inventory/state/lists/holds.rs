@@ -10,7 +10,7 @@ use crate::inventory::tables::list_index::{Classes, Facet, ListIndex, Listing, m
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
 use crate::{ClusterTime, HoldKind, HoldStatus, HoldView, ItemId, Owner, StoreId};
 
-/// How many facets of changed carts one call indexes, which takes about two milliseconds.
+/// How many facets of changed holds one call indexes, which takes about two milliseconds.
 const MAX_INDEXED_FACETS: usize = 8192;
 
 const KINDS: [HoldKind; 3] = [HoldKind::Reservation, HoldKind::Committed, HoldKind::Block];
@@ -117,13 +117,13 @@ impl Inventory {
     ) -> Scan<T, HoldCursor> {
         let HoldCursor { at, made_seq } = after.unwrap_or_default();
         let (at, classes) = (ClusterTime(at), filter.classes());
-        let (start, carts) = (HoldSortKey { at, made_seq, ix: HoldSlot::MAX }, self.cart_lists_for(filter));
+        let (start, lazy) = (HoldSortKey { at, made_seq, ix: HoldSlot::MAX }, self.lazy_lists_for(filter));
         let split = |key: HoldSortKey| ((key.at, key.made_seq), key.ix);
-        let candidates: Box<dyn Iterator<Item = (HoldListKey, HoldSlot)>> = match &carts {
-            Some(carts) => {
+        let candidates: Box<dyn Iterator<Item = (HoldListKey, HoldSlot)>> = match &lazy {
+            Some(lazy) => {
                 let conditions = [filter.owner.map(owned_by), self.on_rows(filter.stores, filter.item)];
                 let conditions = Vec::from_iter(conditions.into_iter().flatten());
-                let lists = [&self.holds.lists, &**carts].map(|index| index.candidates(classes, &conditions));
+                let lists = [&self.holds.lists, &**lazy].map(|index| index.candidates(classes, &conditions));
                 Box::new(merge(lists.concat(), (at, made_seq)))
             }
             None if filter.is_open() => Box::new(self.holds.open_after(start).map(split)),
@@ -153,12 +153,12 @@ impl Inventory {
             _ => return None,
         };
         let classes = filter.classes();
-        Some(self.cart_lists_for(filter)?.count(classes, facet) + self.holds.lists.count(classes, facet))
+        Some(self.lazy_lists_for(filter)?.count(classes, facet) + self.holds.lists.count(classes, facet))
     }
 
-    /// The lists of carts, as current as `filter` needs them. With `None` the caller walks the table: either every open hold
-    /// matches, or more carts have changed than one call indexes. A list therefore advances however fast carts change.
-    fn cart_lists_for(
+    /// The lazily updated lists, as current as `filter` needs them. With `None` the caller walks the table: either every open hold
+    /// matches, or more holds have changed than one call indexes. A list therefore advances however fast holds change.
+    fn lazy_lists_for(
         &self,
         filter: &HoldFilter<'_>,
     ) -> Option<MutexGuard<'_, ListIndex<HoldListKey, HoldSlot>>> {
@@ -167,12 +167,17 @@ impl Inventory {
         {
             return None;
         }
-        let (mut lists, mut work) = (self.holds.cart_lists(), 0);
-        while filter.kind.is_none_or(|kind| kind == HoldKind::Reservation)
-            && let Some(ix) = lists.changed.pop()
-        {
-            let cart = self.holds.slot(ix).filter(|hold| hold.is_cart());
-            work += lists.set(ix, cart.map(|cart| self.hold_listing(cart))).max(1);
+        let of_ended = !filter.is_open();
+        let is_needed = filter
+            .kind
+            .is_none_or(|kind| kind == HoldKind::Reservation || (of_ended && kind == HoldKind::Committed));
+        let (mut lists, mut work) = (self.holds.lazy_lists(of_ended), 0);
+        while is_needed && let Some(ix) = lists.changed.pop() {
+            let hold = self
+                .holds
+                .slot(ix)
+                .filter(|hold| hold.is_listed_lazily() && hold.ended_by.is_some() == of_ended);
+            work += lists.set(ix, hold.map(|hold| self.hold_listing(hold))).max(1);
             if work >= MAX_INDEXED_FACETS {
                 return None;
             }

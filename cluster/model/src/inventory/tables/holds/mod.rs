@@ -170,6 +170,11 @@ impl Hold {
         self.order.is_none() && self.kind == HoldKind::Reservation
     }
 
+    /// Whether the hold is indexed only once a list needs it. Few lists ask for carts or for the holds of ended orders.
+    pub fn is_listed_lazily(&self) -> bool {
+        self.is_cart() || (self.order.is_some() && self.ended_by.is_some())
+    }
+
     /// The hold's position in the lists.
     pub fn list_key(&self) -> HoldListKey {
         (
@@ -274,16 +279,16 @@ const NEVER: ClusterTime = ClusterTime(u64::MAX);
 /// A [`HoldSortKey`] without its slot.
 pub type HoldListKey = (ClusterTime, u64);
 
-const NOT_POISONED: &str = "no reader panics while it indexes carts";
+const NOT_POISONED: &str = "no reader panics while it indexes holds";
 
 /// The table of holds and its indexes.
 #[derive(Default)]
 pub struct Holds {
     holds: Slab<Hold, HoldSlot>,
-    /// The lists of blocks and of orders' holds.
+    /// The lists of blocks and of orders' open holds.
     pub lists: ListIndex<HoldListKey, HoldSlot>,
-    /// The lists of carts. The readers that need them update them, so a reservation only sets a bit.
-    cart_lists: Mutex<ListIndex<HoldListKey, HoldSlot>>,
+    /// The lists of the other holds, open ones and then ended ones. The readers that need them update them, so a change only sets a bit.
+    lazy_lists: [Mutex<ListIndex<HoldListKey, HoldSlot>>; 2],
     /// Open holds that have a deadline.
     deadlines: SortedSet<HoldSortKey>,
     /// Open holds without a deadline.
@@ -346,9 +351,22 @@ impl Holds {
         self.holds.remove(ix)
     }
 
-    fn add_to_indexes(&mut self, ix: HoldSlot) {
+    /// An order is listed by the lines of its hold, so `lists` learns of every change of that.
+    #[inline]
+    fn mark_changed(&mut self, ix: HoldSlot) {
         let hold = self.holds.get(ix);
-        index_of(hold, &mut self.lists, &mut self.cart_lists).changed.insert(ix);
+        if !hold.is_cart() {
+            self.lists.changed.insert(ix);
+        }
+        if hold.is_listed_lazily() {
+            let lists = &mut self.lazy_lists[usize::from(hold.ended_by.is_some())];
+            lists.get_mut().expect(NOT_POISONED).changed.insert(ix);
+        }
+    }
+
+    fn add_to_indexes(&mut self, ix: HoldSlot) {
+        self.mark_changed(ix);
+        let hold = self.holds.get(ix);
         if let Some(place) = ended_as(hold) {
             self.ended_as[place] += 1;
             self.ended_bytes += hold.accounted_bytes();
@@ -373,8 +391,8 @@ impl Holds {
     }
 
     fn remove_from_indexes(&mut self, ix: HoldSlot) {
+        self.mark_changed(ix);
         let hold = self.holds.get(ix);
-        index_of(hold, &mut self.lists, &mut self.cart_lists).changed.insert(ix);
         if let Some(place) = ended_as(hold) {
             self.ended_as[place] -= 1;
             self.ended_bytes -= hold.accounted_bytes();
@@ -500,8 +518,8 @@ impl Holds {
         self.ended_as
     }
 
-    pub fn cart_lists(&self) -> MutexGuard<'_, ListIndex<HoldListKey, HoldSlot>> {
-        self.cart_lists.lock().expect(NOT_POISONED)
+    pub fn lazy_lists(&self, of_ended: bool) -> MutexGuard<'_, ListIndex<HoldListKey, HoldSlot>> {
+        self.lazy_lists[usize::from(of_ended)].lock().expect(NOT_POISONED)
     }
 
     /// The open holds after `key`, by deadline and then in creation order. Those without a deadline come last.
@@ -548,12 +566,6 @@ impl Holds {
     pub fn frozen(&self) -> Paged<Option<Hold>> {
         self.holds.slots()
     }
-}
-
-/// The list index that `hold` belongs in.
-#[inline]
-fn index_of<'a, T>(hold: &Hold, others: &'a mut T, carts: &'a mut Mutex<T>) -> &'a mut T {
-    if hold.is_cart() { carts.get_mut().expect(NOT_POISONED) } else { others }
 }
 
 /// The index of the hold's status in the `Holds::ended_as` counters (confirmed, released, expired), or `None` if the hold is open.

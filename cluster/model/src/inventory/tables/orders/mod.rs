@@ -195,10 +195,6 @@ impl Order {
         self.count(PaymentState::RefundDue) + due > self.tagged.withdrawn.len() + self.suspended_count()
     }
 
-    pub fn tagged_digest(&self) -> u128 {
-        digest::of_tagged(DigestKind::TaggedOrder, self.id.uuid(), self.tagged.if_any())
-    }
-
     pub fn is_deferred(&self) -> bool {
         self.detail.as_ref().is_some_and(|detail| detail.fulfillment == FulfillmentMode::Deferred)
     }
@@ -330,7 +326,7 @@ impl Order {
             .optional(self.ended_at.map(|at| at.0))
             .numbers(&[self.content, self.status as u64, self.made_seq, self.status_seq])
             .hash(DigestKind::Order)
-            .wrapping_add(self.tagged_digest());
+            .wrapping_add(digest::of_tagged(DigestKind::TaggedOrder, self.id.uuid(), self.tagged.if_any()));
         let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
         let head = head.wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::OrderDetail, &bytes)));
         let extension = self.extension.as_ref().map(|extension| codec::encode(&(self.id, extension)));
@@ -363,6 +359,9 @@ pub struct Orders {
     ended: BTreeSet<(ClusterTime, u64, OrderSlot)>,
     /// See [`Self::ended_bytes`].
     ended_bytes: u64,
+    /// By slot, the hash that [`Self::rehash`] last computed, and the sum of them all.
+    hashes: Vec<u128>,
+    digest: u128,
 }
 
 impl Orders {
@@ -398,6 +397,17 @@ impl Orders {
     pub fn count_change(&mut self, ix: OrderSlot) {
         self.lists.changed.insert(ix);
         self.orders.get_mut(ix).tagged.changes += 1;
+    }
+
+    /// Hashes a slot that has changed, and returns the digest of all orders. The slots in `lists.changed` are hashed once at the end
+    /// of an entry, however often they have changed in it.
+    pub fn rehash(&mut self, ix: OrderSlot) -> u128 {
+        let position = u32::from(ix) as usize;
+        self.hashes.resize(self.hashes.len().max(position + 1), 0);
+        let hash = self.orders.slot(ix).map_or(0, Order::digest);
+        let old = std::mem::replace(&mut self.hashes[position], hash);
+        self.digest = self.digest.wrapping_sub(old).wrapping_add(hash);
+        self.digest
     }
 
     pub fn evict(&mut self, ix: OrderSlot) -> Order {
