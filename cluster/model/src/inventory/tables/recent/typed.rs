@@ -143,10 +143,13 @@ pub(super) enum StoredValue {
     Reference((RowSlot, Reference)),
     RunChange(LetterBody),
     RunChanges(u64),
-    Arrivals(Arrivals),
+    Arrivals(Box<Arrivals>),
     LaunchBasket(Box<LaunchBasket>),
     EndedLaunches(Vec<u64>),
 }
+
+// Every archived order with a reference has a record, so a variant that is larger than this is boxed.
+const _: () = assert!(size_of::<StoredValue>() <= 32);
 
 tagged! {
     /// A row's latest count before and after the clock stepped back.
