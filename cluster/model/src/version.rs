@@ -164,4 +164,6 @@ rules! {
     refunds_explained: 10,
     /// A movement records its row's sellable quantity.
     sellable_on_movements: 10,
+    /// An order stores its only fulfillment in a condensed form, and is archived without the values that its hold repeats.
+    orders_condensed: 10,
 }

@@ -4,6 +4,7 @@
 use super::Admission;
 use super::work::{DELIVERY, HISTORY, SCANNED};
 use crate::collections::btree::set_of;
+use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch};
 use crate::{
     Action, ArchiveId, Command, FactKind, ItemRef, OrderAction, QtyCounts, QtyRule, Quantity, ReceiptKind,
@@ -73,7 +74,7 @@ impl Admission<'_> {
         for id in inventory.needed_records(command).chain(marked) {
             let bytes = match id {
                 ArchiveId::Order(_) => {
-                    self.read_record(id, |_, order| order.map_or(0, |it| it.tagged.reports.bytes()))
+                    self.read_record(id, |_, order| order.map_or(0, expanded_report_bytes))
                 }
                 ArchiveId::Transfer(_) => {
                     inventory.find_document(id).map(|slot| inventory.packed_reports(slot).bytes())
@@ -217,4 +218,11 @@ impl Admission<'_> {
         let admitted: u64 = self.pending().filter_map(|it| Some(it.records.get(&id)?.history)).sum();
         (known.unwrap_or(0) + admitted) * change
     }
+}
+
+/// The size of an order's reports. A condensed fulfillment is as much work as one that is stored in full.
+fn expanded_report_bytes(order: &Order) -> usize {
+    let stored = order.tagged.reports.bytes();
+    let lines = order.fulfillments().last().filter(|_| stored > 0).map_or(0, |it| it.lines.len());
+    stored.max(lines * FILED_LINE_BYTES as usize)
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 use crate::inventory::dedup::DedupRecord;
 use crate::inventory::tables::holds::{Hold, HoldLine};
@@ -10,9 +11,10 @@ use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
 use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::transfers::Transfer;
 use crate::types::replies::detail::TransferExtension;
+use crate::version::Rules;
 use crate::{
-    ArchiveId, ArchivedRecord, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason, ReferenceKey,
-    Seq, TaggedTransfer, TransferDetail, codec,
+    ArchiveId, ArchivedRecord, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderId, OrderStatus, Reason,
+    ReferenceKey, Seq, TaggedTransfer, TransferDetail, codec,
 };
 
 /// A hold with the fields that its own encoding omits.
@@ -58,6 +60,22 @@ enum Encoded {
     ExtendedTransfer(Transfer, TransferDetail, TransferExtension),
     TaggedOrder(Order, Option<Box<OrderDetail>>, StoredHold, Option<Box<OrderExtension>>, OrderTags),
     TaggedTransfer(Transfer, Option<Box<TransferDetail>>, Option<TransferExtension>, TaggedTransfer),
+    /// Like `TaggedOrder`, after [`toggle_relative`].
+    RelativeOrder(Order, Option<Box<OrderDetail>>, StoredHold, Option<Box<OrderExtension>>, OrderTags),
+}
+
+/// Replaces the values that repeat one of the order's own, or nearly so, by their difference from it. The differences are the same in
+/// most orders, so they compress to nothing. A second call restores the values.
+fn toggle_relative(order: &Order, hold: &mut Hold, extension: Option<&mut OrderExtension>) {
+    let xor = |one: Uuid, other: Uuid| Uuid::from_u128(one.as_u128() ^ other.as_u128());
+    hold.id = HoldId::from_uuid(xor(order.hold.uuid(), hold.id.uuid()));
+    hold.order = hold.order.map(|id| OrderId::from_uuid(xor(order.id.uuid(), id.uuid())));
+    hold.made_seq = order.made_seq.wrapping_sub(hold.made_seq);
+    hold.last_seq = order.status_seq.wrapping_sub(hold.last_seq);
+    hold.ended_at.0 = order.ended_at.unwrap_or_default().0.wrapping_sub(hold.ended_at.0);
+    if let Some(place) = extension.and_then(|extension| extension.place.as_mut()) {
+        *place = order.made_seq.wrapping_sub(*place);
+    }
 }
 
 impl Body {
@@ -73,15 +91,19 @@ impl Body {
     }
 
     /// Encodes the record for `position` in the archive.
-    pub fn archive(self, position: Seq) -> ArchivedRecord {
+    pub fn archive(self, position: Seq, rules: Rules) -> ArchivedRecord {
         let ((id, hold), mut reference) = (self.ids(), None);
         let encoded = match self {
             Self::Hold(stored) => Encoded::Hold(stored),
-            Self::Order(mut order, stored) => {
+            Self::Order(mut order, mut stored) => {
                 reference = order.reference.as_ref().map(|text| ReferenceKey::new(text, order.made_seq));
                 let detail = order.detail.take();
                 let tagged = std::mem::take(&mut order.tagged);
                 match order.extension.take() {
+                    mut extension if rules.orders_condensed => {
+                        toggle_relative(&order, &mut stored.hold, extension.as_deref_mut());
+                        Encoded::RelativeOrder(order, detail, stored, extension, tagged)
+                    }
                     extension if tagged.if_any().is_some() => {
                         Encoded::TaggedOrder(order, detail, stored, extension, tagged)
                     }
@@ -138,6 +160,10 @@ impl Body {
                 ..transfer
             }),
             Encoded::TaggedOrder(order, detail, stored, extension, tagged) => {
+                ended_order(Order { detail, extension, tagged, ..order }, stored)
+            }
+            Encoded::RelativeOrder(order, detail, mut stored, mut extension, tagged) => {
+                toggle_relative(&order, &mut stored.hold, extension.as_deref_mut());
                 ended_order(Order { detail, extension, tagged, ..order }, stored)
             }
             Encoded::TaggedTransfer(transfer, detail, extension, tagged) => {

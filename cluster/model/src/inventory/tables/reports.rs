@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::codec::tagged::tagged;
 use crate::types::stores::reporter::PackedReports;
 use crate::{
-    Actor, ArchiveId, EventId, HoldId, ItemId, LetterBody, Line, OrderPart, Original, Reason, Reference,
-    Reporter, RowKey, Seq, StoreId, codec,
+    Actor, ArchiveId, EventId, Fulfillment, HoldId, ItemId, LetterBody, Line, OrderPart, Original, Reason,
+    Reference, Reporter, RowKey, Seq, StoreId, codec,
 };
 
 /// What physically happened.
@@ -104,6 +104,14 @@ tagged! {
         3 => pub disagreement: Option<u64>,
         /// The same for goods that left a store which did not have the order.
         4 => pub stray_goods: Option<u64>,
+        /// Set only in a stored file, whose one report then lacks the fields that follow from this and the next three.
+        5 => pub sole_fulfillment: Option<Fulfillment>,
+        /// The creation number that the next new row would have got.
+        6 => pub next_row_number: u64,
+        /// How long after the report's time its movements were committed.
+        7 => pub delay_ms: i64,
+        /// Whether its movements state that time.
+        8 => pub has_dated_movements: bool,
     }
 }
 

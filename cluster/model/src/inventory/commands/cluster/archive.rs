@@ -71,7 +71,7 @@ impl Inventory {
         for _ in 0..EVICTIONS_PER_ENTRY + expired + requests.saturating_mul(EVICTIONS_PER_REQUEST) {
             let Some(next) = self.next_to_evict() else { return };
             if let Some(body) = self.take_out(next) {
-                let record = body.archive(self.archive.bounds().last.next());
+                let record = body.archive(self.archive.bounds().last.next(), self.rules());
                 self.sums.keys = self.sums.keys.wrapping_add(archive_tail::digest(&record));
                 self.archive.push(record);
             }

@@ -175,6 +175,9 @@ impl Inventory {
     /// The reports that a document has stored, on their current rows.
     pub(super) fn stored_file(&self, document: DocumentSlot) -> OpenFile {
         let mut content = self.packed_reports(document).unpack();
+        if let DocumentSlot::Order(ix) = document {
+            self.expand(self.orders.get(ix).id, &mut content);
+        }
         if self.catalog.has_aliases() {
             for report in &mut content.reports {
                 report.goods = self.current_lines(&report.goods);

@@ -37,6 +37,7 @@
 //! Receipts that cannot be paired all stay booked. [`super::receipt_guesses`] raises a notice if they look like one delivery.
 
 pub mod booking;
+mod condensed;
 mod doubts;
 pub mod events;
 pub mod file;

@@ -55,11 +55,18 @@ impl OpenFile {
 impl Inventory {
     /// If the totals of an open document change and nothing else does, an empty record tells the feed.
     pub(super) fn store_file(&mut self, step: &mut Step, file: &OpenFile) {
-        let packed = PackedReports::of(&file.content);
         match file.document {
-            document if packed == *self.packed_reports(document) => {}
-            DocumentSlot::Order(ix) => self.store_order_file(step, ix, file, packed),
-            DocumentSlot::Transfer(ix) => self.store_transfer_file(step, ix, file, packed),
+            DocumentSlot::Order(ix) => {
+                if let Some(packed) = self.pack_if_changed(self.orders.get(ix), &file.content) {
+                    self.store_order_file(step, ix, file, packed);
+                }
+            }
+            DocumentSlot::Transfer(ix) => {
+                let packed = PackedReports::of(&file.content);
+                if packed != self.transfers.get(ix).tagged.reports {
+                    self.store_transfer_file(step, ix, file, packed);
+                }
+            }
         }
     }
 
