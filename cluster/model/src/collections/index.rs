@@ -33,6 +33,15 @@ fn split_hash(hash: u64) -> (usize, u32) {
     ((hash >> 56) as usize % TABLES, hash as u32)
 }
 
+/// Makes space in a full shard. Removals leave tombstones, for which hashbrown would double a shard that is only half full.
+#[cold]
+fn rebuild<S>(table: &mut HashTable<IndexEntry<S>>) {
+    let capacity = table.len() + table.len() / 4 + 1;
+    for entry in std::mem::replace(table, HashTable::with_capacity(capacity)) {
+        table.insert_unique(widen(entry.hash), entry, |entry| widen(entry.hash));
+    }
+}
+
 impl<S: Slot> Index<S> {
     /// The slot of the record that has this hash and satisfies `is`.
     #[inline]
@@ -56,7 +65,11 @@ impl<S: Slot> Index<S> {
         }
         let (table, half) = split_hash(hash);
         let found = IndexEntry { hash: half, place };
-        self.0[table].insert_unique(widen(half), found, |found| widen(found.hash));
+        let table = &mut self.0[table];
+        if table.len() == table.capacity() {
+            rebuild(table);
+        }
+        table.insert_unique(widen(half), found, |found| widen(found.hash));
     }
 
     /// Removes a record's slot, if present.
@@ -128,6 +141,20 @@ mod tests {
         }
         assert_eq!(index.glance(hash(20_000)), None);
         assert!(index.glance(hash(4)).is_some_and(|slot| slot == 4 || slot == 5));
+    }
+
+    #[test]
+    fn a_shard_does_not_grow_while_its_records_are_replaced() {
+        const RECORDS: u32 = 2200;
+        let (mut index, hash) = (Index::default(), |slot: u32| xxh3_64(&slot.to_le_bytes()) >> 8);
+        for slot in 0..200_000 {
+            index.insert(hash(slot), slot);
+            if let Some(oldest) = slot.checked_sub(RECORDS) {
+                index.remove(hash(oldest), oldest);
+            }
+        }
+        assert_eq!(index.0[0].len(), RECORDS as usize);
+        assert!(index.0[0].capacity() < 2 * RECORDS as usize, "{}", index.0[0].capacity());
     }
 
     #[test]
