@@ -84,7 +84,8 @@ async fn run_until_stopped(config: Config) -> Outcome {
     let summary = Arc::new(crate::report::LedgerSummary::new(&config.replica.dir));
     // Leak the summary: each save is flushed, and sled panics if the fsync with which it closes fails.
     std::mem::forget(summary.clone());
-    holdfast_task::spawn(replica.clone().follow_ledger(summary.clone()));
+    let followed = summary.clone();
+    replica.follow_ledger(&config.replica.dir, move |replica| followed.advance(replica));
     let service =
         App::new(replica.clone(), timeout, config.feed, config.address_overrides, tls.clone(), auth)
             .with_sync(config.sync_address)

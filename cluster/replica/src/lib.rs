@@ -33,13 +33,12 @@ pub use open::{automatic_node_id, force_new_cluster};
 pub use replica::Replica;
 pub use start::Parts;
 pub use storage::applied_state::ApplyObserver;
-pub use storage::ledger::index::{LedgerKey, LedgerScan, MAX_MERGED_KEYS, ScanOrder};
+pub use storage::ledger::index::{LedgerKey, LedgerScan, MAX_MERGED_KEYS, SLICE_RECORDS, ScanOrder};
 pub use storage::meters::Meters;
 pub use types::{
     AdminError, ArchiveError, ArchiveStatus, ClockVerdict, LedgerError, Member, MemberStatus, NodeId,
     Options, PeerHealth, ReadError, Role, StartError, Status, SubmitError, Submitted, Timing,
 };
-pub use upkeep::LedgerFollower;
 
 /// Log filter directives that quieten openraft and sled. This crate logs whatever an operator needs to act on.
 pub const LIBRARY_LOG_DIRECTIVES: &str = "openraft=off,sled=warn";

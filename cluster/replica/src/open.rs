@@ -68,10 +68,9 @@ impl Replica<ProductionHost> {
             random: Arc::new(|| uuid::Uuid::new_v4().as_u128()),
             observer: None,
         };
-        let ledger_index_dir = options.dir.join(crate::storage::LEDGER_INDEX_DIR);
         let replica = Self::start_on(options, parts).await?;
         replica.0.files.snapshots.defer_purge();
-        replica.start_upkeep(ledger_index_dir);
+        holdfast_task::spawn(replica.clone().write_back());
         let (service, stop) = (replica.clone(), replica.clone());
         holdfast_task::spawn(async move {
             let answer = move |message| {

@@ -1,6 +1,6 @@
 //! Keeps the node's summary of the ledger for `GET /report`.
 //!
-//! A background task reads each new record into a [`Summary`], and every few minutes adds that to the [`SummaryStore`]. A report reads
+//! The ledger's follower reads each new record into a [`Summary`], and every few minutes adds that to the [`SummaryStore`]. A report reads
 //! its stores' days from there, and adds what is still in memory. A summary that is lost or corrupt is built again from the ledger.
 
 mod store;
@@ -18,7 +18,7 @@ use holdfast_api::Report;
 use holdfast_api::time::rfc3339;
 use holdfast_model::{CatalogItem, ItemId, Movement, OrderId, Record, Seq, StoreId, UtcMillis};
 use holdfast_replica::storage::block_log::is_corrupt;
-use holdfast_replica::{LedgerError, LedgerFollower, Replica};
+use holdfast_replica::{LedgerError, Replica, SLICE_RECORDS};
 use holdfast_report::{Day, Lookup, ReportBuilder, Summary, Zone};
 use parking_lot::Mutex;
 
@@ -33,8 +33,6 @@ const LEAD_DAYS: i64 = 7;
 
 /// How long a request waits for its turn and reads the ledger before it responds with partial figures.
 const READ_BUDGET: Duration = Duration::from_millis(500);
-
-const RECORDS_PER_READ: usize = 4096;
 
 /// The summary is saved after this many records, or this long after the first. A crash costs reading them again, and each save
 /// rewrites one day of every store that has traded.
@@ -170,15 +168,16 @@ impl LedgerSummary {
         saved.inspect_err(|_| *open = None)
     }
 
-    /// Reads some records, and returns whether more are waiting.
-    fn advance(&self, ledger: &impl LedgerSource) -> Result<bool, SummaryError> {
+    /// Adds the next slice of records, and returns them. There are none once it has caught up.
+    pub fn advance(&self, ledger: &impl LedgerSource) -> io::Result<Vec<Record>> {
         if ledger.epoch().is_none() || ledger.seqs().is_empty() {
-            return Ok(false);
+            return Ok(Vec::new());
         }
-        self.with_open(ledger, |open| {
-            open.read_next(ledger)?;
-            Ok(open.position.through < *ledger.seqs().end())
-        })
+        match self.with_open(ledger, |open| open.read_next(ledger)) {
+            // The node reports the gap itself.
+            Err(SummaryError::Ledger(LedgerError::Rebuilding { .. })) => Ok(Vec::new()),
+            result => result.map_err(|error| io::Error::other(error.to_string())),
+        }
     }
 
     /// Any failure drops what is unsaved, which may lack part of a record. A corrupt store is deleted, and `work` runs again.
@@ -212,23 +211,6 @@ impl LedgerSummary {
     }
 }
 
-impl LedgerFollower for LedgerSummary {
-    const SUBJECT: &'static str = "the summaries of the ledger";
-
-    fn backlog(&self, replica: &Replica) -> u64 {
-        let through = self.state.lock().open.as_ref().map_or(0, |open| open.position.through.0);
-        replica.applied_seq().0.saturating_sub(through)
-    }
-
-    fn step(&self, replica: &Replica) -> Result<bool, String> {
-        match self.advance(replica) {
-            // The node reports the gap itself.
-            Err(SummaryError::Ledger(LedgerError::Rebuilding { .. })) => Ok(false),
-            result => result.map_err(|error| error.to_string()),
-        }
-    }
-}
-
 impl State {
     fn take_open(&mut self, dir: &Path, ledger: &impl LedgerSource) -> Result<OpenSummary, SummaryError> {
         if let Some(open) = self.open.take() {
@@ -251,15 +233,14 @@ impl OpenSummary {
         Ok(Self { store, unsaved, saved: (position.through, Instant::now()), position })
     }
 
-    fn read_next(&mut self, ledger: &impl LedgerSource) -> Result<(), SummaryError> {
+    fn read_next(&mut self, ledger: &impl LedgerSource) -> Result<Vec<Record>, SummaryError> {
         let seqs = ledger.seqs();
         if self.position.through.next() < *seqs.start() {
             self.position.trimmed_until = Some(time_of(ledger, *seqs.start()).map_err(SummaryError::Ledger)?);
             self.position.through = Seq(seqs.start().0 - 1);
         }
         // The ledger can have records that are not applied yet.
-        let count =
-            seqs.end().0.saturating_sub(self.position.through.0).min(RECORDS_PER_READ as u64) as usize;
+        let count = seqs.end().0.saturating_sub(self.position.through.0).min(SLICE_RECORDS) as usize;
         let records = ledger.records(self.position.through, count).map_err(SummaryError::Ledger)?;
         if records.len() < count {
             let text = format!("the records after {} are missing", self.position.through);
@@ -276,7 +257,7 @@ impl OpenSummary {
         if self.position.through.0 - saved_through.0 >= SAVE_RECORDS || saved_at.elapsed() >= SAVE_INTERVAL {
             self.save(ledger)?;
         }
-        Ok(())
+        Ok(records)
     }
 
     fn save(&mut self, ledger: &impl LedgerSource) -> Result<(), SummaryError> {

@@ -158,7 +158,7 @@ fn a_restart_after_any_record_gives_the_same_report() {
     for applied in 1..=chain.ledger.len() {
         chain.applied.set(applied);
         let summary = LedgerSummary::new(dir.path());
-        while summary.advance(&chain).unwrap() {}
+        while !summary.advance(&chain).unwrap().is_empty() {}
         // The others are crashes.
         if applied % 3 > 0 {
             summary.save(&chain).unwrap();
@@ -226,7 +226,7 @@ fn the_files_stop_growing_and_days_beyond_a_year_are_deleted() {
     let mut sizes = Vec::new();
     for _ in 0..3 * MAX_AGE_DAYS {
         chain.trade(10);
-        while summary.advance(&chain).unwrap() {}
+        while !summary.advance(&chain).unwrap().is_empty() {}
         summary.save(&chain).unwrap();
         sizes.push(size_bytes());
     }

@@ -160,6 +160,15 @@ impl BlockLog {
         Ok(self.store.from(first).map(|entry| entry.map_err(failed)))
     }
 
+    /// Like [`Self::from`] without decoding the first block, which may therefore end before `seq`.
+    pub(crate) fn blocks_around(
+        &self,
+        seq: Seq,
+    ) -> Result<impl Iterator<Item = Result<(Seq, Bytes), LedgerError>> + use<>, LedgerError> {
+        let first = self.store.upto(seq).map_err(failed)?.map_or(seq, |(first, _)| first);
+        Ok(self.store.from(first).map(|entry| entry.map_err(failed)))
+    }
+
     /// Fails with `Compacted` if `first` is before the oldest retained record.
     pub(crate) fn check_kept(&self, first: Seq) -> Result<(), LedgerError> {
         let start = self.start();

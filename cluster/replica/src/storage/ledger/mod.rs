@@ -109,15 +109,17 @@ impl Ledger {
     pub fn movements(&self, after: Seq, limit: usize) -> Result<Vec<Record>, LedgerError> {
         self.check_kept(after.next())?;
         self.check_gap(after.next(), Seq(after.0.saturating_add(limit as u64)))?;
-        let mut found = Vec::new();
-        for entry in self.from(after.next())? {
-            if found.len() >= limit {
-                break;
-            }
+        let mut found = Vec::with_capacity(limit.min(index::SLICE_RECORDS as usize));
+        let mut blocks = self.blocks_around(after.next())?;
+        while found.len() < limit
+            && let Some(entry) = blocks.next()
+        {
             let (_, bytes) = entry?;
-            found.extend(block(&bytes)?.into_iter().filter(|record| record.seq() > after));
+            let mut records = block(&bytes)?;
+            records.retain(|record| record.seq() > after);
+            records.truncate(limit - found.len());
+            found.append(&mut records);
         }
-        found.truncate(limit);
         // A repair or a trim may have dropped blocks since the checks above, and the iterator skips them.
         let mut expected = after.next();
         for record in &found {

@@ -1,7 +1,8 @@
 //! Finds the ledger records of a store, a reference, an author or a run without reading the others. `Replica::scan_ledger` calls it.
 //!
 //! The ledger is indexed in *spans* of consecutive records, so writes never touch the index. A span is built in memory, and becomes
-//! a file once it is complete. A background task builds the missing ones, newest first, and a reader builds one that it needs sooner.
+//! a file once it is complete. The ledger's follower adds new records and builds missing spans, newest first. A reader builds one
+//! that it needs sooner.
 //! Only applied records are indexed, and they never change. Where a span cannot be built, a scan reads the ledger itself.
 
 mod chunk;
@@ -25,7 +26,8 @@ use self::chunk::{Found, Selection};
 use self::files::{IndexFile, IndexFiles, VOLUME_SPANS};
 use self::key::KeyHash;
 pub use self::key::LedgerKey;
-use self::span::{SPAN_RECORDS, Span};
+pub(crate) use self::span::SPAN_RECORDS;
+use self::span::Span;
 use super::{Ledger, Reader};
 use crate::storage::block_log::damaged;
 use crate::types::LedgerError;
@@ -33,8 +35,8 @@ use crate::types::LedgerError;
 /// With more keys, merging their positions costs about as much as reading every record.
 pub const MAX_MERGED_KEYS: usize = 100;
 
-/// The records that are indexed before other readers get the lock.
-const RECORDS_PER_STEP: u64 = 1024;
+/// The records that are read and indexed at a time, before others get the lock and the CPU. They take under a millisecond.
+pub const SLICE_RECORDS: u64 = 512;
 
 /// The most spans in memory, each of which takes up to about 8 MB. One is the newest, and readers are building the others.
 const MAX_UNFINISHED_SPANS: usize = 6;
@@ -211,8 +213,21 @@ impl LedgerIndex {
             }
             scan.indexed += extend(ledger, span, seqs.end).ok()?;
             drop(spans);
-            // The background task reports a failure. The span stays in memory meanwhile.
+            // The follower reports a failure. The span stays in memory meanwhile.
             let _ = self.save_if_complete(number);
+        }
+    }
+
+    /// Indexes those of these consecutive, applied records that continue their span.
+    pub fn add(&self, records: &[Record]) {
+        for records in records.chunk_by(|_, next| !next.seq().0.is_multiple_of(SPAN_RECORDS)) {
+            let first = records[0].seq().0;
+            if self.files.get().is_none_or(|files| !files.has(IndexFile::Span(first / SPAN_RECORDS))) {
+                let mut spans = self.spans.lock();
+                let span = spans.get(first / SPAN_RECORDS);
+                let known = span.seqs().end.checked_sub(first);
+                span.extend(known.and_then(|known| records.get(known as usize..)).unwrap_or_default());
+            }
         }
     }
 
@@ -247,11 +262,16 @@ impl LedgerIndex {
     }
 
     /// Builds the newest span or volume that is missing for `seqs`, the records that the ledger serves, and deletes the files of
-    /// trimmed ones. Returns whether there was one. Does blocking I/O.
+    /// trimmed ones. Returns whether there was one. Does blocking I/O, and calls `pause` between slices, with no lock held.
     ///
     /// # Errors
     /// Fails if the records cannot be read, or a file cannot be written.
-    pub fn build_next(&self, ledger: &Ledger, seqs: &Range<u64>) -> io::Result<bool> {
+    pub fn build_next(
+        &self,
+        ledger: &Ledger,
+        seqs: &Range<u64>,
+        mut pause: impl FnMut(),
+    ) -> io::Result<bool> {
         let Some(files) = self.files.get() else { return Ok(false) };
         let first_span = seqs.start / SPAN_RECORDS;
         files.trim(first_span);
@@ -273,10 +293,9 @@ impl LedgerIndex {
                 }
                 extend(ledger, span, rest.end).map_err(io::Error::other)?;
                 parking_lot::MutexGuard::unlock_fair(spans);
+                pause();
             }
-            return self
-                .save_if_complete(number)
-                .map(|()| rest.end.is_multiple_of(SPAN_RECORDS) || self.backlog(seqs) > 0);
+            return self.save_if_complete(number).map(|()| true);
         }
         let has_spans = |volume: u64| {
             ((volume * VOLUME_SPANS).max(first_span)..(volume + 1) * VOLUME_SPANS)
@@ -305,10 +324,10 @@ impl Spans {
     }
 }
 
-/// Indexes one step of the records before `end`, and returns their number.
+/// Indexes one slice of the records before `end`, and returns their number.
 fn extend(ledger: &Ledger, span: &mut Span, end: u64) -> Result<usize, LedgerError> {
     let next = span.seqs().end;
-    match read_exactly(ledger, &(next..end.min(next + RECORDS_PER_STEP))) {
+    match read_exactly(ledger, &(next..end.min(next + SLICE_RECORDS))) {
         Ok(records) => {
             span.extend(&records);
             Ok(records.len())

@@ -65,7 +65,7 @@ impl Fixture {
     }
 
     fn build(&self, seqs: &Range<u64>) {
-        while self.index.build_next(&self.ledger, seqs).unwrap() {}
+        while self.index.build_next(&self.ledger, seqs, || {}).unwrap() {}
         assert_eq!(self.index.backlog(seqs), 0);
     }
 
@@ -132,6 +132,7 @@ fn a_scan_equals_a_filter_whatever_is_built_corrupt_or_missing() {
         let file = random.choice(fixture.files());
         match (random.u8(..12), file) {
             (0..3, _) => fixture.build(&(1..END)),
+            (9.., _) => fixture.index.add(&records[seqs.start as usize - 1..]),
             (3, _) => fixture = fixture.restarted("epoch"),
             (4, Some(file)) => std::fs::remove_file(file).unwrap(),
             (fault @ 5..9, Some(file)) => {
@@ -161,6 +162,18 @@ fn after_a_restart_interleaved_stores_are_read_from_the_index_alone() {
             assert_eq!(without_ledger.seqs(number, sealed.clone()).unwrap(), expected);
         }
     }
+}
+
+#[test]
+fn added_records_are_indexed_without_reading_the_ledger() {
+    let (records, fixture) = (movements(|seq| seq % 100), Fixture::new(&[]));
+    // The slices overlap, as they do after a reader has built part of a span.
+    for start in (0..records.len()).step_by(300) {
+        fixture.index.add(&records[start..records.len().min(start + 500)]);
+    }
+    fixture.build(&(1..END));
+    assert_eq!(fixture.files().len() as u64, VOLUME_SPANS + 2);
+    assert_eq!(fixture.seqs(7, 1..END).unwrap(), Vec::from_iter((7..END).step_by(100)));
 }
 
 #[test]
