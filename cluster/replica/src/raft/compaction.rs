@@ -7,8 +7,8 @@ use holdfast_model::{ARCHIVE_VERSION, Inventory};
 use openraft::AsyncRuntime;
 
 use super::RaftNode;
-use crate::host::Host;
 use crate::host::disk::Disk as _;
+use crate::host::{Host, Moment};
 use crate::types::LedgerError;
 
 /// How often an idle task checks for work.
@@ -20,9 +20,20 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 /// A member that is restarted before every regular snapshot still compacts its log once that is this many times the usual growth.
 const MAX_DEFERRED_LOGS: u64 = 4;
 
-/// Runs log compaction. Takes a snapshot when the log written since the last one is larger than both that snapshot and
+/// About how fast a busy member writes and checks a snapshot.
+const SNAPSHOT_BYTES_PER_MS: u64 = 20_000;
+
+/// Whether to begin a snapshot that has been due for `waited`, because the log exceeds `limit_bytes`. All members reach that limit at
+/// the same entry, and would slow the whole quorum at once. Each therefore leaves time for the `earlier_members`, unless the log doubles.
+fn is_snapshot_turn(log_bytes: u64, limit_bytes: u64, earlier_members: usize, waited: Duration) -> bool {
+    let turn = Duration::from_millis(limit_bytes / SNAPSHOT_BYTES_PER_MS * earlier_members as u64);
+    waited >= turn || log_bytes / 2 > limit_bytes
+}
+
+/// Runs log compaction. Takes a snapshot once the log written since the last one is larger than both that snapshot and
 /// `min_log_bytes`, and purges the log up to the older of the two retained snapshots.
 pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64) {
+    let mut due_since = Moment::<H>::now();
     while node.stop.reason().is_none() {
         H::Runtime::sleep(POLL_INTERVAL).await;
         if node.state.is_shutting_down.load(std::sync::atomic::Ordering::Relaxed) {
@@ -33,7 +44,16 @@ pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64
         // A snapshot that failed its check is repeated no sooner than one that passed.
         let failed_bytes = node.files.snapshots.failed_check().map_or(0, |failure| failure.size_bytes);
         let outgrown = newest.map_or(0, |file| file.size_bytes).max(failed_bytes).max(min_log_bytes);
-        if node.state.log_bytes_since_snapshot() > outgrown && node.raft.trigger().snapshot().await.is_err() {
+        let log_bytes = node.state.log_bytes_since_snapshot();
+        let earlier_members =
+            node.state.look(|at| at.membership.peers.range(..node.peers.me().member.id).count());
+        // A mass expiry leaves little CPU time, and changes the pages that a snapshot would share.
+        let allowed_bytes = if node.state.is_sweeping() { outgrown.saturating_mul(2) } else { outgrown };
+        if log_bytes <= allowed_bytes {
+            due_since = Moment::now();
+        } else if is_snapshot_turn(log_bytes, outgrown, earlier_members, due_since.elapsed())
+            && node.raft.trigger().snapshot().await.is_err()
+        {
             return;
         }
         let floor = node.files.snapshots.purge_floor().filter(|_| {
@@ -80,5 +100,23 @@ pub async fn migrate_ledger<H: Host>(node: Arc<RaftNode<H>>) {
                 H::Runtime::sleep(RETRY_INTERVAL).await;
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn members_begin_their_snapshots_in_turn_unless_the_log_doubles() {
+        let begun = |log_mib: u64, seconds| {
+            [0, 1, 2].map(|earlier| {
+                is_snapshot_turn(log_mib << 20, 64 << 20, earlier, Duration::from_secs(seconds))
+            })
+        };
+        assert_eq!(begun(65, 0), [true, false, false]);
+        assert_eq!(begun(70, 4), [true, true, false]);
+        assert_eq!(begun(75, 7), [true; 3]);
+        assert_eq!(begun(129, 0), [true; 3]);
     }
 }

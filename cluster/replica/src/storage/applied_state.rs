@@ -250,6 +250,11 @@ impl State {
         self.look(|at| at.inventory.last_seq())
     }
 
+    /// Whether holds (reservations) that are past their deadline remain after the last applied entry, which could expire only some.
+    pub fn is_sweeping(&self) -> bool {
+        self.look(|at| at.inventory.next_deadline().is_some_and(|deadline| deadline <= at.inventory.now()))
+    }
+
     /// Returns the extent of the archive as of the last applied entry.
     pub fn archive_bounds(&self) -> ArchiveBounds {
         self.look(|at| at.inventory.archive_bounds())
