@@ -104,11 +104,13 @@ impl<K: Eq> Listing<K> {
     }
 }
 
+type PostingSet<K, S> = SortedSet<(K, S)>;
+
 /// A posting list: sort keys with their slots. Most rows and owners have one record, which needs no allocation.
 pub enum Postings<K, S> {
     One(K, S),
     Few(Vec<(K, S)>),
-    Many(Box<SortedSet<(K, S)>>),
+    Many(Box<PostingSet<K, S>>),
 }
 
 impl<K: Copy + Ord, S: Slot> Postings<K, S> {
@@ -139,7 +141,7 @@ impl<K: Copy + Ord, S: Slot> Postings<K, S> {
     }
 
     /// The postings of a short list, or else its set.
-    fn split(&self) -> (impl DoubleEndedIterator<Item = (K, S)>, Option<&SortedSet<(K, S)>>) {
+    fn split(&self) -> (impl DoubleEndedIterator<Item = (K, S)>, Option<&PostingSet<K, S>>) {
         let (one, few, many) = match self {
             Self::One(key, slot) => (Some((*key, *slot)), &[][..], None),
             Self::Few(few) => (None, &few[..], None),

@@ -11,7 +11,7 @@ use crate::inventory::tables::recent::events::{EventKind, TrackedEvent};
 use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch};
 use crate::{ArchiveId, RowKey};
 
-/// Settling an event rehashes its whole order, so one command settles at most this many events times lines of the order. That is all
+/// Settling an event reads its whole order, so one command settles at most this many events times lines of the order. That is all
 /// that can wait for an order of up to 390 lines. The others settle at the order's next change.
 const MAX_SETTLING_WORK: usize = 100_000;
 

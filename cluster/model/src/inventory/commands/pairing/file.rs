@@ -15,7 +15,7 @@ use crate::{ArchiveId, OrderEventKind, Record, Reporter, Seq, StoreId, UtcMillis
 const MAX_REPORTS: usize = 256;
 const MAX_REPORTED_LINES: usize = 20_000;
 
-/// One report can displace all others, and booking each again rehashes its order. This bounds their number times the order's lines.
+/// One report can displace all others, and booking each again reads its whole order. This bounds their number times the order's lines.
 const MAX_REBOOKING_WORK: usize = 100_000;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! The fields that most orders lack. They are boxed, because every order is copied and hashed several times.
+//! The fields that most orders lack. They are boxed, so that the others stay small.
 
 use std::ops::{Deref, DerefMut};
 use std::sync::LazyLock;
