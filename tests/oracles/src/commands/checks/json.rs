@@ -34,7 +34,7 @@ fn read_back<T: Serialize + DeserializeOwned + PartialEq>(body: &T) -> Result<()
         &text,
     )?;
     // Bodies hold times as text, which their readers parse later. No generated text looks like a time or a number.
-    for token in text.split('"') {
+    for token in text.split(['"', ' ']) {
         if token.ends_with('Z') && token.contains(':') {
             let is_valid = token.len() == "2026-11-24T13:05:00.250Z".len() && token >= "0001";
             ensure(is_valid, "json: a time is not RFC 3339", &text)?;
