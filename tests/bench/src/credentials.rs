@@ -1,19 +1,16 @@
-//! The certificates, keys and tokens of one cluster, and the flags that hand them to Holdfast's programs.
+//! The certificates and keys of one cluster, and the flags that hand them to Holdfast's programs.
 
 use std::fs;
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::SystemTime;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use holdfast_kit::{Certificates, SigningKey};
+use holdfast_kit::Certificates;
 use ring::rand::{SystemRandom, generate};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
-use uuid::Uuid;
 
 use crate::failure::{During, Result};
 use crate::room::RunConfig;
@@ -22,10 +19,6 @@ use crate::room::RunConfig;
 const LOAD_KEY_NAME: &str = "storefront";
 /// The name of the API key of agents and tills, and of the file with its secret.
 const STORE_KEY_NAME: &str = "store";
-const ISSUER: &str = "https://id.shop.example/realms/retail";
-const AUDIENCE: &str = "holdfast";
-/// Longer than any run, so that a token needs no renewal.
-const TOKEN_LIFETIME_SECONDS: u64 = 24 * 3600;
 
 /// How a cluster is secured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,8 +28,6 @@ pub enum Security {
     Plaintext,
     /// TLS for clients and mutual TLS between members, as `scripts/cluster` sets it up. Load generators present an API key.
     ApiKey,
-    /// Like `ApiKey`, but load generators present a JWT.
-    Jwt,
 }
 
 impl Security {
@@ -45,7 +36,6 @@ impl Security {
         match self {
             Self::Plaintext => "in plaintext without authentication",
             Self::ApiKey => "with TLS and an API key",
-            Self::Jwt => "with TLS and a JWT",
         }
     }
 }
@@ -57,10 +47,9 @@ pub struct Credentials {
     pub certificates: Certificates,
     admin_key_file: PathBuf,
     load_key_file: PathBuf,
-    jwks_file: Option<PathBuf>,
     /// The admin key, for setup and verification.
     pub admin_key: String,
-    /// The bearer credential of load generators: an API key without the admin role, or a JWT.
+    /// The bearer credential of load generators: an API key without the admin role.
     pub load_bearer: String,
 }
 
@@ -79,16 +68,9 @@ impl Credentials {
         }
         let certificates =
             Certificates::make_in(&dir, &config.bin.join("holdfast"), hosts).during("holdfast cert dev")?;
-        // All clusters of a run share their keys, because a restored cluster has the API keys of its backup.
         let (admin_key_file, load_key_file) = (config.dir.join("admin-key"), config.dir.join("load-key"));
-        let (admin_key, mut load_bearer) = (secret(&admin_key_file)?, secret(&load_key_file)?);
-        let jwks_file = (config.security == Security::Jwt).then(|| dir.join("jwks.json"));
-        if let Some(file) = &jwks_file {
-            let key = SigningKey::generate("retail-signing-key-1");
-            fs::write(file, json!({"keys": [key.jwk()]}).to_string()).during(file.display())?;
-            load_bearer = access_token(&key)?;
-        }
-        Ok(Some(Self { dir, certificates, admin_key_file, load_key_file, jwks_file, admin_key, load_bearer }))
+        let (admin_key, load_bearer) = (secret(&admin_key_file)?, secret(&load_key_file)?);
+        Ok(Some(Self { dir, certificates, admin_key_file, load_key_file, admin_key, load_bearer }))
     }
 
     /// The CA certificate that clients trust.
@@ -100,9 +82,6 @@ impl Credentials {
     pub fn configure_node(&self, node: &mut Command) {
         node.args(self.certificates.node_flags());
         node.arg("--admin-key-file").arg(&self.admin_key_file);
-        if let Some(file) = &self.jwks_file {
-            node.arg("--jwks-file").arg(file).args(["--jwt-issuer", ISSUER, "--jwt-audience", AUDIENCE]);
-        }
     }
 
     /// Adds the flags of `holdfast-order`.
@@ -140,16 +119,6 @@ impl Credentials {
         cli.args(["key", "create", LOAD_KEY_NAME, "--role", "read", "--role", "sell", "--role", "stock"]);
         cli.arg("--secret-file").arg(&self.load_key_file);
     }
-}
-
-/// Signs a service's access token with the claims of RFC 9068. Its length matters, because every request carries it.
-fn access_token(key: &SigningKey) -> Result<String> {
-    let now = SystemTime::UNIX_EPOCH.elapsed().during("the clock")?.as_secs();
-    Ok(key.token(&json!({
-        "iss": ISSUER, "aud": AUDIENCE, "sub": Uuid::now_v7().to_string(), "client_id": "storefront",
-        "iat": now, "nbf": now, "exp": now + TOKEN_LIFETIME_SECONDS, "jti": Uuid::now_v7().to_string(),
-        "scope": "openid profile inventory", "roles": ["read", "sell", "stock"],
-    })))
 }
 
 /// Reads the secret in `file`, which is generated if it does not exist.

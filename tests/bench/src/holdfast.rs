@@ -1,11 +1,10 @@
 //! Starts and controls a Holdfast cluster, and optionally an order service.
 
 mod check;
-mod redeploy;
 mod services;
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
@@ -15,14 +14,13 @@ use holdfast_sdk::Client;
 
 pub use self::services::Service;
 use crate::credentials::Credentials;
-use crate::delays::Delays;
 use crate::endpoint::Endpoint;
 use crate::failure::{During, Result, fail};
 use crate::http::{Http, eventually};
 use crate::load::{LoadResult, Wrk, holdfast_bench, output};
 use crate::room::RunConfig;
 
-/// The default cluster size.
+/// The cluster size.
 const NODES: usize = 3;
 /// The store in which `holdfast bench` creates its rows, and which wrk's script addresses.
 pub const STORE: &str = "BENCH";
@@ -30,9 +28,6 @@ pub const STORE: &str = "BENCH";
 const ITEMS: u64 = 10_000;
 /// The timeout of the `holdfast` CLI, which is long because a busy machine creates many rows slowly.
 const CLI_TIMEOUT_SECONDS: &str = "600";
-/// Raft timeouts for clusters with injected latency, where heartbeats take longer.
-const HIGH_LATENCY_TIMEOUTS: [&str; 6] =
-    ["--heartbeat-ms", "200", "--election-min-ms", "600", "--election-max-ms", "1200"];
 const HTTP_PORT: u16 = 8082;
 const PEER_PORT: u16 = 8087;
 
@@ -41,10 +36,8 @@ pub struct Holdfast {
     config: RunConfig,
     dir: PathBuf,
     first_address: u8,
-    count: usize,
     settings: &'static [&'static str],
     nodes: Vec<Option<Process>>,
-    delays: Option<Delays>,
     order: Option<Process>,
     credentials: Option<Credentials>,
     http: Http,
@@ -56,6 +49,8 @@ pub struct Holdfast {
     pub acknowledged: u64,
     /// Reservations that may also have been applied, because they failed or were in flight when their load stopped.
     pub unanswered: u64,
+    /// The units of acknowledged checkouts.
+    pub sold: u64,
 }
 
 impl Holdfast {
@@ -71,52 +66,25 @@ impl Holdfast {
         rows: u64,
         settings: &'static [&'static str],
     ) -> Result<Self> {
-        let mut cluster = Self::new(config, number, NODES)?;
+        let mut cluster = Self::new(config, number)?;
         cluster.settings = settings;
         cluster.begin(rows).await?;
         Ok(cluster)
     }
 
-    /// Like [`Self::start`], with `count` members whose peer messages and fsyncs [`Self::set_delays`] can delay.
-    pub async fn start_delayed(config: &RunConfig, number: u8, rows: u64, count: usize) -> Result<Self> {
-        let mut cluster = Self::new(config, number, count)?;
-        cluster.settings = &HIGH_LATENCY_TIMEOUTS;
-        let peers: Vec<String> = (0..count).map(|node| cluster.peer_address(node)).collect();
-        cluster.delays = Some(Delays::prepare(&config.dir.join(format!("delays-{number}")), &peers)?);
-        cluster.begin(rows).await?;
-        Ok(cluster)
-    }
-
-    /// Restores a backup up to the sequence number `seq`, and starts a cluster from it.
-    pub async fn restore(config: &RunConfig, number: u8, backup: &Path, seq: u64) -> Result<Self> {
-        let mut cluster = Self::new(config, number, NODES)?;
-        let (backup, dir, seq) = (backup.to_string_lossy(), cluster.dir.to_string_lossy(), seq.to_string());
-        let arguments =
-            ["restore", &backup, "--into", &dir, "--cluster", &cluster.cluster_flag(), "--seq", &seq];
-        let restored = cluster.command(&arguments).output().await.during("holdfast restore")?;
-        if !restored.status.success() {
-            return fail(format!("holdfast restore: {}", String::from_utf8_lossy(&restored.stderr)));
-        }
-        cluster.nodes.resize_with(NODES, || None);
-        cluster.restart().await?;
-        Ok(cluster)
-    }
-
-    fn new(config: &RunConfig, number: u8, count: usize) -> Result<Self> {
+    fn new(config: &RunConfig, number: u8) -> Result<Self> {
         let dir = config.dir.join(format!("holdfast-{number}"));
         let first_address = 10 * number + 1;
         // The address after the members' is that of the services.
-        let hosts: Vec<String> = (first_address..).take(count + 1).map(|last| config.address(last)).collect();
+        let hosts: Vec<String> = (first_address..).take(NODES + 1).map(|last| config.address(last)).collect();
         let credentials =
             Credentials::generate(config, config.dir.join(format!("credentials-{number}")), &hosts)?;
         Ok(Self {
             config: config.clone(),
             dir,
             first_address,
-            count,
             settings: &[],
             nodes: Vec::new(),
-            delays: None,
             order: None,
             http: Http::new(credentials.as_ref())?,
             credentials,
@@ -124,11 +92,12 @@ impl Holdfast {
             leader: 0,
             acknowledged: 0,
             unanswered: 0,
+            sold: 0,
         })
     }
 
     async fn begin(&mut self, rows: u64) -> Result<()> {
-        for node in 0..self.count {
+        for node in 0..NODES {
             let daemon = self.start_node(node)?;
             self.nodes.push(Some(daemon));
         }
@@ -159,9 +128,6 @@ impl Holdfast {
         command.args(self.settings);
         if let Some(credentials) = &self.credentials {
             credentials.configure_node(&mut command);
-        }
-        if let Some(delays) = &self.delays {
-            command.args(["--via", delays.via(node)]).envs(delays.environment());
         }
         self.config.registry.start(command, &dir.join("output.log"), Signal::TERM)
     }
@@ -213,7 +179,7 @@ impl Holdfast {
 
     /// The zero-based indexes of all members.
     pub fn members(&self) -> std::ops::Range<usize> {
-        0..self.count
+        0..NODES
     }
 
     /// `host:port` of every node.
@@ -223,7 +189,7 @@ impl Holdfast {
 
     /// The index of one of the followers.
     pub fn follower(&self) -> usize {
-        (self.leader + 1) % self.count
+        (self.leader + 1) % NODES
     }
 
     /// Waits until all running nodes agree on a leader that is ready, and stores its index in [`Self::leader`].
@@ -296,39 +262,10 @@ impl Holdfast {
     ) -> Result<LoadResult> {
         let (script, seconds) = (self.config.script(), self.seconds);
         let credentials = self.credentials.as_ref();
-        let wrk =
-            Wrk { script: &script, address, credentials, kind, rows, size, file: None, connections, seconds };
+        let wrk = Wrk { script: &script, address, credentials, kind, rows, size, connections, seconds };
         let mut result = wrk.run().await?.checked(kind)?;
         result.ok *= size;
         Ok(result)
-    }
-
-    /// Posts `bodies` to `path` on the leader, in random order.
-    ///
-    /// # Errors
-    /// If the bodies cannot be written to a file, or requests fail.
-    pub async fn wrk_bodies(
-        &self,
-        path: &str,
-        bodies: &[serde_json::Value],
-        connections: u64,
-    ) -> Result<LoadResult> {
-        let file = self.dir.join("requests.txt");
-        let lines: Vec<String> = bodies.iter().map(ToString::to_string).collect();
-        fs::write(&file, format!("{path}\n{}\n", lines.join("\n"))).during(file.display())?;
-        let (script, address, seconds) = (&self.config.script(), &self.address(self.leader), self.seconds);
-        let wrk = Wrk {
-            script,
-            address,
-            credentials: self.credentials.as_ref(),
-            kind: "listed",
-            rows: 0,
-            size: 1,
-            file: Some(&file),
-            connections,
-            seconds,
-        };
-        wrk.run().await?.checked(path)
     }
 
     /// Adds a load's reservations to the totals that the final check expects. `unanswered` is the number of reservations that may have
@@ -382,13 +319,6 @@ impl Holdfast {
         Ok(())
     }
 
-    /// Stops a node gracefully and waits for it to exit.
-    pub async fn stop(&mut self, node: usize) -> Result<()> {
-        let daemon = self.nodes[node].take().during("a node")?;
-        // Dropping a `Process` blocks until the process exits, which would stall the load generators on this runtime.
-        tokio::task::spawn_blocking(move || drop(daemon)).await.during("stop")
-    }
-
     /// Waits until a node is ready.
     ///
     /// # Errors
@@ -432,14 +362,6 @@ impl Holdfast {
         let all =
             self.members().map(|node| eventually("a snapshot", async move || self.snapshot(node).await));
         try_join_all(all).await.map(drop)
-    }
-
-    /// Sets the latency that is added to each peer round trip and to each fsync.
-    ///
-    /// # Errors
-    /// Fails unless the cluster was started by [`Self::start_delayed`].
-    pub fn set_delays(&self, round_trip: Duration, sync: Duration) -> Result<()> {
-        self.delays.as_ref().during("delays")?.set(round_trip, sync)
     }
 
     /// Sends a GET request to a node and returns the JSON response.

@@ -1,10 +1,10 @@
-//! A JSON HTTP client for setup and verification, and for a till, which sends one request at a time.
+//! A JSON HTTP client for setup and verification.
 
 use std::time::Duration;
 
 use holdfast_sdk::api::CLIENT_IDLE_LIMIT;
-use reqwest::header::{AUTHORIZATION, CONTENT_TYPE};
-use reqwest::{Certificate, Method, RequestBuilder, StatusCode};
+use reqwest::header::AUTHORIZATION;
+use reqwest::{Certificate, Method, RequestBuilder};
 use serde_json::Value;
 
 use crate::credentials::Credentials;
@@ -58,18 +58,9 @@ impl Http {
         Self::send(url, self.0.post(url).json(body)).await
     }
 
-    /// Posts store events that are JSON already. The response is not parsed, because its status tells whether all were applied.
-    ///
-    /// # Errors
-    /// Fails on a transport error or a status other than 200.
-    pub async fn post_events(&self, url: &str, body: String) -> Result<()> {
-        let request = self.0.post(url).header(CONTENT_TYPE, "application/json").body(body);
-        let response = request.send().await.during(url)?;
-        let (status, body) = (response.status(), response.bytes().await.during(url)?);
-        if status == StatusCode::OK {
-            return Ok(());
-        }
-        fail(format!("{url}: {status} {:.1000}", String::from_utf8_lossy(&body)))
+    /// Like [`Self::post`], with PUT.
+    pub async fn put(&self, url: &str, body: &Value) -> Result<Value> {
+        Self::send(url, self.0.put(url).json(body)).await
     }
 
     async fn send(url: &str, request: RequestBuilder) -> Result<Value> {

@@ -1,4 +1,4 @@
-//! Runs the external load generators (wrk, pgbench and the `holdfast` CLI) and parses their output.
+//! Runs the external load generators (wrk and the `holdfast` CLI) and parses their output.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -31,8 +31,6 @@ const HANDSHAKES_PER_SECOND: u64 = 1000;
 pub struct LoadResult {
     /// The number of acknowledged requests.
     pub ok: u64,
-    /// etcd transactions that did nothing because the row's revision had changed.
-    pub missed: u64,
     /// Requests that received an error response.
     pub refused: u64,
     /// Connections that could not be opened or were reset.
@@ -92,8 +90,6 @@ pub struct Wrk<'a> {
     pub rows: u64,
     /// Commands per batch.
     pub size: u64,
-    /// An input file for the script: the rows' etcd revisions if `kind` is `swap`, or the request bodies if it is `listed`.
-    pub file: Option<&'a Path>,
     pub connections: u64,
     /// The duration of the run.
     pub seconds: u64,
@@ -112,7 +108,7 @@ impl Wrk<'_> {
         command.arg(format!("-c{}", self.connections)).arg(format!("-d{seconds}"));
         command.arg("-s").arg(self.script).arg(format!("{scheme}://{}", self.address)).arg("--");
         command.args([self.kind.to_owned(), self.rows.to_string(), self.size.to_string()]);
-        command.arg(self.connections.to_string()).args(self.file);
+        command.arg(self.connections.to_string());
         let (output, cpu_micros) = output(command, &[0]).await?;
         Ok(LoadResult { cpu_micros, ..parse_wrk(&output)? })
     }
@@ -123,54 +119,11 @@ fn parse_wrk(output: &str) -> Result<LoadResult> {
     serde_json::from_str(line.during("wrk's output")?).during("wrk's output")
 }
 
-pub async fn pgbench(command: Command) -> Result<LoadResult> {
-    let (output, cpu_micros) = output(command, &[0]).await?;
-    Ok(LoadResult { cpu_micros, ..parse_pgbench(&output)? })
-}
-
-fn parse_pgbench(output: &str) -> Result<LoadResult> {
-    let number = |start: &str| {
-        let rest = output.lines().find_map(|line| line.strip_prefix(start));
-        let word = rest.and_then(|rest| rest.split([' ', '/']).find(|word| !word.is_empty()));
-        word.and_then(|word| word.parse::<f64>().ok())
-    };
-    let ok = number("number of transactions actually processed:").during("pgbench's output")?;
-    let per_second = number("tps =").filter(|rate| *rate > 0.0);
-    let per_second = per_second.during("the rate in pgbench's output (no transaction completed)")?;
-    Ok(LoadResult {
-        ok: ok as u64,
-        refused: number("number of failed transactions:").unwrap_or(0.0) as u64,
-        seconds: ok / per_second,
-        // pgbench reports only the mean. Percentiles would need a log of every transaction.
-        p50_ms: number("latency average =").unwrap_or(0.0),
-        ..LoadResult::default()
-    })
-}
-
 /// Runs `holdfast bench` and parses its JSON output, counting commands. Exit code 1 means that some requests failed, and the output
 /// says how many.
 pub async fn holdfast_bench(command: Command) -> Result<LoadResult> {
     let (output, cpu_micros) = output(command, &[0, 1]).await?;
     Ok(LoadResult { cpu_micros, ..parse_holdfast_bench(&output)? })
-}
-
-/// Runs `holdfast replay` and parses its JSON output, counting requests of one command each. It fails if the replay's stock does not
-/// reconcile.
-pub async fn holdfast_replay(command: Command) -> Result<LoadResult> {
-    let (output, cpu_micros) = output(command, &[0]).await?;
-    Ok(LoadResult { cpu_micros, ..parse_holdfast_replay(&output)? })
-}
-
-fn parse_holdfast_replay(output: &str) -> Result<LoadResult> {
-    let report: Value = serde_json::from_str(output).during("the output of holdfast replay")?;
-    let number = |value: &Value| value.as_f64().during("the output of holdfast replay");
-    Ok(LoadResult {
-        ok: number(&report["requests"])? as u64,
-        seconds: number(&report["seconds"])?,
-        p50_ms: number(&report["latencyMs"]["p50"])?,
-        p99_ms: number(&report["latencyMs"]["p99"])?,
-        ..LoadResult::default()
-    })
 }
 
 fn parse_holdfast_bench(output: &str) -> Result<LoadResult> {
@@ -216,26 +169,12 @@ mod tests {
 
     #[test]
     fn wrk_output_is_parsed() {
-        let line = r#"{"ok":10,"missed":1,"refused":2,"seconds":2.5,"bytes":99,"p50Ms":1.5,"p99Ms":3.0}"#;
+        let line = r#"{"ok":10,"refused":2,"seconds":2.5,"bytes":99,"p50Ms":1.5,"p99Ms":3.0}"#;
         let result = parse_wrk(&format!("Running 3s test\n  10 requests\n\n{line}\n")).unwrap();
-        assert_eq!(
-            (result.ok, result.missed, result.refused, result.bytes, result.p99_ms),
-            (10, 1, 2, 99, 3.0)
-        );
+        assert_eq!((result.ok, result.refused, result.bytes, result.p99_ms), (10, 2, 99, 3.0));
         assert_eq!(result.per_second(), 4.0);
         assert_eq!(result.failed(), 2);
         assert!(parse_wrk("unable to connect\n").is_err());
-    }
-
-    #[test]
-    fn pgbench_output_is_parsed() {
-        let text = "duration: 3 s\nnumber of transactions actually processed: 39000\n\
-                    number of failed transactions: 0 (0.000%)\nlatency average = 1.225 ms\n\
-                    tps = 13000.5 (without initial connection time)\n";
-        let result = parse_pgbench(text).unwrap();
-        assert_eq!((result.ok, result.refused, result.p50_ms), (39_000, 0, 1.225));
-        assert!((result.per_second() - 13_000.5).abs() < 0.01);
-        assert!(parse_pgbench("pgbench: error: connection failed").is_err());
     }
 
     #[test]
@@ -244,14 +183,6 @@ mod tests {
                        "failed": {"unavailable": 3}}"#;
         let result = parse_holdfast_bench(text).unwrap();
         assert_eq!((result.ok, result.refused, result.p50_ms, result.p99_ms), (2000, 3, 1.0, 2.0));
-    }
-
-    #[test]
-    fn holdfast_replay_output_is_parsed() {
-        let text = r#"{"requests": 6406, "seconds": 2.0, "latencyMs": {"p50": 1.5, "p99": 3.0}}"#;
-        let result = parse_holdfast_replay(text).unwrap();
-        assert_eq!((result.ok, result.per_second(), result.p50_ms, result.p99_ms), (6406, 3203.0, 1.5, 3.0));
-        assert!(parse_holdfast_replay(r#"{"seconds": 2.0}"#).is_err());
     }
 
     #[test]

@@ -8,8 +8,6 @@ use std::time::Duration;
 use holdfast_kit::PostgresLauncher;
 use serde::{Deserialize, Serialize};
 
-use crate::room::RunConfig;
-
 /// Background load is sampled this many times, at the interval below, for one second in total.
 const LOAD_SAMPLES: u32 = 50;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -26,8 +24,6 @@ pub struct Machine {
     pub memory_gib: u64,
     /// The kernel's name and version.
     pub kernel: String,
-    /// The file system type of the data directory.
-    pub file_system: String,
     /// The name and version of each measured program.
     pub versions: Vec<(String, String)>,
     /// The mean number of other runnable processes in the second before the run.
@@ -36,14 +32,13 @@ pub struct Machine {
 
 impl Machine {
     /// Inspects the current machine, which takes one second.
-    pub fn detect(config: &RunConfig) -> Self {
+    pub fn detect() -> Self {
         let postgres = PostgresLauncher::find().map(|dir| dir.join("postgres")).unwrap_or_default();
         let postgres = postgres.display().to_string();
         let versions = [
-            ("Holdfast", first_output_line("git", &["describe", "--always", "--dirty"])),
+            ("Holdfast", commit()),
             ("PostgreSQL", first_output_line(&postgres, &["--version"])),
             ("Valkey", valkey_version()),
-            ("etcd", first_output_line("etcd", &["--version"])),
             ("wrk", first_output_line("wrk", &["--version"])),
             ("rustc", first_output_line("rustc", &["--version"])),
         ];
@@ -54,7 +49,6 @@ impl Machine {
             memory_gib: kibibytes(&field("/proc/meminfo", "MemTotal")) >> 20,
             // Drops the distribution's suffix from the version.
             kernel: first_output_line("uname", &["-sr"]).split('-').next().unwrap_or_default().to_owned(),
-            file_system: file_system(&config.dir),
             versions: versions
                 .into_iter()
                 .filter(|(_, version)| !version.is_empty())
@@ -63,6 +57,15 @@ impl Machine {
             busy: busy(),
         }
     }
+}
+
+/// The measured commit: `HOLDFAST_COMMIT`, or else the checkout's. Changed pages do not make it dirty, because a run rewrites them.
+fn commit() -> String {
+    std::env::var("HOLDFAST_COMMIT").unwrap_or_else(|_| {
+        let changed = first_output_line("git", &["diff", "--name-only", "HEAD", "--", ":!docs", ":!*.md"]);
+        first_output_line("git", &["rev-parse", "--short=8", "HEAD"])
+            + if changed.is_empty() { "" } else { "-dirty" }
+    })
 }
 
 /// Samples the number of other runnable processes. The kernel's load average would still reflect the preceding build.

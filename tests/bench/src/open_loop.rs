@@ -1,26 +1,25 @@
 //! An open-loop load generator, which sends reservations on a fixed schedule regardless of earlier responses. Latency counts from each
-//! request's scheduled start, which avoids coordinated omission. It writes raw HTTP/1.1 to keep its own cost low.
+//! request's scheduled start, which avoids coordinated omission.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 
 use futures_util::future::try_join_all;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::JoinSet;
 use tokio::time::sleep_until;
 
-use crate::endpoint::{Connection, Endpoint};
+use crate::endpoint::Endpoint;
 use crate::failure::{During, Result, fail};
-use crate::holdfast::{Holdfast, path_of};
+use crate::holdfast::Holdfast;
+use crate::peers::Session;
+use crate::requester::Requester;
 use crate::stats::quantile_millis;
 
 /// More connections than are ever busy, so that no request waits for a free one.
 const CONNECTIONS: usize = 256;
 /// The failures tolerated per thousand reservations. Failed requests are cheaper than successful ones and would distort the result.
 const FAILED_PERMILLE: u64 = 1;
-/// A bound far above the size of any valid response.
-const MAX_RESPONSE_BYTES: usize = 64 << 10;
 
 /// A load that runs until [`Self::end`] is called.
 pub struct OpenLoop {
@@ -60,7 +59,7 @@ impl OpenLoop {
     pub async fn start(holdfast: &Holdfast, rows: u64, per_second: f64) -> Result<Self> {
         let endpoint = holdfast.leader_endpoint()?;
         // Connect before the schedule starts, so that TLS handshakes do not count as latency.
-        let streams = try_join_all((0..CONNECTIONS).map(|_| endpoint.connect())).await?;
+        let streams = try_join_all((0..CONNECTIONS).map(|_| Requester::connect(&endpoint))).await?;
         let shared = Arc::new(Shared {
             endpoint,
             rows,
@@ -98,7 +97,7 @@ impl OpenLoop {
 }
 
 impl Shared {
-    async fn connection(self: Arc<Self>, stream: Connection, completions: mpsc::Sender<Completion>) {
+    async fn connection(self: Arc<Self>, stream: Requester, completions: mpsc::Sender<Completion>) {
         let mut stream = Some(stream);
         loop {
             let number = self.next.fetch_add(1, Ordering::Relaxed);
@@ -117,39 +116,13 @@ impl Shared {
         }
     }
 
-    async fn reserve(&self, stream: &mut Option<Connection>) -> Result<()> {
+    async fn reserve(&self, stream: &mut Option<Requester>) -> Result<()> {
         let stream = match stream {
             Some(stream) => stream,
-            none => none.insert(self.endpoint.connect().await?),
+            none => none.insert(Requester::connect(&self.endpoint).await?),
         };
-        let (headers, row, body) =
-            (self.endpoint.headers(), path_of(fastrand::u64(0..self.rows)), r#"{"qty":1,"ttlSeconds":3600}"#);
-        let request = format!(
-            "POST {row}/reserve HTTP/1.1\r\n{headers}\
-             content-type: application/json\r\ncontent-length: {}\r\n\r\n{body}",
-            body.len()
-        );
-        stream.write_all(request.as_bytes()).await.during("a request")?;
-        stream.flush().await.during("a request")?;
-        let mut response = Vec::with_capacity(1024);
-        while !is_complete(&response)? {
-            if stream.read_buf(&mut response).await.during("a response")? == 0
-                || response.len() > MAX_RESPONSE_BYTES
-            {
-                return fail("the response is truncated or too long");
-            }
-        }
-        if response.starts_with(b"HTTP/1.1 201 ") { Ok(()) } else { fail("refused") }
+        stream.reserve(fastrand::u64(0..self.rows)).await
     }
-}
-
-/// Whether `response` has its complete head and body.
-fn is_complete(response: &[u8]) -> Result<bool> {
-    let Some(end) = response.windows(4).position(|window| window == b"\r\n\r\n") else { return Ok(false) };
-    let head = String::from_utf8_lossy(&response[..end]).to_lowercase();
-    let length =
-        head.lines().find_map(|line| line.strip_prefix("content-length:")?.trim().parse::<usize>().ok());
-    Ok(response.len() >= end + 4 + length.during("the response's Content-Length")?)
 }
 
 impl Timeline {
@@ -180,13 +153,5 @@ mod tests {
         assert_eq!(timeline.millis(at(0), at(100), 0.5).unwrap(), 50.0);
         assert_eq!(timeline.millis(at(100), at(2000), 0.99).unwrap(), 5000.0);
         assert!(timeline.millis(at(100), at(200), 0.99).is_err());
-    }
-
-    #[test]
-    fn a_response_is_complete_only_with_its_whole_body() {
-        let text = b"HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\n{}";
-        assert!(is_complete(text).unwrap() && !is_complete(&text[..text.len() - 1]).unwrap());
-        assert!(!is_complete(b"HTTP/1.1 201").unwrap());
-        assert!(is_complete(b"HTTP/1.1 201 Created\r\n\r\n").is_err());
     }
 }

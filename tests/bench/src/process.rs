@@ -7,6 +7,7 @@ use std::io::Write;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::{Duration, Instant};
 
 use holdfast_kit::{Process, Signal};
 
@@ -78,6 +79,22 @@ pub fn cpu_micros(pid: u32) -> u64 {
     ticks * TICK_MICROS
 }
 
+/// Waits until the processes have finished what an earlier step left them: following the feed, or taking a snapshot.
+pub async fn until_idle(pids: &[u32]) {
+    const PERIOD: Duration = Duration::from_millis(200);
+    const TIMEOUT: Duration = Duration::from_secs(30);
+    let (began, used) = (Instant::now(), || pids.iter().copied().map(cpu_micros).collect::<Vec<u64>>());
+    while began.elapsed() < TIMEOUT {
+        let before = used();
+        tokio::time::sleep(PERIOD).await;
+        let most = used().into_iter().zip(before).map(|(after, before)| after.saturating_sub(before)).max();
+        if Duration::from_micros(most.unwrap_or_default()) < PERIOD / 4 {
+            return;
+        }
+    }
+    eprintln!("  the servers have not become idle");
+}
+
 /// One thread of a process.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Thread {
@@ -99,44 +116,6 @@ pub fn cpu_micros_by_thread(pid: u32) -> BTreeMap<Thread, u64> {
 /// The CPU time of this process's reaped children, in microseconds.
 pub fn reaped_micros() -> u64 {
     Stat::of(std::process::id()).map_or(0, |stat| stat.reaped_ticks * TICK_MICROS)
-}
-
-/// The CPU time of all cores since boot, by category, in `/proc` ticks.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
-pub struct CoreTime {
-    /// Idle and I/O wait time, plus this process's own time, which is mostly its keep-awake loops.
-    pub unused: u64,
-    /// Time in hardware and software interrupts, which includes packet processing.
-    pub interrupts: u64,
-    /// Steal time, in which the hypervisor ran something else.
-    pub host: u64,
-    /// The total of all of the kernel's categories.
-    pub all: u64,
-}
-
-impl CoreTime {
-    pub fn now() -> Self {
-        let awake = Stat::of(std::process::id()).map_or(0, |stat| stat.own_ticks);
-        Self::parse(&fs::read_to_string("/proc/stat").unwrap_or_default(), awake).unwrap_or_default()
-    }
-
-    fn parse(text: &str, awake: u64) -> Option<Self> {
-        // The columns are user, nice, system, idle, iowait, irq, softirq and steal; see proc(5).
-        let ticks = text.lines().next()?.strip_prefix("cpu ")?.split_whitespace().take(8);
-        let ticks: Vec<u64> = ticks.filter_map(|ticks| ticks.parse().ok()).collect();
-        let &[_, _, _, idle, waiting, interrupts, after, host] = ticks.as_slice() else { return None };
-        Some(Self {
-            unused: idle + waiting + awake,
-            interrupts: interrupts + after,
-            host,
-            all: ticks.iter().sum(),
-        })
-    }
-
-    /// The fraction of all CPU time since `before` that was spent in `category`.
-    pub fn share_since(&self, before: &Self, category: impl Fn(&Self) -> u64) -> f64 {
-        (category(self) - category(before)) as f64 / (self.all - before.all).max(1) as f64
-    }
 }
 
 /// The total time for which any process has stalled on memory, in milliseconds, or 0 if the kernel has no pressure information.
@@ -162,16 +141,6 @@ mod tests {
         let stat = Stat::parse(line).unwrap();
         assert_eq!((stat.parent, stat.own_ticks, stat.reaped_ticks, stat.started), (7, 33, 77, 999));
         assert!(Stat::parse("42 (short) S 7").is_none());
-    }
-
-    #[test]
-    fn cpu_time_of_all_cores_is_parsed_by_category() {
-        let before = CoreTime::parse("cpu  1 2 3 10 5 6 7 8 0 0\ncpu0 1 2 3 4\n", 3).unwrap();
-        assert_eq!(before, CoreTime { unused: 18, interrupts: 13, host: 8, all: 42 });
-        let after = CoreTime { unused: 28, interrupts: 13, host: 13, all: 62 };
-        assert_eq!(after.share_since(&before, |time| time.unused), 0.5);
-        assert_eq!(after.share_since(&before, |time| time.host), 0.25);
-        assert_eq!(CoreTime::parse("cpu0 1 2", 0), None);
     }
 
     #[tokio::test]

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use crate::credentials::Security;
 use crate::failure::{During, Result};
 use crate::load::{OPENSSL_CONF, SCRIPT};
-use crate::parts::{agent, chain};
+use crate::parts::chain;
 use crate::process::ProcessRegistry;
 
 /// The settings that all benchmarks of a run share.
@@ -15,13 +15,11 @@ use crate::process::ProcessRegistry;
 pub struct RunConfig {
     /// The directory for the data, logs and sockets of all servers.
     pub dir: PathBuf,
-    /// The directory on a real disk for the `real-disk` benchmark.
-    pub disk_dir: PathBuf,
     /// The directory with Holdfast's programs.
     pub bin: PathBuf,
     /// The node program that clusters run.
     pub node: PathBuf,
-    /// The node program that `baseline`, `chain` and `fulfillment` compare with.
+    /// The node program that `baseline` compares with.
     pub baseline_node: Option<PathBuf>,
     /// The node program that is compared with that one.
     pub compared_node: PathBuf,
@@ -31,16 +29,12 @@ pub struct RunConfig {
     pub seconds: u64,
     /// How Holdfast's clusters are secured.
     pub security: Security,
-    /// The number of stock rows in the `backup` benchmark, and in the larger cluster of the `growth` benchmark.
+    /// The number of stock rows in the larger cluster of the `growth` benchmark.
     pub growth_rows: u64,
     /// The number of holds that expire at the same moment in the `expiry` benchmark.
     pub due_holds: u64,
-    /// The number of commands in the `trading` benchmark, and of archived records in the `archive` benchmark.
+    /// The number of commands in the `trading` benchmark.
     pub commands: u64,
-    /// The size on disk to which the `ledger` benchmark grows each storage backend, in GB.
-    pub ledger_gb: u64,
-    /// The flags of the `agent` benchmark.
-    pub agent: agent::Options,
     /// The flags of the `chain` benchmark.
     pub chain: chain::Options,
     /// Whether `--quick` was given.

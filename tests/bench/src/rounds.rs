@@ -101,12 +101,12 @@ impl<'a, S> Case<'a, S> {
         Self { name, unit: "/s", work: Box::new(work) }
     }
 
-    /// A case that measures a duration in milliseconds.
-    pub fn millis(
+    /// A case that measures CPU time in microseconds.
+    pub fn micros(
         name: &'static str,
         work: impl for<'s> Fn(&'s mut S) -> LocalBoxFuture<'s, Result<Sample>> + 'a,
     ) -> Self {
-        Self { name, unit: "ms", work: Box::new(work) }
+        Self { name, unit: "µs", work: Box::new(work) }
     }
 }
 

@@ -3,7 +3,7 @@
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use holdfast_sdk::model::StoreId;
 
-use super::{Holdfast, store_of};
+use super::{Holdfast, NODES, store_of};
 use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 
@@ -15,8 +15,8 @@ impl Holdfast {
     /// hold on every node, and that all digests are equal.
     pub async fn check(&self) -> Result<String> {
         let (rows, reserved) = self.check_rows().await?;
-        self.audit(if rows > MANY_ROWS { 1 } else { self.count }).await?;
-        Ok(format!("{reserved}, invariants hold on {} nodes, digests equal", self.count))
+        self.audit(if rows > MANY_ROWS { 1 } else { NODES }).await?;
+        Ok(format!("{reserved}, invariants hold on {NODES} nodes, digests equal"))
     }
 
     /// Like [`Self::check`], for a cluster whose ledger would take minutes to audit.
@@ -29,7 +29,7 @@ impl Holdfast {
     /// Returns the number of rows, and a description of what they have reserved.
     async fn check_rows(&self) -> Result<(usize, String)> {
         let client = self.client()?;
-        let (mut reserved, mut all) = (0, 0);
+        let (mut reserved, mut sold, mut all) = (0, 0, 0);
         for number in 0.. {
             let store = StoreId::new(store_of(number)).during("a store")?;
             let rows = client.rows_of_store(&store).try_collect::<Vec<_>>().await.during("rows")?;
@@ -38,6 +38,7 @@ impl Holdfast {
             }
             all += rows.len();
             reserved += rows.iter().map(|row| row.reserved).sum::<u64>();
+            sold += rows.iter().map(|row| row.sold).sum::<u64>();
             if let Some(row) = rows.iter().find(|row| row.oversold || row.available < 0) {
                 return fail(format!("row {store}/{} is oversold", row.item_id));
             }
@@ -45,6 +46,9 @@ impl Holdfast {
         let (least, most) = (self.acknowledged, self.acknowledged + self.unanswered);
         if !(least..=most).contains(&reserved) {
             return fail(format!("{reserved} units are reserved, expected {least} to {most}"));
+        }
+        if sold != self.sold {
+            return fail(format!("{sold} units are sold, expected {}", self.sold));
         }
         let description = format!(
             "Holdfast: {least} reservations acknowledged, {reserved} there (up to {} unanswered ones may be); nothing oversold",

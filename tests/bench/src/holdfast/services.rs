@@ -10,7 +10,7 @@ use holdfast_sdk::model::StoreId;
 use holdfast_sdk::{ApiKey, Client, Options};
 use serde_json::json;
 
-use super::Holdfast;
+use super::{Holdfast, NODES};
 use crate::credentials::Credentials;
 use crate::failure::{During, Result};
 use crate::http::{Http, eventually, within};
@@ -77,17 +77,27 @@ impl Holdfast {
     }
 
     /// Like [`Self::client_with`], with the time limits of `options`.
-    pub fn client_with_options(&self, key: Option<&str>, mut options: Options) -> Result<Client> {
+    pub fn client_with_options(&self, key: Option<&str>, options: Options) -> Result<Client> {
+        self.client_at(self.endpoints(), key, options)
+    }
+
+    /// Like [`Self::client_with_options`], for other servers of this cluster, such as its order service.
+    pub fn client_at(
+        &self,
+        endpoints: Vec<String>,
+        key: Option<&str>,
+        mut options: Options,
+    ) -> Result<Client> {
         options.ca = self.credentials.as_ref().map(Credentials::ca);
         options.api_key = key.map(ApiKey::new);
-        Client::new(self.endpoints(), options).during("a client of Holdfast")
+        Client::new(endpoints, options).during("a client of Holdfast")
     }
 
     /// Starts the order service and returns its `host:port`.
     pub async fn start_order(&mut self) -> Result<String> {
         let dir = self.dir.join("order");
         fs::create_dir_all(&dir).during(dir.display())?;
-        let address = format!("{}:{ORDER_PORT}", self.host(self.count));
+        let address = format!("{}:{ORDER_PORT}", self.host(NODES));
         let mut command = Command::new(self.config.bin.join("holdfast-order"));
         command.args(["--endpoints", &self.endpoints().join(","), "--http", &address]);
         command.arg("--stop-when-stdin-closes").arg("--log-dir").arg(dir.join("log"));
@@ -102,11 +112,6 @@ impl Holdfast {
 
     pub fn order_pid(&self) -> Option<u32> {
         self.order.as_ref().map(Process::pid)
-    }
-
-    /// Stops the order service.
-    pub fn stop_order(&mut self) {
-        self.order = None;
     }
 
     /// Gives a program that uses an SDK the cluster's endpoints and the load generators' key.
@@ -136,13 +141,6 @@ impl Holdfast {
         self.start_service(self.agent_command(store, endpoints), &self.dir.join("agent"), AGENT_PORT).await
     }
 
-    /// Like [`Self::start_agent`], for an agent that reads the tills in the file `sources`.
-    pub async fn start_agent_with_sources(&self, store: &StoreId, sources: &Path) -> Result<Service> {
-        let mut command = self.agent_command(store, &self.endpoints());
-        command.arg("--sources").arg(sources);
-        self.start_service(command, &self.dir.join("agent"), AGENT_PORT).await
-    }
-
     fn agent_command(&self, store: &StoreId, endpoints: &[String]) -> Command {
         let mut command = Command::new(self.config.bin.join("holdfast-agent"));
         command.args(["--store", store.as_str(), "--endpoints", &endpoints.join(",")]);
@@ -155,7 +153,7 @@ impl Holdfast {
     async fn start_service(&self, mut command: Command, dir: &Path, port: u16) -> Result<Service> {
         fs::create_dir_all(dir).during(dir.display())?;
         let (address, data, log) =
-            (format!("{}:{port}", self.host(self.count)), dir.join("data"), dir.join("output.log"));
+            (format!("{}:{port}", self.host(NODES)), dir.join("data"), dir.join("output.log"));
         command.args(["--http", &address, "--stop-when-stdin-closes"]);
         command.arg("--dir").arg(&data).arg("--log-dir").arg(dir.join("log"));
         let daemon = self.config.registry.start(command, &log, Signal::TERM)?;

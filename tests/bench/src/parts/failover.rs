@@ -2,8 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::peers::ROWS;
-use super::{Figures, Goal, Part, Ratio};
+use super::{Figures, Goal, Part, ROWS, Ratio};
 use crate::clients::Clients;
 use crate::failure::Result;
 use crate::holdfast::Holdfast;

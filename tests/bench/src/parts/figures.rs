@@ -3,7 +3,6 @@
 use serde::Serialize;
 
 use super::Part;
-use super::trading::timeline::Point;
 use crate::rounds::Series;
 use crate::stats::Spread;
 
@@ -41,15 +40,12 @@ pub struct Figures {
     /// What went wrong in a benchmark that keeps its other results. The run fails if there is anything.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub failures: Vec<String>,
-    /// The periodic samples of a long run. If there are any, they are plotted over time in place of the bar chart.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub timeline: Vec<Point>,
 }
 
 impl Figures {
     /// Creates results that have no comparisons yet.
     pub fn new(part: Part, series: Vec<Series>, checks: Vec<String>) -> Self {
-        Self { part, series, ratios: Vec::new(), checks, failures: Vec::new(), timeline: Vec::new() }
+        Self { part, series, ratios: Vec::new(), checks, failures: Vec::new() }
     }
 
     /// Adds the per-round ratio of the series `left` to the series `right`.
@@ -62,21 +58,9 @@ impl Figures {
         }
     }
 
-    /// Compares the leader's CPU time per request in two series.
-    ///
     /// # Panics
-    /// If no series has one of the names.
-    pub fn compare_leader_cpu(&mut self, left: &str, right: &str, goal: Option<Goal>) {
-        let micros = |name| -> Vec<f64> {
-            let samples = self.named(name).samples.iter();
-            samples.map(|sample| sample.beside.get("leaderMicros").copied().unwrap_or_default()).collect()
-        };
-        if let Some(spread) = Spread::of_ratios(&micros(left), &micros(right)) {
-            self.ratios.push(Ratio { name: format!("leader CPU, {left} / {right}"), spread, goal });
-        }
-    }
-
-    fn named(&self, name: &str) -> &Series {
+    /// If no series has this name.
+    pub fn named(&self, name: &str) -> &Series {
         let found = self.series.iter().find(|series| series.name == name);
         found.unwrap_or_else(|| panic!("no series is named {name}"))
     }
@@ -122,18 +106,5 @@ mod tests {
         assert!(figures.ratios[0].goal.unwrap().is_met(spread) && !Goal::AtLeast(12.6).is_met(spread));
         assert_eq!(figures.ratios[1].name, "b, /s");
         assert!(Goal::AtMost(13.0).is_met(spread) && !Goal::AlwaysAtMost(13.0).is_met(spread));
-    }
-
-    #[test]
-    fn cpu_ratios_ignore_the_rates() {
-        let series = |name: &str, micros: [f64; 3]| {
-            let sample = |micros| Sample { value: 1.0, beside: [("leaderMicros".to_owned(), micros)].into() };
-            Series { samples: micros.map(sample).to_vec(), ..Series::new(name, "/s") }
-        };
-        let all = vec![series("bulk", [60.0, 140.0, 90.0]), series("single", [10.0, 20.0, 10.0])];
-        let mut figures = Figures::new(Part::Fulfillment, all, Vec::new());
-        figures.compare_leader_cpu("bulk", "single", None);
-        assert_eq!(figures.ratios[0].name, "leader CPU, bulk / single");
-        assert_eq!(figures.ratios[0].spread, Spread { min: 6.0, median: 7.0, max: 9.0 });
     }
 }

@@ -1,83 +1,105 @@
-//! Servers and cases shared by the benchmarks that compare Holdfast with PostgreSQL and etcd.
+//! Compares Holdfast with PostgreSQL and Valkey. All three run throughout, but only one is under load at a time.
 
-use futures_util::FutureExt;
+use std::time::Duration;
 
-use crate::etcd::Etcd;
-use crate::failure::Result;
+use super::{Figures, Goal, Part, ROWS};
+use crate::failure::{During, Result};
 use crate::holdfast::Holdfast;
-use crate::postgres::Postgres;
+use crate::peers::postgres::Postgres;
+use crate::peers::valkey::Valkey;
+use crate::peers::{CONNECTIONS, Contender, Workload};
+use crate::report::figure;
 use crate::room::RunConfig;
-use crate::rounds::{Case, Sample, with_cpu};
+use crate::rounds::{Series, print_sample, round_order};
 
-/// The number of rows that requests are spread over.
-pub const ROWS: u64 = 10_000;
+pub const HOLDFAST: &str = "Holdfast";
+pub const POSTGRES: &str = "PostgreSQL";
+pub const VALKEY: &str = "Valkey";
+/// Holdfast runs between the two, so that each ratio is of adjacent measurements.
+const SYSTEMS: [&str; 3] = [POSTGRES, HOLDFAST, VALKEY];
+/// PostgreSQL has a process per connection, so on a small machine it can be faster with fewer.
+const POSTGRES_CONNECTIONS: [usize; 3] = [8, 24, CONNECTIONS];
+/// Long enough for each of PostgreSQL's backends to compile its functions.
+const WARM_UP: Duration = Duration::from_millis(500);
 
-/// The three compared systems. All of them run throughout, but only one is under load at a time.
-pub struct Peers {
-    pub holdfast: Holdfast,
-    pub postgres: Postgres,
-    pub etcd: Etcd,
+/// The name of a system's series.
+pub fn series_name(workload: Workload, system: &str) -> String {
+    let workload = match workload {
+        Workload::Reserve => "reservations",
+        Workload::Checkout => "checkouts",
+        Workload::Launch => "launch",
+        Workload::SoldOut => "sold out",
+    };
+    format!("{workload}, {system}")
 }
 
-impl Peers {
-    /// Starts each system with [`ROWS`] rows.
-    pub async fn start(config: &RunConfig) -> Result<Self> {
-        let holdfast = Holdfast::start(config, 0, ROWS).await?;
-        let postgres = Postgres::start(config, ROWS).await?;
-        Ok(Self { holdfast, postgres, etcd: Etcd::start(config, ROWS).await? })
+/// The least speedups over PostgreSQL and over Valkey.
+fn goals(workload: Workload) -> [Option<f64>; 2] {
+    match workload {
+        Workload::Reserve | Workload::SoldOut => [None, None],
+        Workload::Checkout => [Some(6.0), Some(2.0)],
+        Workload::Launch => [Some(20.0), Some(2.0)],
     }
+}
 
-    /// Verifies that each system holds exactly the writes that it acknowledged or had in flight.
-    pub async fn check(&self) -> Result<Vec<String>> {
-        Ok(vec![self.holdfast.check().await?, self.postgres.check()?, self.etcd.check().await?])
+pub async fn measure(part: Part, config: &RunConfig, workloads: &[Workload]) -> Result<Figures> {
+    let mut holdfast = Contender::new(Holdfast::start(config, 0, ROWS).await?);
+    let mut postgres = Contender::new(Postgres::start(config).await?);
+    let mut valkey = Contender::new(Valkey::start(config).await?);
+    let mut figures = Figures::new(part, Vec::new(), Vec::new());
+    for &workload in workloads {
+        // Refusals are several times as frequent as writes.
+        let time = Duration::from_secs(config.seconds) / if workload == Workload::SoldOut { 2 } else { 1 };
+        holdfast.measure(workload, WARM_UP).await.during(HOLDFAST)?;
+        valkey.measure(workload, WARM_UP).await.during(VALKEY)?;
+        figures.checks.push(tune(&mut postgres, workload, time / 2).await.during(POSTGRES)?);
+        let mut all = SYSTEMS.map(|system| Series::new(series_name(workload, system), "/s"));
+        for round in 0..config.rounds {
+            for system in round_order(round, SYSTEMS.len()) {
+                let sample = match SYSTEMS[system] {
+                    POSTGRES => postgres.measure(workload, time).await,
+                    HOLDFAST => holdfast.measure(workload, time).await,
+                    _ => valkey.measure(workload, time).await,
+                };
+                let sample = sample.during(&all[system].name)?;
+                print_sample(round, &all[system], &sample);
+                all[system].samples.push(sample);
+            }
+        }
+        figures.series.extend(all);
+        for (peer, least) in [POSTGRES, VALKEY].into_iter().zip(goals(workload)) {
+            let names = [HOLDFAST, peer].map(|system| series_name(workload, system));
+            figures.compare(&names[0], &names[1], least.map(Goal::AtLeast));
+        }
     }
+    figures.checks.push(holdfast.verify(workloads).await?);
+    figures.checks.push(postgres.verify(workloads).await?);
+    figures.checks.push(valkey.verify(workloads).await?);
+    Ok(figures)
 }
 
-/// Measures single reservations on Holdfast's leader, spread over `rows` rows.
-pub async fn reserve(holdfast: &mut Holdfast, rows: u64, connections: u64) -> Result<Sample> {
-    let leader = holdfast.address(holdfast.leader);
-    let load = holdfast.wrk(&leader, "reserve", rows, connections);
-    let (result, sample) = with_cpu(holdfast.processes(), load).await?;
-    holdfast.count(&result, connections);
-    Ok(sample)
-}
-
-/// Measures single-row reads on a node. `kind` is `linearizable` or `local`.
-pub async fn read(holdfast: &Holdfast, node: usize, kind: &str, connections: u64) -> Result<Sample> {
-    let address = holdfast.address(node);
-    Ok(with_cpu(holdfast.processes(), holdfast.wrk(&address, kind, ROWS, connections)).await?.1)
-}
-
-/// A case of local reads on Holdfast's leader, which bypass Raft and so measure HTTP alone.
-pub fn local_case<'a>(name: &'static str, connections: u64) -> Case<'a, Peers> {
-    Case::rate(name, move |peers: &mut Peers| {
-        read(&peers.holdfast, peers.holdfast.leader, "local", connections).boxed_local()
-    })
-}
-
-/// A case of single reservations on Holdfast.
-pub fn holdfast_case<'a>(name: &'static str, rows: u64, connections: u64) -> Case<'a, Peers> {
-    Case::rate(name, move |peers: &mut Peers| reserve(&mut peers.holdfast, rows, connections).boxed_local())
-}
-
-/// A case that runs one pgbench script on PostgreSQL.
-pub fn postgres_case<'a>(name: &'static str, script: &'static str, clients: u64) -> Case<'a, Peers> {
-    Case::rate(name, move |peers: &mut Peers| {
-        async move {
-            let processes = peers.postgres.processes();
-            Ok(with_cpu(processes, peers.postgres.load(script, clients)).await?.1)
+/// Tries each number of connections, and for a launch each design. Leaves PostgreSQL with the fastest, and describes the trials.
+async fn tune(postgres: &mut Contender<Postgres>, workload: Workload, time: Duration) -> Result<String> {
+    let is_launch = workload == Workload::Launch;
+    let designs = if is_launch { vec![false, true] } else { vec![postgres.system.has_unit_rows] };
+    let (mut trials, mut descriptions) = (Vec::new(), Vec::new());
+    for has_unit_rows in designs {
+        postgres.system.has_unit_rows = has_unit_rows;
+        postgres.connections = CONNECTIONS;
+        postgres.measure(workload, WARM_UP).await?;
+        for connections in POSTGRES_CONNECTIONS {
+            postgres.connections = connections;
+            let rate = postgres.measure(workload, time).await?.value;
+            trials.push((rate, has_unit_rows, connections));
+            let design = match (is_launch, has_unit_rows) {
+                (false, _) => "",
+                (true, false) => " and a counter",
+                (true, true) => " and a row for each unit",
+            };
+            descriptions.push(format!("{}/s with {connections} connections{design}", figure(rate)));
         }
-        .boxed_local()
-    })
-}
-
-/// A case that sends one kind of request to etcd.
-pub fn etcd_case<'a>(name: &'static str, kind: &'static str, connections: u64) -> Case<'a, Peers> {
-    Case::rate(name, move |peers: &mut Peers| {
-        async move {
-            let processes = peers.etcd.processes();
-            Ok(with_cpu(processes, peers.etcd.load(kind, connections)).await?.1)
-        }
-        .boxed_local()
-    })
+    }
+    let fastest = trials.into_iter().max_by(|left, right| left.0.total_cmp(&right.0)).during("a trial")?;
+    (_, postgres.system.has_unit_rows, postgres.connections) = fastest;
+    Ok(format!("{} uses the fastest of {}", series_name(workload, POSTGRES), descriptions.join("; ")))
 }

@@ -1,19 +1,14 @@
-//! Renders the results of the `chain` benchmark, for the terminal, its own page and the sizing page.
+//! Renders the results of the `chain` benchmark, for the terminal, the method page and the sizing page.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use clap::ValueEnum;
 
 use super::summary::{SeriesSummary, Summary};
-use super::table::{cell, figure, median_and_range, table};
-use crate::parts::chain::{
-    BYTES, COSTS, ELECTIONS, FAILED, FIRST_LOAD, ON_NODE, ON_SYNC, Phase, RELEASED_LOAD, STORES, UNREADY,
-};
-use crate::parts::requests::baseline::SINGLE;
+use super::table::{cell, figure, table};
+use crate::parts::chain::{CHECKOUT_P99, ELECTIONS, FAILED, FAILED_CHECKOUTS, Phase, STORES};
 
-const CHECKOUT_P99: &str = "checkout p99 ms";
-const EXTRAPOLATED_STORES: f64 = 5000.0;
-const MIN_RESERVATION_RATIO: f64 = 0.95;
+const EXTRAPOLATED_STORES: [f64; 2] = [1000.0, 5000.0];
 
 /// The results by the number of stores.
 pub struct Days<'a> {
@@ -39,25 +34,9 @@ impl Day<'_> {
         self.get(&phase.name(), name).unwrap_or_default()
     }
 
-    fn outside_kill(&self, name: &str) -> Option<f64> {
-        self.phases()
-            .filter(|&phase| phase != Phase::Kill)
-            .map(|phase| self.of(phase, name))
-            .reduce(|a, b| a + b)
-    }
-
     fn peak_gib(&self, names: &[&str]) -> Option<f64> {
         let all = self.phases().flat_map(|phase| names.iter().map(move |name| self.of(phase, name)));
         Some(all.reduce(f64::max)? / 1024.0)
-    }
-
-    /// The largest ratio of a request's CPU time to that in `small`. Availability is left out, because its result grows.
-    fn worst_growth(&self, small: &Day<'_>) -> Option<f64> {
-        let names =
-            small.0.get(COSTS)?.beside.keys().filter(|name| ![ON_NODE, ON_SYNC].contains(&name.as_str()));
-        names.into_iter().try_fold(0.0, |worst, name| {
-            Some(f64::max(worst, self.get(COSTS, name)? / small.get(COSTS, name)?))
-        })
     }
 }
 
@@ -74,104 +53,58 @@ impl<'a> Days<'a> {
         Self { summary, days }
     }
 
-    /// The generated sections of the benchmark's page.
-    pub fn blocks(&self) -> Vec<(&'static str, String)> {
-        vec![
-            ("chain-phases", self.phases()),
-            ("chain-requests", format!("{}\n{}", self.by_size(COSTS), self.by_size(BYTES))),
-        ]
-    }
-
-    fn header(&self, first: &str, last: Option<&str>) -> Vec<String> {
-        let sizes = self.days.keys().map(|&stores| format!("{} stores", number(stores.into())));
-        std::iter::once(first.to_owned()).chain(sizes).chain(last.map(str::to_owned)).collect()
-    }
-
-    /// The results against their targets, which a run prints but does not publish.
-    pub fn targets(&self) -> String {
-        let row = |name: &str, most: f64, value: &dyn Fn(&Day<'_>) -> Option<f64>| {
-            let show = |value| marked(number(value), value <= most);
-            let cells = self.days.values().map(|day| value(day).map_or_else(|| cell(None), show));
-            let target = if most > 0.0 { format!("≤ {most}") } else { "0".to_owned() };
-            Vec::from_iter(std::iter::once(name.to_owned()).chain(cells).chain([target]))
-        };
-        let checkout = |day: &Day<'_>, phase: Phase| {
-            Some(day.get(&phase.name(), CHECKOUT_P99)? / day.get(&Phase::NoDevices.name(), CHECKOUT_P99)?)
-        };
-        let rows = vec![
-            row("CPU of a request / in the smallest chain, at worst", 2.0, &|day| {
-                day.worst_growth(self.days.values().next()?)
-            }),
-            row("Checkout p99 with devices / without", 3.0, &|day| checkout(day, Phase::Steady)),
-            row("Elections, except one after the kill", 0.0, &|day| {
-                Some(day.outside_kill(ELECTIONS)? + (day.of(Phase::Kill, ELECTIONS) - 1.0).max(0.0))
-            }),
-            row("Failed requests outside the kill", 0.0, &|day| day.outside_kill(FAILED)),
-            row("Seconds unready outside the kill, all servers", 0.0, &|day| day.outside_kill(UNREADY)),
-            row("CPU of availability, sync service / node", 1.5, &|day| {
-                Some(day.get(COSTS, ON_SYNC)? / day.get(COSTS, ON_NODE)?)
-            }),
-            row("Bytes of a first load / in release 0.3", 0.2, &|day| {
-                Some(day.get(BYTES, FIRST_LOAD)? / day.get(BYTES, RELEASED_LOAD)?)
-            }),
-        ];
-        let reservations = self.summary.ratios.get(&SINGLE.join(" / ")).map(|&ratio| {
-            let ratio = marked(median_and_range(ratio), ratio.median >= MIN_RESERVATION_RATIO);
-            format!("Plain reservations run at {ratio} times the baseline's rate; the target is ≥ {MIN_RESERVATION_RATIO}")
-        });
-        let notes = Vec::from_iter(
-            reservations.iter().chain(&self.summary.checks).map(|note| format!("- {note}.\n")),
-        );
-        format!("{}\n{}", table(self.header("", Some("target")), rows), notes.concat())
-    }
-
-    /// The phases of the largest chain.
-    fn phases(&self) -> String {
-        let columns = [
-            "checkout p50 ms",
-            CHECKOUT_P99,
-            "leader cores",
-            "follower cores",
-            "sync cores",
-            "clients cores",
+    /// Every phase at every size, with the best and the worst checkout p99, the phases that were left out, and any failed check.
+    pub fn phases(&self) -> String {
+        let columns = ["checkouts", "checkout p50 ms", CHECKOUT_P99, FAILED_CHECKOUTS, FAILED, ELECTIONS];
+        let header = [
+            "stores",
+            "phase",
+            "s",
+            "checkouts",
+            "p50 ms",
+            "p99 ms",
+            FAILED_CHECKOUTS,
+            "all failed requests",
             ELECTIONS,
-            FAILED,
-            UNREADY,
         ];
-        let rows = self.days.values().next_back().into_iter().flat_map(|day| {
-            day.phases().filter(|&phase| phase != Phase::Requests).map(move |phase| {
+        let (mut rows, mut notes) = (Vec::new(), Vec::new());
+        for (stores, day) in &self.days {
+            let (mut phases, omitted): (Vec<Phase>, Vec<Phase>) = (Phase::value_variants().iter())
+                .filter(|&&phase| phase != Phase::Requests)
+                .partition(|phase| day.0.contains_key(&*phase.name()));
+            for &phase in &phases {
                 let seconds = day.0[&*phase.name()].spread.median.round();
-                Vec::from_iter(
-                    [phase.name(), number(seconds)]
-                        .into_iter()
-                        .chain(columns.map(|name| number(day.of(phase, name)))),
-                )
-            })
-        });
-        table(["phase", "s"].into_iter().chain(columns).map(str::to_owned).collect(), rows.collect())
+                let first = [stores.to_string(), format!("`{}`", phase.name()), number(seconds)];
+                rows.push([&first[..], &columns.map(|name| number(day.of(phase, name)))].concat());
+            }
+            phases
+                .sort_by(|&left, &right| day.of(left, CHECKOUT_P99).total_cmp(&day.of(right, CHECKOUT_P99)));
+            let p99 =
+                |&phase: &Phase| format!("{} ms in `{}`", figure(day.of(phase, CHECKOUT_P99)), phase.name());
+            let Some((best, worst)) = phases.first().map(p99).zip(phases.last().map(p99)) else { continue };
+            let mut note =
+                format!("At {stores} stores, checkout p99 is at best {best}, and **at worst {worst}**");
+            if !omitted.is_empty() {
+                let names = Vec::from_iter(omitted.iter().map(|phase| format!("`{}`", phase.name())));
+                note += &format!(". Not run: {}", names.join(", "));
+            }
+            notes.push(note);
+        }
+        let notes =
+            Vec::from_iter(notes.iter().chain(&self.summary.checks).map(|note| format!("- {note}.\n")));
+        format!("{}\n{}", table(header.map(str::to_owned).into(), rows), notes.concat())
     }
 
-    fn by_size(&self, series: &str) -> String {
-        let names: BTreeSet<&String> =
-            self.days.values().filter_map(|day| day.0.get(series)).flat_map(|it| it.beside.keys()).collect();
-        let row = |name: &String| {
-            std::iter::once(name.clone())
-                .chain(self.days.values().map(|day| cell(day.get(series, name))))
-                .collect()
-        };
-        table(self.header(series, None), names.into_iter().map(row).collect())
-    }
-
-    /// What each process needs. The last column continues the line through the smallest and the largest chain, but never downwards.
+    /// What each process needs. The last columns continue the line through the smallest and the largest chain, but never downwards.
     pub fn sizing(&self) -> String {
         let row = |name: &str, value: &dyn Fn(&Day<'_>) -> Option<f64>| {
-            let extrapolate = || {
+            let extrapolate = |stores: f64| {
                 let mut points =
                     self.days.iter().map(|(&stores, day)| Some((f64::from(stores), value(day)?)));
                 let ((few, low), (many, high)) = (points.next()??, points.next_back()??);
-                Some(high + (high - low).max(0.0) / (many - few) * (EXTRAPOLATED_STORES - many))
+                Some(high + (high - low).max(0.0) / (many - few) * (stores - many))
             };
-            let values = self.days.values().map(value).chain([extrapolate()]);
+            let values = self.days.values().map(value).chain(EXTRAPOLATED_STORES.map(extrapolate));
             Vec::from_iter(std::iter::once(name.to_owned()).chain(values.map(cell)))
         };
         let cores =
@@ -185,18 +118,17 @@ impl<'a> Days<'a> {
             row("Sync service, GiB of memory", &|day| day.peak_gib(&["sync memory MiB"])),
             row("Sync service, GiB of disk", &|day| day.peak_gib(&["sync disk MiB"])),
             cores("Order service, cores", "order"),
+            row("Agent, MiB of memory", &|day| Some(day.peak_gib(&["agent memory MiB"])? * 1024.0)),
         ];
-        table(self.header("", Some(&format!("{}, extrapolated", figure(EXTRAPOLATED_STORES)))), rows)
+        let measured = self.days.keys().map(|&stores| format!("{} stores", number(stores.into())));
+        let extrapolated = EXTRAPOLATED_STORES.map(|stores| format!("{}, extrapolated", figure(stores)));
+        table(std::iter::once(String::new()).chain(measured).chain(extrapolated).collect(), rows)
     }
 }
 
 /// Like [`figure`], without decimals for a whole number.
 fn number(value: f64) -> String {
     if value.fract() == 0.0 && value < 100.0 { value.to_string() } else { figure(value) }
-}
-
-fn marked(value: String, is_met: bool) -> String {
-    if is_met { value } else { format!("**{value}, missed**") }
 }
 
 #[cfg(test)]
@@ -206,22 +138,25 @@ mod tests {
     use crate::rounds::{Sample, Series};
 
     #[test]
-    fn the_kill_excuses_one_election_and_needs_are_extrapolated() {
+    fn the_worst_phase_and_failures_are_shown_and_needs_are_extrapolated() {
         let series = |name: &str, beside: [(&str, f64); 2]| {
             let beside = beside.map(|(name, value)| (name.to_owned(), value)).into();
             Series { samples: vec![Sample { value: 1.0, beside }], ..Series::new(name, "s") }
         };
         let all = vec![
-            series("100 stores: steady", [("leader cores", 0.11), (FAILED, 3.0)]),
-            series("100 stores: kill", [(ELECTIONS, 1.0), (FAILED, 50.0)]),
+            series("100 stores: steady", [("leader cores", 0.11), (CHECKOUT_P99, 30.0)]),
+            series("100 stores: kill", [(CHECKOUT_P99, 900.0), (FAILED, 50.0)]),
             series("1000 stores: steady", [("leader cores", 0.2), (ELECTIONS, 1.0)]),
             series("1000 stores: kill", [(ELECTIONS, 2.0), (FAILED, 500.0)]),
         ];
         let summary = Summary::example(&Figures::new(Part::Chain, all, Vec::new()));
         let days = Days::new(&summary);
-        let text = (days.targets() + &days.sizing()).replace(' ', "");
-        for row in ["afterthekill|0|**2,missed**|", "outsidethekill|**3,missed**|0|", "cores|0.11|0.20|0.60|"]
-        {
+        let text = (days.phases() + &days.sizing()).replace(' ', "");
+        for row in [
+            "|900|0|50|0|",
+            "30.0msin`steady`,and**atworst900msin`kill`**.Notrun:`import`",
+            "cores|0.11|0.20|0.20|0.60|",
+        ] {
             assert!(text.contains(row), "{row} in {text}");
         }
     }

@@ -1,64 +1,42 @@
-//! States in words when, where and how a part was measured.
+//! States in words which commit was measured, where and how.
 
 use std::collections::BTreeMap;
 
 use super::summary::{Summaries, Summary};
-use crate::credentials::Security;
 use crate::machine::Machine;
 use crate::parts::Part;
 
 /// The machine counts as quiet if, on average, fewer other processes than this were runnable.
 const QUIET: f64 = 0.3;
 
-/// States when and where a run took place, with a warning if the machine was busy.
-pub fn time_and_machine(machine: &Machine) -> String {
-    let Machine { at, processor, cores, memory_gib, kernel, busy, .. } = machine;
-    let quiet = if *busy < QUIET {
-        String::new()
-    } else {
-        format!(" **The machine was not quiet**: {busy:.1} other processes were runnable when the run began.")
-    };
-    format!("{at} UTC, on {cores} × {processor}, {memory_gib} GiB, {kernel}.{quiet}")
+fn commit_and_machine(summary: &Summary) -> String {
+    let Machine { processor, cores, memory_gib, kernel, versions, .. } = &summary.machine;
+    let commit = versions.iter().find(|(name, _)| name == "Holdfast").map_or("unknown", |(_, commit)| commit);
+    let security = summary.settings.security.describe();
+    format!("Commit `{commit}` {security}, on {cores} × {processor}, {memory_gib} GiB, {kernel}")
 }
 
-/// States how a part was secured, where its data was, and how long it ran.
-pub fn of_part(part: Part, summary: &Summary) -> String {
-    let (rounds, seconds) = (summary.settings.rounds, summary.settings.seconds);
-    // Some benchmarks take several samples per round, so the sample count is capped at the number of rounds.
-    let rounds = summary.series.values().map(|series| series.samples).max().unwrap_or_default().min(rounds);
-    let rounds = format!("{rounds} round{}", if rounds == 1 { "" } else { "s" });
-    let length = match (summary.run_seconds, part) {
-        (Some(seconds), _) => format!("one run of {seconds:.0} s"),
-        (None, Part::Chain) => "one day at each size".to_owned(),
-        // Their measurements last as long as their work takes.
-        (None, Part::Age | Part::Agent | Part::LargeState | Part::Planning | Part::Restart) => rounds,
-        (None, _) => format!("{rounds} of {seconds} s"),
-    };
-    format!("{}, {length}.", setup(part, summary))
+fn setup(summary: &Summary) -> String {
+    let quiet = if summary.machine.busy < QUIET { "" } else { ", **beside other work**" };
+    format!("{} build, data on {}{quiet}", summary.settings.build.label(), summary.settings.file_system)
 }
 
-/// States the machine and setup of `parts`, with one paragraph for each run that they come from.
-pub fn of_parts(parts: &[Part], summaries: &Summaries) -> String {
+pub fn of_part(summary: &Summary) -> String {
+    format!("{}; {}.", commit_and_machine(summary), setup(summary))
+}
+
+/// States the conditions of `parts` in these builds, with one paragraph for each commit and machine that they come from.
+pub fn of_parts(parts: &[Part], builds: &[Summaries]) -> String {
     let mut runs: BTreeMap<String, BTreeMap<String, Vec<String>>> = BTreeMap::new();
-    for &part in parts {
-        let Some(summary) = summaries.part(part.name()) else { continue };
-        let setups = runs.entry(time_and_machine(&summary.machine)).or_default();
-        setups.entry(setup(part, summary)).or_default().push(format!("`{}`", part.name()));
+    for (part, summaries) in builds.iter().flat_map(|build| parts.iter().map(move |&part| (part, build))) {
+        let Some(summary) = summaries.part(part) else { continue };
+        let setups = runs.entry(commit_and_machine(summary)).or_default();
+        setups.entry(setup(summary)).or_default().push(format!("`{}`", part.name()));
     }
     let paragraphs = runs.iter().map(|(run, setups)| {
-        let mut setups = Vec::from_iter(setups);
-        setups.sort_by_key(|(_, parts)| std::cmp::Reverse(parts.len()));
-        let lines = setups.iter().map(|(setup, parts)| format!("- {setup}: {}.\n", parts.join(", ")));
-        format!("Measured {run}\n{}", lines.collect::<Vec<_>>().concat())
+        let setups =
+            Vec::from_iter(setups.iter().map(|(setup, parts)| format!("{} ({setup})", parts.join(", "))));
+        format!("{run}: {}.", setups.join("; "))
     });
-    paragraphs.collect::<Vec<_>>().join("\n")
-}
-
-fn setup(part: Part, summary: &Summary) -> String {
-    let security = match part {
-        Part::Security => "secured as each row states",
-        Part::Age | Part::LargeState | Part::Restart => Security::Plaintext.describe(),
-        _ => summary.settings.security.describe(),
-    };
-    format!("Holdfast {security}, data on {}", summary.settings.file_system)
+    paragraphs.collect::<Vec<_>>().join("\n\n")
 }

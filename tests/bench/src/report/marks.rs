@@ -1,16 +1,21 @@
 //! Replaces generated sections (*blocks*) in a Markdown page. Each lies between two HTML comments (its *marks*), and the text around
 //! it is preserved.
 
-use super::blocks;
 use crate::failure::{Result, fail};
 
 fn marks(name: &str) -> (String, String) {
     (format!("<!-- bench:{name} -->"), format!("<!-- /bench:{name} -->"))
 }
 
-/// Returns a page that has only a heading and the start and end markers of every generated section.
-pub fn empty_page() -> String {
-    blocks().map(empty_block).collect::<Vec<_>>().join("\n")
+/// Regenerates these sections of a page, and appends those that it lacks.
+pub fn fill(mut page: String, blocks: &[(&str, String)]) -> Result<String> {
+    for (name, text) in blocks {
+        if !has_block(&page, name) {
+            page += &empty_block(name);
+        }
+        page = replace(&page, name, text)?;
+    }
+    Ok(page)
 }
 
 /// Whether the page has the start or end marker of the generated section `name`. An unpaired marker counts, so that [`replace`]
@@ -21,7 +26,7 @@ pub fn has_block(page: &str, name: &str) -> bool {
 }
 
 /// Returns a heading followed by the start and end markers of an empty generated section.
-pub fn empty_block(name: &str) -> String {
+fn empty_block(name: &str) -> String {
     let (begin, end) = marks(name);
     format!("## {name}\n\n{begin}\n{end}\n")
 }
@@ -30,7 +35,7 @@ pub fn empty_block(name: &str) -> String {
 ///
 /// # Errors
 /// Fails unless the section's start and end markers each occur exactly once, in that order.
-pub fn replace(page: &str, name: &str, text: &str) -> Result<String> {
+fn replace(page: &str, name: &str, text: &str) -> Result<String> {
     let (begin, end) = marks(name);
     let parts = page.split_once(&begin).and_then(|(before, rest)| {
         let (_, after) = rest.split_once(&end)?;
@@ -66,25 +71,5 @@ mod tests {
     fn a_lone_mark_counts_as_a_block_and_a_longer_name_does_not() {
         assert!(has_block("<!-- bench:hot -->", "hot") && has_block("<!-- /bench:hot -->", "hot"));
         assert!(!has_block(&empty_block("growth-large"), "growth"));
-    }
-
-    #[test]
-    fn a_new_page_has_marks_for_every_block() {
-        let mut page = empty_page();
-        for name in blocks() {
-            page = replace(&page, name, "x").unwrap();
-        }
-    }
-
-    #[test]
-    fn every_block_in_the_docs_can_be_regenerated() {
-        let page = include_str!("../../../../docs/performance.md");
-        assert!(page.lines().count() <= 166, "the performance page is too long to read");
-        for name in ["agent", "planning"] {
-            replace(include_str!("../../../../docs/performance/agent-and-planner.md"), name, "x").unwrap();
-        }
-        for name in ["sizing", "sizing-year"] {
-            replace(include_str!("../../../../docs/operating/sizing.md"), name, "x").unwrap();
-        }
     }
 }

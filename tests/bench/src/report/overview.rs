@@ -1,113 +1,124 @@
-//! Generates the tables of `performance.md`: a selection from all parts, labelled for a reader who does not know the benchmark.
+//! Generates the tables of the README and of the pages about speed, labelled for a reader who does not know the benchmark.
 
-use super::conditions;
-use super::summary::Summaries;
+use super::summary::{Build, Summaries};
 use super::table::{NOT_MEASURED, cell, figure, median_and_range, table};
-use crate::parts::Part;
+use crate::parts::peers::{HOLDFAST, POSTGRES, VALKEY, series_name};
+use crate::parts::requests::{order, read, refusal};
+use crate::parts::{Part, expiry, trading};
+use crate::peers::Workload;
+use crate::stats::Spread;
 
-/// A row's label, its part, its series, and the series that it is compared with.
-type Row = (&'static str, Part, &'static str, Option<&'static str>);
-
-const HOLDFAST: &str = "Holdfast, 64";
-const POSTGRES: &str = "PostgreSQL, 64";
-const VALKEY: &str = "Valkey, 64";
-
-const THROUGHPUT: &[Row] = &[
-    ("**Single reservations**", Part::Reserve, HOLDFAST, None),
-    ("PostgreSQL", Part::Reserve, POSTGRES, Some(HOLDFAST)),
-    ("PostgreSQL, 16 connections", Part::Reserve, "PostgreSQL, 16", Some(HOLDFAST)),
-    ("Valkey", Part::Reserve, VALKEY, Some(HOLDFAST)),
-    ("**With a 1 ms round trip between servers**", Part::Network, HOLDFAST, None),
-    ("PostgreSQL", Part::Network, POSTGRES, Some(HOLDFAST)),
-    ("Valkey", Part::Network, VALKEY, Some(HOLDFAST)),
-    ("**With all servers on one disk**", Part::RealDisk, HOLDFAST, None),
-    ("PostgreSQL", Part::RealDisk, POSTGRES, Some(HOLDFAST)),
-    ("Valkey", Part::RealDisk, VALKEY, Some(HOLDFAST)),
+/// Each workload's label, and the part that measures it in memory.
+pub const WORKLOADS: [(Workload, &str, Part); 4] = [
+    (Workload::Reserve, "One reservation", Part::Reserve),
+    (Workload::Checkout, "A whole checkout", Part::Checkout),
+    (Workload::Launch, "A launch on one row", Part::Launch),
+    (Workload::SoldOut, "The same, sold out", Part::Launch),
 ];
-
 const SDKS: [&str; 4] = ["Rust", "TypeScript", "async Python", "Java"];
 
+/// A row's label, its part, its series, and the series that it is compared with.
 #[rustfmt::skip]
-const COSTS: &[Row] = &[
-    ("Reservations: order service / leader", Part::Order, "order service", Some("leader")),
-    ("Reservations, two worker threads (no control)", Part::Threads, "reservations", None),
-    ("Trading: last / second quarter", Part::Trading, "rate in the last quarter", Some("rate in the second quarter")),
-    ("Trading memory: end / one quarter", Part::Trading, "memory at the end", Some("memory at one quarter")),
-    ("UUIDv4 holds: full / empty archive", Part::Archive, "UUIDv4 holds, full archive", Some("UUIDv4 holds, empty archive")),
-    ("The same in batches", Part::Archive, "batched holds, full archive", Some("batched holds, empty archive")),
-    ("Till events: full / empty archive", Part::Archive, "text event ids, full archive", Some("text event ids, empty archive")),
-    ("The same in batches", Part::Archive, "batched events, full archive", Some("batched events, empty archive")),
-    ("Order read, p99: archived / in memory", Part::Archive, "p99 read, archived order", Some("p99 read, order in memory")),
-    ("Payment retry, p99: archived / in memory", Part::Archive, "p99 retry, archived order", Some("p99 retry, order in memory")),
-    ("Load time per million rows: 30 / 3 million", Part::Restart, "per million of 30 million rows", Some("per million of 3 million rows")),
-    ("Reservations, p99: during / before mass expiry", Part::Expiry, "p99 while they are swept", Some("p99 before")),
+const COSTS: [(&str, Part, &str, Option<&str>); 7] = [
+    ("Reservations / linearizable reads", Part::Read, read::RESERVATIONS, Some(read::LINEARIZABLE)),
+    ("Reservations: order service / leader", Part::Order, order::SERVICE, Some(order::LEADER)),
+    ("CPU of a sold-out refusal: 800 stores / 10", Part::Refusal, refusal::LARGE, Some(refusal::SMALL)),
+    ("p99 of reservations: during / before mass expiry", Part::Expiry, expiry::SWEPT, Some(expiry::BEFORE)),
+    ("That ratio in the second worst round", Part::Expiry, expiry::SECOND_WORST, None),
+    ("A node's memory: end / middle of trading", Part::Trading, trading::LATE_MEMORY, Some(trading::MIDDLE_MEMORY)),
+    ("An archived order", Part::Trading, "archive, an order", None),
 ];
 
-/// The name and text of each generated section.
-pub fn blocks(summaries: &Summaries) -> [(&'static str, String); 4] {
-    let mut parts = Part::all();
-    parts.retain(|&part| part == Part::Sdks || THROUGHPUT.iter().chain(COSTS).any(|row| row.1 == part));
-    [
-        ("throughput", throughput(summaries)),
-        ("coalescing", coalescing(summaries)),
-        ("costs", costs(summaries)),
-        ("conditions", conditions::of_parts(&parts, summaries)),
-    ]
+fn ratio(summaries: &Summaries, part: Part, left: &str, right: &str) -> Option<Spread> {
+    summaries.part(part)?.ratios.get(&format!("{left} / {right}")).copied()
 }
 
-fn throughput(summaries: &Summaries) -> String {
-    let rows = THROUGHPUT.iter().map(|&(label, part, name, holdfast)| {
-        let latency = |key| summaries.median(part.name(), name, Some(key)).map(figure).unwrap_or_default();
-        let rate = summaries.series(part.name(), name).map(|series| series.spread);
-        vec![
-            label.to_owned(),
-            rate.map_or_else(|| NOT_MEASURED.to_owned(), median_and_range),
-            latency("p50Ms"),
-            latency("p99Ms"),
-            holdfast.map(|holdfast| ratio(summaries, part, holdfast, name)).unwrap_or_default(),
-        ]
+fn speedup(summaries: &Summaries, part: Part, workload: Workload, peer: &str) -> Option<Spread> {
+    ratio(summaries, part, &series_name(workload, HOLDFAST), &series_name(workload, peer))
+}
+
+fn spread_cell(spread: Option<Spread>) -> String {
+    spread.map_or_else(|| NOT_MEASURED.to_owned(), median_and_range)
+}
+
+/// The README's table: median speedups on disk, with the profile-guided build's in parentheses.
+pub fn headline([plain, guided]: &[Summaries; 2]) -> String {
+    let rows = WORKLOADS.map(|(workload, label, _)| {
+        let cells = [POSTGRES, VALKEY].map(|peer| {
+            let of = |build| {
+                let speedup = speedup(build, Part::RealDisk, workload, peer);
+                speedup.map_or_else(|| NOT_MEASURED.to_owned(), |spread| format!("{:.1}×", spread.median))
+            };
+            format!("{} ({})", of(plain), of(guided))
+        });
+        [&[label.to_owned()][..], &cells].concat()
     });
-    table(
-        ["", "per second", "p50 ms", "p99 ms", "Holdfast's speedup"].map(str::to_owned).into(),
-        rows.collect(),
-    )
+    table(["Holdfast's speed against", POSTGRES, VALKEY].map(str::to_owned).into(), rows.into())
 }
 
-fn coalescing(summaries: &Summaries) -> String {
-    let median = |name: &str, beside| cell(summaries.median(Part::Sdks.name(), name, beside));
+/// Every speedup with its range, on disk and in memory, for both builds.
+pub fn speedups(builds: &[Summaries; 2]) -> String {
+    let mut rows = Vec::new();
+    for (workload, label, in_memory) in WORKLOADS {
+        for peer in [POSTGRES, VALKEY] {
+            let cells = [Part::RealDisk, in_memory]
+                .map(|part| builds.each_ref().map(|build| spread_cell(speedup(build, part, workload, peer))));
+            rows.push([&[format!("{label}, {peer}")], cells.as_flattened()].concat());
+        }
+    }
+    let columns =
+        ["disk", "tmpfs"].map(|place| Build::ALL.map(|build| format!("{place}, {}", build.label())));
+    table([&[String::new()], columns.as_flattened()].concat(), rows)
+}
+
+/// The latencies of each system on disk.
+pub fn latencies(summaries: &Summaries) -> String {
+    let rows = WORKLOADS.map(|(workload, label, _)| {
+        let cells = [HOLDFAST, POSTGRES, VALKEY].map(|system| {
+            let of = |key| cell(summaries.median(Part::RealDisk, &series_name(workload, system), Some(key)));
+            format!("{} / {}", of("p50Ms"), of("p99Ms"))
+        });
+        [&[label.to_owned()][..], &cells].concat()
+    });
+    table(["p50 / p99, ms", HOLDFAST, POSTGRES, VALKEY].map(str::to_owned).into(), rows.into())
+}
+
+/// What PostgreSQL's trials on disk showed.
+pub fn trials(summaries: &Summaries) -> String {
+    let Some(summary) = summaries.part(Part::RealDisk) else { return NOT_MEASURED.to_owned() };
+    let launch = series_name(Workload::Launch, POSTGRES);
+    let trials = summary.checks.iter().find_map(|check| check.strip_prefix(&launch));
+    format!("For the launch on disk, PostgreSQL{}.", trials.unwrap_or(NOT_MEASURED))
+}
+
+pub fn sdks(summaries: &Summaries) -> String {
+    let median = |name: &str, beside| cell(summaries.median(Part::Sdks, name, beside));
     let rows = SDKS.map(|sdk| {
         let coalesced = format!("{sdk}, coalesced");
         vec![
             sdk.to_owned(),
             median(sdk, None),
             median(sdk, Some("p99Ms")),
-            median(sdk, Some("leaderMicros")),
             median(&coalesced, None),
-            ratio(summaries, Part::Sdks, &coalesced, sdk),
+            spread_cell(ratio(summaries, Part::Sdks, &coalesced, sdk)),
         ]
     });
-    let header = ["SDK", "calls/s", "p99 ms", "leader CPU µs/call", "coalesced calls/s", "speedup"];
-    table(header.map(str::to_owned).into(), rows.into())
+    table(["SDK", "calls/s", "p99 ms", "coalesced calls/s", "speedup"].map(str::to_owned).into(), rows.into())
 }
 
-fn costs(summaries: &Summaries) -> String {
-    let rows = COSTS.iter().map(|&(label, part, name, control)| {
-        let quantity = |name| match summaries.series(part.name(), name) {
+pub fn costs(summaries: &Summaries) -> String {
+    let rows = COSTS.map(|(label, part, name, control)| {
+        let quantity = |name| match summaries.series(part, name) {
             Some(series) => format!("{} {}", figure(series.spread.median), series.unit).replace(" /", "/"),
             None => NOT_MEASURED.to_owned(),
         };
         vec![
             label.to_owned(),
+            format!("`{}`", part.name()),
             quantity(name),
             control.map(quantity).unwrap_or_default(),
-            control.map(|control| ratio(summaries, part, name, control)).unwrap_or_default(),
+            control.map(|control| spread_cell(ratio(summaries, part, name, control))).unwrap_or_default(),
         ]
     });
-    table(["case / control", "case", "control", "ratio"].map(str::to_owned).into(), rows.collect())
-}
-
-fn ratio(summaries: &Summaries, part: Part, left: &str, right: &str) -> String {
-    let spread =
-        summaries.part(part.name()).and_then(|summary| summary.ratios.get(&format!("{left} / {right}")));
-    spread.copied().map_or_else(|| NOT_MEASURED.to_owned(), median_and_range)
+    table(["case / control", "part", "case", "control", "ratio"].map(str::to_owned).into(), rows.into())
 }

@@ -4,7 +4,7 @@
 use super::summary::Summaries;
 use super::table::{cell, table};
 use crate::parts::Part;
-use crate::parts::requests::threads;
+use crate::parts::requests::{batch, read, threads};
 
 /// The cores of the assumed machine.
 const CORES: f64 = 16.0;
@@ -31,6 +31,8 @@ const YEAR_DAYS: f64 = 365.0;
 /// The extra memory of a stock row that has had a store event: the times of its latest count and event. The `growth` benchmark
 /// sends no store events, so its result excludes this.
 const ROW_TIMELINE_BYTES: f64 = 20.0;
+/// The size of the ledger's index, relative to the ledger's.
+const LEDGER_INDEX_SHARE: f64 = 1.0;
 
 /// The results that the estimates are derived from.
 pub struct Measured<'a>(pub &'a Summaries);
@@ -43,37 +45,37 @@ struct Constant {
 
 impl Measured<'_> {
     /// The median of a series, or of its secondary measurement named by `beside`.
-    fn median(&self, part: &str, series: &str, beside: Option<&str>) -> Constant {
+    fn median(&self, part: Part, series: &str, beside: Option<&str>) -> Constant {
+        let name = part.name();
         let from = match beside {
-            None => format!("{part}: {series}"),
-            Some(name) => format!("{part}: {series}, {name}"),
+            None => format!("{name}: {series}"),
+            Some(beside) => format!("{name}: {series}, {beside}"),
         };
         Constant { value: self.0.median(part, series, beside), from }
     }
 
     /// The number of rows of the larger cluster in the `growth` result.
     fn growth_rows(&self) -> Option<f64> {
-        Some(self.0.part("growth")?.settings.growth_rows as f64)
+        Some(self.0.part(Part::Growth)?.settings.growth_rows as f64)
     }
 
     /// Renders the section with the measured constants and the capacity estimates derived from them.
     pub fn block(&self) -> String {
-        let single = self.median("reserve", "Holdfast, 64", Some("leaderMicros"));
-        let follower = self.median("reserve", "Holdfast, 64", Some("followerMicros"));
-        let http = self.median("reserve", "Holdfast local read, 64", Some("leaderMicros"));
-        let serial = self.median("threads", threads::RAFT, None);
-        let threaded = self.median("threads", threads::ALL, None);
-        let batch = self.median("batch", "8,000 by 4 clients, bincode", Some("leaderMicros"));
-        let read = self.median("read", "Holdfast leader", Some("leaderMicros"));
-        let entry = self.median("budget", "reservations in an entry", None);
-        let log = self.median("budget", "log, each node", None);
-        let ledger = self.median("budget", "ledger, each node", None);
-        let peers = self.median("budget", "leader to both followers", None);
-        let response = self.median("budget", "answer to the client", None);
-        let disk = self.median("disk", "all files, for a reservation", None);
-        let row = self.median("growth", "memory for a row", None);
-        let hold = self.median("expiry", "memory for an open hold", None);
-        let restart = self.median("growth", "restart of a member with many rows", None);
+        let single = self.median(Part::Read, read::RESERVATIONS, Some("leaderMicros"));
+        let follower = self.median(Part::Read, read::RESERVATIONS, Some("followerMicros"));
+        let http = self.median(Part::Read, read::LOCAL, Some("leaderMicros"));
+        let serial = self.median(Part::Threads, threads::RAFT, None);
+        let threaded = self.median(Part::Threads, threads::ALL, None);
+        let batch = self.median(Part::Batch, batch::BINCODE, Some("leaderMicros"));
+        let read = self.median(Part::Read, read::LINEARIZABLE, Some("leaderMicros"));
+        let entry = self.median(Part::Budget, "reservations in an entry", None);
+        let log = self.median(Part::Budget, "log, each node", None);
+        let ledger = self.median(Part::Budget, "ledger, each node", None);
+        let peers = self.median(Part::Budget, "leader to both followers", None);
+        let response = self.median(Part::Budget, "answer to the client", None);
+        let row = self.median(Part::Growth, "memory for a row", None);
+        let hold = self.median(Part::Expiry, "memory for an open hold", None);
+        let restart = self.median(Part::Growth, "restart of a member with many rows", None);
         let constants = [
             ("leader, a single reservation", "µs", &single),
             ("follower, a single reservation", "µs", &follower),
@@ -85,7 +87,6 @@ impl Measured<'_> {
             ("reservations in an entry", "", &entry),
             ("log, a reservation", "bytes", &log),
             ("ledger, a reservation", "bytes", &ledger),
-            ("all files, a reservation", "bytes", &disk),
             ("to both followers, a reservation", "bytes", &peers),
             ("response, a reservation", "bytes", &response),
             ("memory, a row", "bytes", &row),
@@ -165,9 +166,9 @@ impl Measured<'_> {
 
     /// Renders the section with each node's memory and disk use after a year, for retail chains of several sizes.
     pub fn year_block(&self) -> String {
-        let of_trading = |series: &str| self.median(Part::Trading.name(), series, None);
+        let of_trading = |series: &str| self.median(Part::Trading, series, None);
         let base = of_trading("peak memory of any node");
-        let row = self.median("growth", "memory for a row", None);
+        let row = self.median(Part::Growth, "memory for a row", None);
         let mut constants = vec![
             line("base memory", "MiB", base.value, &base.from),
             line("memory, a row", "bytes", row.value, &row.from),
@@ -181,17 +182,13 @@ impl Measured<'_> {
             });
             Some(YEAR_DAYS * (STORE_EVENTS_PER_DAY * event? + STORE_ORDERS_PER_DAY * order?))
         });
-        let [of_index, of_ledger] = ["ledger's index, day 90", "ledger, day 90"]
-            .map(|name| self.median(Part::Age.name(), name, None));
-        let index_share = of_index.value.zip(of_ledger.value).map(|(index, ledger)| index / ledger);
-        constants.push(line("ledger's index / ledger", "", index_share, &of_index.from));
         let chain = |stores: f64| {
             let rows = stores * STORE_ROWS;
             let commands = stores * (STORE_EVENTS_PER_DAY + 3.0 * STORE_ORDERS_PER_DAY) / DAY_SECONDS;
             let memory =
                 base.value.zip(row.value).map(|(base, row)| base * MIB + rows * (row + ROW_TIMELINE_BYTES));
             let [ledger, archive, index] = per_store.map(|bytes| Some(stores * bytes? / 1e9));
-            let index = index.zip(ledger).zip(index_share).map(|((own, ledger), share)| own + ledger * share);
+            let index = index.zip(ledger).map(|(own, ledger)| own + ledger * LEDGER_INDEX_SHARE);
             let disk = [ledger, archive, index].into_iter().sum::<Option<f64>>();
             let values =
                 [Some(rows), Some(commands), memory.map(|bytes| bytes / GIB), ledger, archive, index, disk];
@@ -228,10 +225,12 @@ mod tests {
     #[test]
     fn estimates_are_derived_from_measured_medians() {
         let sample = |micros| Sample { value: 1.0, beside: [("leaderMicros".to_owned(), micros)].into() };
-        let reserve =
-            Series { samples: [19.0, 20.0, 90.0].map(sample).into(), ..Series::new("Holdfast, 64", "/s") };
+        let reserve = Series {
+            samples: [19.0, 20.0, 90.0].map(sample).into(),
+            ..Series::new(read::RESERVATIONS, "/s")
+        };
         let threads = vec![single_value(threads::RAFT, "µs", 10.0), single_value(threads::ALL, "µs", 40.0)];
-        let summaries = Summaries::example([(Part::Reserve, vec![reserve]), (Part::Threads, threads)]);
+        let summaries = Summaries::example([(Part::Read, vec![reserve]), (Part::Threads, threads)]);
         let block = Measured(&summaries).block();
         let line = |start: &str| block.lines().find(|line| line.starts_with(start)).unwrap().to_owned();
         assert!(line("| leader, a single reservation ").contains(" 20.0 |"), "{block}");
@@ -246,15 +245,13 @@ mod tests {
             [("a till event", 50.0), ("an order", 1000.0)]
                 .map(|(kind, bytes)| single_value(&format!("{files}, {kind}"), "bytes", bytes))
         });
-        let age = [("ledger, day 90", 200.0), ("ledger's index, day 90", 400.0)]
-            .map(|(name, size)| single_value(name, "MiB", size));
-        let summaries = Summaries::example([(Part::Trading, all.concat()), (Part::Age, age.into())]);
+        let summaries = Summaries::example([(Part::Trading, all.concat())]);
         let block = Measured(&summaries).year_block();
         let chain = block.lines().find(|line| line.starts_with("| 5000 ")).unwrap();
         let cells: Vec<&str> = chain.split('|').map(str::trim).collect();
         assert_eq!(
             cells[2..9],
-            ["50,000,000", "596", "not measured yet", "1,095", "1,095", "3,285", "5,475"]
+            ["50,000,000", "596", "not measured yet", "1,095", "1,095", "2,190", "4,380"]
         );
     }
 }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
+use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 
 use crate::credentials::Security;
@@ -14,10 +15,37 @@ use crate::parts::{Figures, Part};
 use crate::rounds::Series;
 use crate::stats::Spread;
 
+/// How the measured programs were compiled.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Build {
+    /// By `cargo build --release`
+    Plain,
+    /// By `scripts/release`
+    Guided,
+}
+
+impl Build {
+    pub const ALL: [Self; 2] = [Self::Plain, Self::Guided];
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Plain => "plain",
+            Self::Guided => "profile-guided",
+        }
+    }
+
+    /// The name of the file with a part's results.
+    pub fn file_of(self, part: Part) -> String {
+        format!("{}{}.json", part.name(), if self == Self::Guided { "-guided" } else { "" })
+    }
+}
+
 /// The settings that a part ran with.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Settings {
+    pub build: Build,
     pub rounds: usize,
     pub seconds: u64,
     pub growth_rows: u64,
@@ -36,9 +64,6 @@ pub struct Settings {
 pub struct Summary {
     pub machine: Machine,
     pub settings: Settings,
-    /// The duration of a part that has one long run instead of rounds.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub run_seconds: Option<f64>,
     pub series: BTreeMap<String, SeriesSummary>,
     /// Ratios are taken within each round, so they cannot be derived from `series`.
     pub ratios: BTreeMap<String, Spread>,
@@ -69,7 +94,6 @@ impl Summary {
         Self {
             machine,
             settings,
-            run_seconds: figures.timeline.last().map(|end| end.seconds),
             series: series.collect(),
             ratios: ratios.map(|ratio| (ratio.name.clone(), ratio.spread)).collect(),
             checks: figures.checks.iter().cloned().chain(failures).collect(),
@@ -92,34 +116,37 @@ impl SeriesSummary {
     }
 }
 
-/// The saved summaries by the name of their part, including those of earlier runs.
-pub struct Summaries(BTreeMap<&'static str, Summary>);
+/// The saved summaries of one build, including those of earlier runs.
+pub struct Summaries(Vec<(Part, Summary)>);
 
 impl Summaries {
     /// Reads the summaries in `directory`. An unreadable file is reported and skipped, so that a leftover cannot fail a finished run.
-    pub fn read(directory: &Path) -> Self {
-        let read = |part: &'static str| {
-            let file = Some(directory.join(format!("{part}.json"))).filter(|file| file.exists())?;
+    pub fn read(directory: &Path, build: Build) -> Self {
+        let read = |&part: &Part| {
+            let file = Some(directory.join(build.file_of(part))).filter(|file| file.exists())?;
             let text = fs::read_to_string(&file).during(file.display());
             let summary = text.and_then(|text| serde_json::from_str(&text).during(file.display()));
-            Some((
-                part,
-                summary.inspect_err(|error| eprintln!("ignored {error}; measure `{part}` again")).ok()?,
-            ))
+            Some((part, summary.inspect_err(|error| eprintln!("ignored {error}; measure it again")).ok()?))
         };
-        Self(Part::all().into_iter().map(Part::name).filter_map(read).collect())
+        Self(Part::value_variants().iter().filter_map(read).collect())
     }
 
-    pub fn part(&self, part: &str) -> Option<&Summary> {
-        self.0.get(part)
+    /// These summaries, and those of `others` for the parts that are missing.
+    pub fn or(mut self, others: Self) -> Self {
+        self.0.extend(others.0);
+        self
     }
 
-    pub fn series(&self, part: &str, name: &str) -> Option<&SeriesSummary> {
+    pub fn part(&self, part: Part) -> Option<&Summary> {
+        self.0.iter().find(|(other, _)| *other == part).map(|(_, summary)| summary)
+    }
+
+    pub fn series(&self, part: Part, name: &str) -> Option<&SeriesSummary> {
         self.part(part)?.series.get(name)
     }
 
     /// The median of a series, or of its secondary measurement named by `beside`.
-    pub fn median(&self, part: &str, name: &str, beside: Option<&str>) -> Option<f64> {
+    pub fn median(&self, part: Part, name: &str, beside: Option<&str>) -> Option<f64> {
         let series = self.series(part, name)?;
         beside.map_or(Some(series.spread.median), |name| series.beside.get(name).copied())
     }
@@ -130,7 +157,7 @@ impl Summary {
     /// Summarises `figures` with the machine and settings of a published run.
     pub fn example(figures: &Figures) -> Self {
         let published: Self =
-            serde_json::from_str(include_str!("../../../../docs/performance/reserve.json")).unwrap();
+            serde_json::from_str(include_str!("../../../../docs/performance/budget-guided.json")).unwrap();
         Self::new(published.machine, published.settings, figures)
     }
 }
@@ -139,6 +166,6 @@ impl Summary {
 impl Summaries {
     pub fn example(parts: impl IntoIterator<Item = (Part, Vec<Series>)>) -> Self {
         let figures = parts.into_iter().map(|(part, series)| Figures::new(part, series, Vec::new()));
-        Self(figures.map(|figures| (figures.part.name(), Summary::example(&figures))).collect())
+        Self(figures.map(|figures| (figures.part, Summary::example(&figures))).collect())
     }
 }

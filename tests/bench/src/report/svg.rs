@@ -1,126 +1,98 @@
-//! Draws a benchmark's bar chart, with a bar for each series' median and a whisker from its minimum to its maximum.
+//! Draws the chart of the three systems on disk. Each build has a column with its own run's figures, and each workload a group of bars.
 
-use std::fmt::Write;
-
+use super::overview::WORKLOADS;
+use super::summary::{Build, Summaries};
 use super::table::figure;
-use crate::parts::Figures;
-use crate::rounds::Series;
+use crate::parts::Part;
+use crate::parts::peers::{HOLDFAST, POSTGRES, VALKEY, series_name};
 use crate::stats::Spread;
 
 /// The colours for one page background.
 pub struct Theme {
     /// `light` or `dark`.
     pub name: &'static str,
-    pub(super) text: &'static str,
+    text: &'static str,
     own: &'static str,
-    pub(super) other: &'static str,
-    whisker: &'static str,
+    other: &'static str,
 }
 
 pub const THEMES: [Theme; 2] = [
-    Theme { name: "light", text: "#1f2328", own: "#2f6f9f", other: "#b0b7c0", whisker: "#1f2328" },
-    Theme { name: "dark", text: "#e6edf3", own: "#5aa6dd", other: "#5b636d", whisker: "#e6edf3" },
+    Theme { name: "light", text: "#1f2328", own: "#4f93c8", other: "#b0b7c0" },
+    Theme { name: "dark", text: "#e6edf3", own: "#3f86bd", other: "#5b636d" },
 ];
 
-/// The name prefixes of the other systems' series, which are drawn in grey.
-const PEERS: [&str; 3] = ["PostgreSQL", "Valkey", "etcd"];
-
-const WIDTH: f64 = 760.0;
-const LABELS: f64 = 270.0;
-const FIGURES: f64 = 90.0;
-const ROW: f64 = 26.0;
+const SYSTEMS: [&str; 3] = [HOLDFAST, VALKEY, POSTGRES];
+/// The refusals after a sell-out are left to the table.
+const SHOWN_WORKLOADS: usize = 3;
+const LABELS: f64 = 100.0;
+const COLUMN: f64 = 340.0;
+const LONGEST_BAR: f64 = 270.0;
+const ROW: f64 = 22.0;
 const BAR: f64 = 16.0;
 
-/// Plots the series that have the same unit as the first one.
-pub fn bars(figures: &Figures, theme: &Theme) -> String {
-    let unit = figures.series.first().map_or("", |series| series.unit);
-    let shown: Vec<(&Series, Spread)> = figures
-        .series
-        .iter()
-        .filter(|series| series.unit == unit)
-        .filter_map(|series| Some((series, series.spread()?)))
-        .collect();
-    let most = shown.iter().map(|(_, spread)| spread.max).fold(0.0, f64::max);
-    let height = ROW * (shown.len() as f64 + 1.0);
-    let mut svg = format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {WIDTH} {height}\" font-family=\"sans-serif\" \
-         font-size=\"13\" fill=\"{}\">\n",
-        theme.text
-    );
-    for (index, (series, spread)) in shown.iter().enumerate() {
-        bar(&mut svg, ROW * index as f64, series, spread, most, theme);
+/// A bar is a median, and its whisker the range. The bars of one workload have one scale.
+pub fn chart(builds: &[Summaries; 2], theme: &Theme) -> String {
+    let left = |column: usize| LABELS + COLUMN * column as f64;
+    let mut elements = Vec::new();
+    for (column, build) in Build::ALL.into_iter().enumerate() {
+        elements.push(text(left(column), 0.0, "font-weight=\"bold\"", &format!("{} build", build.label())));
     }
-    let note = format!("median and range of the rounds, {}", unit_in_words(unit));
-    text(&mut svg, LABELS, ROW * shown.len() as f64, "start", &note);
-    svg.push_str("</svg>\n");
-    svg
-}
-
-fn bar(svg: &mut String, top: f64, series: &Series, spread: &Spread, most: f64, theme: &Theme) {
-    let scale = |value: f64| if most > 0.0 { value / most * (WIDTH - LABELS - FIGURES) } else { 0.0 };
-    let is_peer = PEERS.iter().any(|peer| series.name.starts_with(peer));
-    let colour = if is_peer { theme.other } else { theme.own };
-    let (length, bar_top, middle) = (scale(spread.median), top + (ROW - BAR) / 2.0, top + ROW / 2.0);
-    text(svg, LABELS - 8.0, top, "end", &series.name);
-    line(
-        svg,
-        &format!(
-            "<rect x=\"{LABELS}\" y=\"{bar_top}\" width=\"{length:.1}\" height=\"{BAR}\" fill=\"{colour}\"/>"
-        ),
-    );
-    let (from, to) = (LABELS + scale(spread.min), LABELS + scale(spread.max));
-    let whisker = format!("stroke=\"{}\" stroke-width=\"1.5\"", theme.whisker);
-    line(svg, &format!("<line x1=\"{from:.1}\" y1=\"{middle}\" x2=\"{to:.1}\" y2=\"{middle}\" {whisker}/>"));
-    text(svg, WIDTH, top, "end", &figure(spread.median));
-}
-
-fn text(svg: &mut String, x: f64, top: f64, anchor: &str, text: &str) {
-    let y = top + ROW / 2.0 + 4.5;
-    let text = text.replace('&', "&amp;").replace('<', "&lt;");
-    line(svg, &format!("<text x=\"{x}\" y=\"{y}\" text-anchor=\"{anchor}\">{text}</text>"));
-}
-
-fn line(svg: &mut String, element: &str) {
-    writeln!(svg, "{element}").expect("writing to a string cannot fail");
-}
-
-fn unit_in_words(unit: &str) -> &str {
-    match unit {
-        "/s" => "a second; more is better",
-        "ms" => "milliseconds; less is better",
-        other => other,
+    let mut top = ROW;
+    for &(workload, label, _) in &WORKLOADS[..SHOWN_WORKLOADS] {
+        let rates = SYSTEMS.map(|system| {
+            builds
+                .each_ref()
+                .map(|build| Some(build.series(Part::RealDisk, &series_name(workload, system))?.spread))
+        });
+        let most = rates.iter().flatten().flatten().map(|spread| spread.max).fold(1.0, f64::max);
+        elements.push(text(0.0, top, "font-weight=\"bold\"", &format!("{label}, per second")));
+        for (system, rates) in SYSTEMS.into_iter().zip(rates) {
+            top += ROW;
+            elements.push(text(LABELS - 8.0, top, "text-anchor=\"end\"", system));
+            let colour = if system == HOLDFAST { theme.own } else { theme.other };
+            for (column, rate) in rates.into_iter().enumerate() {
+                elements.extend(
+                    rate.map(|rate| bar((left(column), top), rate, LONGEST_BAR / most, colour, theme)),
+                );
+            }
+        }
+        top += 1.5 * ROW;
     }
+    format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {} {top}\" font-family=\"sans-serif\" font-size=\"13\" \
+         fill=\"{}\">\n{}\n</svg>\n",
+        left(builds.len()),
+        theme.text,
+        elements.join("\n")
+    )
+}
+
+fn bar((left, top): (f64, f64), rate: Spread, scale: f64, colour: &str, theme: &Theme) -> String {
+    let (length, from, to) = (rate.median * scale, left + rate.min * scale, left + rate.max * scale);
+    let (bar_top, middle) = (top + (ROW - BAR) / 2.0, top + ROW / 2.0);
+    format!(
+        "<rect x=\"{left}\" y=\"{bar_top}\" width=\"{length:.1}\" height=\"{BAR}\" fill=\"{colour}\"/>\
+         <path d=\"M{from:.1} {middle}H{to:.1}\" stroke=\"{}\"/>{}",
+        theme.text,
+        text((to + 6.0).round(), top, "", &figure(rate.median))
+    )
+}
+
+fn text(x: f64, top: f64, attributes: &str, text: &str) -> String {
+    format!("<text x=\"{x}\" y=\"{}\" {attributes}>{text}</text>", top + ROW / 2.0 + 4.5)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::parts::Part;
-    use crate::rounds::Sample;
-
-    fn series(name: &str, unit: &'static str, values: &[f64]) -> Series {
-        Series { samples: values.iter().copied().map(Sample::of).collect(), ..Series::new(name, unit) }
-    }
+    use crate::rounds::single_value;
 
     #[test]
-    fn a_bar_is_as_long_as_its_median() {
-        let all = vec![
-            series("a <b>", "/s", &[50.0, 100.0]),
-            series("etcd put", "/s", &[25.0]),
-            series("lag", "ms", &[9.0]),
-        ];
-        let plot = bars(&Figures::new(Part::Feed, all, Vec::new()), &THEMES[0]);
-        assert!(plot.contains("width=\"300.0\"") && plot.contains("width=\"100.0\""), "{plot}");
-        assert!(plot.contains("a &lt;b>") && plot.contains(THEMES[0].other));
-        assert!(!plot.contains("lag"), "a series with a different unit must not be plotted");
+    fn both_builds_share_a_workloads_scale() {
+        let run =
+            |rate| Summaries::example([(Part::RealDisk, vec![single_value("launch, Holdfast", "/s", rate)])]);
+        let plot = chart(&[run(500.0), run(1000.0)], &THEMES[0]);
+        assert!(plot.contains("width=\"135.0\"") && plot.contains("width=\"270.0\""), "{plot}");
         assert_eq!(plot.matches("<rect").count(), 2);
-    }
-
-    #[test]
-    fn empty_or_zero_series_give_a_valid_plot() {
-        let plot = bars(&Figures::new(Part::Feed, Vec::new(), Vec::new()), &THEMES[1]);
-        assert!(plot.starts_with("<svg") && plot.ends_with("</svg>\n") && !plot.contains("NaN"));
-        let zero = bars(&Figures::new(Part::Feed, vec![series("z", "/s", &[0.0])], Vec::new()), &THEMES[1]);
-        assert!(!zero.contains("NaN"));
     }
 }

@@ -1,9 +1,7 @@
 //! Renders results as aligned Markdown tables, which are also readable in a terminal.
 
-use super::summary::Summary;
-use crate::parts::{Figures, Goal, Part, Ratio};
-use crate::profiler;
-use crate::rounds::{Sample, Series};
+use crate::parts::{Figures, Goal, Ratio};
+use crate::rounds::Series;
 use crate::stats::Spread;
 
 /// The cell of a figure whose part has not been run.
@@ -26,17 +24,8 @@ pub fn all(figures: &Figures) -> String {
     if figures.ratios.is_empty() { series } else { format!("{}\n{series}", ratios(&figures.ratios)) }
 }
 
-/// The comparison table of a page and the blank line after it, or nothing if there are no comparisons.
-pub fn published_ratios(summary: &Summary) -> String {
-    if summary.ratios.is_empty() {
-        return String::new();
-    }
-    let rows = summary.ratios.iter().map(|(name, &spread)| vec![name.clone(), median_and_range(spread)]);
-    table(["compared", "median (range)"].map(str::to_owned).into(), rows.collect()) + "\n"
-}
-
 /// The comparison table for the terminal, which shows a developer whether each goal was met.
-fn ratios(ratios: &[Ratio]) -> String {
+pub fn ratios(ratios: &[Ratio]) -> String {
     let header = ["compared", "min", "median", "max", "goal", ""].map(str::to_owned).to_vec();
     let rows = ratios.iter().map(|ratio| {
         let spread = [ratio.spread.min, ratio.spread.median, ratio.spread.max].map(figure);
@@ -50,10 +39,7 @@ fn ratios(ratios: &[Ratio]) -> String {
 }
 
 /// The measurement table, with the medians of the secondary measurements.
-pub fn series(figures: &Figures) -> String {
-    if figures.part == Part::Profile {
-        return stages(&figures.series);
-    }
+fn series(figures: &Figures) -> String {
     let is_measured = |name: &str| figures.series.iter().any(|series| series.spread_of(name).is_some());
     let beside: Vec<(&str, &str)> = BESIDE.into_iter().filter(|(name, _)| is_measured(name)).collect();
     let mut header = ["measured", "unit", "min", "median", "max"].map(str::to_owned).to_vec();
@@ -67,20 +53,6 @@ pub fn series(figures: &Figures) -> String {
         Some(cells)
     };
     table(header, figures.series.iter().filter_map(row).collect())
-}
-
-/// Renders the CPU profile, with a row per processing stage and a column per series. It shows means, because medians would not add up.
-fn stages(all: &[Series]) -> String {
-    let row = |name: &str, of: &dyn Fn(&Sample) -> f64| {
-        let mean = |series: &Series| series.samples.iter().map(of).sum::<f64>() / series.samples.len() as f64;
-        std::iter::once(name.to_owned()).chain(all.iter().map(mean).map(figure)).collect()
-    };
-    let stage = |stage| row(stage, &|sample| sample.beside.get(stage).copied().unwrap_or_default());
-    let mut rows: Vec<Vec<String>> = profiler::stages().map(stage).collect();
-    rows.push(row("**sum of the stages**", &|sample| sample.beside.values().sum()));
-    rows.push(row("**accounted by the kernel**", &|sample| sample.value));
-    let names = all.iter().map(|series| series.name.clone());
-    table(std::iter::once("µs for a reservation".to_owned()).chain(names).collect(), rows)
 }
 
 fn format_goal(goal: Goal) -> String {
@@ -141,6 +113,8 @@ pub fn table(header: Vec<String>, rows: Vec<Vec<String>>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::parts::Part;
+    use crate::rounds::Sample;
 
     fn figures() -> Figures {
         let mut fast = Sample::of(12_000.0);
@@ -149,7 +123,7 @@ mod tests {
             Series { samples: vec![fast], ..Series::new("fast", "/s") },
             Series { samples: vec![Sample::of(3000.0)], ..Series::new("slow", "/s") },
         ];
-        let mut figures = Figures::new(Part::Hot, series, Vec::new());
+        let mut figures = Figures::new(Part::Reserve, series, Vec::new());
         figures.compare("fast", "slow", Some(Goal::AtLeast(5.0)));
         figures.compare("slow", "fast", None);
         figures

@@ -101,6 +101,11 @@ pub fn opening_units(store: usize, item: usize) -> i32 {
     shelf_units(&mut rng(Subject::Opening, store, item))
 }
 
+/// The current time, as an event's `occurredAt`.
+pub fn now() -> String {
+    chrono::Utc::now().to_rfc3339_opts(chrono::SecondsFormat::Millis, true)
+}
+
 pub fn new_order_id() -> String {
     format!("O-{}", Uuid::now_v7())
 }

@@ -2,7 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Stdio;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -11,24 +11,19 @@ use holdfast_kit::peak_resident_bytes;
 use tokio::time::{Instant, sleep};
 
 use super::data::{item_id, shelf_units, store_id};
-use super::meter::{Meter, Server, servers};
-use super::site::{Site, cursor};
+use super::meter::{Meter, servers};
+use super::site::Site;
 use super::traffic::web::Shop;
-use super::traffic::{Load, Software, World, agent, phone};
+use super::traffic::{Load, World, agent, phone};
 use super::workload::{HEARTBEAT_INTERVAL, NEW_PHONE_ONE_IN, Phase, Size};
-use super::{BYTES, COSTS, bytes, launch, record, requests};
+use super::{COSTS, launch, record, requests};
 use crate::failure::{During, Result, fail};
 use crate::http::within;
 use crate::parts::Figures;
-use crate::parts::agent::until_idle;
-use crate::process::reaped_micros;
-use crate::profiler::{self, Profile};
+use crate::process::{reaped_micros, until_idle};
 use crate::room::RunConfig;
 use crate::rounds::Sample;
 
-/// Long enough that the profiler can run for minutes. It is prime, so that sampling does not run in lockstep with a timer.
-const PROFILE_PERIOD_MICROS: u32 = 4999;
-const LARGEST_COSTS: usize = 12;
 /// A node with ten million rows needs over a minute on a busy machine.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(600);
 const CLI_POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -42,8 +37,6 @@ pub struct Day<'a> {
     size: Size,
     dir: &'a Path,
     figures: &'a mut Figures,
-    /// They are read after the day, because that takes a core.
-    profiles: Vec<(Phase, PathBuf, Vec<Server>)>,
 }
 
 impl<'a> Day<'a> {
@@ -51,79 +44,43 @@ impl<'a> Day<'a> {
         let site = Site::start(config, size).await?;
         record(figures, size.stores, "the sync service's first view", "s", Sample::of(site.view_seconds));
         until_idle(&Vec::from_iter(servers(&site).iter().map(|server| server.pid))).await;
-        Ok(Self {
-            web: None,
-            agents: None,
-            phones: None,
-            site,
-            size,
-            dir: &config.dir,
-            figures,
-            profiles: Vec::new(),
-        })
+        Ok(Self { web: None, agents: None, phones: None, site, size, dir: &config.dir, figures })
     }
 
     /// Runs a phase and records its results. If its own work fails, that counts as a failed request.
-    pub async fn run(&mut self, phase: Phase, with_profile: bool) -> Result<()> {
+    pub async fn run(&mut self, phase: Phase) -> Result<()> {
         self.site.cluster.find_leader().await?;
         let mut meter = Meter::start(&self.site).await;
         self.connect(phase).await?;
         meter.start_clock(&self.site);
-        // The profiler slows the servers down, so it leaves out the phases whose figures are compared, and the busiest.
-        let result = if with_profile
-            && ![Phase::Requests, Phase::Steady, Phase::NoDevices, Phase::Kill, Phase::Released]
-                .contains(&phase)
-        {
-            let (file, servers) = (self.dir.join(format!("{}.perf", phase.name())), servers(&self.site));
-            let pids = Vec::from_iter(servers.iter().map(|server| server.pid));
-            self.profiles.push((phase, file.clone(), servers));
-            profiler::record(&pids, PROFILE_PERIOD_MICROS, &file, self.work(phase)).await
-        } else {
-            self.work(phase).await
-        };
+        let result = self.work(phase).await;
         self.site.world.count(&phase.name(), result);
         record(self.figures, self.size.stores, &phase.name(), "s", meter.finish(&self.site).await);
         Ok(())
     }
 
-    /// Starts and stops clients, until those run with which `phase` begins.
+    /// Starts the clients with which `phase` begins.
     async fn connect(&mut self, phase: Phase) -> Result<()> {
-        let (has_agents, has_phones) = match phase {
-            Phase::Requests | Phase::Reservations => return Ok(()),
-            Phase::NoDevices => (false, false),
-            Phase::Import | Phase::Planning | Phase::Backup | Phase::Opening => (true, false),
-            Phase::Steady | Phase::Profile | Phase::Launch | Phase::Kill | Phase::Released => (true, true),
+        let has_phones = match phase {
+            Phase::Requests => return Ok(()),
+            Phase::Import | Phase::Planning | Phase::Backup | Phase::Opening => false,
+            Phase::Steady | Phase::Launch | Phase::Kill => true,
         };
-        let before = (self.agents.is_some(), self.phones.is_some());
-        let (mut software, mut ramp) = (Software::Current, self.size.ramp);
-        if !has_agents || phase == Phase::Released {
-            self.stop_devices().await;
-        }
-        let Site { cluster, world, client, .. } = &self.site;
-        if phase == Phase::Released {
-            (software, ramp) = (Software::Released(cursor(client).await?), self.size.opening);
-        }
+        let is_connected = self.agents.is_some() && self.phones.is_some() == has_phones;
+        let (Site { cluster, world, .. }, ramp) = (&self.site, self.size.ramp);
         if self.web.is_none() {
             self.web = Some(Shop::new(cluster, world)?.start()?);
-        }
-        if has_agents && self.agents.is_none() {
-            self.agents = Some(agent::start(cluster, world, &software, ramp)?);
+            self.agents = Some(agent::start(cluster, world, ramp)?);
         }
         if has_phones && self.phones.is_none() {
-            self.phones = Some(phone::start(cluster, world, &software, ramp)?);
+            self.phones = Some(phone::start(cluster, world, ramp)?);
         }
         world.is_open.store(has_phones, Relaxed);
-        if before != (has_agents, has_phones) || phase == Phase::Released {
+        if !is_connected {
             // An agent connects to the leader with its first heartbeat.
-            sleep(ramp + self.size.ramp.min(HEARTBEAT_INTERVAL)).await;
+            sleep(ramp + ramp.min(HEARTBEAT_INTERVAL)).await;
         }
         Ok(())
-    }
-
-    async fn stop_devices(&mut self) {
-        for load in [self.phones.take(), self.agents.take()].into_iter().flatten() {
-            load.stop(&self.site.world).await;
-        }
     }
 
     async fn work(&mut self, phase: Phase) -> Result<()> {
@@ -133,7 +90,6 @@ impl<'a> Day<'a> {
         match phase {
             Phase::Requests => {
                 record(self.figures, size.stores, COSTS, "rounds", requests::measure(&self.site).await?);
-                record(self.figures, size.stores, BYTES, "rows", bytes::measure(&self.site).await?);
             }
             Phase::Import => {
                 write_stock_file(&self.site.world, &file).during(path)?;
@@ -148,11 +104,9 @@ impl<'a> Day<'a> {
                 fs::remove_file(&file).during(path)?;
             }
             Phase::Opening => self.open().await?,
-            Phase::Steady | Phase::NoDevices | Phase::Released => sleep(size.phase).await,
-            Phase::Profile => sleep(size.phase / 3).await,
+            Phase::Steady => sleep(size.phase).await,
             Phase::Launch => launch::run(&self.site).await?,
             Phase::Kill => self.kill_leader().await?,
-            Phase::Reservations => unreachable!("it has clusters of its own"),
         }
         Ok(())
     }
@@ -190,7 +144,7 @@ impl<'a> Day<'a> {
             token.send_replace(None);
         }
         world.is_open.store(true, Relaxed);
-        self.phones = Some(phone::start(cluster, world, &Software::Current, self.size.opening)?);
+        self.phones = Some(phone::start(cluster, world, self.size.opening)?);
         sleep(self.size.opening).await;
         world.until_copies_are_current().await
     }
@@ -206,26 +160,12 @@ impl<'a> Day<'a> {
         world.until_copies_are_current().await
     }
 
-    /// Stops all clients, reads the profiles and checks every shelf.
+    /// Stops all clients and checks every shelf.
     pub async fn finish(mut self) -> Result<()> {
-        self.stop_devices().await;
-        if let Some(web) = self.web.take() {
-            web.stop(&self.site.world).await;
+        for load in [self.phones.take(), self.agents.take(), self.web.take()].into_iter().flatten() {
+            load.stop(&self.site.world).await;
         }
-        let check = self.site.check().await;
-        for (phase, file, servers) in &self.profiles {
-            let roles = Vec::from_iter(servers.iter().map(|server| (server.pid, server.program())));
-            let profile = Profile::read(file, PROFILE_PERIOD_MICROS).await?;
-            let name = format!("largest costs of {}, %", phase.name());
-            record(
-                self.figures,
-                self.size.stores,
-                &name,
-                "CPU s",
-                profile.largest_costs(&roles, LARGEST_COSTS),
-            );
-        }
-        self.figures.checks.push(check?);
+        self.figures.checks.push(self.site.check().await?);
         Ok(())
     }
 }

@@ -24,9 +24,14 @@ pub async fn run(site: &Site) -> Result<()> {
     let stores = size.stores.min(LAUNCH_STORES);
     apply(&site.client, [json!({"op": "setGroup", "groupId": GROUP, "storeIds": store_ids(0..stores)})])
         .await?;
-    world.count("selling out", sell_out(site, size.items, stores).await);
-    world.count("rerouting", reroute(site, size.items + 1, stores - 1).await);
-    world.count("pre-orders", pay_preorders(site, size.items + 2).await);
+    let head_office = async {
+        // The units go first, at the buyers' pace.
+        sleep(LAUNCH_BUYER_INTERVAL * stores as u32).await;
+        world.count("rerouting", reroute(site, size.items + 1, stores - 1).await);
+        world.count("pre-orders", pay_preorders(site, size.items + 2).await);
+    };
+    let (sold_out, ()) = tokio::join!(sell_out(site, size.items, stores), head_office);
+    world.count("selling out", sold_out);
     Ok(())
 }
 
@@ -41,7 +46,9 @@ async fn sell_out(site: &Site, item: usize, stores: usize) -> Result<()> {
     // Planning may have given the rows a buffer.
     apply(&site.client, (0..stores).map(|store| no_buffer(store, item))).await?;
     let (shop, began) = (Shop::new(&site.cluster, &site.world)?, Instant::now());
-    let buyers = (0..stores * LAUNCH_BUYERS_PER_UNIT).map(async |buyer| {
+    // Buyers keep coming for a whole phase, so that the other shoppers' p99 has as many samples as in `steady`.
+    let in_phase = site.world.size.phase.div_duration_f64(LAUNCH_BUYER_INTERVAL) as usize;
+    let buyers = (0..in_phase.max(stores * LAUNCH_BUYERS_PER_UNIT)).map(async |buyer| {
         let due = began + LAUNCH_BUYER_INTERVAL * buyer as u32;
         sleep_until(due).await;
         shop.buy("launch checkout", GROUP, &[item], due).await

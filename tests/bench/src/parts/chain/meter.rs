@@ -18,6 +18,9 @@ use crate::stats::quantile_millis;
 
 pub const ELECTIONS: &str = "elections";
 pub const FAILED: &str = "failed";
+/// The shop's calls to place or pay an order that failed after the SDK's own retries.
+pub const FAILED_CHECKOUTS: &str = "failed checkouts";
+pub const CHECKOUT_P99: &str = "checkout p99 ms";
 pub const UNREADY: &str = "unready s";
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const MIB: f64 = (1 << 20) as f64;
@@ -28,12 +31,6 @@ pub struct Server {
     pub pid: u32,
     url: String,
     dir: Option<PathBuf>,
-}
-
-impl Server {
-    pub fn program(&self) -> &'static str {
-        if ["leader", "follower"].contains(&self.role) { "node" } else { self.role }
-    }
 }
 
 pub fn servers(site: &Site) -> Vec<Server> {
@@ -138,7 +135,11 @@ impl Meter {
         for (cause, count) in outcomes.failures {
             sample.note(FAILED, count as f64);
             sample.note(&format!("{FAILED}, {cause}"), count as f64);
+            if cause.starts_with("checkout:") || cause.starts_with("payment:") {
+                sample.note(FAILED_CHECKOUTS, count as f64);
+            }
         }
+        sample.note("checkouts", outcomes.latencies.get("checkout").map_or(0, Vec::len) as f64);
         for (what, mut latencies) in outcomes.latencies {
             for (name, quantile) in [("p50", 0.5), ("p99", 0.99)] {
                 sample.note(

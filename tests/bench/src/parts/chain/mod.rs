@@ -1,37 +1,33 @@
 //! A day of a whole chain: three nodes, both services, the web shop, and stores with tills, an agent and phones. It runs at several
-//! sizes, to show that a store's cost does not depend on the number of stores. `docs/performance/chain.md` describes the day.
+//! sizes, to show that a store's cost does not depend on the number of stores. `docs/performance/method.md` describes the day.
 
-mod bytes;
 pub mod data;
 mod day;
 mod launch;
 mod meter;
 mod requests;
 mod shelves;
-mod site;
+pub mod site;
 mod traffic;
-pub mod wire;
+mod wire;
 mod workload;
 
 use clap::{Args, ValueEnum, value_parser};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-pub use self::bytes::{FIRST_LOAD, RELEASED_LOAD};
 use self::day::Day;
-pub use self::meter::{ELECTIONS, FAILED, UNREADY};
-pub use self::requests::{ON_NODE, ON_SYNC};
+pub use self::meter::{CHECKOUT_P99, ELECTIONS, FAILED, FAILED_CHECKOUTS, UNREADY};
+use self::requests::{ON_NODE, ON_SYNC};
 pub use self::workload::Phase;
 use self::workload::Size;
-use super::requests::baseline::{self, SINGLE};
-use super::{Figures, Part};
+use super::{Figures, Goal, Part};
 use crate::failure::{During, Result};
 use crate::report::figure;
 use crate::room::RunConfig;
-use crate::rounds::{Sample, Series, merge};
+use crate::rounds::{Sample, Series, single_value};
 
-/// The two results of [`Phase::Requests`].
-pub const COSTS: &str = "CPU µs of a request";
-pub const BYTES: &str = "bytes to a phone";
+/// The result of [`Phase::Requests`].
+const COSTS: &str = "CPU µs of a request";
 /// Separates the number of stores from the rest of a series' name.
 pub const STORES: &str = " stores: ";
 
@@ -39,10 +35,10 @@ pub const STORES: &str = " stores: ";
 #[derive(Debug, Clone, Args)]
 #[group(id = "chain")]
 pub struct Options {
-    /// The sizes of `chain` in stores, separated by commas [default: 100,1000, or 2,20 with --quick]
+    /// The sizes of `chain` in stores, separated by commas [default: 100,300, or 2,20 with --quick]
     #[arg(long = "chain-stores", value_delimiter = ',', value_parser = value_parser!(u16).range(2..=5000))]
     stores: Vec<u16>,
-    /// The phases of `chain`, separated by commas. Without `profile`, none is profiled [default: all]
+    /// The phases of `chain`, separated by commas [default: all but `requests`]
     #[arg(long = "chain-phases", value_enum, value_delimiter = ',')]
     phases: Vec<Phase>,
 }
@@ -50,32 +46,22 @@ pub struct Options {
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let Options { mut stores, phases: chosen } = config.chain.clone();
     if stores.is_empty() {
-        stores = if config.is_quick { vec![2, 20] } else { vec![100, 1000] };
+        stores = if config.is_quick { vec![2, 20] } else { vec![100, 300] };
     }
     stores.sort_unstable();
     stores.dedup();
     let mut phases = Phase::value_variants().to_vec();
-    phases.retain(|phase| chosen.is_empty() || chosen.contains(phase));
+    phases.retain(|phase| if chosen.is_empty() { *phase != Phase::Requests } else { chosen.contains(phase) });
     // Every device has connections of its own.
     let maximum = getrlimit(Resource::Nofile).maximum;
     setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum }).during("the limit of open files")?;
 
     let mut figures = Figures::new(Part::Chain, Vec::new(), Vec::new());
-    if phases.pop_if(|last| *last == Phase::Reservations).is_some() && config.baseline_node.is_some() {
-        for round in 0..config.rounds {
-            merge(
-                &mut figures.series,
-                baseline::measure_round(config, round, &baseline::single_cases()).await?.0,
-            );
-        }
-        figures.compare(SINGLE[0], SINGLE[1], None);
-    }
-    for &count in stores.iter().filter(|_| !phases.is_empty()) {
-        let with_profile = phases.contains(&Phase::Profile) && Some(&count) == stores.last();
+    for &count in &stores {
         let day = async {
             let mut day = Day::start(config, Size::new(count.into(), config.is_quick), &mut figures).await?;
-            for &phase in phases.iter().filter(|&&phase| with_profile || phase != Phase::Profile) {
-                day.run(phase, with_profile).await.during(phase.name())?;
+            for &phase in &phases {
+                day.run(phase).await.during(phase.name())?;
             }
             day.finish().await
         };
@@ -84,7 +70,47 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
             figures.failures.push(format!("{count}{STORES}{failure}"));
         }
     }
+    for &count in &stores {
+        set_goals(&mut figures, count, stores[0]);
+    }
     Ok(figures)
+}
+
+/// Adds the figures that have a target, for the phases that have run with this many stores.
+fn set_goals(figures: &mut Figures, stores: u16, fewest: u16) {
+    let sample = |stores: u16, name: &str| {
+        let name = format!("{stores}{STORES}{name}");
+        Some(&figures.series.iter().find(|series| series.name == name)?.samples[0].beside)
+    };
+    // A figure that is 0 is not stored.
+    let of = |phase: Phase, name: &str| {
+        Some(sample(stores, &phase.name())?.get(name).copied().unwrap_or_default())
+    };
+    let outside_kill = |name| {
+        let phases = Phase::value_variants().iter().filter(|&&phase| phase != Phase::Kill);
+        phases.filter_map(|&phase| of(phase, name)).reduce(|sum, more| sum + more)
+    };
+    let slowdown = of(Phase::Launch, CHECKOUT_P99).zip(of(Phase::Steady, CHECKOUT_P99));
+    // Availability is left out, because its result grows with the chain.
+    let growth = sample(stores, COSTS).zip(sample(fewest, COSTS)).and_then(|(large, small)| {
+        let costs = large.iter().filter(|(name, _)| ![ON_NODE, ON_SYNC].contains(&name.as_str()));
+        costs.filter_map(|(name, micros)| Some(micros / small.get(name)?)).reduce(f64::max)
+    });
+    for (name, value, most) in [
+        ("checkout p99, launch against steady", slowdown.map(|(launch, steady)| launch / steady), 3.0),
+        ("failed checkouts in the kill", of(Phase::Kill, FAILED_CHECKOUTS), 0.0),
+        ("elections in the kill", of(Phase::Kill, ELECTIONS), 1.0),
+        ("failed requests outside the kill", outside_kill(FAILED), 0.0),
+        ("elections outside the kill", outside_kill(ELECTIONS), 0.0),
+        ("seconds unready outside the kill", outside_kill(UNREADY), 0.0),
+        ("CPU of a request against the smallest chain, at worst", growth, 2.0),
+    ] {
+        let name = format!("{stores}{STORES}{name}");
+        figures
+            .series
+            .extend(value.filter(|value| value.is_finite()).map(|value| single_value(&name, "", value)));
+        figures.set_goal(&name, Goal::AtMost(most));
+    }
 }
 
 /// Adds a result of the chain with this many stores, and prints it.
@@ -96,4 +122,26 @@ fn record(figures: &mut Figures, stores: usize, name: &str, unit: &'static str, 
     );
     cells.chunks(3).for_each(|line| eprintln!("  {}", line.concat().trim_end()));
     figures.series.push(Series { samples: vec![sample], ..Series::new(name, unit) });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn goals_come_from_the_phases_that_have_run() {
+        let mut figures = Figures::new(Part::Chain, Vec::new(), Vec::new());
+        for (phase, beside) in [
+            ("steady", [(CHECKOUT_P99, 10.0), (FAILED, 3.0)]),
+            ("launch", [(CHECKOUT_P99, 40.0), (FAILED, 4.0)]),
+            ("kill", [(ELECTIONS, 1.0), (FAILED, 50.0)]),
+        ] {
+            let beside = beside.map(|(name, value)| (name.to_owned(), value)).into();
+            record(&mut figures, 100, phase, "s", Sample { value: 1.0, beside });
+        }
+        set_goals(&mut figures, 100, 100);
+        set_goals(&mut figures, 300, 100);
+        let values = Vec::from_iter(figures.ratios.iter().map(|ratio| ratio.spread.median));
+        assert_eq!(values, [4.0, 0.0, 1.0, 7.0, 0.0, 0.0]);
+    }
 }

@@ -1,10 +1,8 @@
 //! HTTP for the light clients. It parses as little as it can, and its errors name only a cause, so that they can be counted.
 
-use std::collections::BTreeSet;
 use std::io::{BufRead, Read, Write};
 use std::time::Duration;
 
-use holdfast_sdk::api::ErrorCode;
 use reqwest::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING};
 use reqwest::{Method, RequestBuilder, Response};
 use serde::Deserialize;
@@ -45,17 +43,6 @@ impl Caller {
         body(self.http.request(Method::POST, url).header("idempotency-key", key).json(json)).await
     }
 
-    /// Returns false if the request gets the `expected` refusal.
-    pub async fn post_unless(&self, url: &str, json: &Value, expected: ErrorCode) -> Result<bool> {
-        let request = self.http.request(Method::POST, url).json(json).timeout(REQUEST_TIMEOUT);
-        let response = request.send().await.map_err(cause)?;
-        let (status, body) = (response.status(), response.bytes().await.map_err(cause)?);
-        match (!status.is_success()).then(|| code(&body, "/code")) {
-            Some(code) if code != expected.as_str() => fail(code),
-            refusal => Ok(refusal.is_none()),
-        }
-    }
-
     /// Reads every page of a list. `url` has a query.
     pub async fn pages(&self, url: &str) -> Result<Vec<Vec<u8>>> {
         let (mut pages, mut request) = (Vec::new(), self.reading(url));
@@ -68,38 +55,14 @@ impl Caller {
         }
     }
 
-    /// Downloads every page of a list, and decodes only what it needs to find the end. A real device has a CPU of its own for the rest.
-    pub async fn poll(&self, url: &str, known: &mut LastPages) -> Result<()> {
-        let mut request = self.reading(url);
-        loop {
-            let response = send(request.timeout(REQUEST_TIMEOUT)).await?;
-            let (is_gzip, bytes) = (is_gzip(&response), response.bytes().await.map_err(cause)?);
-            let trailer = bytes.last_chunk().copied().filter(|_| is_gzip);
-            let next = match trailer {
-                Some(trailer) if known.0.contains(&trailer) => None,
-                Some(_) => next_cursor(&gunzip(&bytes)?)?,
-                None => next_cursor(&bytes)?,
-            };
-            let Some(next) = next else {
-                known.0.extend(trailer);
-                return Ok(());
-            };
-            request = self.reading(url).query(&[("after", next)]);
-        }
-    }
-
     /// Opens a stream of JSON lines.
     pub async fn lines(&self, url: &str) -> Result<Lines> {
         let request = self.reading(url).header(ACCEPT, "application/x-ndjson").timeout(STREAM_TIMEOUT);
         let response = timeout(SILENCE_TIMEOUT, send(request)).await.or_else(|_| fail("timeout"))??;
         let gzip = is_gzip(&response).then(|| flate2::write::GzDecoder::new(Vec::new()));
-        Ok(Lines { response, gzip, unread: std::io::Cursor::default(), wire_bytes: 0 })
+        Ok(Lines { response, gzip, unread: std::io::Cursor::default() })
     }
 }
-
-/// The gzip trailers (checksum and length) of the pages that ended a device's lists.
-#[derive(Default)]
-pub struct LastPages(BTreeSet<[u8; 8]>);
 
 fn next_cursor(page: &[u8]) -> Result<Option<Value>> {
     #[derive(Deserialize)]
@@ -116,8 +79,6 @@ pub struct Lines {
     response: Response,
     gzip: Option<flate2::write::GzDecoder<Vec<u8>>>,
     unread: std::io::Cursor<Vec<u8>>,
-    /// The bytes of the body that have arrived, before decompression.
-    pub wire_bytes: usize,
 }
 
 impl Lines {
@@ -155,7 +116,6 @@ impl Lines {
     async fn chunk(&mut self) -> Result<Vec<u8>> {
         let chunk = timeout(SILENCE_TIMEOUT, self.response.chunk()).await.or_else(|_| fail("silence"))?;
         let Some(chunk) = chunk.map_err(cause)? else { return fail("end of the stream") };
-        self.wire_bytes += chunk.len();
         let Some(gzip) = &mut self.gzip else { return Ok(chunk.into()) };
         gzip.write_all(&chunk).and_then(|()| gzip.flush()).during("gzip")?;
         Ok(std::mem::take(gzip.get_mut()))

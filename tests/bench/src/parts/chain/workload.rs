@@ -1,4 +1,4 @@
-//! The chain's data, its rates and the phases of its day. `docs/performance/chain.md` states the same figures. They describe a
+//! The chain's data, its rates and the phases of its day. `docs/performance/method.md` states the same figures. They describe a
 //! business, so a missed target is no reason to change them.
 
 use std::time::Duration;
@@ -28,18 +28,15 @@ pub const CATEGORY_PAGE_INTERVAL: Duration = Duration::from_millis(500);
 pub const CATEGORY_ITEMS: usize = 24;
 pub const CATEGORY_STORES: usize = 300;
 
-/// A launch has one unit in each of these stores, and three buyers for each unit.
+/// A launch has one unit in each of these stores, and at least three buyers for each unit.
 pub const LAUNCH_STORES: usize = 800;
 pub const LAUNCH_BUYERS_PER_UNIT: usize = 3;
 pub const LAUNCH_BUYER_INTERVAL: Duration = Duration::from_millis(5);
 
-/// The timers of the real agent and of the released page.
+/// The timers of the real agent.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
 pub const AGENT_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 pub const AGENT_CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-pub const SCREEN_POLL_INTERVAL: Duration = Duration::from_secs(10);
-pub const LIST_POLL_INTERVAL: Duration = Duration::from_secs(30);
-pub const LIST_REFRESH_PAUSE: Duration = Duration::from_millis(400);
 
 /// The amounts that depend on the number of stores or on `--quick`.
 #[derive(Debug, Clone, Copy)]
@@ -82,10 +79,10 @@ impl Size {
     }
 }
 
-/// The steps of a run, in order. The web shop trades from `import` to `released`.
+/// The steps of a run, in order. The web shop trades from `import` on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Phase {
-    /// The CPU time of single requests, and the bytes of a phone's copy, on an idle cluster
+    /// The CPU time of single requests on an idle cluster
     Requests,
     /// The nightly import, while only agents are connected
     Import,
@@ -97,18 +94,10 @@ pub enum Phase {
     Opening,
     /// Ordinary trade
     Steady,
-    /// The web shop alone, as the control of `steady`
-    NoDevices,
-    /// Ordinary trade under the profiler, which would distort `steady`
-    Profile,
     /// An item sells out, a row with many orders is counted short, and pre-orders are paid
     Launch,
     /// The leader is killed and restarted
     Kill,
-    /// Ordinary trade with the polling devices of release 0.3
-    Released,
-    /// Plain reservations against --baseline-node, on clusters of their own
-    Reservations,
 }
 
 impl Phase {

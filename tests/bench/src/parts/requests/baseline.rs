@@ -2,11 +2,10 @@
 
 use futures_util::FutureExt;
 
-use super::batch;
+use super::{batch, read, reserve};
 use crate::failure::{During, Result};
 use crate::holdfast::Holdfast;
-use crate::parts::peers::{ROWS, reserve};
-use crate::parts::{Figures, Goal, Part};
+use crate::parts::{Figures, Goal, Part, ROWS};
 use crate::room::RunConfig;
 use crate::rounds::{Case, Series, merge, one_round};
 
@@ -16,16 +15,23 @@ const BATCH_SIZE: u64 = 1000;
 const BATCH_CLIENTS: u64 = 4;
 
 /// The case names of each workload, for this build and for the baseline.
-pub const SINGLE: [&str; 2] = ["single", "baseline single"];
+const READS: [&str; 2] = ["linearizable reads", "baseline linearizable reads"];
+const SINGLE: [&str; 2] = ["single", "baseline single"];
 const BINCODE: [&str; 2] = ["bincode batches", "baseline bincode batches"];
 const JSON: [&str; 2] = ["JSON batches", "baseline JSON batches"];
 
 /// This build's cluster and the baseline's.
 type Clusters = [Holdfast; 2];
 
-/// Measures single reservations and batches on both builds.
+/// Measures reads, single reservations and batches on both builds.
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
-    let mut cases = Vec::from(single_cases());
+    let mut cases = Vec::new();
+    cases.extend([0, 1].map(|build| {
+        Case::rate(READS[build], move |both: &mut Clusters| read(&both[build], "linearizable").boxed_local())
+    }));
+    cases.extend([0, 1].map(|build| {
+        Case::rate(SINGLE[build], move |both: &mut Clusters| reserve(&mut both[build], ROWS).boxed_local())
+    }));
     cases.extend([0, 1].map(|build| {
         Case::rate(BINCODE[build], move |both: &mut Clusters| {
             batch::compact(&mut both[build], BATCH_SIZE, BATCH_CLIENTS).boxed_local()
@@ -43,24 +49,15 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
         merge(&mut all, series);
     }
     let mut figures = Figures::new(Part::Baseline, all, checks);
-    for [current, baseline] in [SINGLE, BINCODE, JSON] {
+    for [current, baseline] in [READS, SINGLE, BINCODE, JSON] {
         figures.compare(current, baseline, Some(GOAL));
     }
     Ok(figures)
 }
 
-/// Single reservations on each build, named as in [`SINGLE`].
-pub fn single_cases<'a>() -> [Case<'a, Clusters>; 2] {
-    [0, 1].map(|build| {
-        Case::rate(SINGLE[build], move |both: &mut Clusters| {
-            reserve(&mut both[build], ROWS, 64).boxed_local()
-        })
-    })
-}
-
 /// Measures one round on fresh clusters, so that reservations do not accumulate. Returns the measurements and descriptions of the
 /// checks that passed.
-pub async fn measure_round(
+async fn measure_round(
     config: &RunConfig,
     round: usize,
     cases: &[Case<'_, Clusters>],

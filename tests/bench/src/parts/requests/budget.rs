@@ -1,33 +1,18 @@
-//! The cost of one reservation in CPU time, bytes and system calls, on the leader, a follower and the load generator. Counting system
-//! calls slows them down, so they are counted in separate runs.
+//! The bytes of one reservation in the log, in the ledger and on the network, and how many reservations share a log entry.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 
 use tokio::process::Command;
 
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
-use crate::load::holdfast_bench;
-use crate::parts::peers::{ROWS, reserve};
-use crate::parts::{Figures, Part};
-use crate::process::CoreTime;
+use crate::parts::requests::reserve;
+use crate::parts::{Figures, Part, ROWS};
 use crate::room::RunConfig;
 use crate::rounds::{Sample, Series, print_sample};
 
-const CONNECTIONS: u64 = 64;
 /// The most times that a load is run. It is repeated if the leader changed during it.
 const ATTEMPTS: usize = 3;
-/// A category of CPU time that belongs to no measured process: its name in the results, and a function that reads it.
-type CpuCategory = (&'static str, fn(&CoreTime) -> u64);
-const CPU_CATEGORIES: [CpuCategory; 3] = [
-    ("unused, kept awake", |time| time.unused),
-    ("interrupts and packets", |time| time.interrupts),
-    ("taken by the host", |time| time.host),
-];
-/// The perf events that are counted, each with its series name.
-const EVENTS: [(&str, &str); 2] =
-    [("raw_syscalls:sys_enter", "system calls"), ("context-switches", "context switches")];
 
 /// Collects samples into series by name, in order of first use.
 #[derive(Default)]
@@ -48,34 +33,16 @@ impl SeriesSet {
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let mut holdfast = Holdfast::start(config, 0, ROWS).await?;
     let mut results = SeriesSet::default();
-    let mut counts = "system calls and context switches: by perf, in runs of their own".to_owned();
     for round in 0..config.rounds {
         costs(&mut holdfast, round, &mut results).await?;
-        if let Err(failure) = calls(&mut holdfast, config, round, &mut results).await {
-            counts = format!("system calls were not counted: {failure}");
-        }
     }
-    Ok(Figures::new(Part::Budget, results.0, vec![counts, holdfast.check().await?]))
+    Ok(Figures::new(Part::Budget, results.0, vec![holdfast.check().await?]))
 }
 
-/// Records CPU time and bytes per reservation, and reservations per log entry.
+/// Records bytes per reservation, and reservations per log entry.
 async fn costs(holdfast: &mut Holdfast, round: usize, results: &mut SeriesSet) -> Result<()> {
-    let other = cli_load_micros(holdfast).await?;
     let (before, sample, after) = under_one_leader(holdfast).await?;
     let secondary = |name: &str| sample.beside.get(name).copied().unwrap_or_default();
-    let (leader, follower, load) =
-        (secondary("leaderMicros"), secondary("followerMicros"), secondary("loadMicros"));
-    let cores = std::thread::available_parallelism().map_or(1, usize::from) as f64;
-    results.note(round, "leader", "µs", leader);
-    results.note(round, "each follower", "µs", follower);
-    results.note(round, "load (wrk)", "µs", load);
-    results.note(round, "load (holdfast bench)", "µs", other);
-    results.note(round, "sum: leader, 2 followers, load", "µs", leader + 2.0 * follower + load);
-    let all = cores * 1e6 / sample.value;
-    for (name, _) in CPU_CATEGORIES {
-        results.note(round, name, "µs", secondary(name) * all);
-    }
-    results.note(round, "all cores, for each reservation", "µs", all);
     let commands = (after.seq - before.seq).max(1) as f64;
     let each = |after: u64, before: u64| after.saturating_sub(before) as f64 / commands;
     results.note(
@@ -105,12 +72,7 @@ async fn under_one_leader(holdfast: &mut Holdfast) -> Result<(Counters, Sample, 
         // The ledger buffers records, and a snapshot flushes them to disk.
         holdfast.snapshot(holdfast.leader).await?;
         let before = Counters::of(holdfast).await?;
-        let began = CoreTime::now();
-        let mut sample = reserve(holdfast, ROWS, CONNECTIONS).await?;
-        let ended = CoreTime::now();
-        CPU_CATEGORIES
-            .iter()
-            .for_each(|(name, category)| sample.note(name, ended.share_since(&began, category)));
+        let sample = reserve(holdfast, ROWS).await?;
         // The byte counts would miss entries that a lagging follower has not been sent yet.
         holdfast.until_converged().await?;
         let mut after = Counters::of(holdfast).await?;
@@ -121,15 +83,6 @@ async fn under_one_leader(holdfast: &mut Holdfast) -> Result<(Counters, Sample, 
         }
     }
     fail(format!("the leader changed during each of {ATTEMPTS} loads"))
-}
-
-/// The CPU time per request of `holdfast bench` as a closed-loop load generator, in microseconds.
-async fn cli_load_micros(holdfast: &mut Holdfast) -> Result<f64> {
-    let connections = CONNECTIONS.to_string();
-    let command = holdfast.command(&["bench", "reserve", "--connections", &connections, "--seconds", "2"]);
-    let result = holdfast_bench(command).await?.checked("holdfast bench")?;
-    holdfast.count(&result, 0);
-    Ok(result.cpu_micros as f64 / result.ok as f64)
 }
 
 /// A reading of the leader's counters.
@@ -190,56 +143,9 @@ fn sent_since(before: &Sent, after: &Sent) -> u64 {
     each.sum()
 }
 
-/// Records system calls and context switches per reservation, on the leader and on a follower.
-async fn calls(
-    holdfast: &mut Holdfast,
-    config: &RunConfig,
-    round: usize,
-    results: &mut SeriesSet,
-) -> Result<()> {
-    for (role, node) in [("leader", holdfast.leader), ("follower", holdfast.follower())] {
-        let pid = holdfast.pid(node).during("a node")?;
-        let file = config.dir.join("perf.csv");
-        let perf = count(pid, config.seconds, file.clone());
-        let (counted, result) = tokio::join!(perf, reserve(holdfast, ROWS, CONNECTIONS));
-        let commands = result?.value * config.seconds as f64;
-        let counted = counted?;
-        for (event, name) in EVENTS {
-            let number = parse_perf_count(&counted, event).during(event)?;
-            results.note(round, &format!("{role}, {name}"), "", number / commands);
-        }
-    }
-    Ok(())
-}
-
-/// Runs `perf stat` on a process for `seconds`, and returns its CSV output.
-async fn count(pid: u32, seconds: u64, file: PathBuf) -> Result<String> {
-    let events: Vec<&str> = EVENTS.iter().map(|(event, _)| *event).collect();
-    let mut command = Command::new("perf");
-    command.args(["stat", "-x", ",", "-e", &events.join(","), "-p", &pid.to_string()]);
-    command.arg("-o").arg(&file).args(["--", "sleep", &seconds.to_string()]).kill_on_drop(true);
-    let output = command.output().await.during("perf")?;
-    if !output.status.success() {
-        return fail(String::from_utf8_lossy(&output.stderr).trim().to_owned());
-    }
-    std::fs::read_to_string(&file).during(file.display())
-}
-
-fn parse_perf_count(text: &str, event: &str) -> Option<f64> {
-    let line = text.lines().find(|line| line.split(',').nth(2) == Some(event))?;
-    line.split(',').next()?.parse().ok()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn perf_stat_output_is_parsed() {
-        let text = "# started on Tue\n\n1234,,raw_syscalls:sys_enter,100,100.00,,\n<not counted>,,context-switches,0,,\n";
-        assert_eq!(parse_perf_count(text, "raw_syscalls:sys_enter"), Some(1234.0));
-        assert_eq!(parse_perf_count(text, "context-switches"), None);
-    }
 
     #[test]
     fn only_peer_connections_of_the_given_process_are_counted() {

@@ -2,33 +2,27 @@
 
 use futures_util::FutureExt;
 
+use super::{reserve, reserve_at};
 use crate::failure::Result;
 use crate::holdfast::Holdfast;
-use crate::parts::peers::{ROWS, reserve};
-use crate::parts::{Figures, Goal, Part};
+use crate::parts::{Figures, Goal, Part, ROWS};
 use crate::room::RunConfig;
-use crate::rounds::{Case, alternate, with_cpu};
+use crate::rounds::{Case, alternate};
 
-const CONNECTIONS: u64 = 64;
+pub const SERVICE: &str = "order service";
+pub const LEADER: &str = "leader";
 
-pub async fn measure(config: &RunConfig, holdfast: &mut Holdfast) -> Result<Figures> {
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut holdfast = Holdfast::start(config, 0, ROWS).await?;
     let order = holdfast.start_order().await?;
     let cases = [
-        Case::rate("order service", |holdfast: &mut Holdfast| {
-            let order = order.clone();
-            async move {
-                let load = holdfast.wrk(&order, "reserve", ROWS, CONNECTIONS);
-                let (result, sample) = with_cpu(holdfast.processes(), load).await?;
-                holdfast.count(&result, CONNECTIONS);
-                Ok(sample)
-            }
-            .boxed_local()
+        Case::rate(SERVICE, |holdfast: &mut Holdfast| {
+            reserve_at(holdfast, order.clone(), ROWS).boxed_local()
         }),
-        Case::rate("leader", |holdfast: &mut Holdfast| reserve(holdfast, ROWS, CONNECTIONS).boxed_local()),
+        Case::rate(LEADER, |holdfast: &mut Holdfast| reserve(holdfast, ROWS).boxed_local()),
     ];
-    let series = alternate(config.rounds, holdfast, &cases).await;
-    holdfast.stop_order();
-    let mut figures = Figures::new(Part::Order, series?, vec![holdfast.check_without_audit().await?]);
-    figures.compare("order service", "leader", Some(Goal::AtLeast(0.75)));
+    let series = alternate(config.rounds, &mut holdfast, &cases).await?;
+    let mut figures = Figures::new(Part::Order, series, vec![holdfast.check().await?]);
+    figures.compare(SERVICE, LEADER, Some(Goal::AtLeast(0.75)));
     Ok(figures)
 }

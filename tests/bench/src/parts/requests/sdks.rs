@@ -15,8 +15,7 @@ use crate::clients::one_unit;
 use crate::failure::{During, Result};
 use crate::holdfast::{Holdfast, STORE};
 use crate::load::LoadResult;
-use crate::parts::peers::ROWS;
-use crate::parts::{Figures, Goal, Part};
+use crate::parts::{Figures, Goal, Part, ROWS};
 use crate::room::RunConfig;
 use crate::rounds::{Case, Sample, alternate, with_cpu};
 use crate::stats::quantile_millis;
@@ -47,7 +46,8 @@ const SDKS: [Sdk; 4] = [
     Sdk { names: ["Java, coalesced", "Java"], script: Some("scripts/sdk-java"), warm_up_seconds: 15 },
 ];
 
-pub async fn measure(config: &RunConfig, holdfast: &mut Holdfast) -> Result<Figures> {
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let holdfast = &mut Holdfast::start(config, 0, ROWS).await?;
     let mut all = Vec::new();
     for sdk in &SDKS {
         let mut application = Application { driver: Driver::start(sdk, holdfast)?, holdfast };

@@ -3,14 +3,13 @@
 
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
-use crate::parts::peers::{ROWS, reserve};
-use crate::parts::{Figures, Part};
+use crate::parts::requests::reserve;
+use crate::parts::{Figures, Part, ROWS};
 use crate::process::cpu_micros_by_thread;
 use crate::room::RunConfig;
 use crate::rounds::{Series, merge, print_sample, single_value};
 
 const TWO_WORKERS: [&str; 2] = ["--worker-threads", "2"];
-const CONNECTIONS: u64 = 64;
 /// The name of a node's Raft thread.
 const RAFT_THREAD: &str = "holdfast-raft";
 
@@ -18,11 +17,10 @@ const RAFT_THREAD: &str = "holdfast-raft";
 pub const RAFT: &str = "Raft thread";
 pub const ALL: &str = "all threads";
 
-pub async fn measure(config: &RunConfig, holdfast: &mut Holdfast) -> Result<Figures> {
-    holdfast.restart_with(&TWO_WORKERS).await?;
-    let series = rounds(config, holdfast).await;
-    holdfast.restart_with(&[]).await?;
-    let mut figures = Figures::new(Part::Threads, series?, vec![holdfast.check_without_audit().await?]);
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut holdfast = Holdfast::start_with(config, 0, ROWS, &TWO_WORKERS).await?;
+    let series = rounds(config, &mut holdfast).await?;
+    let mut figures = Figures::new(Part::Threads, series, vec![holdfast.check().await?]);
     figures.compare(RAFT, ALL, None);
     Ok(figures)
 }
@@ -33,7 +31,7 @@ async fn rounds(config: &RunConfig, holdfast: &mut Holdfast) -> Result<Vec<Serie
         holdfast.find_leader().await?;
         let leader = holdfast.pid(holdfast.leader).during("a leader")?;
         let (before, acknowledged) = (cpu_micros_by_thread(leader), holdfast.acknowledged);
-        let rate = reserve(holdfast, ROWS, CONNECTIONS).await?;
+        let rate = reserve(holdfast, ROWS).await?;
         let (after, reservations) = (cpu_micros_by_thread(leader), holdfast.acknowledged - acknowledged);
         let (mut raft, mut total) = (0.0, 0.0);
         for (thread, micros) in &after {

@@ -3,7 +3,6 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
 
 use futures_util::TryStreamExt;
 use futures_util::future::{try_join, try_join_all};
@@ -13,17 +12,14 @@ use holdfast_sdk::model::{Command, Reply};
 use tokio::task::JoinSet;
 
 use super::generator::{Generator, Mix, RowTotals, Sent, WebOrder};
-use super::requester::Requester;
 use super::week::Week;
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
 use crate::http::eventually;
 use crate::load::output;
-use crate::process::cpu_micros;
+use crate::requester::Requester;
 use crate::room::RunConfig;
 
-/// The number of the cluster that several benchmarks share.
-pub const SHARED_CLUSTER: u8 = 0;
 /// The number of batches in flight: enough to keep the leader busy while responses are checked.
 pub const CLIENTS: u64 = 4;
 /// A row's opening stock, as a multiple of its weekly sales. Even the longest run does not sell out.
@@ -42,8 +38,6 @@ pub struct Chain {
     pub sent: Sent,
     /// The number of acknowledged commands. It advances while [`Self::send`] runs.
     pub acknowledged: Arc<AtomicU64>,
-    /// Whether the archive has been filled to `--commands` records.
-    pub is_filled: bool,
     tills: u64,
 }
 
@@ -79,7 +73,6 @@ impl Chain {
             orders: Vec::new(),
             sent,
             acknowledged: Arc::default(),
-            is_filled: false,
             tills: 0,
         })
     }
@@ -133,18 +126,6 @@ impl Chain {
                 bytes: number("sizeBytes")?,
                 index_bytes: number("indexSizeBytes")?,
             })
-        })
-        .await
-    }
-
-    /// Waits until the nodes together use less than a quarter of a core, so that no compaction or snapshot is running.
-    pub async fn until_idle(&self) -> Result<()> {
-        const WINDOW_MICROS: u64 = 200_000;
-        let used = || self.cluster.processes().iter().map(|&(_, pid)| cpu_micros(pid)).sum::<u64>();
-        eventually("idle nodes", async || {
-            let before = used();
-            tokio::time::sleep(Duration::from_micros(WINDOW_MICROS)).await;
-            if used() - before < WINDOW_MICROS / 4 { Ok(()) } else { fail("they are still busy") }
         })
         .await
     }

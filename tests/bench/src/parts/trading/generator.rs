@@ -34,24 +34,16 @@ pub struct Mix {
     pub orders: usize,
     /// Retries of commands that belong to fulfilled orders.
     pub retries: usize,
-    /// Holds with a UUIDv4 that stay open.
-    pub open_holds: usize,
-    /// Holds with a UUIDv4 that the next command releases.
-    pub ended_holds: usize,
     /// Availability reads that are sent concurrently with the batch.
     pub reads: usize,
 }
 
 impl Mix {
-    const NONE: Self =
-        Self { sales: 0, deliveries: 0, orders: 0, retries: 0, open_holds: 0, ended_holds: 0, reads: 0 };
+    const NONE: Self = Self { sales: 0, deliveries: 0, orders: 0, retries: 0, reads: 0 };
     /// A batch of 1,000 commands for a retail chain whose in-store sales far outnumber its web orders.
-    pub const TRADING: Self =
-        Self { sales: 940, deliveries: 10, orders: 16, retries: 2, reads: 4, ..Self::NONE };
+    pub const TRADING: Self = Self { sales: 940, deliveries: 10, orders: 16, retries: 2, reads: 4 };
     pub const SALES: Self = Self { sales: 1000, ..Self::NONE };
     pub const ORDERS: Self = Self { orders: 50, ..Self::NONE };
-    pub const OPEN_HOLDS: Self = Self { open_holds: 1000, ..Self::NONE };
-    pub const ENDED_HOLDS: Self = Self { ended_holds: 500, ..Self::NONE };
 }
 
 /// The expected counters of a stock row.
@@ -179,7 +171,6 @@ impl Generator {
         let mut batch = Batch::default();
         let retryable = self.fulfilled.len();
         self.add_facts(mix, &mut batch.commands);
-        self.add_holds(mix, &mut batch.commands);
         self.add_orders(mix, &mut batch.commands);
         batch.retries = mix.retries.min(retryable);
         for _ in 0..batch.retries {
@@ -235,25 +226,6 @@ impl Generator {
             let command =
                 Command::Receive { store, item, qty, kind, reason: None, reference: None, event: None };
             commands.push(BatchCommand { command, idempotency_key: Some(random_uuid().to_string()) });
-        }
-    }
-
-    fn add_holds(&mut self, mix: Mix, commands: &mut Vec<BatchCommand>) {
-        for number in 0..mix.open_holds + mix.ended_holds {
-            let ((row, line), hold) = (self.next_line(), HoldId::from_uuid(random_uuid()));
-            let (qty, lines, ttl_ms) = (line.qty.get(), vec![line], Some(TTL_SECONDS * 1000));
-            commands.push(unkeyed(Command::Reserve {
-                hold,
-                lines,
-                ttl_ms,
-                allow_partial: false,
-                owner: None,
-            }));
-            if number < mix.open_holds {
-                self.totals[row].reserved += qty;
-            } else {
-                commands.push(unkeyed(Command::Release { hold, lines: None, reason: None }));
-            }
         }
     }
 

@@ -2,16 +2,15 @@
 
 pub mod chain;
 mod footprint;
-pub mod generator;
-pub mod requester;
-pub mod timeline;
-pub mod week;
+mod generator;
+mod timeline;
+mod week;
 
 use std::ops::RangeInclusive;
 
 use holdfast_sdk::OrderQuery;
 
-use self::chain::{CLIENTS, Chain, SHARED_CLUSTER, check_replies};
+use self::chain::{CLIENTS, Chain, check_replies};
 use self::generator::{Mix, Sent};
 use self::timeline::{MIB, Sampler, Timeline};
 use super::{Figures, Goal, Part};
@@ -22,18 +21,21 @@ use crate::rounds::{Series, single_value};
 /// The number of commands in a full run. The performance targets do not apply to a much shorter run, whose in-memory history and
 /// caches are still filling a quarter of the way through.
 pub const FULL_COMMANDS: u64 = 20_000_000;
-/// The two windows, as fractions of the run's commands, whose memory use is compared. Single samples would not do, because snapshots
+/// The windows, as fractions of the run's commands, whose memory use is compared. Single samples would not do, because snapshots
 /// make memory oscillate.
 const AROUND_ONE_QUARTER: RangeInclusive<f64> = 0.2..=0.3;
+const AROUND_HALF: RangeInclusive<f64> = 0.45..=0.55;
 const AT_THE_END: RangeInclusive<f64> = 0.9..=1.0;
+const EARLY_MEMORY: &str = "memory at one quarter";
+pub const MIDDLE_MEMORY: &str = "memory at half";
+pub const LATE_MEMORY: &str = "memory at the end";
 /// How many of the first orders are read and retried after the run.
 const EARLY_ORDERS: usize = 200;
 const CAPACITY_REFUSALS: &str = "requests refused for capacity";
 
-/// Runs the `trading` benchmark, and leaves its cluster in `traded` for those that need a full archive.
-pub async fn measure(config: &RunConfig, traded: &mut Option<Chain>) -> Result<Figures> {
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let by_kind = footprint::by_kind(config, 1).await?;
-    let mut chain = Chain::start(config, SHARED_CLUSTER).await?;
+    let mut chain = Chain::start(config, 0).await?;
     let timeline = Sampler::of(&chain)?.record(chain.send(Mix::TRADING, config.commands)).await?;
     let archive = chain.settle().await?;
 
@@ -47,24 +49,29 @@ pub async fn measure(config: &RunConfig, traded: &mut Option<Chain>) -> Result<F
     series.push(single_value("all files of a node at the end", "MiB", disk_bytes as f64 / MIB));
     series.extend(by_kind);
     series.extend(footprint::of_run(&chain, archive).await?);
-    series.extend(footprint::of_backup(&chain, archive, &config.dir).await?);
+    let is_full = config.commands >= FULL_COMMANDS;
+    // Two backups of a full run would take minutes.
+    if !is_full {
+        series.extend(footprint::of_backup(&chain, archive, &config.dir).await?);
+    }
 
     let sent = format!(
         "binary batches of 1,000 from {CLIENTS} clients: no command was refused, and every retry was replayed"
     );
     let checks = vec![sent, check_early_orders(&chain).await?, chain.check().await?];
     let mut figures = Figures::new(Part::Trading, series, checks);
-    let is_full = config.commands >= FULL_COMMANDS;
-    figures.compare("memory at the end", "memory at one quarter", is_full.then_some(Goal::AtMost(1.15)));
-    figures.compare("peak memory at the end", "peak memory at one quarter", None);
+    figures.set_goal("archive, an order", Goal::AtMost(330.0));
+    if is_full {
+        figures.set_goal(LATE_MEMORY, Goal::AtMost(350.0));
+    }
+    figures.compare(LATE_MEMORY, EARLY_MEMORY, is_full.then_some(Goal::AtMost(1.15)));
+    figures.compare(LATE_MEMORY, MIDDLE_MEMORY, is_full.then_some(Goal::AtMost(1.05)));
     figures.compare(
         "rate in the last quarter",
         "rate in the second quarter",
         is_full.then_some(Goal::AtLeast(0.9)),
     );
     figures.set_goal(CAPACITY_REFUSALS, Goal::AtMost(0.0));
-    figures.timeline = timeline.0;
-    *traded = Some(chain);
     Ok(figures)
 }
 
@@ -76,20 +83,17 @@ fn rates(timeline: &Timeline) -> Vec<Series> {
     quarters.chain([single_value("rate of the whole run", "/s", timeline.rate(0.0..=1.0))]).collect()
 }
 
-/// Reports the early and late memory use (median and peak) of the node whose median grew most, and the highest peak of any node.
+/// Reports the largest node's median memory in each window, and the highest peak of any node.
 fn memory(timeline: &Timeline) -> Vec<Series> {
-    let nodes = 0..timeline.end().resident_bytes.len();
-    let windows = nodes
-        .clone()
-        .map(|node| (timeline.memory(node, AROUND_ONE_QUARTER), timeline.memory(node, AT_THE_END)));
-    let worst = windows.max_by(|a, b| (a.1.median / a.0.median).total_cmp(&(b.1.median / b.0.median)));
-    let (early, late) = worst.expect("a cluster has nodes");
-    let peak = nodes.map(|node| timeline.memory(node, 0.0..=1.0).max).fold(0.0, f64::max);
+    let of_nodes = |window: RangeInclusive<f64>| {
+        (0..timeline.end().resident_bytes.len()).map(move |node| timeline.memory(node, window.clone()))
+    };
+    let median = |window| of_nodes(window).map(|spread| spread.median).fold(0.0, f64::max);
+    let peak = of_nodes(0.0..=1.0).map(|spread| spread.max).fold(0.0, f64::max);
     vec![
-        single_value("memory at one quarter", "MiB", early.median),
-        single_value("memory at the end", "MiB", late.median),
-        single_value("peak memory at one quarter", "MiB", early.max),
-        single_value("peak memory at the end", "MiB", late.max),
+        single_value(EARLY_MEMORY, "MiB", median(AROUND_ONE_QUARTER)),
+        single_value(MIDDLE_MEMORY, "MiB", median(AROUND_HALF)),
+        single_value(LATE_MEMORY, "MiB", median(AT_THE_END)),
         single_value("peak memory of any node", "MiB", peak),
     ]
 }

@@ -8,7 +8,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use holdfast_kit::resident_bytes;
-use serde::Serialize;
 use tokio::time::MissedTickBehavior;
 
 use super::chain::Chain;
@@ -22,8 +21,7 @@ const PRINT_EVERY: usize = 15;
 pub const MIB: f64 = (1 << 20) as f64;
 
 /// One sample of the cluster's progress and resource use.
-#[derive(Debug, Clone, Serialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Debug, Clone)]
 pub struct Point {
     /// The time since the run began.
     pub seconds: f64,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use holdfast_kit::devices::{AGENT_COPY, INCOMING};
+use holdfast_kit::devices::AGENT_COPY;
 use holdfast_sdk::api::Heartbeat;
 use holdfast_sdk::model::{Reference, StoreId};
 use holdfast_sdk::{Client, Options};
@@ -15,16 +15,14 @@ use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use super::follow::Connection;
-use super::{Load, Software, World, arrivals, timer};
+use super::{Load, World, arrivals, timer};
 use crate::failure::{Failure, Result, fail};
 use crate::holdfast::Holdfast;
-use crate::parts::agent::now;
-use crate::parts::chain::data::item_id;
+use crate::parts::chain::data::{item_id, now};
 use crate::parts::chain::shelves::Shelves;
-use crate::parts::chain::wire::{Caller, LastPages, sdk_cause};
+use crate::parts::chain::wire::{Caller, sdk_cause};
 use crate::parts::chain::workload::{
-    AGENT_CONNECT_TIMEOUT, AGENT_PROBE_INTERVAL, BASKET_INTERVAL, BASKET_LINES, HEARTBEAT_INTERVAL,
-    LIST_POLL_INTERVAL, Size,
+    AGENT_CONNECT_TIMEOUT, AGENT_PROBE_INTERVAL, BASKET_INTERVAL, BASKET_LINES, HEARTBEAT_INTERVAL, Size,
 };
 
 /// Like a real agent, a light one has one request in flight, and sends the events that have waited in one batch.
@@ -34,19 +32,17 @@ struct Link {
 }
 
 /// Starts the tills of all stores, and the agents of all but the last, within `ramp`.
-pub fn start(cluster: &Holdfast, world: &Arc<World>, software: &Software, ramp: Duration) -> Result<Load> {
-    let (load, is_current) = (Load::new()?, *software == Software::Current);
+pub fn start(cluster: &Holdfast, world: &Arc<World>, ramp: Duration) -> Result<Load> {
+    let load = Load::new()?;
     for (number, store) in world.stores.iter().enumerate() {
         let (key, is_light) = (store.key.as_deref(), number + 1 < world.stores.len());
         let options = Options { connect_timeout: AGENT_CONNECT_TIMEOUT, ..Options::default() };
         let client = cluster.client_with_options(key, options)?;
-        if is_current {
-            client.set_probe_interval(AGENT_PROBE_INTERVAL);
-        }
+        client.set_probe_interval(AGENT_PROBE_INTERVAL);
         let link = is_light.then(|| Arc::new(Link { client: client.into(), outbox: Mutex::default() }));
         if let Some(link) = &link {
-            let caller = Caller { http: cluster.http_with(key)?, accepts_gzip: is_current };
-            load.spawn(ramp, run(Connection::new(world, caller, number), link.clone(), software.clone()));
+            let caller = Caller { http: cluster.http_with(key)?, accepts_gzip: true };
+            load.spawn(ramp, run(Connection::new(world, caller, number), link.clone()));
         }
         let world = world.clone();
         load.spawn(
@@ -57,8 +53,8 @@ pub fn start(cluster: &Holdfast, world: &Arc<World>, software: &Software, ramp: 
     Ok(load)
 }
 
-async fn run(agent: Arc<Connection>, link: Arc<Link>, software: Software) {
-    let (world, store, is_current) = (&agent.world, agent.store(), software == Software::Current);
+async fn run(agent: Arc<Connection>, link: Arc<Link>) {
+    let (world, store) = (&agent.world, agent.store());
     let heartbeats = async {
         let mut timer = timer(HEARTBEAT_INTERVAL);
         loop {
@@ -67,28 +63,11 @@ async fn run(agent: Arc<Connection>, link: Arc<Link>, software: Software) {
             world.count("agent's status read", client.store_status(&store.id).await.map_err(sdk_cause));
             let mut heartbeat = Heartbeat::new(now());
             heartbeat.agent_id = Reference::new(format!("back-office/{}", store.id)).ok();
-            heartbeat.checkpoint =
-                Reference::new(format!("4711.{:016x}", fastrand::u64(..))).ok().filter(|_| is_current);
+            heartbeat.checkpoint = Reference::new(format!("4711.{:016x}", fastrand::u64(..))).ok();
             world.count("heartbeat", client.heartbeat(&store.id, heartbeat).await.map_err(sdk_cause));
         }
     };
-    match software {
-        Software::Current => {
-            tokio::join!(heartbeats, agent.follow_copy("agent's copy", AGENT_COPY, &store.agent_token));
-        }
-        Software::Released(cursor) => {
-            tokio::join!(heartbeats, agent.follow_feed(cursor, drop), poll_incoming(&agent));
-        }
-    }
-}
-
-async fn poll_incoming(agent: &Connection) {
-    let (mut timer, mut known) = (timer(LIST_POLL_INTERVAL), LastPages::default());
-    loop {
-        timer.tick().await;
-        agent.world.give_way_to_stop().await;
-        agent.world.count("agent's list", agent.caller.poll(&agent.url(INCOMING), &mut known).await);
-    }
+    tokio::join!(heartbeats, agent.follow_copy("agent's copy", AGENT_COPY, &store.agent_token));
 }
 
 /// Takes a basket off a store's shelves, and returns the till's events.

@@ -6,8 +6,7 @@ use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use holdfast_kit::devices::{DIRECTORY, FEED, PHONE_COPY, PHONE_REREADS, Request, STATUS};
-use serde::Deserialize;
+use holdfast_kit::devices::{DIRECTORY, PHONE_COPY, PHONE_REREADS, Request, STATUS};
 use tokio::time::{Instant, sleep};
 
 use super::{Store, Token, World};
@@ -23,21 +22,6 @@ pub struct Connection {
     pub store: usize,
     /// Chosen at random for each stream, as by a load balancer.
     node: AtomicUsize,
-}
-
-#[derive(Deserialize)]
-struct FeedLine {
-    cursor: String,
-    record: Option<Movement>,
-}
-
-/// The fields of a movement that make a released phone read a list again.
-#[derive(Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-pub struct Movement {
-    pub committed: u64,
-    pub blocked: u64,
-    pub transfer_id: Option<String>,
 }
 
 impl Connection {
@@ -86,23 +70,6 @@ impl Connection {
                 }
             }
             token.send_replace(Some(progress.resume));
-        }
-    }
-
-    /// Follows the store's movements as a released device does.
-    pub async fn follow_feed(&self, mut cursor: String, on_movement: impl Fn(Movement)) {
-        loop {
-            let Err(cause) = self.read_feed(&mut cursor, &on_movement).await;
-            self.reconnect("feed", cause).await;
-        }
-    }
-
-    async fn read_feed(&self, cursor: &mut String, on_movement: &impl Fn(Movement)) -> Result<Infallible> {
-        let mut lines = self.caller.lines(&format!("{}&after={cursor}", self.url(FEED))).await?;
-        loop {
-            let line: FeedLine = lines.next().await?;
-            *cursor = line.cursor;
-            line.record.into_iter().for_each(on_movement);
         }
     }
 

@@ -79,14 +79,6 @@ impl Store {
     }
 }
 
-/// Which programs the devices run.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Software {
-    Current,
-    /// Release 0.3, with copies as of this feed cursor.
-    Released(String),
-}
-
 /// What the clients have seen in the current phase.
 #[derive(Default)]
 pub struct Outcomes {
@@ -124,11 +116,6 @@ impl World {
             self.catch_ups.try_write().map(drop).during("some are behind")
         })
         .await
-    }
-
-    /// Holds a poll back while a [`Load`] stops, so that a cluster that polls have overloaded can finish its writes.
-    async fn give_way_to_stop(&self) {
-        drop(self.writes.read().await);
     }
 
     /// Repeats an idempotent write until it succeeds. Every failed attempt counts.

@@ -1,17 +1,19 @@
-//! The web shop. Its pages read the sync service, and its checkouts go through the order service.
+//! The web shop. Its pages read the sync service, and its checkouts go through the Rust SDK, with its default retries, to the
+//! order service.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_sdk::api::ErrorCode;
+use holdfast_sdk::{Client, Options};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::{Load, World, arrivals};
-use crate::failure::{Result, fail};
+use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
 use crate::parts::chain::data::{item_id, new_order_id, region_id, store_ids};
-use crate::parts::chain::wire::Caller;
+use crate::parts::chain::wire::{Caller, sdk_cause};
 use crate::parts::chain::workload::{
     CATEGORY_ITEMS, CATEGORY_PAGE_INTERVAL, CATEGORY_STORES, CHECKOUT_INTERVAL, ORDER_LINES,
     PRODUCT_PAGE_INTERVAL, Size,
@@ -21,12 +23,15 @@ use crate::parts::chain::workload::{
 pub struct Shop {
     world: Arc<World>,
     caller: Caller,
+    orders: Client,
 }
 
 impl Shop {
     pub fn new(cluster: &Holdfast, world: &Arc<World>) -> Result<Self> {
         let caller = Caller { http: cluster.http_with(cluster.load_key())?, accepts_gzip: false };
-        Ok(Self { world: world.clone(), caller })
+        let orders =
+            cluster.client_at(vec![world.order_url.clone()], cluster.load_key(), Options::default())?;
+        Ok(Self { world: world.clone(), caller, orders })
     }
 
     pub fn start(self) -> Result<Load> {
@@ -73,18 +78,27 @@ impl Shop {
         );
         let order = json!({"orderId": id, "fulfillment": "DEFERRED", "rerouteGroupId": group, "lines": lines,
                            "owner": format!("customer-{}", fastrand::u32(..))});
-        let url = format!("{}/orders", world.order_url);
-        let is_placed =
-            world.write(what, || self.caller.post_unless(&url, &order, ErrorCode::InsufficientStock)).await
-                == Some(true);
+        let is_placed = world.write(what, || self.place(order.clone())).await == Some(true);
         if is_placed {
             items.iter().for_each(|&item| world.shelves.reserve(item, 1));
-            let (url, payment) =
-                (format!("{url}/{id}/payment"), json!({"paymentId": id, "outcome": "SUCCEEDED"}));
-            world.write("payment", || self.caller.post(&url, &payment)).await;
+            world.write("payment", || self.pay(&id)).await;
         }
         world.time(what, due);
         is_placed
+    }
+
+    async fn place(&self, order: Value) -> Result<bool> {
+        let placed = self.orders.place_order(serde_json::from_value(order).during("an order")?).await;
+        match placed.map_err(sdk_cause) {
+            Err(cause) if cause.0 == ErrorCode::InsufficientStock.as_str() => Ok(false),
+            placed => placed.map(|_| true),
+        }
+    }
+
+    async fn pay(&self, id: &str) -> Result<()> {
+        let payment =
+            serde_json::from_value(json!({"paymentId": id, "outcome": "SUCCEEDED"})).during("a payment")?;
+        self.orders.pay_order(id.parse().during(id)?, &payment).await.map(drop).map_err(sdk_cause)
     }
 }
 
