@@ -218,7 +218,7 @@ impl LedgerIndex {
         }
     }
 
-    /// Indexes those of these consecutive, applied records that continue their span.
+    /// Indexes those of these consecutive, applied records that continue their span. Does blocking I/O if that completes it.
     pub fn add(&self, records: &[Record]) {
         for records in records.chunk_by(|_, next| !next.seq().0.is_multiple_of(SPAN_RECORDS)) {
             let first = records[0].seq().0;
@@ -227,6 +227,9 @@ impl LedgerIndex {
                 let span = spans.get(first / SPAN_RECORDS);
                 let known = span.seqs().end.checked_sub(first);
                 span.extend(known.and_then(|known| records.get(known as usize..)).unwrap_or_default());
+                drop(spans);
+                // `build_next` tries again, and reports a failure.
+                let _ = self.save_if_complete(first / SPAN_RECORDS);
             }
         }
     }

@@ -171,8 +171,7 @@ fn added_records_are_indexed_without_reading_the_ledger() {
     for start in (0..records.len()).step_by(300) {
         fixture.index.add(&records[start..records.len().min(start + 500)]);
     }
-    fixture.build(&(1..END));
-    assert_eq!(fixture.files().len() as u64, VOLUME_SPANS + 2);
+    assert_eq!((fixture.files().len() as u64, fixture.index.backlog(&(1..END))), (VOLUME_SPANS + 1, 0));
     assert_eq!(fixture.seqs(7, 1..END).unwrap(), Vec::from_iter((7..END).step_by(100)));
 }
 
