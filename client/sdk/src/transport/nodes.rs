@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use crate::Error;
 use crate::transport::endpoint::Endpoint;
 
-/// How long an unreachable node is left alone before it is probed again. A seed also gets requests again after this time.
+/// How long an unreachable node is left alone before it is probed again. A seed may get requests again after this time.
 const UNREACHABLE_COOLDOWN: Duration = Duration::from_secs(2);
 
 /// Where to send a request.
@@ -104,6 +104,12 @@ impl Nodes {
         let mut state = self.state.lock();
         let address = state.preferred.clone().unwrap_or_else(|| {
             let mut candidates = state.candidates(&self.seeds);
+            // A restarting node accepts connections long before it serves them. The probes find out when it does, so no request has to.
+            if self.is_tracked.load(Ordering::Relaxed)
+                && candidates.iter().any(|node| state.reach(node) == Reach::Up)
+            {
+                candidates.retain(|node| !matches!(state.reach(node), Reach::Down(_)));
+            }
             let turn = state.turn % candidates.len();
             state.turn += 1;
             candidates.swap_remove(turn)
@@ -482,6 +488,23 @@ mod tests {
         nodes.probed("balancer:1", view(1, 1, 1, &[1, 2, 3]));
         nodes.unreachable("balancer:1");
         assert_eq!(nodes.candidates(), ["balancer:1"]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_failed_seed_gets_no_requests_until_it_responds_to_a_probe_or_all_others_fail() {
+        let nodes = Nodes::new(["n1:1", "n2:1"]);
+        let round = || HashSet::from([next(&nodes).0, next(&nodes).0]);
+        nodes.probed("n2:1", view(2, 2, 2, &[1, 2]));
+        nodes.unreachable("n1:1");
+        tokio::time::advance(UNREACHABLE_COOLDOWN).await;
+        assert!(round().contains("n1:1"), "without probes, only a request can find that it is back");
+        nodes.start_tracking();
+        assert!(!round().contains("n1:1"));
+        nodes.unreachable("n2:1");
+        assert!(round().contains("n1:1"));
+        nodes.probed("n2:1", view(2, 2, 2, &[1, 2]));
+        nodes.probed("n1:1", view(1, 2, 2, &[1, 2]));
+        assert_eq!(round().len(), 2);
     }
 
     #[test]
