@@ -1,17 +1,16 @@
 //! Forwards requests to the cluster and relays its responses. The route handlers call it after filling in defaults.
 
 use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, SystemTime};
 
 use axum::body::Bytes;
-use axum::extract::{Request, State};
+use axum::extract::Request;
 use axum::http::header::{AUTHORIZATION, RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method};
-use axum::middleware::Next;
 use axum::response::Response;
-use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem, header};
+use holdfast_api::{PROBLEM_JSON, Problem, header};
 use holdfast_http::body::{json_object, read_body};
-use holdfast_http::response::{RETRY_AFTER_SECONDS, malformed, problem, with_body};
+use holdfast_http::response::{RETRY_AFTER_SECONDS, malformed, with_body};
 use holdfast_http::{Delayed, MemoryPermit};
 use holdfast_sdk::model::OrderId;
 use holdfast_sdk::{Answer, Error, RateLimit, Relay};
@@ -240,26 +239,6 @@ fn response(answer: Answer) -> Response {
         headers.insert(HeaderName::from_static(header::RATE_LIMIT_POLICY), policy);
         headers.insert(HeaderName::from_static(header::RATE_LIMIT), left);
     }
-    response
-}
-
-/// Middleware that limits in-flight requests and records their outcome and duration.
-pub async fn admit(State(app): State<App>, request: Request, next: Next) -> Response {
-    let start = Instant::now();
-    let response = match app.permits.try_acquire() {
-        Ok(_permit) => next.run(request).await,
-        Err(_) => {
-            let detail = format!("{} requests are already in flight: retry later", app.config.max_requests);
-            problem(&Problem::new(ErrorCode::Overloaded, detail))
-        }
-    };
-    let counters = &app.counters;
-    holdfast_metrics::one(match response.status().as_u16() {
-        ..400 => &counters.done,
-        400..500 => &counters.refused,
-        _ => &counters.failed,
-    });
-    app.times.since(start);
     response
 }
 

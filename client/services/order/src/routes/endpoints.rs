@@ -1,12 +1,15 @@
 //! Makes a handler of a route: it validates the request, and relays it to the same route of the cluster. The method and path come
 //! from the route table, and the need for an idempotency key from the properties of the request's command.
 
+use std::time::Instant;
+
+use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, Request, State};
-use axum::http::{HeaderMap, Uri};
+use axum::response::Response;
 use holdfast_api::routes::{Access, Route};
-use holdfast_api::{AvailabilityQuery, Problem};
+use holdfast_api::{AvailabilityQuery, ErrorCode, Problem};
 use holdfast_http::query::id;
-use holdfast_http::response::HandlerResult;
+use holdfast_http::response::{malformed, problem};
 use holdfast_http::{Endpoint, endpoint};
 use holdfast_sdk::model::{Command, HoldId, ItemId, OrderAction, OrderId, StoreId, Target};
 use serde::Serialize;
@@ -17,7 +20,7 @@ use crate::app::App;
 use crate::relay::{BufferedRequest, forward_read, forward_redacted};
 
 /// The values of a path's parameters, in order.
-type Parameters = Path<Vec<String>>;
+type Parameters = Result<Path<Vec<String>>, PathRejection>;
 
 /// The ids in a route's path.
 pub trait PathIds: Sized + Send + 'static {
@@ -68,15 +71,43 @@ impl PathIds for (StoreId, ItemId) {
     }
 }
 
+/// Makes an endpoint of a handler, which gets the values of the path's parameters. It limits the in-flight requests, and records
+/// their outcome and duration. A router layer for that would cost every request a clone of its route and several allocations.
+fn admitted<F>(
+    handler: impl Fn(App, Vec<String>, Request) -> F + Clone + Send + Sync + 'static,
+) -> Endpoint<App>
+where
+    F: Future<Output = Result<Response, Problem>> + Send + 'static,
+{
+    endpoint(move |State(app): State<App>, path: Parameters, request: Request| async move {
+        let start = Instant::now();
+        let result = match (app.permits.try_acquire(), path) {
+            (Ok(_permit), Ok(Path(values))) => handler(app.clone(), values, request).await,
+            (Ok(_), Err(_)) => Err(malformed("the path or query cannot be read")),
+            (Err(_), _) => Err(Problem::new(
+                ErrorCode::Overloaded,
+                format!("{} requests are already in flight: retry later", app.config.max_requests),
+            )),
+        };
+        let response = result.unwrap_or_else(|refused| problem(&refused));
+        holdfast_metrics::one(match response.status().as_u16() {
+            ..400 => &app.counters.done,
+            400..500 => &app.counters.refused,
+            _ => &app.counters.failed,
+        });
+        app.times.since(start);
+        response
+    })
+}
+
 /// Relays a `GET`.
 pub fn read<I: PathIds>(route: impl Route) -> Endpoint<App> {
     let route = route.definition();
-    endpoint(
-        move |State(app): State<App>, Path(values): Parameters, headers: HeaderMap, uri: Uri| async move {
-            let (_, path) = I::parse(&route, &values)?;
-            HandlerResult::Ok(forward_read(&app, &headers, path, uri.query()).await?)
-        },
-    )
+    admitted(move |app, values, request| async move {
+        let (parts, _) = request.into_parts();
+        let (_, path) = I::parse(&route, &values)?;
+        forward_read(&app, &parts.headers, path, parts.uri.query()).await
+    })
 }
 
 /// Relays a `GET`, and passes its result through `redact`.
@@ -85,21 +116,21 @@ where
     T: Serialize + DeserializeOwned + 'static,
 {
     let route = route.definition();
-    endpoint(
-        move |State(app): State<App>, Path(values): Parameters, headers: HeaderMap, uri: Uri| async move {
-            let (_, path) = I::parse(&route, &values)?;
-            HandlerResult::Ok(forward_redacted(&app, &headers, path, uri.query(), redact).await?)
-        },
-    )
+    admitted(move |app, values, request| async move {
+        let (parts, _) = request.into_parts();
+        let (_, path) = I::parse(&route, &values)?;
+        forward_redacted(&app, &parts.headers, path, parts.uri.query(), redact).await
+    })
 }
 
 /// Relays a read whose query is the body of a `POST`.
 pub fn query(route: impl Route) -> Endpoint<App> {
     let path = route.definition().path;
-    endpoint(move |State(app): State<App>, uri: Uri, request: Request| async move {
+    admitted(move |app, _, request| async move {
+        let uri = request.uri().clone();
         let request = BufferedRequest::read(&app, request).await?;
         let body: AvailabilityQuery = request.json()?;
-        HandlerResult::Ok(request.forward_query(&app, path, uri.query(), &body).await?)
+        request.forward_query(&app, path, uri.query(), &body).await
     })
 }
 
@@ -114,7 +145,7 @@ where
     I: PathIds,
 {
     let route = route.definition();
-    endpoint(move |State(app): State<App>, Path(values): Parameters, request: Request| async move {
+    admitted(move |app, values, request| async move {
         let method = request.method().clone();
         let mut request = BufferedRequest::read(&app, request).await?;
         let (ids, path) = I::parse(&route, &values)?;
@@ -127,7 +158,7 @@ where
                 request.ensure_key();
             }
         }
-        HandlerResult::Ok(request.forward_write(&app, method, path, &body, order).await?)
+        request.forward_write(&app, method, path, &body, order).await
     })
 }
 

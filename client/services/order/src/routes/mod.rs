@@ -7,17 +7,14 @@ mod forwarded;
 mod health;
 mod openapi;
 
-use axum::{Router, middleware};
-use holdfast_http::{Routes, with_problems};
+use axum::Router;
+use holdfast_http::{Routes, with_fallbacks};
 
 use crate::app::App;
-use crate::relay::admit;
 
 /// Builds the router. The health and OpenAPI routes bypass the in-flight limit, so they respond under overload.
 pub fn router(app: &App) -> Router {
-    let admission = middleware::from_fn_with_state(app.clone(), admit);
-    let routes = forwarded::routes().into_router().route_layer(admission).merge(own().into_router());
-    with_problems(routes).with_state(app.clone())
+    with_fallbacks(forwarded::routes().merge(own()).into_router()).with_state(app.clone())
 }
 
 /// The health, metrics and OpenAPI routes, which the service handles itself.
