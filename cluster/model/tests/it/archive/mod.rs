@@ -1,5 +1,6 @@
 //! Tests of the archive, added in model version 6: old records are evicted from memory, and the leader fetches them on demand.
 
+mod condensed;
 mod format;
 
 mod rules;
