@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use super::header::BackupHeader;
-use super::names::{BackupName, Chain, chains};
-use super::repository::{Repository, S3_SCHEME};
+use super::format::header::BackupHeader;
+use super::format::names::{BackupName, Chain, chains};
+use super::storage::repository::{Repository, S3_SCHEME};
 use crate::output::Output;
 use crate::output::failure::Failure;
 

@@ -1,44 +1,13 @@
 //! `holdfast backup`: downloads a backup of a running cluster to a file, takes scheduled backups into a repository, and verifies
 //! backups. A backup is either full or incremental; a full backup and the incremental ones that follow it form a chain.
 
-#[cfg(feature = "s3")]
-mod bucket;
-#[cfg(not(feature = "s3"))]
-mod bucket {
-    pub fn open(_: &str) -> object_store::Result<object_store::memory::InMemory> {
-        unreachable!("`Repository::check_support` has refused the bucket")
-    }
-
-    pub const fn is_full(_: &object_store::Error) -> bool {
-        false
-    }
-
-    pub const fn is_archived(_: &object_store::Error) -> bool {
-        false
-    }
-}
-mod compression;
-mod copies;
-mod decryption;
-mod encryption;
-mod header;
-mod history;
+mod format;
 mod increments;
-mod names;
 mod program;
 mod recover;
-mod repository;
 mod restore;
-mod retention;
 mod schedule;
-mod scrub;
-mod scrub_log;
-mod service_report;
-mod staging;
-mod upload;
-mod verification;
-mod writer;
-mod writer_lock;
+mod storage;
 
 use std::ffi::OsString;
 use std::fs::{File, OpenOptions};
@@ -52,15 +21,15 @@ use futures_util::{Stream, StreamExt, TryStreamExt, stream};
 use holdfast_sdk::{Client, Download};
 use serde_json::{Value, json};
 
-pub use self::compression::Compression;
-use self::decryption::decrypted;
-pub use self::encryption::{Identities, Recipients};
-use self::header::BackupHeader;
-use self::names::{BackupName, chains, orphans};
+pub use self::format::compression::Compression;
+use self::format::decryption::decrypted;
+pub use self::format::encryption::{Identities, Recipients};
+use self::format::header::BackupHeader;
+use self::format::names::{BackupName, chains, orphans};
 pub use self::recover::RecoverOptions;
-use self::repository::{Reach, Repository};
 pub use self::restore::RestoreOptions;
 pub use self::schedule::ScheduleOptions;
+use self::storage::repository::{Reach, Repository};
 use crate::Task;
 use crate::backup::program::run_node;
 use crate::files::atomic_file::{SECRET_MODE, dir_of};
@@ -108,7 +77,7 @@ impl BackupOptions {
         let nodes = nodes(client, self.node.as_deref()).await;
         let mut download = client.backup_to_confirm(&nodes, since.as_ref().map(BackupHeader::line)).await?;
         let node = download.node().to_owned();
-        let (start, head) = writer::read_header(&mut download).await?;
+        let (start, head) = schedule::writer::read_header(&mut download).await?;
         let parts = self.compression.apply(stream::iter([Ok(start.freeze())]).chain(chunks(download)));
         let size = write(self.recipients.encrypt(&head, false, parts), &file, out).await?;
         confirm(client, &node, out).await;

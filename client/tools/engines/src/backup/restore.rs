@@ -8,13 +8,13 @@ use futures_util::TryStreamExt;
 use holdfast_sdk::api::time;
 
 use crate::Task;
-use crate::backup::decryption::decrypted;
-use crate::backup::encryption::Identities;
-use crate::backup::header::BackupHeader;
-use crate::backup::history::HistoryName;
+use crate::backup::format::decryption::decrypted;
+use crate::backup::format::encryption::Identities;
+use crate::backup::format::header::BackupHeader;
+use crate::backup::format::history::HistoryName;
 use crate::backup::increments;
 use crate::backup::program::run_node;
-use crate::backup::repository::{LocalFiles, Repository, save};
+use crate::backup::storage::repository::{LocalFiles, Repository, save};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 

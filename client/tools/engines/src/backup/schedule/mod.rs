@@ -3,6 +3,15 @@
 //! The scheduler has no local state. The names in the repository determine when a backup is due, which backup it continues, and which
 //! backups can be deleted.
 
+mod retention;
+mod scrub;
+mod scrub_log;
+mod service_report;
+mod staging;
+mod verification;
+pub(super) mod writer;
+mod writer_lock;
+
 use std::pin::{Pin, pin};
 use std::time::{Duration, Instant};
 
@@ -12,18 +21,18 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use super::compression::Compression;
-use super::copies::remove_abandoned;
-use super::encryption::Recipients;
-use super::names::BackupName;
-use super::repository::{Repository, now};
-use super::retention::{Policy, Pruner};
-use super::scrub_log::ScrubLog;
-use super::service_report::{Status, keep_reporting};
-use super::staging::Staging;
-use super::writer::Writer;
-use super::writer_lock::LeaseObserver;
+use self::retention::{Policy, Pruner};
+use self::scrub_log::ScrubLog;
+use self::service_report::{Status, keep_reporting};
+use self::staging::Staging;
+use self::writer::Writer;
+use self::writer_lock::LeaseObserver;
 use crate::Task;
+use crate::backup::format::compression::Compression;
+use crate::backup::format::encryption::Recipients;
+use crate::backup::format::names::BackupName;
+use crate::backup::storage::copies::remove_abandoned;
+use crate::backup::storage::repository::{Repository, now};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
@@ -174,7 +183,7 @@ enum Outcome {
     Stopped,
 }
 
-/// What the scheduler remembers between runs.
+/// The scheduler's in-memory state between runs.
 struct LoopState {
     others: LeaseObserver,
     /// See [`Policy::last_inherited`].
@@ -238,7 +247,7 @@ impl RetryState {
 
 /// Returns how long ago a backup was taken. A timestamp in the future comes from a wrong clock; its distance from now counts as
 /// the age, so that it cannot postpone backups indefinitely.
-pub(super) fn age(name: &BackupName) -> Duration {
+fn age(name: &BackupName) -> Duration {
     Duration::from_millis(now().0.abs_diff(name.at.0))
 }
 

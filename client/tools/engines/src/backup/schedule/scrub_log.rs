@@ -8,7 +8,7 @@ use holdfast_sdk::api::HealthCheck;
 use humantime::format_duration;
 use serde::{Deserialize, Serialize};
 
-use super::repository::{Repository, now};
+use crate::backup::storage::repository::{Repository, now};
 use crate::output::failure::{CliResult, Failure};
 
 /// The name of the object.

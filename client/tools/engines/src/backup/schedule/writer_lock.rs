@@ -13,8 +13,8 @@ use bytes::Bytes;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep};
 
-use super::repository::{Repository, is_backup_file};
 use super::scrub_log;
+use crate::backup::storage::repository::{Repository, is_backup_file};
 use crate::output::failure::Failure;
 
 /// The name of the lock file or lease object.

@@ -7,13 +7,13 @@ use holdfast_sdk::Client;
 use holdfast_sdk::api::{HealthCheck, ServiceReport};
 use tokio::sync::watch;
 
-use super::repository::S3_SCHEME;
 use super::scrub_log::Problem;
+use crate::backup::storage::repository::S3_SCHEME;
 
 /// How often an unchanged status is sent again.
 const INTERVAL: Duration = Duration::from_secs(60);
 
-/// What the scheduler knows of its backups.
+/// The status of the scheduler's backups, as it is reported to the nodes.
 #[derive(Debug, Default)]
 pub struct Status {
     /// Why the last attempt failed.

@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use super::copies::TempCopies;
 use super::encryption::{Identities, is_intact};
 use super::header::BackupHeader;
 use super::history::{History, HistoryName};
-use super::repository::LocalFiles;
+use crate::backup::storage::copies::TempCopies;
+use crate::backup::storage::repository::LocalFiles;
 use crate::files::atomic_file::dir_of;
 use crate::output::Output;
 use crate::output::failure::Failure;

@@ -10,10 +10,10 @@ use holdfast_sdk::model::UtcMillis;
 use humantime::format_duration;
 use serde_json::json;
 
-use super::names::{BackupName, Chain, chains, outdated};
-use super::report_event;
-use super::repository::{Repository, now};
 use super::verification::{Verdict, check_chain};
+use crate::backup::format::names::{BackupName, Chain, chains, outdated};
+use crate::backup::report_event;
+use crate::backup::storage::repository::{Repository, now};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 

@@ -17,9 +17,9 @@ pub struct BackupName {
     /// When the backup was taken, by the writer's clock, truncated to seconds.
     pub at: UtcMillis,
     /// The last log index of the preceding backup, or `None` for a full backup.
-    pub(super) after: Option<u64>,
+    pub(in crate::backup) after: Option<u64>,
     /// The last log index that this backup covers.
-    pub(super) upto: u64,
+    pub(in crate::backup) upto: u64,
 }
 
 /// A full backup followed by its incremental backups, in order.

@@ -26,7 +26,7 @@ pub struct Compression {
 
 impl Compression {
     /// Turns the chunks that a node sends into the chunks to store.
-    pub(super) fn apply(
+    pub(in crate::backup) fn apply(
         self,
         parts: impl Stream<Item = Result<Bytes, Failure>>,
     ) -> impl Stream<Item = Result<Bytes, Failure>> {

@@ -50,7 +50,7 @@ impl Recipients {
     }
 
     /// Identifies the set of recipients, whatever their order. Returns `None` if there are none.
-    pub(super) fn fingerprint(&self) -> Option<String> {
+    pub(in crate::backup) fn fingerprint(&self) -> Option<String> {
         let keys: std::collections::BTreeSet<String> = self.0.iter().map(ToString::to_string).collect();
         let digest = Sha256::digest(Vec::from_iter(keys).join(","));
         (!self.0.is_empty()).then(|| digest[..8].iter().map(|byte| format!("{byte:02x}")).collect())
@@ -58,7 +58,7 @@ impl Recipients {
 
     /// Turns the chunks of the plain file with the header `head` into the chunks to store. `is_inconsistent` records that its state
     /// failed a check, which cannot be repeated without the identity.
-    pub(super) fn encrypt<S: Stream<Item = Result<Bytes, Failure>>>(
+    pub(in crate::backup) fn encrypt<S: Stream<Item = Result<Bytes, Failure>>>(
         &self,
         head: &BackupHeader,
         is_inconsistent: bool,

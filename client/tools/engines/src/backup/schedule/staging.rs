@@ -8,9 +8,9 @@ use std::path::PathBuf;
 use bytes::Bytes;
 use futures_util::{Stream, stream};
 
-use super::copies::TempCopies;
-use super::history::HistoryName;
-use super::repository::save;
+use crate::backup::format::history::HistoryName;
+use crate::backup::storage::copies::TempCopies;
+use crate::backup::storage::repository::save;
 use crate::output::failure::Failure;
 
 const PART_BYTES: u64 = 1 << 20;
@@ -32,7 +32,10 @@ impl Staging {
         let path = copies.path().join(name);
         let failed = |error: std::io::Error| Failure::file(&path, &error);
         for entry in std::fs::read_dir(copies.path()).map_err(failed)?.flatten() {
-            if entry.file_name().to_str().is_some_and(|name| super::names::BackupName::parse(name).is_some())
+            if entry
+                .file_name()
+                .to_str()
+                .is_some_and(|name| crate::backup::format::names::BackupName::parse(name).is_some())
             {
                 std::fs::remove_file(entry.path()).map_err(failed)?;
             }

@@ -17,10 +17,10 @@ use object_store::{ObjectStore, ObjectStoreExt};
 
 use super::bucket;
 use super::copies::TempCopies;
-use super::header::{BackupHeader, MAX_HEADER_BYTES};
-use super::history::{History, HistoryName};
-use super::names::{BackupName, Chain, chains, orphans};
 use super::upload::{WriteError, send_parts, write_file};
+use crate::backup::format::header::{BackupHeader, MAX_HEADER_BYTES};
+use crate::backup::format::history::{History, HistoryName};
+use crate::backup::format::names::{BackupName, Chain, chains, orphans};
 use crate::files::atomic_file::dir_of;
 use crate::output::failure::{CliResult, Failure};
 

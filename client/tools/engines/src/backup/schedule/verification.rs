@@ -3,12 +3,12 @@
 use std::fmt::Display;
 use std::path::PathBuf;
 
-use super::encryption::is_intact;
-use super::header::BackupHeader;
-use super::names::BackupName;
-use super::program::run_node_captured;
-use super::repository::{Reach, Repository};
-use super::verify_args;
+use crate::backup::format::encryption::is_intact;
+use crate::backup::format::header::BackupHeader;
+use crate::backup::format::names::BackupName;
+use crate::backup::program::run_node_captured;
+use crate::backup::storage::repository::{Reach, Repository};
+use crate::backup::verify_args;
 use crate::output::Output;
 use crate::output::failure::Failure;
 

@@ -7,13 +7,13 @@ use std::time::Instant;
 use holdfast_sdk::Error;
 use serde_json::json;
 
-use super::header::BackupHeader;
-use super::history::{History, HistoryName};
-use super::names::BackupName;
-use super::repository::now;
 use super::verification::{Verdict, check_file};
 use super::writer::Writer;
-use super::{nodes, report_event};
+use crate::backup::format::header::BackupHeader;
+use crate::backup::format::history::{History, HistoryName};
+use crate::backup::format::names::BackupName;
+use crate::backup::storage::repository::now;
+use crate::backup::{nodes, report_event};
 use crate::output::failure::{CliResult, Failure};
 
 /// The cause for a file that a lifecycle rule has moved to Glacier or the like.
