@@ -131,6 +131,8 @@ fn incomplete_or_contradictory_arguments_are_refused() {
         ("store pause S1 --until 2999-01-01T00:00:00Z", "store pause S1 --until 2001-01-01T00:00:00Z"),
         ("catalog put A --cost 1.50 --currency EUR", "catalog put A --cost 1.50"),
         ("catalog list --attribute size=M --stopped", "catalog list --attribute size"),
+        ("catalog launch set A --start-now --limit-per-owner 2", "catalog launch set A"),
+        ("catalog launch set A --no-limit", "catalog launch set A --limit-per-owner 0"),
         ("catalog stop-sale A --reason recall", "catalog stop-sale A"),
         ("transfer request S1/A S2 5", "transfer request S1/A S2 5 --at-once"),
         ("transfer document ship TR-1 A=0", "transfer document ship TR-1 A"),

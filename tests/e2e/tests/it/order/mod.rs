@@ -3,6 +3,7 @@
 pub mod checkout;
 pub mod failures;
 pub mod fulfillment;
+pub mod launch;
 pub mod money;
 pub mod pairing;
 pub mod relay;

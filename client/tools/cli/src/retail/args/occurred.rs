@@ -1,7 +1,7 @@
 //! Time arguments, such as the `--occurred-at` option of the commands that move goods.
 
 use clap::Args;
-use holdfast_engines::clock::past_time;
+use holdfast_engines::clock::{self, past_time};
 use holdfast_sdk::api::time::{self, Timestamp};
 
 /// The time of a late report.
@@ -15,6 +15,16 @@ pub struct Occurred {
 /// Checks a time that a request carries as text.
 pub fn rfc3339_time(text: &str) -> Result<String, &'static str> {
     timestamp(text).map(|_| text.to_owned())
+}
+
+/// Checks the time at which a sale opens. One that has passed would open it at once, and look like a success.
+pub fn future_time(text: &str) -> Result<String, &'static str> {
+    let text = rfc3339_time(text)?;
+    if time::parse(&text) > Some(clock::now()) {
+        Ok(text)
+    } else {
+        Err("the time has passed; check its date and offset")
+    }
 }
 
 /// Parses a time in the past or the future.

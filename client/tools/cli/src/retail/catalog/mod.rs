@@ -1,6 +1,7 @@
 //! `holdfast catalog`: manages the entries of items.
 
 mod details;
+mod launch;
 mod merge;
 mod recall;
 
@@ -21,6 +22,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use self::details::{DetailArgs, DetailFilter};
+use self::launch::LaunchCommand;
 use self::merge::MergeArgs;
 use self::recall::{OrderArgs, StopArgs};
 use crate::retail::args::paging;
@@ -64,6 +66,9 @@ pub enum CatalogCommand {
         /// Item ID
         item: ItemId,
     },
+    /// Give an item a start time for carts and orders, and a limit per owner
+    #[command(subcommand)]
+    Launch(LaunchCommand),
     /// List the open and the shipped orders of an item, as for a recall
     Orders(OrderArgs),
     /// Show or replace the rules by which the labels of the stores' scales are read
@@ -78,7 +83,7 @@ pub enum CatalogCommand {
     ///
     /// Example: holdfast catalog merge MUG --into MUG-BLUE --balances keep
     Merge(MergeArgs),
-    /// Delete an item's entry, which frees its barcodes. Its rows and its stop-sale stay
+    /// Delete an item's entry, which frees its barcodes. Its rows, its stop-sale and its launch stay
     Delete {
         /// Item ID
         item: ItemId,
@@ -216,6 +221,7 @@ impl CatalogCommand {
             }
             Self::StopSale(args) => return args.run(client, out).await,
             Self::ResumeSale { item } => client.resume_sale(&item).await?,
+            Self::Launch(command) => return command.run(client, out).await,
             Self::Orders(args) => return args.run(client, out).await,
             Self::ScaleLabels(args) => return args.run(client, out).await,
             Self::Get { item } => {
@@ -341,6 +347,7 @@ fn table(entries: &[CatalogItem]) -> Table {
                 entry.cost.as_ref().map(|cost| money::format(cost.amount_minor.cast_signed(), cost.currency)),
             ),
             or_blank(entry.stop_sale.as_ref().map(|stop| format!("{} (since {})", stop.reason, stop.since))),
+            or_blank(entry.launch.as_ref().map(launch::summary)),
         ]
     };
     sparse_table(
@@ -356,6 +363,7 @@ fn table(entries: &[CatalogItem]) -> Table {
             "attributes",
             "cost",
             "sale stopped",
+            "launch",
         ],
         entries.iter().map(line).collect(),
     )

@@ -158,8 +158,13 @@ fn table(found: &Availability) -> Table {
 
 fn flags(item: &ItemAvailability, store: &StoreAvailability) -> String {
     let state = store.trading_state.map(|state| format!("store-{}", state.name().to_lowercase()));
-    let flags =
-        [store.silent.then_some("silent"), item.sale_stopped.then_some("sale-stopped"), state.as_deref()];
+    let start = item.starts_at.as_ref().map(|time| format!("starts-at={time}"));
+    let flags = [
+        store.silent.then_some("silent"),
+        item.sale_stopped.then_some("sale-stopped"),
+        state.as_deref(),
+        start.as_deref(),
+    ];
     Vec::from_iter(flags.into_iter().flatten()).join(" ")
 }
 

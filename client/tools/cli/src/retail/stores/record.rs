@@ -2,17 +2,16 @@
 
 use clap::{Args, ValueEnum};
 use comfy_table::Table;
-use holdfast_engines::clock;
 use holdfast_engines::cluster::known_stores;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{or_blank, sparse_table};
 use holdfast_engines::output::{Output, quantity};
 use holdfast_sdk::Client;
-use holdfast_sdk::api::{StoreChange, StoreEntry, StoreOrder, StoreStatus, time};
+use holdfast_sdk::api::{StoreChange, StoreEntry, StoreOrder, StoreStatus};
 use holdfast_sdk::model::{ItemName, StayReason, StoreId, TradingState};
 use serde::Serialize;
 
-use crate::retail::args::occurred::rfc3339_time;
+use crate::retail::args::occurred::{future_time, rfc3339_time};
 use crate::retail::args::paging;
 
 /// Arguments of `holdfast store put`.
@@ -66,16 +65,6 @@ struct Closure {
     #[serde(flatten)]
     status: StoreStatus,
     open_orders: Vec<StoreOrder>,
-}
-
-/// A pause that has ended would leave the store open, and look like a success.
-fn future_time(text: &str) -> Result<String, &'static str> {
-    let text = rfc3339_time(text)?;
-    if time::parse(&text) > Some(clock::now()) {
-        Ok(text)
-    } else {
-        Err("the time has passed; check its date and offset")
-    }
 }
 
 impl PutArgs {
