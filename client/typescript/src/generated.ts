@@ -364,6 +364,8 @@ export interface components {
       cost?: ItemCost | null;
       /** The item. */
       itemId: ItemId;
+      /** Present while the item has a launch of its own. */
+      launch?: Launch | null;
       /** If the id is an alias, the item into which it was merged. */
       mergedInto?: ItemId | null;
       /** The name, or null if it has none. */
@@ -993,6 +995,8 @@ export interface components {
       itemId: ItemId;
       /** Whether the item's sale is stopped, so that nothing is sellable. Absent if not. */
       saleStopped?: boolean;
+      /** When the item's launch starts, in RFC 3339. Until then carts and orders are refused, whatever is `sellable`. Absent afterwards. */
+      startsAt?: string | null;
       /** The stores that have a row for the item, in request or group order. */
       stores: StoreAvailability[];
       /** The sum of `sellable` over the stores where it is positive. */
@@ -1138,6 +1142,28 @@ export interface components {
     LatePosting: {
       /** If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9. */
       ifVersion?: number | null;
+    };
+    /** The terms of an item's launch. */
+    Launch: {
+      /** The most units that one owner may hold and have bought. */
+      limitPerOwner?: number | null;
+      /** When the sale starts, in RFC 3339. */
+      startsAt?: string | null;
+    };
+    /** An item's launch, and what owners have of it. */
+    LaunchStatus: {
+      /** The item, or the one that it was merged into. */
+      itemId: ItemId;
+      /** The terms. Absent if the item has no launch. */
+      launch?: Launch | null;
+      /** The counted units of the `owner` that the request names. */
+      ownerQty?: number | null;
+      /** The number of owners that have counted units. */
+      owners: number;
+      /** The units that this owner may still add. Absent if there is no limit. */
+      remaining?: number | null;
+      /** False while `startsAt` is in the future. */
+      started: boolean;
     };
     /** A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart. */
     LedgerRecord: Movement | OrderEvent;
@@ -1500,6 +1526,13 @@ export interface components {
       /** Whether to take no stock from a store that is silent. */
       liveOnly?: boolean;
     };
+    /** Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10. */
+    NewLaunch: {
+      /** The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit. */
+      limitPerOwner?: Quantity | null;
+      /** Until this time, carts and orders of the item and its kits are refused. If absent, the sale has started. */
+      startsAt?: string | null;
+    };
     /** Makes a refund due, or records one that was paid already, in any state of the order. */
     NewRefund: {
       /** The amount to refund, in minor units. */
@@ -1676,6 +1709,8 @@ export interface components {
       seq: number;
       /** The caller's stores that are paused or closed now, ordered by id. */
       stores: StoreEntry[];
+      /** The items whose launch has yet to start, with their aliases and kits, ordered by id. Absent if there are none. */
+      upcoming?: UpcomingItem[];
     };
     /** The open units of one item. */
     OpenUnits: {
@@ -1887,7 +1922,7 @@ export interface components {
     Payment: {
       /** The amount in the currency's minor units. */
       amountMinor?: number | null;
-      /** Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED` or `ALREADY_PAID`. Later releases can add causes. Absent before model version 10. */
+      /** Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`, `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. Later releases can add causes. Absent before model version 10. */
       cause?: string;
       /** Whether the buyer's bank has taken it back. Absent if not. */
       chargedBack?: boolean;
@@ -1975,7 +2010,7 @@ export interface components {
       available?: number;
       /** The capacity of the table or queue that is full. */
       capBytes?: number;
-      /** What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE`, `NOT_SHIPPED`, `AMOUNT_NEEDED` or `UNPRICED_REFUND`. */
+      /** What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE`, `NOT_SHIPPED`, `AMOUNT_NEEDED`, `UNPRICED_REFUND`, or for a launch `NOT_STARTED`, `OWNER_LIMIT`, `OWNER_REQUIRED` or `TOO_MANY_OWNERS`. */
       cause?: string;
       /** The stable error code. Clients should branch on this and not on the title or detail. */
       code: ErrorCode;
@@ -2005,7 +2040,7 @@ export interface components {
       inTransit?: number;
       /** In `failures`, the command's position in the batch, from 0. */
       index?: number;
-      /** The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped. */
+      /** The item that the catalog lacks, whose entry the request contradicts, whose sale is stopped, or whose launch refuses it. */
       itemId?: string;
       /** The items whose totals differ from the paid order's. */
       items?: ItemTotal[];
@@ -2025,6 +2060,8 @@ export interface components {
       lines?: ShortLine[];
       /** The highest allowed value. */
       max?: number;
+      /** The most owners that a launch counts. */
+      maxOwners?: number;
       /** The lowest allowed value. */
       min?: number;
       /** The oldest sequence number that the ledger retains. */
@@ -2045,7 +2082,7 @@ export interface components {
       received?: number;
       /** The archived records that a change of settings would delete. */
       records?: number;
-      /** The transfer's units that are still in transit. */
+      /** The transfer's units that are still in transit, or those that a launch's owner may still add. */
       remaining?: number;
       /** The amount that can still be refunded, in minor units of `currency`. */
       remainingMinor?: number;
@@ -2063,6 +2100,8 @@ export interface components {
       seq?: number;
       /** The setting that is out of range. */
       setting?: string;
+      /** When the item's launch starts, in RFC 3339. */
+      startsAt?: string;
       /** The status of the hold, order, payment, transfer or stocktake. */
       state?: string;
       /** The HTTP status. */
@@ -2555,6 +2594,20 @@ export interface components {
       "PUT /catalog/{itemId}": {
         path: { itemId: ItemId; };
         body: CatalogEntry;
+        response: CatalogItem;
+      };
+      "DELETE /catalog/{itemId}/launch": {
+        path: { itemId: ItemId; };
+        response: CatalogItem;
+      };
+      "GET /catalog/{itemId}/launch": {
+        path: { itemId: ItemId; };
+        query?: { owner?: Owner; consistency?: Consistency; };
+        response: LaunchStatus;
+      };
+      "PUT /catalog/{itemId}/launch": {
+        path: { itemId: ItemId; };
+        body: NewLaunch;
         response: CatalogItem;
       };
       "POST /catalog/{itemId}/merge": {
@@ -4193,6 +4246,13 @@ export interface components {
       /** The store. */
       storeId: StoreId;
     };
+    /** An item that cannot be reserved yet. */
+    UpcomingItem: {
+      /** The item under a launch, or an alias or a kit of it. */
+      itemId: ItemId;
+      /** When its sale starts, in RFC 3339. */
+      startsAt: string;
+    };
     /** What one model version changes. */
     VersionChange: {
       /** Every changed result to prepare for, as the changelog lists them. Absent if there is none. */
@@ -4371,6 +4431,8 @@ export type ItemTotal = components['schemas']['ItemTotal'];
 export type KeyRotation = components['schemas']['KeyRotation'];
 export type KeySecrets = components['schemas']['KeySecrets'];
 export type LatePosting = components['schemas']['LatePosting'];
+export type Launch = components['schemas']['Launch'];
+export type LaunchStatus = components['schemas']['LaunchStatus'];
 export type LedgerRecord = components['schemas']['LedgerRecord'];
 export type LedgerStart = components['schemas']['LedgerStart'];
 export type Letter = components['schemas']['Letter'];
@@ -4402,6 +4464,7 @@ export type NewFeedTicket = components['schemas']['NewFeedTicket'];
 export type NewFulfillment = components['schemas']['NewFulfillment'];
 export type NewHold = components['schemas']['NewHold'];
 export type NewHoldLines = components['schemas']['NewHoldLines'];
+export type NewLaunch = components['schemas']['NewLaunch'];
 export type NewRefund = components['schemas']['NewRefund'];
 export type NewReturn = components['schemas']['NewReturn'];
 export type NewReversal = components['schemas']['NewReversal'];
@@ -4558,6 +4621,7 @@ export type Uncounted = components['schemas']['Uncounted'];
 export type Unit = components['schemas']['Unit'];
 export type UnitTotal = components['schemas']['UnitTotal'];
 export type UnknownPair = components['schemas']['UnknownPair'];
+export type UpcomingItem = components['schemas']['UpcomingItem'];
 export type VersionChange = components['schemas']['VersionChange'];
 export type Violation = components['schemas']['Violation'];
 export type Wanted = components['schemas']['Wanted'];

@@ -154,6 +154,21 @@ export class Methods extends BaseClient {
     return this.read("GET /categories", {}, options);
   }
 
+  /** Gives an item a start time and a limit per owner. It replaces both, and keeps the owners' counts. */
+  setLaunch(itemId: string, body: api.NewLaunch, options?: WriteOptions): Promise<api.CatalogItem> {
+    return this.write("PUT /catalog/{itemId}/launch", { path: { itemId }, body }, "key", options);
+  }
+
+  /** Returns an item's launch and its number of owners, and with `owner` that owner's units. */
+  launch(itemId: string, query: { owner?: string } = {}, options?: ReadOptions): Promise<api.LaunchStatus> {
+    return this.read("GET /catalog/{itemId}/launch", { path: { itemId }, query }, options);
+  }
+
+  /** Ends an item's launch, and discards the owners' counts. */
+  endLaunch(itemId: string, options?: WriteOptions): Promise<api.CatalogItem> {
+    return this.write("DELETE /catalog/{itemId}/launch", { path: { itemId } }, "key", options);
+  }
+
   /** Stops the sale of an item and its kits in every store, including units that arrive later. */
   stopSale(itemId: string, body: api.NewStopSale, options?: WriteOptions): Promise<api.CatalogItem> {
     return this.write("PUT /catalog/{itemId}/stop-sale", { path: { itemId }, body }, "key", options);

@@ -1,4 +1,4 @@
-// Store records, stop-sales, transfer requests and costs, against the real cluster.
+// Store records, stop-sales, launches, transfer requests and costs, against the real cluster.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
@@ -25,6 +25,21 @@ test("a store's record keeps absent fields, and a closed store lists its orders"
   assert.deepEqual([order?.orderId, order?.reason], [orderId, "NOT_REROUTABLE"]);
   await client.deleteStore(storeId);
   await client.hold({ lines });
+});
+
+test("a launch limits an owner's concurrent carts, also through a coalescing client", async (t) => {
+  const client = clientOf(t, { coalesce: true });
+  const [storeId, itemId] = [randomUUID(), randomUUID()];
+  await client.createSku({ storeId, itemId, available: 5 });
+  await client.setLaunch(itemId, { limitPerOwner: 2 });
+  const hold = () => client.hold({ owner: "C-1", lines: [{ storeId, itemId, qty: 1 }] });
+  const carts = await Promise.allSettled([1, 2, 3, 4].map(hold));
+  assert.equal(carts.filter(({ status }) => status === "fulfilled").length, 2);
+
+  const { cause, limit, remaining } = (await failure(hold(), InsufficientStockError)).problem;
+  assert.deepEqual([cause, limit, remaining], ["OWNER_LIMIT", 2, 0]);
+  assert.equal((await client.launch(itemId, { owner: "C-1" })).ownerQty, 2);
+  assert.equal((await client.endLaunch(itemId)).launch, undefined);
 });
 
 test("a stop-sale lists the item's orders page by page, also through a coalescing client", async (t) => {

@@ -960,6 +960,15 @@ class NewFulfillment(TypedDict):
     """The reporting system. Goods that several of them report count once. Needs model version 9."""
 
 
+class NewLaunch(TypedDict):
+    """Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10."""
+
+    limitPerOwner: ReadOnly[NotRequired[Quantity | None]]
+    """The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit."""
+    startsAt: ReadOnly[NotRequired[str | datetime | None]]
+    """Until this time, carts and orders of the item and its kits are refused. If absent, the sale has started."""
+
+
 class NewRefund(TypedDict):
     """Makes a refund due, or records one that was paid already, in any state of the order."""
 

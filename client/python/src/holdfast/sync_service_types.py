@@ -385,6 +385,16 @@ class ItemTotal(TypedDict):
 
 
 @final
+class Launch(TypedDict):
+    """The terms of an item's launch."""
+
+    limitPerOwner: NotRequired[int | None]
+    """The most units that one owner may hold and have bought."""
+    startsAt: NotRequired[str | None]
+    """When the sale starts, in RFC 3339."""
+
+
+@final
 class Letter(TypedDict):
     """A dead letter: a message that could not be delivered or an event that could not be applied."""
 
@@ -986,6 +996,8 @@ class CatalogItem(TypedDict):
     """The current cost. A limited role and a store's copy do not get it."""
     itemId: ItemId
     """The item."""
+    launch: NotRequired[Launch | None]
+    """Present while the item has a launch of its own."""
     mergedInto: NotRequired[ItemId | None]
     """If the id is an alias, the item into which it was merged."""
     name: ItemName | None
@@ -1164,7 +1176,7 @@ class Problem(TypedDict):
     capBytes: NotRequired[int]
     """The capacity of the table or queue that is full."""
     cause: NotRequired[str]
-    """What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE`, `NOT_SHIPPED`, `AMOUNT_NEEDED` or `UNPRICED_REFUND`."""
+    """What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE`, `NOT_SHIPPED`, `AMOUNT_NEEDED`, `UNPRICED_REFUND`, or for a launch `NOT_STARTED`, `OWNER_LIMIT`, `OWNER_REQUIRED` or `TOO_MANY_OWNERS`."""
     code: ErrorCode
     """The stable error code. Clients should branch on this and not on the title or detail."""
     currency: NotRequired[str]
@@ -1194,7 +1206,7 @@ class Problem(TypedDict):
     index: NotRequired[int]
     """In `failures`, the command's position in the batch, from 0."""
     itemId: NotRequired[str]
-    """The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped."""
+    """The item that the catalog lacks, whose entry the request contradicts, whose sale is stopped, or whose launch refuses it."""
     items: NotRequired[list[ItemTotal]]
     """The items whose totals differ from the paid order's."""
     lagMs: NotRequired[int]
@@ -1213,6 +1225,8 @@ class Problem(TypedDict):
     """The lines that ask for more than there is."""
     max: NotRequired[int]
     """The highest allowed value."""
+    maxOwners: NotRequired[int]
+    """The most owners that a launch counts."""
     min: NotRequired[int]
     """The lowest allowed value."""
     oldestSeq: NotRequired[int]
@@ -1234,7 +1248,7 @@ class Problem(TypedDict):
     records: NotRequired[int]
     """The archived records that a change of settings would delete."""
     remaining: NotRequired[int]
-    """The transfer's units that are still in transit."""
+    """The transfer's units that are still in transit, or those that a launch's owner may still add."""
     remainingMinor: NotRequired[int]
     """The amount that can still be refunded, in minor units of `currency`."""
     reserved: NotRequired[int]
@@ -1251,6 +1265,8 @@ class Problem(TypedDict):
     """The sequence number of the sync service's view."""
     setting: NotRequired[str]
     """The setting that is out of range."""
+    startsAt: NotRequired[str]
+    """When the item's launch starts, in RFC 3339."""
     state: NotRequired[str]
     """The status of the hold, order, payment, transfer or stocktake."""
     status: int
@@ -1628,6 +1644,8 @@ class ItemAvailability(TypedDict):
     """The item."""
     saleStopped: NotRequired[bool]
     """Whether the item's sale is stopped, so that nothing is sellable. Absent if not."""
+    startsAt: NotRequired[str | None]
+    """When the item's launch starts, in RFC 3339. Until then carts and orders are refused, whatever is `sellable`. Absent afterwards."""
     stores: list[StoreAvailability]
     """The stores that have a row for the item, in request or group order."""
     total: int

@@ -643,6 +643,34 @@ class LatePosting(TypedDict):
 
 
 @final
+class Launch(TypedDict):
+    """The terms of an item's launch."""
+
+    limitPerOwner: NotRequired[int | None]
+    """The most units that one owner may hold and have bought."""
+    startsAt: NotRequired[str | None]
+    """When the sale starts, in RFC 3339."""
+
+
+@final
+class LaunchStatus(TypedDict):
+    """An item's launch, and what owners have of it."""
+
+    itemId: ItemId
+    """The item, or the one that it was merged into."""
+    launch: NotRequired[Launch | None]
+    """The terms. Absent if the item has no launch."""
+    ownerQty: NotRequired[int | None]
+    """The counted units of the `owner` that the request names."""
+    owners: int
+    """The number of owners that have counted units."""
+    remaining: NotRequired[int | None]
+    """The units that this owner may still add. Absent if there is no limit."""
+    started: bool
+    """False while `startsAt` is in the future."""
+
+
+@final
 class LedgerStart(TypedDict):
     """The start of the retained ledger."""
 
@@ -887,7 +915,7 @@ class Payment(TypedDict):
     amountMinor: NotRequired[int | None]
     """The amount in the currency's minor units."""
     cause: NotRequired[str]
-    """Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED` or `ALREADY_PAID`. Later releases can add causes. Absent before model version 10."""
+    """Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`, `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. Later releases can add causes. Absent before model version 10."""
     chargedBack: NotRequired[bool]
     """Whether the buyer's bank has taken it back. Absent if not."""
     currency: NotRequired[str | None]
@@ -1794,6 +1822,16 @@ class UnknownPair(TypedDict):
     """The item."""
     storeId: StoreId
     """The store."""
+
+
+@final
+class UpcomingItem(TypedDict):
+    """An item that cannot be reserved yet."""
+
+    itemId: ItemId
+    """The item under a launch, or an alias or a kit of it."""
+    startsAt: str
+    """When its sale starts, in RFC 3339."""
 
 
 @final
@@ -2717,6 +2755,8 @@ class CatalogItem(TypedDict):
     """The current cost. A limited role and a store's copy do not get it."""
     itemId: ItemId
     """The item."""
+    launch: NotRequired[Launch | None]
+    """Present while the item has a launch of its own."""
     mergedInto: NotRequired[ItemId | None]
     """If the id is an alias, the item into which it was merged."""
     name: ItemName | None
@@ -3436,6 +3476,16 @@ class NewFulfillment(TypedDict):
 
 
 @final
+class NewLaunch(TypedDict):
+    """Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10."""
+
+    limitPerOwner: NotRequired[Quantity | None]
+    """The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit."""
+    startsAt: NotRequired[str | None]
+    """Until this time, carts and orders of the item and its kits are refused. If absent, the sale has started."""
+
+
+@final
 class NewRefund(TypedDict):
     """Makes a refund due, or records one that was paid already, in any state of the order."""
 
@@ -3801,7 +3851,7 @@ class Problem(TypedDict):
     capBytes: NotRequired[int]
     """The capacity of the table or queue that is full."""
     cause: NotRequired[str]
-    """What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE`, `NOT_SHIPPED`, `AMOUNT_NEEDED` or `UNPRICED_REFUND`."""
+    """What the code does not tell: `SALE_STOPPED`, `STORE_PAUSED`, `STORE_CLOSED`, `UNKNOWN_STORE`, `NOT_SHIPPED`, `AMOUNT_NEEDED`, `UNPRICED_REFUND`, or for a launch `NOT_STARTED`, `OWNER_LIMIT`, `OWNER_REQUIRED` or `TOO_MANY_OWNERS`."""
     code: ErrorCode
     """The stable error code. Clients should branch on this and not on the title or detail."""
     currency: NotRequired[str]
@@ -3831,7 +3881,7 @@ class Problem(TypedDict):
     index: NotRequired[int]
     """In `failures`, the command's position in the batch, from 0."""
     itemId: NotRequired[str]
-    """The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped."""
+    """The item that the catalog lacks, whose entry the request contradicts, whose sale is stopped, or whose launch refuses it."""
     items: NotRequired[list[ItemTotal]]
     """The items whose totals differ from the paid order's."""
     lagMs: NotRequired[int]
@@ -3850,6 +3900,8 @@ class Problem(TypedDict):
     """The lines that ask for more than there is."""
     max: NotRequired[int]
     """The highest allowed value."""
+    maxOwners: NotRequired[int]
+    """The most owners that a launch counts."""
     min: NotRequired[int]
     """The lowest allowed value."""
     oldestSeq: NotRequired[int]
@@ -3871,7 +3923,7 @@ class Problem(TypedDict):
     records: NotRequired[int]
     """The archived records that a change of settings would delete."""
     remaining: NotRequired[int]
-    """The transfer's units that are still in transit."""
+    """The transfer's units that are still in transit, or those that a launch's owner may still add."""
     remainingMinor: NotRequired[int]
     """The amount that can still be refunded, in minor units of `currency`."""
     reserved: NotRequired[int]
@@ -3888,6 +3940,8 @@ class Problem(TypedDict):
     """The sequence number of the sync service's view."""
     setting: NotRequired[str]
     """The setting that is out of range."""
+    startsAt: NotRequired[str]
+    """When the item's launch starts, in RFC 3339."""
     state: NotRequired[str]
     """The status of the hold, order, payment, transfer or stocktake."""
     status: int
@@ -5282,6 +5336,8 @@ class ItemAvailability(TypedDict):
     """The item."""
     saleStopped: NotRequired[bool]
     """Whether the item's sale is stopped, so that nothing is sellable. Absent if not."""
+    startsAt: NotRequired[str | None]
+    """When the item's launch starts, in RFC 3339. Until then carts and orders are refused, whatever is `sellable`. Absent afterwards."""
     stores: list[StoreAvailability]
     """The stores that have a row for the item, in request or group order."""
     total: int
@@ -5366,6 +5422,8 @@ class OffSale(TypedDict):
     """The sequence number of the last ledger record that the lists include."""
     stores: list[StoreEntry]
     """The caller's stores that are paused or closed now, ordered by id."""
+    upcoming: NotRequired[list[UpcomingItem]]
+    """The items whose launch has yet to start, with their aliases and kits, ordered by id. Empty if there are none."""
 
 
 @final

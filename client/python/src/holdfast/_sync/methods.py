@@ -227,6 +227,26 @@ class Methods(Base):
         call = self._read("/categories")
         return self._send(types.CategoryList, call)
 
+    def set_launch(
+        self, item_id: Id, body: inputs.NewLaunch, *, idempotency_key: Id | None = None
+    ) -> types.CatalogItem:
+        """Gives an item a start time and a limit per owner.
+
+        It replaces both, and keeps the owners' counts.
+        """
+        call = write("PUT", route("/catalog/{}/launch", item_id), body, idempotency_key)
+        return self._send(types.CatalogItem, call)
+
+    def launch(self, item_id: Id, *, owner: Id | None = None) -> types.LaunchStatus:
+        """Returns an item's launch and its number of owners, and with `owner` that owner's units."""
+        call = self._read(route("/catalog/{}/launch", item_id), {"owner": owner})
+        return self._send(types.LaunchStatus, call)
+
+    def end_launch(self, item_id: Id, *, idempotency_key: Id | None = None) -> types.CatalogItem:
+        """Ends an item's launch, and discards the owners' counts."""
+        call = write("DELETE", route("/catalog/{}/launch", item_id), None, idempotency_key)
+        return self._send(types.CatalogItem, call)
+
     def stop_sale(
         self, item_id: Id, body: inputs.NewStopSale, *, idempotency_key: Id | None = None
     ) -> types.CatalogItem:

@@ -13,6 +13,7 @@ import io.holdfast.model.ItemCost;
 import io.holdfast.model.ItemOrder;
 import io.holdfast.model.ItemOrdersQuery;
 import io.holdfast.model.ItemReportQuery;
+import io.holdfast.model.NewLaunch;
 import io.holdfast.model.NewSku;
 import io.holdfast.model.NewStopSale;
 import io.holdfast.model.NewTransfer;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Store records, stop-sales, transfer requests and costs, against the real cluster. */
+/** Store records, stop-sales, launches, transfer requests and costs, against the real cluster. */
 class OffSaleTest {
   private static final HoldfastClient CLIENT = Programs.cluster().build();
 
@@ -75,6 +76,16 @@ class OffSaleTest {
     var shipped = ItemOrdersQuery.builder().stage(ItemOrdersQuery.Stage.SHIPPED).since(Instant.EPOCH).build();
     assertEquals(List.of(), CLIENT.itemOrders(item, shipped).toList());
     assertNull(CLIENT.resumeSale(item).stopSale());
+  }
+
+  @Test
+  void aLaunchRefusesOrdersBeforeItsStart() {
+    var start = Instant.parse("2999-03-01T09:00:00Z");
+    CLIENT.setLaunch(item, NewLaunch.builder().startsAt(start).build());
+    var problem = assertThrows(InsufficientStockException.class, () -> CLIENT.placeOrder(basket)).problem();
+    assertEquals(List.of("NOT_STARTED", start), List.of(problem.cause(), Instant.parse(problem.startsAt())));
+    assertEquals(false, CLIENT.launch(item).started());
+    assertNull(CLIENT.endLaunch(item).launch());
   }
 
   @Test

@@ -279,6 +279,36 @@ public abstract class BlockingMethods {
     return Caller.await(caller.send(() -> caller.consistent(Call.read("/categories")), CategoryList::new));
   }
 
+  /** Give an item a timed start and a limit per owner: <code>PUT /catalog/{itemId}/launch</code>. */
+  public CatalogItem setLaunch(String itemId, NewLaunch body) {
+    return setLaunch(itemId, body, null);
+  }
+
+  /** Give an item a timed start and a limit per owner: <code>PUT /catalog/{itemId}/launch</code>. */
+  public CatalogItem setLaunch(String itemId, NewLaunch body, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("PUT", Call.path("/catalog/{itemId}/launch", itemId), body, idempotencyKey), CatalogItem::new));
+  }
+
+  /** Get an item's launch, and what an owner may still add: <code>GET /catalog/{itemId}/launch</code>. */
+  public LaunchStatus launch(String itemId) {
+    return launch(itemId, null);
+  }
+
+  /** Get an item's launch, and what an owner may still add: <code>GET /catalog/{itemId}/launch</code>. */
+  public LaunchStatus launch(String itemId, LaunchQuery query) {
+    return Caller.await(caller.send(() -> caller.consistent(Call.read(Call.path("/catalog/{itemId}/launch", itemId)).with(query)), LaunchStatus::new));
+  }
+
+  /** End an item's launch and its counters: <code>DELETE /catalog/{itemId}/launch</code>. */
+  public CatalogItem endLaunch(String itemId) {
+    return endLaunch(itemId, null);
+  }
+
+  /** End an item's launch and its counters: <code>DELETE /catalog/{itemId}/launch</code>. */
+  public CatalogItem endLaunch(String itemId, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("DELETE", Call.path("/catalog/{itemId}/launch", itemId), null, idempotencyKey), CatalogItem::new));
+  }
+
   /** Stop the sale of an item and its kits in every store: <code>PUT /catalog/{itemId}/stop-sale</code>. */
   public CatalogItem stopSale(String itemId, NewStopSale body) {
     return stopSale(itemId, body, null);

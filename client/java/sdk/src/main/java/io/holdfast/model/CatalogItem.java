@@ -33,6 +33,9 @@ public final class CatalogItem extends JsonModel {
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
+  /** Present while the item has a launch of its own. May be null. */
+  public Launch launch() { return read("launch", Launch::new); }
+
   /** If the id is an alias, the item into which it was merged. May be null. */
   public String mergedInto() { return read("mergedInto", JsonNode::asText); }
 

@@ -21,6 +21,10 @@ public final class ItemAvailability extends JsonModel {
   /** Whether the item's sale is stopped, so that nothing is sellable. Absent if not. */
   public boolean saleStopped() { return at("saleStopped").asBoolean(false); }
 
+  /** When the item's launch starts, in RFC 3339. Until then carts and orders are refused, whatever is <code>sellable</code>.
+   * Absent afterwards. May be null. */
+  public String startsAt() { return read("startsAt", JsonNode::asText); }
+
   /** The stores that have a row for the item, in request or group order. */
   public List<StoreAvailability> stores() { return readList("stores", StoreAvailability::new); }
 

@@ -23,4 +23,7 @@ public final class OffSale extends JsonModel {
 
   /** The caller's stores that are paused or closed now, ordered by id. */
   public List<StoreEntry> stores() { return readList("stores", StoreEntry::new); }
+
+  /** The items whose launch has yet to start, with their aliases and kits, ordered by id. Absent if there are none. */
+  public List<UpcomingItem> upcoming() { return readList("upcoming", UpcomingItem::new); }
 }

@@ -18,8 +18,9 @@ public final class Payment extends JsonModel {
   public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
 
   /** Why the payment became <code>REFUND_DUE</code>: <code>INSUFFICIENT_STOCK</code>, <code>SALE_STOPPED</code>,
-   * <code>LINES_CHANGED</code>, <code>ORDER_EXPIRED</code>, <code>ORDER_CANCELLED</code> or <code>ALREADY_PAID</code>. Later
-   * releases can add causes. Absent before model version 10. May be null. */
+   * <code>LINES_CHANGED</code>, <code>ORDER_EXPIRED</code>, <code>ORDER_CANCELLED</code>, <code>ALREADY_PAID</code>, or that
+   * of a launch, such as <code>NOT_STARTED</code> or <code>OWNER_LIMIT</code>. Later releases can add causes. Absent before
+   * model version 10. May be null. */
   public String cause() { return read("cause", JsonNode::asText); }
 
   /** Whether the buyer's bank has taken it back. Absent if not. */

@@ -25,8 +25,9 @@ public final class Problem extends JsonModel {
   public Long capBytes() { return read("capBytes", JsonNode::asLong); }
 
   /** What the code does not tell: <code>SALE_STOPPED</code>, <code>STORE_PAUSED</code>, <code>STORE_CLOSED</code>,
-   * <code>UNKNOWN_STORE</code>, <code>NOT_SHIPPED</code>, <code>AMOUNT_NEEDED</code> or <code>UNPRICED_REFUND</code>. May be
-   * null. */
+   * <code>UNKNOWN_STORE</code>, <code>NOT_SHIPPED</code>, <code>AMOUNT_NEEDED</code>, <code>UNPRICED_REFUND</code>, or for a
+   * launch <code>NOT_STARTED</code>, <code>OWNER_LIMIT</code>, <code>OWNER_REQUIRED</code> or <code>TOO_MANY_OWNERS</code>.
+   * May be null. */
   public String cause() { return read("cause", JsonNode::asText); }
 
   /** The stable error code. Clients should branch on this and not on the title or detail. */
@@ -71,7 +72,8 @@ public final class Problem extends JsonModel {
   /** In <code>failures</code>, the command's position in the batch, from 0. May be null. */
   public Long index() { return read("index", JsonNode::asLong); }
 
-  /** The item that the catalog lacks, whose entry the request contradicts, or whose sale is stopped. May be null. */
+  /** The item that the catalog lacks, whose entry the request contradicts, whose sale is stopped, or whose launch refuses it.
+   * May be null. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
   /** The items whose totals differ from the paid order's. */
@@ -100,6 +102,9 @@ public final class Problem extends JsonModel {
 
   /** The highest allowed value. May be null. */
   public Long max() { return read("max", JsonNode::asLong); }
+
+  /** The most owners that a launch counts. May be null. */
+  public Long maxOwners() { return read("maxOwners", JsonNode::asLong); }
 
   /** The lowest allowed value. May be null. */
   public Long min() { return read("min", JsonNode::asLong); }
@@ -131,7 +136,7 @@ public final class Problem extends JsonModel {
   /** The archived records that a change of settings would delete. May be null. */
   public Long records() { return read("records", JsonNode::asLong); }
 
-  /** The transfer's units that are still in transit. May be null. */
+  /** The transfer's units that are still in transit, or those that a launch's owner may still add. May be null. */
   public Long remaining() { return read("remaining", JsonNode::asLong); }
 
   /** The amount that can still be refunded, in minor units of <code>currency</code>. May be null. */
@@ -157,6 +162,9 @@ public final class Problem extends JsonModel {
 
   /** The setting that is out of range. May be null. */
   public String setting() { return read("setting", JsonNode::asText); }
+
+  /** When the item's launch starts, in RFC 3339. May be null. */
+  public String startsAt() { return read("startsAt", JsonNode::asText); }
 
   /** The status of the hold, order, payment, transfer or stocktake. May be null. */
   public String state() { return read("state", JsonNode::asText); }

@@ -1,0 +1,22 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** The terms of an item's launch. */
+public final class Launch extends JsonModel {
+  public Launch(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Launch fromPlain(Map<String, Object> fields) { return new Launch(Json.tree(fields)); }
+
+  /** The most units that one owner may hold and have bought. May be null. */
+  public Long limitPerOwner() { return read("limitPerOwner", JsonNode::asLong); }
+
+  /** When the sale starts, in RFC 3339. May be null. */
+  public String startsAt() { return read("startsAt", JsonNode::asText); }
+}

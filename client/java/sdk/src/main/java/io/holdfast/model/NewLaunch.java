@@ -1,0 +1,42 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+import java.util.Map;
+
+/** Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10. */
+public final class NewLaunch extends JsonModel {
+  public NewLaunch(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewLaunch fromPlain(Map<String, Object> fields) { return new NewLaunch(Json.tree(fields)); }
+
+  /** The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit. May be
+   * null. */
+  public Long limitPerOwner() { return read("limitPerOwner", JsonNode::asLong); }
+
+  /** Until this time, carts and orders of the item and its kits are refused. If absent, the sale has started. May be null. */
+  public Instant startsAt() { return read("startsAt", node -> Instant.parse(node.asText())); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit. */
+    public Builder limitPerOwner(long value) { set("limitPerOwner", value, true); return this; }
+
+    /** The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit. */
+    public Builder limitPerOwner(Long value) { set("limitPerOwner", value, true); return this; }
+
+    /** Until this time, carts and orders of the item and its kits are refused. If absent, the sale has started. */
+    public Builder startsAt(Instant value) { set("startsAt", value, true); return this; }
+
+    public NewLaunch build() { return new NewLaunch(finish("NewLaunch")); }
+  }
+}
