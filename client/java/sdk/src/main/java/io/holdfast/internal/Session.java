@@ -35,7 +35,7 @@ public final class Session {
   private static final int MAX_CALLS_IN_FLIGHT = 128;
   /**
    * With one or two processors, {@link CompletableFuture} does without the common pool. {@link HttpClient#sendAsync} then starts a thread
-   * for every response, which doubles a call's CPU time.
+   * for every response, which takes a third of a call's CPU time.
    */
   private static final boolean HAS_COMMON_POOL = ForkJoinPool.getCommonPoolParallelism() > 1;
 
