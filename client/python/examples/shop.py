@@ -4,7 +4,7 @@ import logging
 import os
 import threading
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import provider
@@ -15,14 +15,20 @@ from holdfast import types
 
 STORE = os.environ.get("SHOP_STORE", "Leeds")
 TTL_SECONDS = int(os.environ.get("SHOP_TTL_SECONDS", "900"))
-OWNER = f"shop-{STORE}"
+CHANNEL = f"shop-{STORE}"
 PRICES = {"KETTLE": 2500, "LAMP": 4000}
 CART_ENDED = ("unknown_hold", "hold_expired", "hold_released", "hold_confirmed", "hold_of_order")
 MESSAGES = {"insufficient_stock": "We cannot sell that many.", "totals_changed": "Your cart has changed."}
+CAUSES = {
+    "NOT_STARTED": "{itemId} goes on sale at {startsAt}.",
+    "OWNER_LIMIT": "{itemId} is limited to {limit} per customer.",
+}
 
 
 def explain(error: Exception) -> Exception:
     if isinstance(error, holdfast.RefusedError) and error.status in (400, 404, 409):
+        if message := CAUSES.get(error.problem.get("cause", "")):
+            return HttpError(error.status, message.format_map(error.problem))
         return HttpError(error.status, MESSAGES.get(error.code, error.detail))
     return error
 
@@ -39,13 +45,19 @@ def price(lines: Iterable[Mapping[str, Any]], quantity: str = "qty") -> int:
     return sum(PRICES[line["itemId"]] * int(line[quantity]) for line in lines)
 
 
+def our_orders(status: str) -> Iterator[types.Order]:
+    orders = client.orders(status=status, store_id=STORE)
+    return (it for it in orders if (it.get("metadata") or {}).get("channel") == CHANNEL)
+
+
 @app.route("GET /")
 def products(request: Request) -> Response:
     stock = client.availability({"itemIds": list(PRICES), "storeIds": [STORE]})["items"]
     row = '<p><label>{0}, £{1}, {2} left <input name="{0}" type="number" min="0"></label>'
     rows = each(row, [(it["itemId"], f"{PRICES[it['itemId']] / 100:.2f}", it["total"]) for it in stock])
-    form = '<form method="post" action="/cart?new={}">\n{}<button>Set my cart</button></form>'
-    return page(form, holdfast.new_hold_id(), rows)
+    starts = each("<p>{}", [[CAUSES["NOT_STARTED"].format_map(it)] for it in stock if it.get("startsAt")])
+    form = '{}<form method="post" action="/cart?new={}">\n{}<button>Set my cart</button></form>'
+    return page(form, starts, holdfast.new_hold_id(), rows)
 
 
 @app.route("POST /cart")
@@ -54,16 +66,17 @@ def set_cart(request: Request) -> Response:
         raise HttpError(400, "Choose at least one item.")
     lines = [types.SourcedLineBody(storeId=STORE, itemId=it["itemId"], qty=it["qty"]) for it in wanted]
     new_id = request.fields.get("new") or holdfast.new_hold_id()  # From the form: two clicks make one cart.
+    buyer = request.cookies.get("buyer", new_id.replace("H-", "B-", 1))  # A real shop uses the account's id.
     try:
         cart = client.replace_hold_lines(request.cookies.get("cart", new_id), {"lines": lines})
     except holdfast.RefusedError as error:
         if error.code not in CART_ENDED:
             raise
-        cart = client.hold({"holdId": new_id, "lines": lines, "ttlSeconds": TTL_SECONDS})
+        cart = client.hold({"holdId": new_id, "lines": lines, "ttlSeconds": TTL_SECONDS, "owner": buyer})
     shown = {line["itemId"]: line["reserved"] for line in cart["lines"]}
     label = f"Check out for £{price(cart['lines'], 'reserved') / 100:.2f}"
     response = page("{}{}", each("<p>{}: {}", shown.items()), button(label, "/checkout", shown))
-    return response.with_cookie("cart", cart["holdId"])
+    return response.with_cookie("cart", cart["holdId"]).with_cookie("buyer", buyer)
 
 
 @app.route("POST /checkout")
@@ -76,7 +89,7 @@ def check_out(request: Request) -> Response:
             "expectedLines": lines,  # What the buyer saw, and what we charge for.
             "fulfillment": "DEFERRED",
             "ttlSeconds": TTL_SECONDS,
-            "owner": OWNER,
+            "metadata": {"channel": CHANNEL},
         }
     )
     if order["status"] != "PLACED":
@@ -138,7 +151,7 @@ def cancel(request: Request) -> Response:
 
 @app.route("GET /counter")
 def counter(request: Request) -> Response:
-    ids = [order["orderId"] for order in client.orders(status="AWAITING_FULFILLMENT", owner=OWNER)]
+    ids = [order["orderId"] for order in our_orders("AWAITING_FULFILLMENT")]
     return page("<h1>To collect</h1>\n{}", each("{}", [[button(it, "/collect", {"id": it})] for it in ids]))
 
 
@@ -168,7 +181,7 @@ def pay_refunds(order: types.Order) -> None:
 def poll_refunds() -> None:
     while True:
         with logged_errors():
-            for order in client.orders(status="REFUND_DUE", owner=OWNER):
+            for order in our_orders("REFUND_DUE"):
                 with logged_errors():  # One failure must not hold up the other orders.
                     pay_refunds(order)
         time.sleep(1)

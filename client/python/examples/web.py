@@ -64,9 +64,10 @@ class Response:
     body: str = ""
     status: int = 200
     headers: dict[str, str] = field(default_factory=dict)
+    cookies: dict[str, str] = field(default_factory=dict)
 
     def with_cookie(self, name: str, value: str) -> Self:
-        self.headers["set-cookie"] = f"{name}={value}; HttpOnly; SameSite=Lax"
+        self.cookies[name] = value
         return self
 
 
@@ -125,6 +126,9 @@ class Handler(BaseHTTPRequestHandler):
         self.send_response(response.status)
         for name, value in {**response.headers, "content-length": str(len(body))}.items():
             self.send_header(name, value)
+        for name, value in response.cookies.items():
+            cookie = SimpleCookie({name: value})[name].OutputString()
+            self.send_header("set-cookie", f"{cookie}; HttpOnly; SameSite=Lax")
         self.end_headers()
         self.wfile.write(body)
 

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, field
+from datetime import UTC, datetime
 from html import unescape
 from itertools import cycle, permutations
 from pathlib import Path
@@ -118,7 +119,7 @@ class Shop:
     def settle(self, admin: holdfast.Client) -> None:
         """Waits until no refund is due, and delivers the refunds' webhooks twice."""
         for _ in range(2):
-            eventually(lambda: not list(admin.orders(status="REFUND_DUE", owner=f"shop-{self.store}")))
+            eventually(lambda: not list(admin.orders(status="REFUND_DUE", store_id=self.store)))
             for message in self.outbox[::-1]:
                 self.send_webhook(message)
 
@@ -319,6 +320,25 @@ def test_a_browser_that_clicks_twice_gets_one_cart_and_one_order(admin: Any, sho
     assert (row["onHand"], row["reserved"]) == (10, 2)
 
 
+def test_the_shop_tells_the_buyer_of_a_launchs_start_and_limit(admin: Any, shop: Shop) -> None:
+    def set_cart(lamps: int, status: int) -> str:
+        return shop.request("POST", f"{shop.url}/cart", status, data={"LAMP": lamps}).text
+
+    try:
+        admin.set_launch("LAMP", {"startsAt": datetime(2999, 3, 1, 9, tzinfo=UTC)})
+        for text in (shop.request("GET", shop.url, 200).text, set_cart(1, 409)):
+            assert "LAMP goes on sale at 2999-03-01T09:00" in text
+        admin.set_launch("LAMP", {"limitPerOwner": 2})
+        set_cart(2, 200)
+        shop.request("POST", f"{shop.url}/checkout", 303, data={"LAMP": 2})
+        assert "LAMP is limited to 2 per customer" in set_cart(1, 409)
+        assert admin.launch("LAMP", owner=shop.http.cookies["buyer"])["remaining"] == 0
+        shop.fill_cart(shop.url, LAMP=2)
+        assert admin.launch("LAMP")["owners"] == 2
+    finally:
+        admin.end_launch("LAMP")
+
+
 def test_the_guide_quotes_the_whole_shop() -> None:
     quoted = re.findall(r"```python\n(.*?)```", GUIDE.read_text(), re.DOTALL)
     assert "\n\n".join(quoted) == (PROJECT / "examples" / "shop.py").read_text()
@@ -336,7 +356,7 @@ def test_the_guides_purchase_runs_as_printed(admin: Any, store: str, tmp_path: P
             ["bash", "-euc", script], cwd=tmp_path, env=environment, capture_output=True, text=True
         )
         assert result.stdout == output, result.stderr
-        [order] = admin.orders(owner=f"shop-{store}")
+        [order] = admin.orders(store_id=store)
         # Only the webhook has the amount.
         eventually(
             lambda: admin.get_order(order["orderId"])["payments"][0].get("amountMinor") == 2 * KETTLE_PRICE
