@@ -37,6 +37,10 @@ const CAUSES = {
   STORE_CLOSED: text.storeClosed,
   UNKNOWN_STORE: text.unknownStore,
   NOT_SHIPPED: text.notShipped,
+  NOT_STARTED: text.notStarted,
+  OWNER_LIMIT: text.ownerLimit,
+  OWNER_REQUIRED: text.ownerRequired,
+  TOO_MANY_OWNERS: text.tooManyOwners,
 };
 
 /** @type {(cause: unknown) => string | null} */

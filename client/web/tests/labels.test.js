@@ -20,6 +20,7 @@ test("only goods that leave are labelled as returned to their supplier", () => {
 
 test("a refusal is worded by its cause, and by its code if the cause is not known", () => {
   assert.equal(errorText({ code: "stock_blocked", problem: { cause: "SALE_STOPPED" } }), "La venta de este artículo está detenida.");
+  assert.equal(errorText({ code: "insufficient_stock", cause: "OWNER_LIMIT" }), "Eso supera el límite por cliente de este artículo.");
   assert.equal(errorText({ code: "insufficient_stock", cause: "constructor" }), "El sistema no tiene suficientes unidades.");
 });
 

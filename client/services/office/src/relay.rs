@@ -7,9 +7,9 @@ use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
     Access, AvailabilityRoute, BatchRoute, BlockRoute, CatalogRoute, CategoryRoute, ClusterRoute,
-    DiagnosisRoute, EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, MergePreviewRoute, MovementRoute,
-    OrderRoute, RefundRoute, RegistryRoute, ReportRoute, ReversalRoute, RunChangeRoute, SecretRoute,
-    SettingsRoute, StockReportRoute, StockRoute, StocktakeRoute, StopSaleRoute, StoreListRoute,
+    DiagnosisRoute, EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, LaunchRoute, MergePreviewRoute,
+    MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, ReversalRoute, RunChangeRoute,
+    SecretRoute, SettingsRoute, StockReportRoute, StockRoute, StocktakeRoute, StopSaleRoute, StoreListRoute,
     StoreRecordRoute, StoreRoute, TransferRoute, WriteBackRoute,
 };
 use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
@@ -51,6 +51,9 @@ const RELAYED: &[Access] = &[
     KeyRoute::List.access(),
     KeyRoute::Revoke.access(),
     KeyRoute::WhoAmI.access(),
+    LaunchRoute::End.access(),
+    LaunchRoute::Get.access(),
+    LaunchRoute::Set.access(),
     MergePreviewRoute::Get.access(),
     MovementRoute::History.access(),
     MovementRoute::List.access(),

@@ -2,6 +2,7 @@
 // Words a failure for head office: in the viewer's language, and with items' names.
 
 import { causeText, errorText } from "../../shared/errors.js";
+import { dateTime } from "../../shared/locale.js";
 import { text as common } from "../../shared/messages/messages-errors.js";
 import { RequestError } from "../../shared/transport.js";
 import { text } from "../messages/messages-office-errors.js";
@@ -39,6 +40,15 @@ const WORDINGS = {
 const shortLine = ({ storeId, itemId, available }) =>
   text.tooFew({ store: storeId, item: nameOf(itemId), amount: amount(Math.max(available, 0), itemId) });
 
+const LAUNCH_CAUSES = ["NOT_STARTED", "OWNER_LIMIT", "OWNER_REQUIRED", "TOO_MANY_OWNERS"];
+
+/** @param {Record<string, any>} problem Its code says that stock is short, which would mislead. */
+function launchRefusal({ cause, itemId, startsAt, remaining }) {
+  const start = startsAt && text.startsAt({ time: dateTime(startsAt) });
+  const left = cause === "OWNER_LIMIT" && text.allowanceLeft({ amount: amount(remaining, itemId) });
+  return [`${nameOf(itemId)}:`, causeText(cause), start, left].filter(Boolean).join(" ");
+}
+
 /** @type {(problem: Record<string, any>) => boolean} */
 const isStaleProblem = ({ code, cause, failures }) =>
   (STALE.includes(code) && cause !== "NOT_SHIPPED") || (code === "batch_aborted" && failures.every(isStaleProblem));
@@ -47,6 +57,7 @@ const isStaleProblem = ({ code, cause, failures }) =>
 export function problemText(problem) {
   if (isStaleProblem(problem)) return text.stale();
   if (problem.cause === "UNKNOWN_STORE") return text.unknownStore();
+  if (LAUNCH_CAUSES.includes(problem.cause)) return launchRefusal(problem);
   const wording = WORDINGS[problem.code]?.(problem);
   if (!wording) return errorText(problem);
   const cause = problem.cause === "SALE_STOPPED" ? text.saleStopped({ item: nameOf(problem.itemId) }) : causeText(problem.cause);

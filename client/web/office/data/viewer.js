@@ -21,7 +21,7 @@ export const hasVersion8 = () => viewer.modelVersion >= 8;
 /** Held refunds, won disputes, store records, stop-sales, transfer requests and costs need it. */
 export const hasVersion9 = () => viewer.modelVersion >= 9;
 
-/** Payments are checked for their goods from it on. Refunds that were paid already, and the record of a dismissal, need it. */
+/** Payments are checked for their goods from it on. Launches, refunds that were paid already, and the record of a dismissal, need it. */
 export const hasVersion10 = () => viewer.modelVersion >= 10;
 
 /** The cluster sends no costs to a limited role, so the pages leave out their columns and what they say about missing ones. */

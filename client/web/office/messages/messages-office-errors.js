@@ -85,5 +85,11 @@ export const text = messages({
     es: "Esa tienda no existe. Revise su ID, o agréguela primero en Tiendas.",
     pt: "Essa loja não existe. Confira o ID, ou adicione-a primeiro em Lojas.",
   },
+  startsAt: { en: "Start: {time}.", es: "Inicio: {time}.", pt: "Início: {time}." },
+  allowanceLeft: {
+    en: "Left for this customer: {amount}.",
+    es: "Le queda a este cliente: {amount}.",
+    pt: "Resta a este cliente: {amount}.",
+  },
   saleStopped: { en: "The sale of {item} is stopped.", es: "La venta de {item} está detenida.", pt: "A venda de {item} está suspensa." },
 });

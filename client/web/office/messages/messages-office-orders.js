@@ -324,6 +324,18 @@ export const refundCauses = messages({
     es: "Se había detenido la venta de un artículo.",
     pt: "A venda de um item tinha sido suspensa.",
   },
+  NOT_STARTED: { en: "A launch had not started.", es: "Un lanzamiento no había comenzado.", pt: "Um lançamento não tinha começado." },
+  OWNER_LIMIT: { en: "It exceeded a limit per customer.", es: "Superaba un límite por cliente.", pt: "Excedia um limite por cliente." },
+  OWNER_REQUIRED: {
+    en: "A launch needed a customer id.",
+    es: "Un lanzamiento exigía un ID de cliente.",
+    pt: "Um lançamento exigia um ID do cliente.",
+  },
+  TOO_MANY_OWNERS: {
+    en: "A launch took no more customers.",
+    es: "Un lanzamiento no admitía más clientes.",
+    pt: "Um lançamento não aceitava mais clientes.",
+  },
   LINES_CHANGED: {
     en: "The order had changed since it was priced.",
     es: "El pedido había cambiado desde que se calculó su precio.",

@@ -1,5 +1,5 @@
 // @ts-check
-// A store's record and state, and stop-sales.
+// A store's record and state, stop-sales and launches.
 
 import { messages } from "../../shared/locale.js";
 
@@ -194,4 +194,36 @@ export const stayReasons = messages({
     es: "Ninguna tienda abierta de su grupo tiene la mercadería.",
     pt: "Nenhuma loja aberta do grupo tem a mercadoria.",
   },
+});
+
+export const launchText = messages({
+  launch: { en: "Launch", es: "Lanzamiento", pt: "Lançamento" },
+  launchOf: { en: "Launch of {item}", es: "Lanzamiento de {item}", pt: "Lançamento de {item}" },
+  plan: { en: "Plan a launch", es: "Programar lanzamiento", pt: "Programar lançamento" },
+  change: { en: "Change the launch", es: "Cambiar el lanzamiento", pt: "Alterar o lançamento" },
+  explained: {
+    en: "A launch applies to carts and orders in every store, including kits with this item. It does not restrict sales at a till.",
+    es: "Un lanzamiento rige para los carritos y pedidos de todas las tiendas, incluidos los kits con este artículo. No restringe las ventas en caja.",
+    pt: "Um lançamento vale para carrinhos e pedidos de todas as lojas, incluindo kits com este item. Não restringe as vendas no caixa.",
+  },
+  state: { en: "State", es: "Estado", pt: "Situação" },
+  started: { en: "Started", es: "Iniciado", pt: "Iniciado" },
+  notStarted: { en: "Not started", es: "Sin iniciar", pt: "Não iniciado" },
+  start: { en: "Start", es: "Inicio", pt: "Início" },
+  startHint: { en: "Leave it empty to sell now.", es: "Déjelo vacío para vender ya.", pt: "Deixe em branco para vender já." },
+  startInPast: { en: "The start must be in the future.", es: "El inicio debe ser futuro.", pt: "O início deve ser no futuro." },
+  limit: { en: "Limit per customer", es: "Límite por cliente", pt: "Limite por cliente" },
+  limitHint: { en: "Leave it empty for no limit.", es: "Déjelo vacío para no limitar.", pt: "Deixe em branco para não limitar." },
+  noLimit: { en: "No limit", es: "Sin límite", pt: "Sem limite" },
+  owners: { en: "Customers with units", es: "Clientes con unidades", pt: "Clientes com unidades" },
+  nothingEntered: { en: "Enter a start or a limit.", es: "Ingrese un inicio o un límite.", pt: "Informe um início ou um limite." },
+  save: { en: "Save the launch", es: "Guardar el lanzamiento", pt: "Salvar o lançamento" },
+  saved: { en: "The launch was saved.", es: "Se guardó el lanzamiento.", pt: "O lançamento foi salvo." },
+  end: { en: "End the launch", es: "Finalizar el lanzamiento", pt: "Encerrar o lançamento" },
+  endExplained: {
+    en: "{item} goes on sale at once, without a limit. A later launch counts each customer's units from zero.",
+    es: "{item} sale a la venta de inmediato, sin límite. Un lanzamiento posterior cuenta desde cero las unidades de cada cliente.",
+    pt: "{item} fica à venda imediatamente, sem limite. Um lançamento posterior conta do zero as unidades de cada cliente.",
+  },
+  ended: { en: "The launch has ended.", es: "El lanzamiento finalizó.", pt: "O lançamento foi encerrado." },
 });

@@ -68,6 +68,26 @@ export const text = messages({
     es: "Esta tienda no existe. Revise su ID, o pida que la agreguen en la administración.",
     pt: "Esta loja não existe. Confira o ID, ou peça que seja adicionada na administração.",
   },
+  notStarted: {
+    en: "The launch of this item has not started.",
+    es: "El lanzamiento de este artículo aún no comenzó.",
+    pt: "O lançamento deste item ainda não começou.",
+  },
+  ownerLimit: {
+    en: "That exceeds this item's limit per customer.",
+    es: "Eso supera el límite por cliente de este artículo.",
+    pt: "Isso excede o limite por cliente deste item.",
+  },
+  ownerRequired: {
+    en: "This item has a limit per customer, so the order needs a customer id.",
+    es: "Este artículo tiene un límite por cliente, así que el pedido necesita un ID de cliente.",
+    pt: "Este item tem um limite por cliente, então o pedido precisa de um ID do cliente.",
+  },
+  tooManyOwners: {
+    en: "The launch of this item takes no more customers.",
+    es: "El lanzamiento de este artículo no admite más clientes.",
+    pt: "O lançamento deste item não aceita mais clientes.",
+  },
   notShipped: {
     en: "These goods are only requested. The sending store must ship them first.",
     es: "Esta mercadería solo está solicitada. La tienda de origen debe enviarla primero.",

@@ -26,6 +26,7 @@ import { itemColumns } from "../../parts/table.js";
 import { valueColumns } from "../../parts/total-columns.js";
 import { costLabel } from "./detail-fields.js";
 import { openAddToStore, openEditItem, openNewItem } from "./item-forms.js";
+import { launchAction, launchCard } from "./launch.js";
 import { openMerge } from "./merge-form.js";
 import { removeItemAction } from "./removal-forms.js";
 import { ordersLink, stopBanner, stopSaleAction } from "./stop-sale.js";
@@ -141,6 +142,7 @@ export async function itemScreen({ ids: [itemId], query }) {
       !isKit &&
       (!target || first.records.length > 0) &&
       dialogAction("merge", target ? text.finishMerge() : text.merge(), () => openMerge(entry)),
+    launchAction(entry),
     stopSaleAction(entry),
     removeItemAction(entry),
     may.editCatalog() && !target && dialogAction("edit", text.edit(), () => openEditItem(entry), "primary"),
@@ -198,6 +200,7 @@ export async function itemScreen({ ids: [itemId], query }) {
     { back: ["/items", common.items()], badges: [stopBadge(itemId), ...badgesOf(entry)], actions },
     alias,
     await stopBanner(itemId),
+    await launchCard(entry),
     card(common.details(), details, ordersLink(itemId)),
     filter,
     stores,

@@ -1,4 +1,4 @@
-//! Costs, requested transfers, returns to a supplier, a recall and a store's closure, and the reports that value them.
+//! Costs, requested transfers, returns to a supplier, a launch, a recall and a store's closure, and the reports that value them.
 
 use holdfast_kit::scenario::requests::{assert_fields, create, line, paid_order, put, row};
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office};
@@ -33,6 +33,7 @@ async fn head_office_values_moves_and_recalls_goods_and_closes_a_store() {
     count_a_category(&desk, &admin).await;
     read_the_reports(&desk, &admin).await;
     accept_deliveries_by_supplier(&desk, &admin).await;
+    launch_an_item(&desk, &admin).await;
     recall_an_item(&desk, &admin).await;
     upload_lists(&desk, &admin).await;
     close_a_store(&desk, &admin).await;
@@ -206,6 +207,41 @@ async fn accept_deliveries_by_supplier(desk: &Desk, admin: &Http) {
         let deliveries = admin.get(&format!("/transfers?toStoreId=S1&itemId={item}")).await.body;
         assert_fields(&deliveries, json!({"transfers": [{"supplier": supplier}]}));
     }
+}
+
+async fn launch_an_item(desk: &Desk, admin: &Http) {
+    let start_in = async |year: u32| {
+        let script = format!("document.querySelector('[name=starts-at]').value = '{year}-06-15T12:00';");
+        desk.browser.run(&script).await
+    };
+    desk.open("/items/CHEESE").await;
+    desk.act("set-launch").await;
+    refuses(desk, "Enter a start or a limit").await;
+    desk.fill("[name=qty]", "0.5").await;
+    desk.save("launch was saved").await;
+    let cart = json!({"owner": "C-1", "lines": [line("S1", "CHEESE", 500)]});
+    admin.post("/holds", cart).await.expect(201);
+
+    desk.browser.resize(360, 740, true).await;
+    desk.act("set-launch").await;
+    start_in(2020).await;
+    refuses(desk, "must be in the future").await;
+    start_in(2099).await;
+    desk.inspect("launch-form").await;
+    desk.click(SUBMIT, "").await;
+    let facts = "Not startedStart15 Jun 2099 12:00Limit per customer0.500 kgCustomers with units1";
+    desk.sees(".o-facts", facts).await;
+    desk.inspect("launch").await;
+    desk.browser.resize(1280, 800, false).await;
+
+    desk.open("/orders/new?store=S1").await;
+    desk.fill("[name=item]", &format!("CHEESE{ENTER}")).await;
+    desk.fill("[aria-label='Quantity: Cheese']", "0.2").await;
+    refuses(desk, "Cheese: The launch of this item has not started. Start: 15 Jun 2099 12:00.").await;
+    desk.open("/items/CHEESE").await;
+    desk.act("end-launch").await;
+    desk.save("launch has ended").await;
+    assert_eq!(admin.get("/catalog/CHEESE").await.body.get("launch"), None);
 }
 
 async fn recall_an_item(desk: &Desk, admin: &Http) {
