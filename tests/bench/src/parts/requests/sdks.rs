@@ -43,7 +43,7 @@ const SDKS: [Sdk; 4] = [
         script: Some("scripts/sdk-python"),
         warm_up_seconds: 1,
     },
-    Sdk { names: ["Java, coalesced", "Java"], script: Some("scripts/sdk-java"), warm_up_seconds: 15 },
+    Sdk { names: ["Java, coalesced", "Java"], script: Some("scripts/sdk-java"), warm_up_seconds: 40 },
 ];
 
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
