@@ -100,7 +100,10 @@ impl Problem {
         let (detail, problem) = match launch.cause {
             LaunchCause::NotStarted => {
                 let start = launch.starts_at.map(rfc3339).unwrap_or_default();
-                (format!("the sale of {item} starts at {start}"), self.with("startsAt", start))
+                (
+                    format!("the sale of {item} starts at {start}; try again then"),
+                    self.with("startsAt", start),
+                )
             }
             LaunchCause::OwnerLimit => (
                 format!("{item} is limited to {limit} per owner, and this owner may add {remaining}"),
