@@ -63,7 +63,7 @@ async fn refuse(holdfast: &Holdfast, stores: usize) -> Result<Sample> {
     while Instant::now() < end {
         for reply in client.batch_as_is(&batch.commands).await.during("a batch")? {
             match reply.result {
-                Err(Refusal::InsufficientStock { .. }) if !reply.replayed => refused += 1,
+                Err(Refusal::Unsourced { .. }) if !reply.replayed => refused += 1,
                 other => return fail(format!("an order from a sold-out group returned {other:?}")),
             }
         }
