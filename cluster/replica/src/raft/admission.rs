@@ -2,13 +2,16 @@
 
 use std::sync::{Arc, Weak};
 
-use holdfast_model::{Admission, ArchiveLookup, Footprint, MAX_ENTRY_WORK, Verdict};
+use holdfast_model::{Admission, ArchiveLookup, ClusterTime, Footprint, MAX_ENTRY_WORK, Verdict};
 
 use crate::raft::proposal_queue::{ProposalResult, Queue, QueuedCommands};
 use crate::storage::applied_state::State;
 
 /// An entry with more work is not pipelined with the next, so that members handle heartbeats between the two.
 const MAX_PIPELINED_WORK: u64 = MAX_ENTRY_WORK / 2;
+
+/// The time that may pass between the admission of an entry and its timestamp, which follows at once.
+const STAMP_MARGIN_MS: u64 = 100;
 
 #[derive(Default)]
 pub struct EntryAdmission {
@@ -31,11 +34,13 @@ impl EntryAdmission {
         queue: &Queue,
         callers: &mut Vec<QueuedCommands>,
         lookup: Option<&ArchiveLookup>,
+        now: ClusterTime,
     ) -> Arc<Footprint> {
         // This precedes the read of the state, so that an entry that is applied meanwhile is counted twice rather than missed.
         let in_flight: Vec<_> = self.in_flight.iter().filter_map(|(entry, _)| entry.upgrade()).collect();
         let (cut, work, footprint) = state.look(|at| {
-            let mut admission = Admission::new(&at.inventory, lookup, &in_flight);
+            let mut admission =
+                Admission::new(&at.inventory, lookup, &in_flight).stamped_by(now.plus(STAMP_MARGIN_MS));
             let cut = callers.iter().enumerate().find_map(|(position, caller)| {
                 let verdict = admission.admit(&caller.requests);
                 (verdict != Verdict::Admit(caller.commands())).then_some((position, verdict))

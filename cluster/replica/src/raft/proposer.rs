@@ -134,7 +134,8 @@ impl<H: Host> Proposer<H> {
             }
             let now = proposer.clock.now();
             callers.extract_if(.., |caller| caller.is_expired(now)).for_each(QueuedCommands::give_back);
-            let footprint = admission.run(&proposer.state, &proposer.queue, &mut callers, lookup.as_ref());
+            let footprint =
+                admission.run(&proposer.state, &proposer.queue, &mut callers, lookup.as_ref(), now);
             callers.retain(QueuedCommands::hand_over);
             if callers.is_empty() && !proposer.tick_is_due() {
                 continue;
@@ -147,7 +148,7 @@ impl<H: Host> Proposer<H> {
 
     /// Waits briefly for the entries in flight, so that the next entry batches more commands.
     async fn delay_to_fill_batch(&self, must_drain: bool) {
-        let at_most = if must_drain || self.is_sweeping() { POLL_INTERVAL } else { MAX_BATCH_DELAY };
+        let at_most = if must_drain || self.state.is_sweeping() { POLL_INTERVAL } else { MAX_BATCH_DELAY };
         // On timeout, the next entry is proposed while the earlier ones are still in flight.
         let _ = H::Runtime::timeout(at_most, self.inflight.wait_for_others()).await;
     }
@@ -258,12 +259,6 @@ impl<H: Host> Proposer<H> {
         self.raft.is_leader()
             && self.next_tick().is_some_and(|at| at <= self.clock.now())
             && self.inflight.taken() <= 1
-    }
-
-    /// Whether holds (reservations) that are past their deadline remain after the last applied entry, which could expire only some.
-    fn is_sweeping(&self) -> bool {
-        self.state
-            .look(|at| at.inventory.next_deadline().is_some_and(|deadline| deadline <= at.inventory.now()))
     }
 
     fn until_tick(&self) -> Duration {
