@@ -42,14 +42,16 @@ fn a_batch_of_order_commands_takes_turns_unless_it_is_atomic_or_its_deadline_is_
         let leader = &cluster.members[cluster.leader().await];
         leader.submit(&mut vec![create(0)], LONG_TIMEOUT).await.unwrap();
         cluster.network().entries_response_delay = ROUND_TRIP;
-        let commit =
-            Command::Order { order: OrderId::from_uuid(hold(1).uuid()), action: OrderAction::Commit };
+        let commit = |number| Command::Order {
+            order: OrderId::from_uuid(hold(number).uuid()),
+            action: OrderAction::Commit,
+        };
         for (marker, timeout, entries) in [
             (None, LONG_TIMEOUT, 4),
             (Some(Command::Atomic { commands: 1000 }), LONG_TIMEOUT, 1),
             (None, ROUND_TRIP * 5 / 2, 2),
         ] {
-            let batch = Vec::from_iter(marker.into_iter().chain(vec![commit.clone(); 1000]));
+            let batch = Vec::from_iter(marker.into_iter().chain((1..=1000).map(commit)));
             let (commands, began) = (batch.len(), Instant::now());
             assert_eq!(submit(leader, batch, timeout).await.unwrap().replies.len(), commands);
             assert_eq!(began.elapsed().as_millis() / ROUND_TRIP.as_millis(), entries);
