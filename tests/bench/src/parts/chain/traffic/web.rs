@@ -88,7 +88,7 @@ impl Shop {
     }
 
     async fn place(&self, order: Value) -> Result<bool> {
-        let placed = self.orders.place_order(serde_json::from_value(order).during("an order")?).await;
+        let placed = self.orders.check_out(serde_json::from_value(order).during("an order")?).await;
         match placed.map_err(sdk_cause) {
             Err(cause) if cause.0 == ErrorCode::InsufficientStock.as_str() => Ok(false),
             placed => placed.map(|_| true),
@@ -98,7 +98,7 @@ impl Shop {
     async fn pay(&self, id: &str) -> Result<()> {
         let payment =
             serde_json::from_value(json!({"paymentId": id, "outcome": "SUCCEEDED"})).during("a payment")?;
-        self.orders.pay_order(id.parse().during(id)?, &payment).await.map(drop).map_err(sdk_cause)
+        self.orders.report_payment(id.parse().during(id)?, &payment).await.map(drop).map_err(sdk_cause)
     }
 }
 
