@@ -220,7 +220,7 @@ async fn launch_an_item(desk: &Desk, admin: &Http) {
     desk.fill("[name=qty]", "0.5").await;
     desk.save("launch was saved").await;
     let cart = json!({"owner": "C-1", "lines": [line("S1", "CHEESE", 500)]});
-    admin.post("/holds", cart).await.expect(201);
+    let cart = admin.post("/holds", cart).await.expect(201).body;
 
     desk.browser.resize(360, 740, true).await;
     desk.act("set-launch").await;
@@ -242,6 +242,7 @@ async fn launch_an_item(desk: &Desk, admin: &Http) {
     desk.act("end-launch").await;
     desk.save("launch has ended").await;
     assert_eq!(admin.get("/catalog/CHEESE").await.body.get("launch"), None);
+    admin.post(&format!("/holds/{}/release", cart["holdId"].as_str().unwrap()), json!({})).await.expect(200);
 }
 
 async fn recall_an_item(desk: &Desk, admin: &Http) {
