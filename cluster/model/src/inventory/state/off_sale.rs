@@ -38,6 +38,12 @@ impl Inventory {
         self.catalog.launches().get(self.final_id(item))
     }
 
+    /// Whether the next entry removes counters of a launch that has ended.
+    #[must_use]
+    pub fn has_ended_launches(&self) -> bool {
+        !self.recent.ended_launches().list(()).is_empty()
+    }
+
     /// The number of owners that have counted units of an item's launch.
     #[must_use]
     pub fn launch_owners(&self, item: &ItemId) -> u64 {

@@ -21,8 +21,8 @@ pub fn check_retry(
     prepare: impl FnOnce(&Inventory, Vec<Request>) -> Vec<Request>,
 ) -> Result<(), Failure> {
     let mut retried = retriable(version, entry, applied);
-    // Any entry expires overdue holds, which would look like an effect of the retry.
-    while copy.next_deadline().is_some_and(|deadline| deadline <= copy.now()) {
+    // Any entry expires overdue holds and removes the counters of ended launches, which would look like an effect of the retry.
+    while copy.has_ended_launches() || copy.next_deadline().is_some_and(|deadline| deadline <= copy.now()) {
         copy.apply(&Entry::default());
         // A reroute that could move nothing may have its first effect with the stock that is free now.
         retried.retain(|(request, reply)| {

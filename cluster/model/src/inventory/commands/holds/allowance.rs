@@ -137,6 +137,8 @@ impl Inventory {
                 }
             }
         }
+        // A hold from before a launch is exempt, so a late payment for an older order still gets its goods.
+        demands.retain(|demand| self.holds.get(ix).made_seq > demand.launch.since.0);
         let taken = map_of(parts.iter().map(|part| (part.row, part.qty)));
         for demand in &mut demands {
             let goods = demand.parts();
