@@ -166,4 +166,6 @@ rules! {
     sellable_on_movements: 10,
     /// An order stores its only fulfillment in a condensed form, and is archived without the values that its hold repeats.
     orders_condensed: 10,
+    /// A return that waits for its order is not tallied with unannounced receipts that have its reference.
+    returns_apart_from_receipts: 10,
 }

@@ -59,10 +59,9 @@ impl Inventory {
         for ((_, id), event) in by_arrival {
             let report =
                 event.report.as_ref().and_then(|it| FiledReport::of_event(id, it, self.clock.utc().0));
-            debug_assert!(
-                report.as_ref().is_some_and(|it| it.act == Act::Receipt),
-                "only receipts wait under a reference"
-            );
+            debug_assert!(report.is_some(), "only receipts and returns wait under a reference");
+            let report =
+                report.filter(|it| it.act == Act::Receipt || !self.rules().returns_apart_from_receipts);
             let Some(report) = report.filter(|it| it.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS)
             else {
                 continue;
