@@ -71,6 +71,8 @@ pub struct OneEffect {
     reversed: BTreeSet<OrderId>,
     /// The payments whose amount a later report has filled in.
     completed: BTreeSet<Id>,
+    /// The chargebacks that a won dispute has ended. A cancellation that names one again reports a new dispute, and is no retry.
+    won: BTreeSet<Id>,
     /// The records that each fulfillment and return has written.
     parts: Vec<(RangeInclusive<Seq>, OrderId)>,
 }
@@ -106,6 +108,7 @@ impl OneEffect {
                     let is_outdated = self.completed.contains(id)
                         && !request.command.options().tagged.merge
                         && matches!(reply.result, Err(Refusal::PaymentExists { .. }));
+                    let is_outdated = is_outdated || self.disputes_again(request, reply);
                     if !is_outdated && !is_valid_for_retry(id, reply, &self.reversed) {
                         return Err(format!("the retry {request:?} got the response {reply:?}"));
                     }
@@ -125,6 +128,7 @@ impl OneEffect {
             // A won dispute emits a record only if it makes a refund due again.
             if let Some(chargeback) = reversed_chargeback(request).filter(|_| is_applied) {
                 self.effects.remove(&chargeback);
+                self.won.insert(chargeback);
             }
             if has_effect && !ids.is_empty() {
                 for id in ids {
@@ -140,6 +144,12 @@ impl OneEffect {
             next_seq = next_seq.max(reply.seq.next());
         }
         Ok(retried)
+    }
+
+    fn disputes_again(&self, request: &Request, reply: &Reply) -> bool {
+        let Err(Refusal::OrderConflict { order, .. }) = reply.result else { return false };
+        let mut payments = request.command.options().charged_back.iter();
+        payments.any(|payment| self.won.contains(&Id::Chargeback(order, payment.to_string())))
     }
 
     /// The order whose fulfillment or return wrote the record `seq`.
