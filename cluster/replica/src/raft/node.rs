@@ -24,8 +24,8 @@ use crate::types::{ArchiveError, Member, ReadError, Stop, SubmitError, Submitted
 pub const LEADER_POLL: Duration = Duration::from_millis(10);
 
 /// The commands on orders that a batch submits at a time. Each takes as long as 15 to 60 plain reservations, so another caller's
-/// write waits about as long behind these as behind the largest batch of those.
-const ORDER_COMMANDS_PER_TURN: usize = 250;
+/// write waits a few milliseconds behind these, which is about what a checkout takes by itself.
+const ORDER_COMMANDS_PER_TURN: usize = 50;
 
 pub struct RaftNode<H: Host> {
     pub raft: Raft<Types<H>, Machine<H>>,

@@ -48,10 +48,10 @@ fn a_batch_of_order_commands_takes_turns_unless_it_is_atomic_or_its_deadline_is_
         };
         for (marker, timeout, entries) in [
             (None, LONG_TIMEOUT, 4),
-            (Some(Command::Atomic { commands: 1000 }), LONG_TIMEOUT, 1),
+            (Some(Command::Atomic { commands: 200 }), LONG_TIMEOUT, 1),
             (None, ROUND_TRIP * 5 / 2, 2),
         ] {
-            let batch = Vec::from_iter(marker.into_iter().chain((1..=1000).map(commit)));
+            let batch = Vec::from_iter(marker.into_iter().chain((1..=200).map(commit)));
             let (commands, began) = (batch.len(), Instant::now());
             assert_eq!(submit(leader, batch, timeout).await.unwrap().replies.len(), commands);
             assert_eq!(began.elapsed().as_millis() / ROUND_TRIP.as_millis(), entries);
