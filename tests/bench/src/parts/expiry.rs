@@ -61,7 +61,7 @@ pub const SWEPT: &str = "p99 while they are swept";
 const LISTED: &str = "p99 while they are listed";
 pub const SECOND_WORST: &str = "p99 while they are swept against before, second worst round";
 
-/// What the first round measures for all.
+/// The measurements of the first round, which later rounds reuse.
 struct Pace {
     /// Half of the highest rate of reservations.
     rate: f64,

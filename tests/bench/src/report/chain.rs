@@ -95,7 +95,7 @@ impl<'a> Days<'a> {
         format!("{}\n{}", table(header.map(str::to_owned).into(), rows), notes.concat())
     }
 
-    /// What each process needs. The last columns continue the line through the smallest and the largest chain, but never downwards.
+    /// Resource use by process. The last columns continue the line through the smallest and the largest chain, but never downwards.
     pub fn sizing(&self) -> String {
         let row = |name: &str, value: &dyn Fn(&Day<'_>) -> Option<f64>| {
             let extrapolate = |stores: f64| {

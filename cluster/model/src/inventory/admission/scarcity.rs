@@ -14,7 +14,7 @@ const MIN_STORES: u64 = 32;
 const MAX_DUE_LINES: usize = 1024;
 
 impl Admission<'_> {
-    /// What `lines` expand to once sourcing has left out the stores without supply, if it is certain to do that.
+    /// The expansion of `lines` without the stores that have no supply, if sourcing is certain to skip them.
     pub(super) fn narrowed(&self, command: &Command, lines: &Expansion) -> Option<Expansion> {
         let inventory = self.inventory;
         let may_narrow = match command.plain() {

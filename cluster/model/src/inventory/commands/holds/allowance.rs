@@ -37,7 +37,7 @@ pub struct LaunchPlan {
     pub(super) caps: Vec<UnsourcedLine>,
 }
 
-/// What happens to units that a launch does not allow.
+/// The policy for units that a launch does not allow.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Excess {
     Refuse,

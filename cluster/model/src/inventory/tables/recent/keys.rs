@@ -67,7 +67,7 @@ pub enum DerivedId<'a> {
     FirstMovement(Seq),
     /// Under model version 8, one store's part of the shop's return with this order event.
     Return(Seq, &'a StoreId),
-    /// What the cart or the order with this `made_seq` has of launches.
+    /// The launch counters of the cart or the order with this `made_seq`.
     LaunchBasket(u64),
 }
 

@@ -7,7 +7,7 @@ use crate::inventory::tables::catalog::Components;
 use crate::{HoldId, ItemId, Owner};
 
 tagged! {
-    /// What one cart or order has of launches. It stays in memory when that is archived.
+    /// The launch counters of one cart or order. They stay in memory when it is archived.
     pub struct LaunchBasket {
         /// The cart, or the order's current hold.
         1 => pub hold: Option<HoldId>,
