@@ -14,6 +14,7 @@ export const REASONS = {
   OUT_OF_DATE: "Out of date",
   STORE_USE: "Store use",
   SHELF_COUNT: "shelf count",
+  COUNT_LIST: "count list",
   PICK_CHECK: "pick check",
   EMPTY_SHELF: "empty shelf",
   SHORT_PICK: "short pick",

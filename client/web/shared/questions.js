@@ -1,0 +1,79 @@
+// @ts-check
+// The three questions that a page asks before it saves a change of stock. Each is asked only when a mistake is nearly sure. Any other
+// doubt is left to the count list, because only the shelf can settle it.
+
+import { dateTime } from "./locale.js";
+import { text } from "./messages/messages-questions.js";
+import { spellingKey } from "./spelling.js";
+
+/**
+ * @typedef {{ seq: number, at: string, kind: string, qty: number, onHand: number, reference?: string | null, orderId?: string | null,
+ *   transferId?: string | null, receiptKind?: string | null, reversesSeq?: number | null, bookEntry?: boolean }} Movement
+ * @typedef {object} Entry A change that is about to be saved.
+ * @property {"receipt" | "return" | "gain" | "loss" | "shipment" | "count"} kind
+ * @property {number} qty The units that move, without a sign, or those that were counted.
+ * @property {string | null} [reference] The number of its note.
+ * @property {string[]} [transferIds] The announced lines that it receives. Their earlier parts have the same number, and are no repeats.
+ * @property {number} [expected] The quantity that its document announces.
+ * @property {boolean} [isBlind]
+ * @typedef {{ history: Movement[], onHand: number, decimals?: number, amount: (qty: number) => string }} Row `history` is newest first.
+ */
+
+/** The length of a row's history: several days of an item that sells well. */
+export const SEARCHED_MOVEMENTS = 200;
+/** Suppliers start their numbers again, usually each year. */
+const SAME_NOTE_MS = 90 * 86_400_000;
+const SAME_ENTRY_MS = 10 * 60_000;
+/** A stray digit multiplies a quantity by ten. Half of that allows for a row that has held more before. */
+const UNUSUAL_FACTOR = 5;
+/** A smaller difference, in pieces or whole units, is a few cases. The larger one applies where no earlier arrival is known. */
+const UNUSUAL_UNITS = { known: 100, unknown: 1000 };
+
+/** @type {(movement: Movement) => Entry["kind"] | null} */
+function kindOf({ kind, qty, orderId, receiptKind, bookEntry }) {
+  if (bookEntry) return null;
+  if (kind === "RECEIVED" || kind === "TRANSFER_IN") return orderId || receiptKind === "RETURN" ? "return" : "receipt";
+  if (kind === "ADJUSTED") return qty > 0 ? "gain" : "loss";
+  if (kind === "WRITTEN_OFF") return "loss";
+  return kind === "TRANSFER_OUT" ? "shipment" : null;
+}
+
+/** @type {(entry: Entry, earlier: Movement[], row: Row, now: number) => string | null} */
+function repeatQuestion({ kind, qty, reference, transferIds = [] }, earlier, { amount, decimals }, now) {
+  const note = spellingKey(reference);
+  /** @param {number} maxAgeMs */
+  const within = (maxAgeMs) =>
+    earlier.filter((it) => kindOf(it) === kind && !transferIds.includes(it.transferId ?? "") && now - Date.parse(it.at) <= maxAgeMs);
+  const sameNote = kind === "receipt" && note && within(SAME_NOTE_MS).find((it) => spellingKey(it.reference) === note);
+  if (sameNote) return text.sameNote({ reference: sameNote.reference ?? "", qty: amount(sameNote.qty), when: dateTime(sameNote.at) });
+  // Single pieces are thrown away or brought back one after another.
+  if (qty === 1 && !decimals && kind !== "receipt") return null;
+  /** @param {Movement} movement */
+  const hasOtherNote = (movement) => note && movement.reference && spellingKey(movement.reference) !== note;
+  const same = within(SAME_ENTRY_MS).find((it) => Math.abs(it.qty) === qty && !hasOtherNote(it));
+  return same ? text.sameEntry({ qty: amount(qty), when: dateTime(same.at) }) : null;
+}
+
+/** @type {(entry: Entry, earlier: Movement[], row: Row) => string | null} */
+function sizeQuestion({ kind, qty, expected = 0, isBlind }, earlier, { onHand, amount, decimals = 0 }) {
+  const arrivals = earlier.filter((it) => kindOf(it) === "receipt" || (it.kind === "CREATED" && it.qty > 0));
+  const margin = UNUSUAL_UNITS[arrivals.length > 0 || expected > 0 ? "known" : "unknown"] * 10 ** decimals;
+  /** @type {(larger: number, smaller: number) => boolean} */
+  const isFarAbove = (larger, smaller) => larger >= UNUSUAL_FACTOR * smaller && larger - smaller >= margin;
+  const levels = [onHand, ...earlier.map((it) => it.onHand)];
+  if (isFarAbove(qty, Math.max(0, expected, ...levels, ...arrivals.map((it) => it.qty))))
+    return (isBlind ? text.checkDigits : text.farMore)({ qty: amount(qty) });
+  // In a blind count, this question would tell that the books have much more.
+  return kind === "count" && !isBlind && isFarAbove(Math.min(...levels), qty) ? text.farLess({ qty: amount(qty) }) : null;
+}
+
+/**
+ * The sentence to confirm before `entry` is saved, if any: for the same note number again, the same entry within minutes, or a quantity
+ * far outside the row's history.
+ * @type {(entry: Entry, row: Row, now: number) => string | null}
+ */
+export function stockQuestion(entry, row, now) {
+  const reversed = new Set(row.history.map(({ reversesSeq }) => reversesSeq));
+  const earlier = row.history.filter(({ seq }) => !reversed.has(seq));
+  return repeatQuestion(entry, earlier, row, now) ?? sizeQuestion(entry, earlier, row);
+}
