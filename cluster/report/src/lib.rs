@@ -2,6 +2,7 @@
 //! balance by its movements. The node feeds it the ledger
 //! for `GET /report`, and the simulation of promises checks it against simulated shelves. It does no I/O.
 
+pub mod count_list;
 mod count_log;
 mod day;
 mod item_flow;
