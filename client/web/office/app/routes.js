@@ -10,6 +10,7 @@ import { storeScreen, storesScreen } from "../screens/catalog/store-screens.js";
 import { listUploadScreen } from "../screens/files/list-upload-screen.js";
 import { runScreen } from "../screens/files/run-screen.js";
 import { uploadScreen } from "../screens/files/upload-screen.js";
+import { countListScreen } from "../screens/goods/count-list-screen.js";
 import { stocktakeScreen, stocktakesScreen } from "../screens/goods/stocktake-screens.js";
 import { TRANSFER_ROUTES } from "../screens/goods/transfer-routes.js";
 import { healthCard } from "../screens/home/health-card.js";
@@ -39,6 +40,7 @@ export const ROUTES = [
   ...ORDER_ROUTES,
   ...TRANSFER_ROUTES,
   ["/stocktakes", stocktakesScreen],
+  ["/stocktakes/count-list", countListScreen],
   ["/stocktakes/*", stocktakeScreen],
   ["/upload", uploadScreen],
   ["/upload/*", listUploadScreen],

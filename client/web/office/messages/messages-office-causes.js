@@ -335,31 +335,6 @@ export const remedies = messages({
     es: "Los próximos informes pueden registrarse dos veces. Averigüe qué sistema los repite y pida un conteo de los artículos.",
     pt: "Os próximos registros podem ser lançados duas vezes. Descubra qual sistema os repete e peça uma contagem dos itens.",
   },
-  possible_double_receipt: {
-    en: "Two receipts both added stock, for example the till's and a phone's. Count the item, which corrects the stock and closes this notice. To avoid it, enter each delivery with its number, and only once on the till or by hand.",
-    es: "Dos recepciones sumaron existencias, por ejemplo la de la caja y la de un teléfono. Cuente el artículo: eso corrige las existencias y cierra este aviso. Para evitarlo, registre cada entrega con su número, y una sola vez en la caja o a mano.",
-    pt: "Dois recebimentos somaram estoque, por exemplo o do caixa e o de um celular. Conte o item: isso corrige o estoque e fecha este aviso. Para evitar, registre cada entrega com o seu número, e uma só vez no caixa ou à mão.",
-  },
-  counted_before_receipt: {
-    en: "A count found a surplus, and a delivery was received afterwards. If the count included those goods, the stock has them twice. Count the item again, which corrects the stock and closes this notice. Reports show that correction as a loss. To avoid it, receive goods before you shelve them.",
-    es: "Un conteo encontró un sobrante y después se recibió una entrega. Si el conteo incluía esa mercadería, figura dos veces en el stock. Vuelva a contar el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida. Para evitarlo, reciba la mercadería antes de ponerla en el estante.",
-    pt: "Uma contagem encontrou uma sobra e depois uma entrega foi recebida. Se a contagem incluía essa mercadoria, ela consta duas vezes no estoque. Conte o item de novo: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda. Para evitar, receba a mercadoria antes de colocá-la na prateleira.",
-  },
-  adjusted_before_receipt: {
-    en: "An adjustment added units, and a delivery was received afterwards. If they are the same goods, the stock has them twice. Count the item, which corrects the stock and closes this notice. Reports show that correction as a loss. To avoid it, receive goods instead of adjusting them in.",
-    es: "Un ajuste sumó unidades y después se recibió una entrega. Si es la misma mercadería, figura dos veces en el stock. Cuente el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida. Para evitarlo, reciba la mercadería en vez de sumarla con un ajuste.",
-    pt: "Um ajuste somou unidades e depois uma entrega foi recebida. Se for a mesma mercadoria, ela consta duas vezes no estoque. Conte o item: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda. Para evitar, receba a mercadoria em vez de somá-la com um ajuste.",
-  },
-  adjusted_after_receipt: {
-    en: "A delivery was received, and adjustments then added units. If they are the same goods, the stock has them twice. Count the item, which corrects the stock and closes this notice. Reports show that correction as a loss.",
-    es: "Se recibió una entrega y después se sumaron unidades con ajustes. Si es la misma mercadería, figura dos veces en el stock. Cuente el artículo: eso corrige el stock y cierra este aviso. Los informes muestran esa corrección como pérdida.",
-    pt: "Uma entrega foi recebida e depois ajustes somaram unidades. Se for a mesma mercadoria, ela consta duas vezes no estoque. Conte o item: isso corrige o estoque e fecha este aviso. Os relatórios mostram essa correção como perda.",
-  },
-  receipt_removed_by_import: {
-    en: "A delivery was received, and a stock file then lowered the stock by about as much or more. The system that made the file may not have the delivery yet. Enter it there, and count the item. A later file that brings all those units back also closes this notice.",
-    es: "Se recibió una entrega y después un archivo de stock quitó una cantidad parecida o mayor. Puede que el sistema que generó el archivo aún no tenga la entrega. Regístrela allí y cuente el artículo. Un archivo posterior que devuelva todas esas unidades también cierra este aviso.",
-    pt: "Uma entrega foi recebida e depois um arquivo de estoque retirou uma quantidade parecida ou maior. O sistema que gerou o arquivo talvez ainda não tenha a entrega. Registre-a nele e conte o item. Um arquivo posterior que devolva todas essas unidades também fecha este aviso.",
-  },
   sale_before_order: {
     en: "It was booked as an ordinary sale. If it was for the order, check the till's clock, and have the sale voided and the order handed over.",
     es: "Se registró como venta común. Si era del pedido, revise el reloj de la caja y pida que anulen la venta y registren la entrega.",
@@ -480,5 +455,13 @@ export const remedies = messages({
     en: "The goods have left, and the transfer is on its way again. Tell the receiving store, or cancel it if they come back.",
     es: "La mercadería salió, y la transferencia vuelve a estar en camino. Avise a la tienda de destino, o cancélela si la mercadería regresa.",
     pt: "A mercadoria saiu, e a transferência está de novo a caminho. Avise a loja de destino, ou cancele-a se a mercadoria voltar.",
+  },
+});
+
+export const receiptNotices = messages({
+  remedy: {
+    en: "Count the item, which corrects the stock and closes this notice.",
+    es: "Cuente el artículo: eso corrige el stock y cierra este aviso.",
+    pt: "Conte o item: isso corrige o estoque e fecha este aviso.",
   },
 });

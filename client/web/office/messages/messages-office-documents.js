@@ -148,26 +148,6 @@ export const text = messages({
     es: "Las unidades dañadas quedaron bloqueadas.",
     pt: "As unidades danificadas ficaram bloqueadas.",
   },
-  separateReceipts: {
-    en: "These items were also received apart from this document, so those units are in the stock already:",
-    es: "Estos artículos también se recibieron fuera de este documento, así que esas unidades ya están en el stock:",
-    pt: "Estes itens também foram recebidos fora deste documento, então essas unidades já estão no estoque:",
-  },
-  separateRemedy: {
-    en: "If they are the same goods, close their lines instead of receiving them. If both were received, count the item.",
-    es: "Si es la misma mercadería, cierre sus líneas en vez de recibirlas. Si se recibió dos veces, cuente el artículo.",
-    pt: "Se for a mesma mercadoria, feche as linhas em vez de recebê-las. Se foi recebida duas vezes, conte o item.",
-  },
-  otherGoods: {
-    en: "What arrives now are other goods",
-    es: "Lo que llega ahora es otra mercadería",
-    pt: "O que chega agora é outra mercadoria",
-  },
-  separateUnconfirmed: {
-    en: "Nothing was saved. Enter 0 for the goods that are in the stock already, or confirm that these are others.",
-    es: "No se guardó nada. Ponga 0 en lo que ya está en el stock, o confirme que es otra mercadería.",
-    pt: "Nada foi salvo. Informe 0 para o que já está no estoque, ou confirme que é outra mercadoria.",
-  },
   receivedMeanwhile: {
     en: "Your receipt was not saved, because somebody received or changed some lines first. Those are now 0 or gone, and the others have your figures.",
     es: "Su recepción no se guardó, porque alguien recibió o cambió antes algunas líneas. Esas están ahora en 0 o ya no figuran, y las demás conservan sus cifras.",
@@ -202,11 +182,6 @@ export const text = messages({
     en: "{sender} also has a document {reference} for this store. Yours will be a separate one.",
     es: "{sender} también tiene un documento {reference} para esta tienda. El suyo se guardará aparte.",
     pt: "{sender} também tem um documento {reference} para esta loja. O seu será salvo à parte.",
-  },
-  supplierHasOpen: {
-    en: "{sender} has open deliveries for this store ({count}). If these goods are on one of them, receive or amend that one instead.",
-    es: "{sender} tiene entregas pendientes para esta tienda ({count}). Si esta mercadería figura en una, reciba o modifique esa entrega.",
-    pt: "{sender} tem entregas pendentes para esta loja ({count}). Se esta mercadoria consta em uma, receba ou altere essa entrega.",
   },
   openExisting: { en: "Open {reference}", es: "Abrir {reference}", pt: "Abrir {reference}" },
   isOtherSupplier: { en: "Mine is from a different supplier", es: "El mío es de otro proveedor", pt: "O meu é de outro fornecedor" },

@@ -219,16 +219,6 @@ export const text = messages({
   },
   takeReturn: { en: "Record a return", es: "Registrar devolución", pt: "Registrar devolução" },
   returnOf: { en: "Return from order {name}", es: "Devolución del pedido {name}", pt: "Devolução do pedido {name}" },
-  returnedAlready: {
-    en: "Units of these items have been taken back already, and are in the stock: {names}.",
-    es: "Ya se aceptó la devolución de unidades de estos artículos, y están en el stock: {names}.",
-    pt: "Unidades destes itens já foram devolvidas, e estão no estoque: {names}.",
-  },
-  returnRepeated: {
-    en: "Nothing was saved. If these are the same units, close this and choose Refund for any money that is due. Otherwise confirm that they are further units.",
-    es: "No se guardó nada. Si son las mismas unidades, cierre y elija Reembolsar si falta devolver el dinero. Si no, confirme que son otras.",
-    pt: "Nada foi salvo. Se forem as mesmas unidades, feche e escolha Reembolsar se faltar devolver o dinheiro. Caso contrário, confirme que são outras.",
-  },
   returnExplained: {
     en: "Enter the units that have come back.",
     es: "Indique las unidades que se devuelven.",

@@ -81,37 +81,11 @@ export const text = messages({
     es: "La tienda sigue esperando lo que está en camino.",
     pt: "A loja continua esperando o que está a caminho.",
   },
-  addedRecently: {
-    en: "These units were added in the last few days and are in the stock already. Do not add the same goods again:",
-    es: "Estas unidades se sumaron en los últimos días y ya están en el stock. No vuelva a sumar la misma mercadería:",
-    pt: "Estas unidades foram somadas nos últimos dias e já estão no estoque. Não some a mesma mercadoria de novo:",
-  },
-  removedRecently: {
-    en: "These units were written off, sent back or found missing recently, and have left the stock already. Do not remove the same ones again:",
-    es: "Estas unidades se dieron de baja, se devolvieron al proveedor o faltaron hace poco, y ya salieron del stock. No vuelva a quitar las mismas:",
-    pt: "Estas unidades foram baixadas, devolvidas ao fornecedor ou faltaram há pouco, e já saíram do estoque. Não retire as mesmas de novo:",
-  },
-  furtherUnits: { en: "These are further units", es: "Son otras unidades", pt: "São outras unidades" },
-  linesRepeatLosses: {
-    en: "Nothing was saved. Leave out the units that have left the stock already, or confirm that these are further ones.",
-    es: "No se guardó nada. Omita las unidades que ya salieron del stock, o confirme que son otras.",
-    pt: "Nada foi salvo. Deixe de fora as unidades que já saíram do estoque, ou confirme que são outras.",
-  },
-  countChecked: { en: "I will count again if necessary", es: "Volveré a contar si hace falta", pt: "Vou contar de novo se for preciso" },
-  countUnchecked: {
-    en: "Nothing was saved. Read the warning about a recent count, and confirm it.",
-    es: "No se guardó nada. Lea el aviso sobre un conteo reciente, y confírmelo.",
-    pt: "Nada foi salvo. Leia o aviso sobre uma contagem recente, e confirme-o.",
-  },
-  sameAsRecent: {
-    en: "Nothing was saved: the same quantity ({amount}) was booked recently. Close this if those are the same units, or confirm that these are further ones.",
-    es: "No se guardó nada: hace poco se registró la misma cantidad ({amount}). Cierre si son las mismas unidades, o confirme que son otras.",
-    pt: "Nada foi salvo: a mesma quantidade ({amount}) foi registrada há pouco. Feche se forem as mesmas unidades, ou confirme que são outras.",
-  },
-  countNeeded: {
-    en: "This stock may be wrong until the item is counted:",
-    es: "Este stock puede estar mal hasta que se cuente el artículo:",
-    pt: "Este estoque pode estar errado até que o item seja contado:",
+  entryChecked: { en: "I have checked, and it is correct", es: "Ya lo revisé y es correcto", pt: "Já conferi e está correto" },
+  entryUnchecked: {
+    en: "Nothing was saved. Correct the entry, or confirm it.",
+    es: "No se guardó nada. Corrija los datos o confírmelos.",
+    pt: "Nada foi salvo. Corrija os dados ou confirme-os.",
   },
   chooseDelivery: {
     en: "Choose the delivery that these goods belong to, or none.",
@@ -180,7 +154,11 @@ export const text = messages({
     es: "En tienda: {onHand}. Para vender: {sellable}.",
     pt: "Na loja: {onHand}. Para vender: {sellable}.",
   },
-  largeChange: { en: "This is a large change: {change}.", es: "Es un cambio grande: {change}.", pt: "É uma alteração grande: {change}." },
+  largeValue: {
+    en: "This change is worth a large amount: {change}.",
+    es: "Este cambio representa un importe alto: {change}.",
+    pt: "Esta alteração representa um valor alto: {change}.",
+  },
   breaksPromises: {
     en: "Too little will be left for the orders, baskets or transfers that have reserved this item.",
     es: "No quedará suficiente para los pedidos, carritos o transferencias que reservaron este artículo.",

@@ -5,6 +5,43 @@ import { messages } from "../../shared/locale.js";
 
 export const text = messages({
   onlyItem: { en: "Count only {item}", es: "Contar solo {item}", pt: "Contar só {item}" },
+  onlyListed: {
+    en: "Count only the {count} listed items",
+    es: "Contar solo los {count} artículos de la lista",
+    pt: "Contar só os {count} itens da lista",
+  },
+  blind: { en: "Blind count", es: "Conteo a ciegas", pt: "Contagem cega" },
+  blindExplained: {
+    en: "The expected quantities stay hidden until the review.",
+    es: "Las cantidades esperadas quedan ocultas hasta la revisión.",
+    pt: "As quantidades esperadas ficam ocultas até a revisão.",
+  },
+  review: { en: "Review the differences", es: "Revisar las diferencias", pt: "Revisar as diferenças" },
+  countList: { en: "Count list", es: "Lista de conteo", pt: "Lista de contagem" },
+  countListAbout: {
+    en: "The items whose stock is most likely wrong come first. The store's phones show them as today's counts.",
+    es: "Primero van los artículos con más probabilidad de tener mal el stock. Los teléfonos de la tienda los muestran como los conteos de hoy.",
+    pt: "Primeiro vêm os itens com mais chance de estar com o estoque errado. Os celulares da loja os mostram como as contagens de hoje.",
+  },
+  rankBy: { en: "Rank by", es: "Priorizar por", pt: "Priorizar por" },
+  byUnits: { en: "Units", es: "Unidades", pt: "Unidades" },
+  byValue: { en: "Value at cost", es: "Valor al costo", pt: "Valor a preço de custo" },
+  why: { en: "Why", es: "Por qué", pt: "Por quê" },
+  likelyError: { en: "Likely error", es: "Error probable", pt: "Erro provável" },
+  lastCounted: { en: "Last counted", es: "Último conteo", pt: "Última contagem" },
+  listCounts: {
+    en: "Counts from the list, last {days} days",
+    es: "Conteos de la lista, últimos {days} días",
+    pt: "Contagens da lista, últimos {days} dias",
+  },
+  errorsFound: { en: "Found an error", es: "Encontraron un error", pt: "Encontraram um erro" },
+  allCountsReport: { en: "All counts, in the report", es: "Todos los conteos, en el informe", pt: "Todas as contagens, no relatório" },
+  nothingToCount: { en: "Nothing needs a count today.", es: "Hoy no hace falta contar nada.", pt: "Hoje não é preciso contar nada." },
+  listIncomplete: {
+    en: "The history is still being read, so this list may change in a few minutes.",
+    es: "Todavía se está leyendo el historial, así que esta lista puede cambiar en unos minutos.",
+    pt: "O histórico ainda está sendo lido, então esta lista pode mudar em alguns minutos.",
+  },
   storeIsEmpty: {
     en: "{store} has nothing to count. Add its items or upload its stock first.",
     es: "{store} no tiene nada que contar. Primero incorpore sus artículos o cargue su stock.",
@@ -111,16 +148,6 @@ export const text = messages({
     en: "It becomes uncounted. If you set uncounted items to zero, that includes this one.",
     es: "Queda sin contar. Si pone en cero lo que no se contó, también incluye este artículo.",
     pt: "Fica como não contado. Se você zerar os itens não contados, este também será zerado.",
-  },
-  bookedTwice: {
-    en: "A notice says that a delivery of this item may be booked twice, so its stock may be too high. Posting a real count corrects it.",
-    es: "Un aviso indica que una entrega de este artículo puede estar registrada dos veces, así que su stock puede ser demasiado alto. Aplicar un conteo real lo corrige.",
-    pt: "Um aviso indica que uma entrega deste item pode estar registrada duas vezes, então o estoque pode estar alto demais. Lançar uma contagem real corrige isso.",
-  },
-  countInstead: {
-    en: "Nothing was saved. Count this item instead.",
-    es: "No se guardó nada. Cuente este artículo en vez de excluirlo.",
-    pt: "Nada foi salvo. Conte este item em vez de desconsiderá-lo.",
   },
   excluded: { en: "The line was excluded.", es: "Se excluyó la línea.", pt: "A linha foi desconsiderada." },
   enterCounts: { en: "Enter counts", es: "Ingresar conteos", pt: "Informar contagens" },

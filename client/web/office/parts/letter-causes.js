@@ -3,16 +3,24 @@
 
 import { userText } from "../../shared/components.js";
 import { h } from "../../shared/elements.js";
-import { text } from "../messages/messages-office-attention.js";
-import { causes, remedies } from "../messages/messages-office-causes.js";
+import { causes, receiptNotices, remedies } from "../messages/messages-office-causes.js";
 
-/** The notices about two bookings that may be of the same goods, with the title of each. A count of the item closes them. */
-export const BOOKING_TITLES = new Map([
-  ["possible_double_receipt", { first: text.firstReceipt, second: text.receivedLater }],
-  ["counted_before_receipt", { first: text.countedSurplus, second: text.receivedLater }],
-  ["adjusted_before_receipt", { first: text.adjustedIn, second: text.receivedLater }],
-  ["adjusted_after_receipt", { first: text.receivedFirst, second: text.adjustedIn }],
-  ["receipt_removed_by_import", { first: text.receivedFirst, second: text.removedByFile }],
+/** The notices that the setting `receiptNotices` turns off. A count of the item closes them. */
+export const RECEIPT_NOTICES = new Set([
+  "possible_double_receipt",
+  "counted_before_receipt",
+  "adjusted_before_receipt",
+  "adjusted_after_receipt",
+  "receipt_removed_by_import",
+]);
+
+/** These notices come first in their list. */
+export const MONEY_NOTICES = new Set([
+  "refunded_and_charged_back",
+  "refund_capped",
+  "held_refund_paid",
+  "deposit_unsettled",
+  "dispute_won",
 ]);
 
 /** @type {(cause: string) => cause is keyof typeof causes} Any sender can store a letter with a cause of its own. */
@@ -22,7 +30,10 @@ const isKnown = (cause) => Object.hasOwn(causes, cause);
 export const causeLabel = (cause) => (isKnown(cause) ? causes[cause]() : cause);
 
 /** @type {(cause: string) => string} */
-export const remedyOf = (cause) => remedies[isKnown(cause) ? cause : "other"]();
+export function remedyOf(cause) {
+  if (RECEIPT_NOTICES.has(cause)) return receiptNotices.remedy();
+  return Object.hasOwn(remedies, cause) ? remedies[/** @type {keyof typeof remedies} */ (cause)]() : remedies.other();
+}
 
 /** @type {(reason: string, cause?: string | null) => HTMLElement} */
 export const detailsOf = (reason, cause) => h("span", { lang: "en" }, userText(reason.replace(`${cause}: `, "")));

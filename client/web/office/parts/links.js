@@ -28,6 +28,9 @@ export const balanceUrl = (store, item) => at`/stores/${store}/items/${item}`;
 export const letterGroupUrl = ({ cause, kind, direction, itemId, code }, store) =>
   url(at`/attention/letters/${cause}`, { kind, direction, item: itemId, code, store });
 
+/** @type {(kind: string | null | undefined, store: string) => string} */
+export const letterListUrl = (kind, store) => url(kind === "NOTICE" ? "/attention/notices" : "/attention/letters", { store });
+
 /** @type {(item: string, store?: string) => HTMLElement} With a store, it leads to the item's balance there. */
 export const itemLink = (item, store) =>
   h(

@@ -13,15 +13,15 @@ import { balanceColumns, linkBadge } from "../catalog/store-screens.js";
 import { stocktakeList } from "../goods/stocktake-screens.js";
 import { transferList } from "../goods/transfer-screens.js";
 import { orderList } from "../orders/order-list-screen.js";
-import { letterGroupList } from "./letter-screen.js";
+import { groupReader, letterGroupList } from "./letter-screen.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
 /** @typedef {import("../../../shared/api-types.d.ts").StoreStatus} StoreStatus */
 
 /**
- * `count` says how many things some records stand for, if not one each.
+ * `count` says how many things some records stand for, if not one each. A tile whose records all fail `isUrgent` is not highlighted.
  * @typedef {import("../../lists/list-card.js").List<any> & { source: import("../../data/sources.js").Source<any>, summary: string,
- *   hasStoreFilter?: boolean, count?: (records: any[]) => number }} AttentionList
+ *   hasStoreFilter?: boolean, count?: (records: any[]) => number, isUrgent?: (record: any) => boolean }} AttentionList
  */
 
 const UNCOLLECTED_AFTER_DAYS = 3;
@@ -31,10 +31,11 @@ const DAY_MS = 86_400_000;
 export function attentionLists(query) {
   const storeId = query.get("store");
   const readyBefore = new Date(Date.now() - UNCOLLECTED_AFTER_DAYS * DAY_MS).toISOString();
+  const readGroups = groupReader(requiredStore(query));
   /** @type {(AttentionList | false)[]} */
   const lists = [
     may.floor() && {
-      ...letterGroupList(requiredStore(query)),
+      ...letterGroupList(requiredStore(query), "FAILURE", readGroups),
       name: "letters",
       title: text.letters(),
       summary: text.lettersSummary(),
@@ -73,6 +74,14 @@ export function attentionLists(query) {
       summary: text.heldRefundsSummary(),
       about: text.heldRefundsAbout(),
       source: listOf("/orders", "orders", { status: "REFUND_HELD", storeId }),
+      hasStoreFilter: true,
+    },
+    may.floor() && {
+      ...letterGroupList(requiredStore(query), "NOTICE", readGroups),
+      name: "notices",
+      title: text.notices(),
+      summary: text.noticesSummary(),
+      about: text.noticesAbout(),
       hasStoreFilter: true,
     },
     {

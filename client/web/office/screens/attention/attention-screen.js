@@ -15,7 +15,7 @@ export async function attentionScreen({ ids: [name], query }) {
   const lists = attentionLists(query);
   const list = name ? lists.find((known) => known.name === name) : lists[0];
   if (!list) throw new RequestError(404);
-  const isRequired = list.name === "letters" && !seesChain();
+  const isRequired = ["letters", "notices"].includes(list.name) && !seesChain();
   const [filter, table] = await Promise.all([
     list.hasStoreFilter && storeFilter(isRequired ? requiredStore(query) : (query.get("store") ?? ""), { isRequired }),
     listCard(list),

@@ -5,9 +5,10 @@ import { badge, emptyState, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { canBeId } from "../../../shared/ids.js";
 import { url } from "../../../shared/navigation.js";
-import { amount, identify, loadItems, nameOf } from "../../data/catalog.js";
+import { identify, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, request } from "../../data/client.js";
 import { bodyOf, oldestLetters, orderNamedIn } from "../../data/letter-bodies.js";
+import { arrayOf } from "../../data/sources.js";
 import { changeText, decimalText, lineQuantity } from "../../data/till-quantities.js";
 import { UNEXPLAINED_STOCK, WRITE_BACK_PAUSED } from "../../data/tills.js";
 import { may } from "../../data/viewer.js";
@@ -17,8 +18,8 @@ import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page } from "../../parts/layout.js";
-import { BOOKING_TITLES, causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
-import { balanceUrl, letterGroupUrl, link, loadReferences, orderLink } from "../../parts/links.js";
+import { MONEY_NOTICES, RECEIPT_NOTICES, causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
+import { balanceUrl, letterGroupUrl, letterListUrl, link, loadReferences, orderLink } from "../../parts/links.js";
 import { storeColumn, timeColumn } from "../../parts/table.js";
 import { countAction } from "../stock/stock-actions.js";
 import { effectOfDeleting, groupActions, openDismiss } from "./letter-forms.js";
@@ -37,17 +38,34 @@ const ORDER_ID = /^O-[\da-f-]{36}$/;
 export const goodsOf = ({ itemId, code }) => (itemId ? nameOf(itemId) : (code ?? ""));
 
 /** @param {Group} group */
-const kindBadge = ({ kind, direction }) =>
-  kind === "NOTICE" ? badge(text.notice(), "warn") : badge(direction === "TO_STORE" ? text.notDelivered() : text.notBooked(), "bad");
+function kindBadge({ kind, cause, direction }) {
+  if (kind !== "NOTICE") return badge(direction === "TO_STORE" ? text.notDelivered() : text.notBooked(), "bad");
+  return MONEY_NOTICES.has(cause) ? badge(text.aboutMoney(), "bad") : badge(text.notice(), RECEIPT_NOTICES.has(cause) ? undefined : "warn");
+}
 
-/** @type {(storeId: string) => Pick<import("./attention-lists.js").AttentionList, "source" | "columns" | "items" | "count">} */
-export const letterGroupList = (storeId) => ({
-  // The groups come largest first and have no cursor, so a further page reads a longer list.
-  async source(cursor = 0, limit) {
-    const end = Math.min(Number(cursor) + limit, 10_000);
-    const { groups, complete } = await request("/dead-letter-groups", { storeId, limit: end });
-    return { records: groups.slice(Number(cursor)), next: complete || groups.length < end || end === 10_000 ? null : end };
+/** @param {Group} group */
+const priorityOf = ({ cause }) => Number(MONEY_NOTICES.has(cause)) - Number(RECEIPT_NOTICES.has(cause));
+
+/**
+ * Reads the groups once for both of their lists. The cluster sends the largest first, so one notice about money can be the last of all.
+ * @type {(storeId: string) => () => Promise<Group[]>}
+ */
+export function groupReader(storeId) {
+  /** @type {Promise<{ groups: Group[] }> | undefined} */
+  let reading;
+  return async () => (await (reading ??= request("/dead-letter-groups", { storeId, limit: 10_000, letters: 1 }))).groups;
+}
+
+/**
+ * @type {(storeId: string, kind: Group["kind"], read: () => Promise<Group[]>) => Pick<import("./attention-lists.js").AttentionList,
+ *   "source" | "columns" | "items" | "count" | "isUrgent">}
+ */
+export const letterGroupList = (storeId, kind, read) => ({
+  async source(cursor, limit) {
+    const groups = (await read()).filter((group) => group.kind === kind);
+    return arrayOf(groups.sort((one, other) => priorityOf(other) - priorityOf(one)))(cursor, limit);
   },
+  isUrgent: (/** @type {Group} */ { cause }) => !RECEIPT_NOTICES.has(cause),
   count: (/** @type {Group[]} */ groups) => groups.reduce((total, group) => total + group.count, 0),
   items: (/** @type {Group} */ { itemId }) => [itemId],
   columns: [
@@ -134,12 +152,6 @@ function differenceColumns() {
   ];
 }
 
-/** @type {(titles: Record<"first" | "second", () => string>, itemId: string) => import("../../parts/table.js").Column<ShownLetter>[]} */
-const bookingColumns = ({ first, second }, itemId) => [
-  { title: first(), show: ({ event }) => amount(event.earlierQty, itemId), isNumber: true },
-  { title: second(), show: ({ event }) => amount(event.qty, itemId), isNumber: true },
-];
-
 /** @param {Group} group */
 function explanationOf({ kind, cause, direction }) {
   if (kind !== "NOTICE") return direction === "TO_STORE" ? text.undeliveredExplained() : text.failureExplained();
@@ -158,14 +170,15 @@ export async function letterGroupScreen({ ids: [cause], query }) {
     code: query.get("code"),
   };
   const [group] = await Promise.all([readGroup(wanted, store, SHOWN_LETTERS), loadItems([wanted.itemId])]);
-  const listUrl = url("/attention/letters", { store });
+  const listUrl = letterListUrl(wanted.kind, store);
+  const listTitle = wanted.kind === "NOTICE" ? text.notices() : text.letters();
   /** @type {[string, string]} */
-  const back = [listUrl, text.letters()];
+  const back = [listUrl, listTitle];
   if (!group)
     return page(
       causeLabel(cause),
       { back },
-      h("div", { class: "o-card o-problem" }, emptyState(text.settled(), text.settledHint()), actionLink(listUrl, text.letters())),
+      h("div", { class: "o-card o-problem" }, emptyState(text.settled(), text.settledHint()), actionLink(listUrl, listTitle)),
     );
 
   const orderOf = (/** @type {ShownLetter} */ { event }) => ORDER_ID.exec(orderNamedIn(event, cause) ?? "")?.[0];
@@ -174,12 +187,10 @@ export async function letterGroupScreen({ ids: [cause], query }) {
   const itemId = group.itemId ?? "";
   // The columns then say all that the English details do.
   const hasDifferences = cause === UNEXPLAINED_STOCK && shown.every(({ event }) => "difference" in event);
-  const isSettledByCount = BOOKING_TITLES.has(cause);
-  const titles = BOOKING_TITLES.get(cause);
-  const hasBookings = titles && shown.every(({ event }) => [event.earlierQty, event.qty].every(Number.isSafeInteger));
+  const isSettledByCount = RECEIPT_NOTICES.has(cause);
   const letters = await listCard({
     name: "letters",
-    title: group.count > group.letters.length ? text.oldestLetters({ count: group.letters.length }) : text.letters(),
+    title: group.count > group.letters.length ? text.oldestLetters({ count: group.letters.length }) : listTitle,
     source: shown,
     items: ({ event }) =>
       (Array.isArray(event.lines) ? event.lines.slice(0, 3) : [])
@@ -202,11 +213,10 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       },
       shown.some(({ event }) => event.type) && { title: text.event(), show: eventText },
       shown.some((letter) => documentLink(letter, cause)) && { title: common.document(), show: (letter) => documentLink(letter, cause) },
-      ...(hasBookings ? bookingColumns(titles, itemId) : []),
       ...(hasDifferences ? differenceColumns() : []),
       hasDifferences &&
         shown.some(isUnbookable) && { title: common.notes(), show: (letter) => isUnbookable(letter) && tills.notBookable() },
-      !hasDifferences && !hasBookings && { title: text.clusterSays(), show: ({ reason }) => detailsOf(reason, cause) },
+      !hasDifferences && { title: text.clusterSays(), show: ({ reason }) => detailsOf(reason, cause) },
       isNotice &&
         may.administer() && {
           title: common.actions(),

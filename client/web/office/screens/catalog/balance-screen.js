@@ -26,7 +26,6 @@ import { timeColumn } from "../../parts/table.js";
 import { openBlockReturn } from "../goods/supplier-return.js";
 import { transferList } from "../goods/transfer-screens.js";
 import { holdName } from "../orders/hold-screen.js";
-import { bookingNoticeBanner } from "../stock/booking-notices.js";
 import { heldUnits } from "../stock/correction-forms.js";
 import { balanceActions, blockActions } from "../stock/stock-actions.js";
 import { stopBanner } from "./stop-sale.js";
@@ -118,7 +117,7 @@ export async function balanceScreen({ ids: [store, named] }) {
     ? await readAll(listOf("/transfers", "transfers", { storeId: store, itemId: item, status: "REQUESTED" }), Infinity)
     : [];
   const requested = requests.filter(({ fromStoreId }) => fromStoreId === store).reduce((total, { qty }) => total + qty, 0);
-  const [status, { records }, movements, held, incoming, requestList, stop, notices] = await Promise.all([
+  const [status, { records }, movements, held, incoming, requestList, stop] = await Promise.all([
     request(at`/stores/${store}`),
     history(row.lastSeq + 1, CHARTED_MOVEMENTS),
     // The table starts where the row was read, so that the two agree.
@@ -139,7 +138,6 @@ export async function balanceScreen({ ids: [store, named] }) {
     requests.length > 0 &&
       listCard({ ...transferList(), name: "requests", title: text.requests(), source: requests, isDownloadable: false }),
     stopBanner(item),
-    bookingNoticeBanner(store, item),
   ]);
   const actions = [
     actionLink(itemUrl(item), text.inEveryStore()),
@@ -160,7 +158,6 @@ export async function balanceScreen({ ids: [store, named] }) {
     stop,
     tradingBanner(status),
     silenceBanner(status),
-    notices,
     may.floor(store) && h("div", { class: "o-actions" }, balanceActions(row)),
     top,
     held,

@@ -13,6 +13,7 @@ import { rememberStores, storeList, storeName } from "../../data/stores.js";
 import { hasVersion9, may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
+import { text as counts } from "../../messages/messages-office-stocktakes.js";
 import { text as trading } from "../../messages/messages-office-trading.js";
 import { text as common, tradingStates } from "../../messages/messages-office.js";
 import { text as access } from "../../messages/setup/messages-office-access.js";
@@ -144,6 +145,7 @@ export async function storeScreen({ ids: [store], query }) {
     ...[
       ["/orders", common.orders()],
       ["/transfers", common.transfers()],
+      ["/stocktakes/count-list", counts.countList()],
       ["/movements", common.movements()],
       ["/reports", common.reports()],
     ].map(([href, label]) => link(url(href, { store }), label)),

@@ -122,7 +122,7 @@ export async function tillCard(status, { showsDifferences }) {
   const [notices, table] = await Promise.all([may.floor(storeId) ? pauseNotices(storeId) : [], differences(status, showsDifferences)]);
   const mayChange = may.administer() && hasVersion9();
   const actions = [
-    may.floor(storeId) && actionLink(url("/attention/letters", { store: storeId }), attention.letters()),
+    may.floor(storeId) && actionLink(url("/attention/notices", { store: storeId }), attention.notices()),
     mayChange && Boolean(agent?.mode) && !writeBackPaused && dialogAction("pause-write-back", text.pause(), () => openPause(status)),
     mayChange &&
       (writeBackPaused || notices.length > 0) &&

@@ -16,7 +16,6 @@ import { field } from "../../parts/fields.js";
 import { action, banner, card, figures, hint, page } from "../../parts/layout.js";
 import { progressBar } from "../../parts/progress.js";
 import { itemColumns, quantityColumn } from "../../parts/table.js";
-import { newLinesWarning } from "../goods/duplicate-warning.js";
 import { fileNotes } from "./file-messages.js";
 import { LIST_KINDS } from "./list-kinds.js";
 import { errorBanner, fileInput, takeFile, uploadTabs } from "./upload-parts.js";
@@ -71,7 +70,6 @@ async function reportParts({ dryRun, applied, unchanged, rejected, skippedByReas
       [text.rejectedLines(), number(rejected), rejected > 0 && "bad"],
     ]),
     notes.length > 0 && banner("warn", notes),
-    dryRun && !namesStores && newLinesWarning(changes.map(({ values }) => values)),
     rejected > 0 && rejectedList(rejections, [text.listRejectedAbout(), firstOf(rejections, rejected)]),
     applied > 0 &&
       listCard({

@@ -5,7 +5,6 @@ import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { ifVersionOf, write } from "../../data/client.js";
-import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
 import { may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-goods.js";
@@ -15,7 +14,6 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { marked } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
 import { quantityColumn, tableFrame, tableParts } from "../../parts/table.js";
-import { countedGoodsField } from "../stock/history-questions.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Transfer} Transfer */
 /** @typedef {Transfer & { field: ReturnType<typeof quantityInput> }} Line */
@@ -41,18 +39,14 @@ async function openShip(requests) {
     quantityColumn(text.requested(), (/** @type {Line} */ { qty }) => qty),
     { title: text.shipped(), show: (/** @type {Line} */ { field }) => field.element },
   ]);
-  const counted = countedGoodsField(-1);
   openDialog(text.ship(), {
     content: [
       h("p", {}, text.shipExplained({ store: storeName(requests[0].fromStoreId) })),
       tableFrame(common.items(), head, h("tbody", {}, lines.map(row))),
-      counted.element,
     ],
     submit: text.ship(),
     async act({ key }) {
       const commands = lines.map(shipment);
-      const leaving = lines.map(({ fromStoreId, itemId }, index) => ({ storeId: fromStoreId, itemId, qty: commands[index].qty }));
-      await checkOnce({ key }, () => counted.check(leaving));
       await write(key, "POST", "/batch", { atomic: true, commands });
       const count = commands.filter(({ qty }) => qty > 0).length;
       return { message: count > 0 ? text.linesShipped({ count }) : text.requestCancelled() };

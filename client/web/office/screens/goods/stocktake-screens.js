@@ -5,6 +5,7 @@ import { badge, userText } from "../../../shared/components.js";
 import { isLargeLine, isLikelyTypo, likelyTypos } from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime, number } from "../../../shared/locale.js";
+import { url } from "../../../shared/navigation.js";
 import { refresh, withFilters } from "../../app/router.js";
 import { amount, loadItems, nameOf as itemName } from "../../data/catalog.js";
 import { at } from "../../data/client.js";
@@ -62,15 +63,23 @@ export const stocktakeList = () => ({
   ],
 });
 
+const statusViews = () => [
+  ["", text.submitted()],
+  ["OPEN", text.allOpen()],
+  ["POSTED", text.posted()],
+];
+
+/** @type {(store: string, current: string | null) => HTMLElement} `current` is a status, or null for the count list. */
+export function stocktakeTabs(store, current) {
+  /** @type {Parameters<typeof tabs>[0]} */
+  const lists = statusViews().map(([status, label]) => [url("/stocktakes", { store, status }), label, status === current]);
+  return tabs([...lists, [url("/stocktakes/count-list", { store }), counts.countList(), current === null]]);
+}
+
 /** @type {import("../../app/router.js").Screen} */
 export async function stocktakesScreen({ query }) {
   const storeId = query.get("store") ?? "";
-  const views = [
-    ["", text.submitted()],
-    ["OPEN", text.allOpen()],
-    ["POSTED", text.posted()],
-  ];
-  const [status, title] = views.find(([name]) => name === query.get("status")) ?? views[0];
+  const [status, title] = statusViews().find(([name]) => name === query.get("status")) ?? statusViews()[0];
   const source = listOf("/stocktakes", "stocktakes", { storeId, status, submitted: !status });
   const [filter, list] = await Promise.all([
     storeFilter(storeId),
@@ -79,7 +88,7 @@ export async function stocktakesScreen({ query }) {
   return page(
     common.stocktakes(),
     { actions: [may.floor() && dialogAction("new-stocktake", text.newStocktake(), () => openNewStocktake(storeId), "primary")] },
-    tabs(views.map(([name, label]) => [withFilters({ status: name }), label, name === status])),
+    stocktakeTabs(storeId, status),
     filterBar(filter),
     list,
   );
@@ -103,17 +112,19 @@ const resultOf = ({ result, held, moved }) => [
 /** @param {Stocktake} stocktake */
 const mayCount = ({ status, storeId }) => status === "OPEN" && may.floor(storeId);
 
-/** @type {(stocktake: Stocktake, line: Line) => HTMLElement} */
-function lineActions(stocktake, line) {
+/** @type {(stocktake: Stocktake, line: Line, hidesBooks: boolean) => HTMLElement} */
+function lineActions(stocktake, line, hidesBooks) {
   const isCounted = line.counted !== null;
   return h(
     "div",
     { class: "o-total" },
     isCounted
-      ? dialogAction("correct-line", counts.correct(), () => openLineCorrection(stocktake, line))
+      ? dialogAction("correct-line", counts.correct(), () => openLineCorrection(stocktake, line, hidesBooks))
       : dialogAction("count-line", stock.count(), () => openCountEntry(stocktake, line.itemId)),
     " ",
-    (isCounted || canAcceptBooks(line)) && dialogAction("exclude-line", counts.exclude(), () => openLineExclusion(stocktake, line)),
+    !hidesBooks &&
+      (isCounted || canAcceptBooks(line)) &&
+      dialogAction("exclude-line", counts.exclude(), () => openLineExclusion(stocktake, line)),
   );
 }
 
@@ -129,7 +140,7 @@ const lineColumns = (stocktake) => [
   ...(seesCosts() ? valueColumns(text.atCost(), (/** @type {Line} */ { varianceValue }) => varianceValue) : []),
   timeColumn(common.when(), ({ countedAt }) => countedAt),
   { title: common.notes(), show: (line) => h("span", { class: "o-badges" }, sizeBadge(line), resultOf(line)) },
-  mayCount(stocktake) && { title: common.actions(), show: (line) => lineActions(stocktake, line) },
+  mayCount(stocktake) && { title: common.actions(), show: (line) => lineActions(stocktake, line, false) },
 ];
 
 /** @param {Line[]} typos */
@@ -157,12 +168,59 @@ function reviewActions(review) {
   ];
 }
 
+/**
+ * A blind stocktake before its review. Neither its columns nor their order reveal the books, so its download is a count sheet.
+ * @type {(review: import("../stock/stocktake-review.js").Review, query: URLSearchParams) => Promise<import("../../app/router.js").Page>}
+ */
+async function blindEntryPage({ stocktake, counted, uncounted }, query) {
+  const views = [
+    { name: "uncounted", title: text.notCounted(), lines: uncounted },
+    { name: "counted", title: text.counted(), lines: counted },
+  ];
+  const view = views.find(({ name }) => name === query.get("view")) ?? views[0];
+  const list = await listCard({
+    name: "stocktake",
+    title: view.title,
+    about: counts.blindExplained(),
+    source: [...view.lines].sort((one, other) => one.itemId.localeCompare(other.itemId)),
+    items: ({ itemId }) => [itemId],
+    columns: [
+      ...itemColumns((/** @type {Line} */ { itemId }) => itemId),
+      quantityColumn(text.counted(), (/** @type {Line} */ line) => line.counted),
+      mayCount(stocktake) && { title: common.actions(), show: (line) => lineActions(stocktake, line, true) },
+    ],
+  });
+  const actions = [
+    may.stock(stocktake.storeId) && actionLink(withFilters({ review: "true", view: "" }), counts.review()),
+    mayCount(stocktake) && dialogAction("enter-counts", counts.enterCounts(), () => openCountEntry(stocktake), "primary"),
+  ];
+  return page(
+    nameOf(stocktake),
+    { ...headingOf(stocktake), actions },
+    tabs(views.map(({ name, title }) => [withFilters({ view: name }), title, name === view.name])),
+    list,
+  );
+}
+
+/** @type {(stocktake: Stocktake) => Parameters<typeof page>[1]} */
+const headingOf = (stocktake) => ({
+  back: ["/stocktakes", common.stocktakes()],
+  badges: [
+    badge(...stateOf(stocktake)),
+    stocktake.blind ? badge(counts.blind()) : null,
+    stocktake.category ? badge(`${common.category()}: ${stocktake.category}`) : null,
+  ],
+  detail: [storeLink(stocktake.storeId), " · ", dateTime(stocktake.openedAt), " · ", userText(countersOf(stocktake) ?? "")],
+});
+
 /** @type {import("../../app/router.js").Screen} */
 export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
   const review = await readReview(stocktakeId);
   const { stocktake, differences } = review;
   const { storeId, status, failedItems } = stocktake;
   const isOpen = status === "OPEN";
+  const isInReview = may.stock(storeId) && (stocktake.submitted || query.has("review"));
+  if (stocktake.blind && isOpen && !isInReview) return blindEntryPage(review, query);
   const typos = likelyTypos(differences.filter(({ held }) => isOpen || held));
   const order = differences.some(({ varianceValue }) => varianceValue) ? counts.rankedByValue() : counts.rankedByUnits();
   const views = [
@@ -183,12 +241,7 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
   if (status === "POSTING") setTimeout(() => signal.aborted || refresh(), POSTING_POLL_MS);
   return page(
     nameOf(stocktake),
-    {
-      back: ["/stocktakes", common.stocktakes()],
-      badges: [badge(...stateOf(stocktake)), stocktake.category ? badge(`${common.category()}: ${stocktake.category}`) : null],
-      detail: [storeLink(storeId), " · ", dateTime(stocktake.openedAt), " · ", userText(countersOf(stocktake) ?? "")],
-      actions: reviewActions(review),
-    },
+    { ...headingOf(stocktake), actions: reviewActions(review) },
     warning,
     ...reviewWarnings(review),
     failedItems > 0 && banner("bad", text.failedItems({ count: failedItems })),

@@ -13,7 +13,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, optional, quantityInput, storeInput } from "../../parts/fields.js";
 import { openDialog, writeForm } from "../../parts/forms.js";
 import { card, hint, page } from "../../parts/layout.js";
-import { repeatedLossesField } from "../stock/history-questions.js";
+import { entryQuestions } from "../stock/entry-questions.js";
 import { lineEditor, referenceInput } from "./transfer-lines.js";
 
 /** An adjustment needs a reason. The cluster begins that of every return with this phrase. */
@@ -41,12 +41,12 @@ export async function supplierReturnScreen({ query }) {
   store.control.addEventListener("change", lines.showAllStock);
   const first = query.get("item") && (await identify(query.get("item") ?? ""));
   if (first) lines.addScan(first.entry, 1);
-  const repeated = repeatedLossesField();
+  const questions = entryQuestions();
 
   /** @param {import("../../parts/forms.js").Attempt} attempt */
   async function act({ key }) {
     const [storeId, wanted] = [await store.read(), lines.read()];
-    await checkOnce({ key }, () => repeated.check(wanted.map((line) => ({ ...line, storeId }))));
+    await checkOnce({ key }, () => questions.check(wanted.map((line) => ({ ...line, storeId, kind: "loss" }))));
     const shared = { op: "adjust", storeId, toSupplier: true, reason: optional(reason) ?? DEFAULT_REASON, reference: optional(reference) };
     const commands = wanted.map(({ itemId, qty }) => ({ ...shared, itemId, delta: -qty }));
     await write(key, "POST", "/batch", { atomic: true, commands }).catch((error) => Promise.reject(withItemNames(error, wanted)));
@@ -63,7 +63,7 @@ export async function supplierReturnScreen({ query }) {
     field(common.reasonOptional(), reason),
   );
   header.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.preventDefault());
-  const content = [card(common.details(), hint(text.returnExplained()), header), card(common.items(), lines.elements), repeated.element];
+  const content = [card(common.details(), hint(text.returnExplained()), header), card(common.items(), lines.elements), questions.element];
   return page(
     text.returnToSupplier(),
     { back: ["/transfers", common.transfers()] },
@@ -77,19 +77,19 @@ export async function supplierReturnScreen({ query }) {
  */
 export function openBlockReturn({ holdId, reason }, line) {
   const [qty, reference] = [quantityInput(line.itemId, line.qty, common.quantity()), input("reference", { maxlength: 120 })];
-  const repeated = repeatedLossesField();
+  const questions = entryQuestions();
   openDialog(text.returnToSupplier(), {
     content: [
       h("p", {}, text.blockReturnExplained()),
       field(common.quantity(), qty.element),
       field(text.referenceOptional(), reference),
-      repeated.element,
+      questions.element,
     ],
     submit: text.bookReturn(),
     async act({ key }) {
       if (qty.read() > line.qty) throw new InputError(text.moreThanBlocked({ amount: amount(line.qty, line.itemId) }), qty.control);
       const lines = [{ ...line, qty: qty.read() }];
-      await checkOnce({ key }, () => repeated.check(lines));
+      await checkOnce({ key }, () => questions.check([{ ...lines[0], kind: "loss" }]));
       const command = { op: "writeOff", holdId, lines, ifOpenQty: line.qty, toSupplier: true, reason, reference: optional(reference) };
       await write(key, "POST", "/batch", { atomic: true, commands: [command] });
       return { message: text.returnBooked({ count: 1 }) };

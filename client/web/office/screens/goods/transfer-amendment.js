@@ -3,7 +3,6 @@
 
 import { RequestError } from "../../../shared/transport.js";
 import { amount, nameOf } from "../../data/catalog.js";
-import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
 import { hasVersion9, may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
@@ -12,7 +11,6 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, endOfDay, field, input, localTime } from "../../parts/fields.js";
 import { writeForm } from "../../parts/forms.js";
 import { card, filterBar, hint, page } from "../../parts/layout.js";
-import { keptGoodsField } from "../stock/history-questions.js";
 import { amendment, isAmendable, leastQuantity, redated } from "./transfer-commands.js";
 import { dueAt, isOnItsWay, isRequested } from "./transfer-document.js";
 import { routeOf, titleOf } from "./transfer-labels.js";
@@ -61,7 +59,6 @@ export async function amendmentScreen({ ids: [transferId] }) {
   const editor = lineEditor(async () => header.fromStoreId, { booked });
   void editor.showAllStock();
   const save = documentWriter(shipment);
-  const counted = keptGoodsField(lines);
 
   /** @param {import("../../parts/forms.js").Attempt} attempt */
   async function act(attempt) {
@@ -70,12 +67,6 @@ export async function amendmentScreen({ ids: [transferId] }) {
     if (![...wanted.values()].some(Boolean)) throw new InputError(text.cancelInstead());
     const changes = changesByItem(shipment, wanted, onlyAdds);
     const changedItems = [...wanted.keys()].filter((_, position) => changes[position].length > 0);
-    const kept = [...wanted].map(([itemId, qty]) => ({
-      storeId: header.fromStoreId,
-      itemId,
-      qty: (rows.find((row) => row.itemId === itemId)?.qty ?? 0) - qty,
-    }));
-    if (header.fromStoreId && !isRequest) await checkOnce(attempt, () => counted.check(kept));
     const defaults = { requested: isRequest || undefined, expectedAt: dueAt(lines) };
     const commands = changes.flat().map((command) => (command.op === "transfer" ? { ...defaults, ...command } : command));
     const sent = await (date.value === date.defaultValue
@@ -88,7 +79,6 @@ export async function amendmentScreen({ ids: [transferId] }) {
   const content = [
     card(common.details(), filterBar(field(goods.expected(), date))),
     card(common.items(), hint([text.amendExplained(), effect, onlyAdds && text.onlyAdds()].filter(Boolean).join(" ")), editor.elements),
-    counted.element,
   ];
   return page(
     `${text.amend()}: ${titleOf(shipment)}`,

@@ -2,7 +2,6 @@
 // The cluster stores a transfer or a delivery as lines. Those with one reference, sender and destination are a document.
 
 import { derivedUuid } from "../../../shared/ids.js";
-import { SAME_ARRIVAL_MS } from "../../../shared/recent-changes.js";
 import { mayBeOneSupplier, spellingKey } from "../../../shared/spelling.js";
 
 /**
@@ -101,52 +100,4 @@ export function relation(entered, stored) {
   if (entered.fromStoreId !== stored.fromStoreId) return "otherSender";
   if (spellingKey(entered.supplier) === spellingKey(stored.supplier)) return "same";
   return mayBeOneSupplier(entered.supplier, stored.supplier) ? "similar" : "otherSender";
-}
-
-/**
- * The receipts of an item that may be of this document's goods, although the cluster has matched them with no document: any since it
- * was announced, until shortly after it was received.
- * @template {import("../../../shared/api-types.d.ts").Movement} M
- * @param {Pick<ItemRow, "lines">} row
- * @param {M[]} history The destination's latest movements of the item, newest first.
- * @param {{ now: number, matchesAnySpelling: boolean }} cluster Below model version 9 it matches only the exact number.
- */
-export function separateReceipts({ lines }, history, { now, matchesAnySpelling }) {
-  const own = history.filter(({ transferId }) => lines.some((line) => line.transferId === transferId));
-  const isExpected = lines.some(isOnItsWay);
-  const arrival = own.find(({ kind }) => kind === "RECEIVED" || kind === "TRANSFER_IN");
-  if (!isExpected && !arrival) return [];
-  const time = !isExpected && arrival ? Date.parse(arrival.at) : now;
-  const announcement = own.findLast(({ kind }) => kind === "EXPECTED");
-  // A count has corrected whatever was booked twice before it.
-  const countSeq = isExpected ? 0 : (history.find(({ kind, alreadyCounted }) => kind === "COUNTED" && !alreadyCounted)?.seq ?? 0);
-  return history.filter(({ kind, seq, at, transferId, orderId, receiptKind, reference }) => {
-    if (kind !== "RECEIVED" || transferId || orderId || receiptKind === "RETURN") return false;
-    if (countSeq > Math.max(seq, arrival?.seq ?? 0) || history.some(({ reversesSeq }) => reversesSeq === seq)) return false;
-    if (reference && spellingKey(reference) === spellingKey(lines[0].reference))
-      return !matchesAnySpelling && reference !== lines[0].reference;
-    const isNear = Math.abs(Date.parse(at) - time) <= SAME_ARRIVAL_MS;
-    return announcement ? seq > announcement.seq && (isExpected || isNear) : isNear;
-  });
-}
-
-/**
- * The counts and adjustments that have added units of an item while this document was expected. They may have booked its goods already.
- * @template {import("../../../shared/api-types.d.ts").Movement} M
- * @param {Pick<ItemRow, "lines">} row
- * @param {M[]} history The destination's latest movements of the item, newest first.
- */
-export function addedCorrections({ lines }, history) {
-  if (!lines.some(isOnItsWay)) return [];
-  const announcement = history.findLast(
-    ({ kind, transferId }) => kind === "EXPECTED" && lines.some((line) => line.transferId === transferId),
-  );
-  // A shipment leaves no movement at its destination, so the search then ends at the item's previous delivery or its creation.
-  const start = announcement ?? history.find(({ kind, receiptKind }) => kind === "TRANSFER_IN" || receiptKind === "DELIVERY");
-  const corrections = history.filter(({ seq, kind }) => seq > (start?.seq ?? 0) && (kind === "COUNTED" || kind === "ADJUSTED"));
-  /** @param {M} movement */
-  const isOpeningStock = ({ version, qty, onHand }) => !announcement && version <= 2 && qty === onHand;
-  const standing = corrections.filter((it) => !isOpeningStock(it) && !history.some(({ reversesSeq }) => reversesSeq === it.seq));
-  const total = standing.reduce((sum, { qty }) => sum + qty, 0);
-  return total > 0 ? standing.filter(({ qty, alreadyCounted }) => qty > 0 && !alreadyCounted) : [];
 }

@@ -1,15 +1,14 @@
 // @ts-check
-// Warns when the number of a new transfer or delivery has been entered before, or its supplier already has an open delivery, and leads
-// to that document.
+// Warns when the number of a new transfer or delivery has been entered before, and leads to that document.
 
 import { h } from "../../../shared/elements.js";
-import { mayBeOneSupplier, spellingKey } from "../../../shared/spelling.js";
+import { spellingKey } from "../../../shared/spelling.js";
 import { listOf } from "../../data/sources.js";
 import { hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { InputError, checkbox, choice } from "../../parts/fields.js";
 import { actionLink, banner } from "../../parts/layout.js";
-import { documentsOf, isCancelled, isOnItsWay, relation } from "./transfer-document.js";
+import { documentsOf, isCancelled, relation } from "./transfer-document.js";
 import { numberOf, senderOf, statusOf } from "./transfer-labels.js";
 import { distinct, documentUrl, linesWithReference, listLines, readRevisions } from "./transfer-records.js";
 
@@ -17,7 +16,6 @@ import { distinct, documentUrl, linesWithReference, listLines, readRevisions } f
 
 /** A search of the store's archive for other spellings ends after this many lines, or after a few pages. */
 const MAX_SEARCHED_LINES = 2000;
-const MAX_OPEN_LINKS = 5;
 
 /**
  * Finds every spelling of an open or recent document and of one from this form, and the common spellings of any other. The newest part of
@@ -47,18 +45,7 @@ async function findDocuments(header, itemId) {
     hasVersion9() && itemId ? search({ itemId }) : [],
   ]);
   const lines = distinct([...revisions, ...lists.flat()]).filter((line) => !isCancelled(line) && relation(header, line));
-  const open = lists[0].filter(
-    (line) => isOnItsWay(line) && header.supplier && line.supplier && mayBeOneSupplier(header.supplier, line.supplier),
-  );
-  return { revision: revisions.length, documents: documentsOf(lines), open: documentsOf(open) };
-}
-
-/** @param {import("./transfer-document.js").TransferDocument[]} open A delivery note rarely has the number of its purchase order. */
-function openDeliveriesWarning(open) {
-  const links = open
-    .slice(0, MAX_OPEN_LINKS)
-    .map(({ lines: [first] }) => actionLink(documentUrl(first.transferId), text.openExisting({ reference: numberOf(first) })));
-  return banner("warn", text.supplierHasOpen({ sender: senderOf(open[0].header), count: open.length }), ...links);
+  return { revision: revisions.length, documents: documentsOf(lines) };
 }
 
 export function duplicateGuard() {
@@ -76,11 +63,10 @@ export function duplicateGuard() {
   /** @type {(header: Header, itemId?: string) => Promise<{ revision: number, relations: ReturnType<typeof relation>[] }>} */
   async function show(header, itemId) {
     const current = ++latestCheck;
-    const { revision, documents, open } = await findDocuments(header, itemId);
+    const { revision, documents } = await findDocuments(header, itemId);
     const relations = documents.map((stored) => relation(header, stored.header));
     if (current === latestCheck) {
       element.replaceChildren(...documents.map((stored) => warning(header, stored)));
-      if (open.length > 0 && !relations.includes("same")) element.append(openDeliveriesWarning(open));
       if (relations.includes("similar") && !relations.includes("same")) element.append(choice(isDifferent, text.isOtherSupplier()));
     }
     return { revision, relations };

@@ -15,7 +15,6 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, endOfDay, field, input, optional, radio, storeInput } from "../../parts/fields.js";
 import { isUnknown, writeForm } from "../../parts/forms.js";
 import { action, actionLink, banner, card, hint, page, tabs } from "../../parts/layout.js";
-import { countedGoodsField } from "../stock/history-questions.js";
 import { duplicateGuard } from "./transfer-duplicates.js";
 import { lineEditor, referenceInput } from "./transfer-lines.js";
 import { documentUrl, findLine, isRevisionTaken, withHeader } from "./transfer-records.js";
@@ -105,7 +104,6 @@ export async function newTransferScreen({ query, signal }) {
   for (const control of [from?.control ?? supplier, to.control, reference])
     control.addEventListener("change", () => duplicates.preview(readHeader));
   if (draft) void duplicates.preview(readHeader);
-  const counted = countedGoodsField(-1);
   const isRequest = () => canRequest && later.checked;
 
   async function prepareCommands() {
@@ -118,7 +116,6 @@ export async function newTransferScreen({ query, signal }) {
       sentId = undefined;
       throw new InputError(text.draftWasSaved({ reference: booked.reference ?? "" }));
     }
-    if (!isDelivery && !isRequest()) await counted.check(wanted.map((line) => ({ ...line, storeId: entered.fromStoreId })));
     const commands = wanted.map((line) => ({ op: "transfer", ...line, requested: isRequest() || undefined, expectedAt: endOfDay(date) }));
     return withHeader(commands, entered, await duplicates.check(entered, wanted[0].itemId));
   }
@@ -167,7 +164,6 @@ export async function newTransferScreen({ query, signal }) {
     ),
     duplicates.element,
     card(common.items(), lines.elements),
-    counted.element,
   ];
   const kinds = tabs([
     [withFilters({ kind: "" }), text.betweenStores(), !isDelivery],

@@ -7,8 +7,6 @@ import { day, number } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { reportedText } from "../../../shared/reporters.js";
 import { amount, nameOf } from "../../data/catalog.js";
-import { failureText } from "../../data/failures.js";
-import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
 import { may, sees } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
@@ -20,9 +18,7 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { action, actionLink, banner, card, facts, page } from "../../parts/layout.js";
 import { link, storeLink } from "../../parts/links.js";
 import { itemColumns, quantityColumn } from "../../parts/table.js";
-import { keptGoodsField } from "../stock/history-questions.js";
 import { requestActions } from "./request-forms.js";
-import { earlierBookingWarnings } from "./separate-receipts.js";
 import { dueDateInput, mayAmend } from "./transfer-amendment.js";
 import { closure, commandOn, redated } from "./transfer-commands.js";
 import { dueAt, isOnItsWay, isOpen, isRequested, totalOf } from "./transfer-document.js";
@@ -37,24 +33,22 @@ import { documentUrl, documentWriter, readDocument } from "./transfer-records.js
  * A button that ends lines after a confirmation.
  * @param {TransferDocument} shipment
  * @param {{ name: string, label: string, explanation: string, commands: import("./transfer-commands.js").Command[], items?: string[],
- *   message: string, kept?: { storeId: string, itemId: string, qty: number }[] }} ending `kept` goes back into the sender's stock.
+ *   message: string }} ending
  */
-function endingAction(shipment, { name, label, explanation, commands, items, message, kept = [] }) {
+function endingAction(shipment, { name, label, explanation, commands, items, message }) {
   const save = documentWriter(shipment);
-  return dialogAction(name, label, () => {
-    const counted = keptGoodsField(shipment.lines);
+  return dialogAction(name, label, () =>
     openDialog(label, {
-      content: [h("p", {}, explanation), counted.element],
+      content: [h("p", {}, explanation)],
       submit: label,
       dismiss: text.goBack(),
       isDangerous: true,
       async act(attempt) {
-        await checkOnce(attempt, () => counted.check(kept));
         await save(attempt, commands, items);
         return { message };
       },
-    });
-  });
+    }),
+  );
 }
 
 /** @param {TransferDocument} shipment */
@@ -67,7 +61,6 @@ function cancelAction(shipment) {
     explanation: fromStoreId ? text.cancelTransferExplained({ store: storeName(fromStoreId) }) : goods.cancelDelivery(),
     commands: shipment.lines.filter(isOpen).map((line) => commandOn("cancelTransfer", line)),
     message: text.linesCancelled({ count }),
-    kept: fromStoreId ? shipment.rows.map(({ itemId, inTransit }) => ({ storeId: fromStoreId, itemId, qty: inTransit })) : [],
   });
 }
 
@@ -172,15 +165,9 @@ function columnsOf(shipment) {
 }
 
 /** @type {import("../../app/router.js").Screen} */
-export async function transferScreen({ ids: [transferId], signal }) {
+export async function transferScreen({ ids: [transferId] }) {
   const shipment = await readDocument(transferId);
   const { header, lines, rows } = shipment;
-  // A long document is shown before its items' histories have been read.
-  const warning = h("div", { class: "o-stack", role: "status" });
-  earlierBookingWarnings(header.toStoreId, rows, signal).then(
-    (banners) => warning.append(...banners),
-    (error) => warning.append(banner("bad", failureText(error))),
-  );
   const { fromStoreId, toStoreId, reference } = header;
   const expectedAt = dueAt(lines);
   const store = fromStoreId && sees(fromStoreId) ? fromStoreId : toStoreId;
@@ -204,7 +191,6 @@ export async function transferScreen({ ids: [transferId], signal }) {
       reference &&
       banner("warn", text.tooLong(), actionLink(url("/transfers", { reference }), goods.allLinesOf({ reference }))),
     card(common.details(), details),
-    warning,
     await listCard({ name: "document-lines", title: common.items(), source: rows, columns: columnsOf(shipment), pageSize: rows.length }),
     may.floor() && h("div", { class: "o-actions" }, next),
     printedNote(shipment),

@@ -19,7 +19,7 @@ import { action, banner, card, hint, page } from "../../parts/layout.js";
 import { marked } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
 import { quantityColumn, tableFrame, tableParts } from "../../parts/table.js";
-import { separateReceiptsField } from "./separate-receipts.js";
+import { entryQuestions } from "../stock/entry-questions.js";
 import { receipt } from "./transfer-commands.js";
 import { fingerprint, isOnItsWay } from "./transfer-document.js";
 import { routeOf, titleOf } from "./transfer-labels.js";
@@ -129,7 +129,7 @@ function receiptForm(shipment, transferId, entries) {
   update();
 
   const save = documentWriter(shipment);
-  const separate = separateReceiptsField(toStoreId);
+  const questions = entryQuestions();
   /** @param {import("../../parts/forms.js").Attempt} attempt */
   async function act(attempt) {
     const closesRest = closing.checked;
@@ -137,7 +137,19 @@ function receiptForm(shipment, transferId, entries) {
     if (changed.length === 0) throw new InputError(text.nothingArrived(), entries[0].arrived.control);
     if (!confirmation.checked && changed.some(({ arrived, inTransit }) => arrived > inTransit))
       throw new InputError(text.excessUnconfirmed(), confirmation);
-    await checkOnce(attempt, () => separate.check(changed.filter(({ arrived }) => arrived > 0)));
+    /** @type {import("../stock/entry-questions.js").Line[]} */
+    const arriving = changed
+      .filter(({ arrived }) => arrived > 0)
+      .map(({ itemId, arrived, inTransit, lines }) => ({
+        storeId: toStoreId,
+        itemId,
+        kind: "receipt",
+        qty: arrived,
+        reference,
+        expected: inTransit,
+        transferIds: lines.map((line) => line.transferId),
+      }));
+    await checkOnce(attempt, () => questions.check(arriving));
     const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, reporter: hasVersion9() ? "STAFF" : undefined }));
     const blocks = changed
       .filter(({ damaged }) => damaged > 0)
@@ -158,7 +170,7 @@ function receiptForm(shipment, transferId, entries) {
       if (isStale(error)) refused = { transferId, entries };
       throw error;
     }
-    const count = changed.filter(({ arrived }) => arrived > 0).length;
+    const count = arriving.length;
     const messages = [count > 0 ? text.linesReceived({ count }) : text.restClosed(), blocks.length > 0 && text.damagedBlocked()];
     return { message: messages.filter(Boolean).join(" "), url: documentUrl(transferId) };
   }
@@ -170,7 +182,7 @@ function receiptForm(shipment, transferId, entries) {
   );
   const content = [
     card(common.items(), hint(text.receiveExplained()), shortcuts, entryTable(entries), excessChoice, closingChoice),
-    separate.element,
+    questions.element,
   ];
   return writeForm({ content, submit: text.bookReceipt(), act });
 }

@@ -56,14 +56,14 @@ export async function homeScreen({ query, signal }) {
 }
 
 /** @param {import("../attention/attention-lists.js").AttentionList} list */
-async function tile({ name, title, summary, source, count }) {
+async function tile({ name, title, summary, source, count, isUrgent = () => true }) {
   // One list that cannot be read, as on a cluster below model version 7, must not take the others with it.
   const found = await source(undefined, MOST_COUNTED).catch(() => null);
   const total = found ? (count?.(found.records) ?? found.records.length) : 0;
   const figure = !found ? "?" : `${number(total)}${found.next === null ? "" : "+"}`;
   const link = h(
     "a",
-    { href: `/attention/${name}`, "data-state": total > 0 && "warn" },
+    { href: `/attention/${name}`, "data-state": found?.records.some(isUrgent) && "warn" },
     h("b", {}, figure),
     h("span", {}, title),
     h("small", {}, summary),

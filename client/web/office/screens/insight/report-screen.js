@@ -27,7 +27,7 @@ import { inOwnZone, periodFilters, reportTabs } from "./report-parts.js";
 const MOST_REQUESTS = 6;
 
 /** @type {(part: number, whole: number) => string} Rounds down, so that 100 % means all. */
-const share = (part, whole) => (whole === 0 ? "–" : `${number(Math.floor((1000 * part) / whole), 1)}\u202f%`);
+export const share = (part, whole) => (whole === 0 ? "–" : `${number(Math.floor((1000 * part) / whole), 1)}\u202f%`);
 
 /** @returns {import("../../parts/table.js").Column<Figures>[]} */
 const figureColumns = () =>

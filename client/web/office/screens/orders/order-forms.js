@@ -16,12 +16,11 @@ import { openDialog } from "../../parts/forms.js";
 import { banner, hint } from "../../parts/layout.js";
 import { orderName } from "../../parts/links.js";
 import { money } from "../../parts/money.js";
-import { countedGoodsField } from "../stock/history-questions.js";
+import { entryQuestions } from "../stock/entry-questions.js";
 import { awaitsPayment, isRefundable, unpricedRefunds } from "./order-accounts.js";
 import { openUnitsText, reasonField, refundFields, requestLine, unitFields } from "./order-fields.js";
 import { isShipped, mayChangeWhole, openLines } from "./order-status.js";
 import { changeOrder, changeOrderInSteps } from "./order-writes.js";
-import { repeatedReturnField } from "./repeated-return.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../parts/forms.js").Attempt} Attempt */
@@ -99,10 +98,8 @@ export function openHandOver(order) {
       note: handOverNote(line),
     })),
   );
-  const counted = countedGoodsField(-1);
   /** @param {Attempt} attempt */
   async function act(attempt) {
-    await checkOnce(attempt, () => counted.check(units.read().map(requestLine)));
     const lines = units.read().map(({ line, qty }) => requestLine({ line, qty: qty + reportedOnlyByOthers(line) }));
     await changeOrder(order, attempt, "fulfillments", { fulfillmentId: `office-${attempt.uuid()}`, lines, ...asStaff() });
     return { message: isShipped(order) ? entryText.shipmentRecorded() : entryText.handOverRecorded() };
@@ -112,7 +109,6 @@ export function openHandOver(order) {
     hint(entryText.handOverExplained()),
     units.element,
     openLines(order).some(({ itemId }) => unitOf(itemId)) && hint(entryText.weighInStoreView()),
-    counted.element,
   ];
   openDialog(`${handOverLabel(order)}: ${orderName(order)}`, { content, submit: handOverLabel(order), act });
 }
@@ -149,15 +145,17 @@ export async function openReturn(order) {
   const obstacle = refundObstacle(order);
   const refund = obstacle ? null : refundFields(order);
   const reason = reasonField();
-  const repeated = repeatedReturnField(order);
-  const counted = countedGoodsField(1);
+  const questions = entryQuestions();
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const id = `office-${attempt.uuid()}`;
     const lines = units.read().map(requestLine);
     const toStoreId = (await store.read()) || undefined;
-    const arriving = lines.map((line) => ({ ...line, storeId: toStoreId ?? line.storeId }));
-    await checkOnce(attempt, async () => (await repeated.check(units.read(), toStoreId)) && counted.check(arriving));
+    await checkOnce(attempt, () =>
+      questions.check(
+        lines.map((line) => ({ ...line, storeId: toStoreId ?? line.storeId, kind: "return", expected: line.qty, orderId: order.orderId })),
+      ),
+    );
     const priced = refund?.read();
     const after = await changeOrderInSteps(order, attempt, [
       { op: "returnOrder", returnId: id, lines, toStoreId, blocked: blocked.checked, reason: reason.read(), ...asStaff() },
@@ -174,8 +172,7 @@ export async function openReturn(order) {
     choice(blocked, entryText.notSellable(), entryText.notSellableHint()),
     refund?.elements ?? banner("warn", obstacle),
     reason.element,
-    repeated.element,
-    counted.element,
+    questions.element,
   ];
   openDialog(entryText.returnOf({ name: orderName(order) }), { content, submit: entryText.takeReturn(), act });
 }

@@ -4,7 +4,6 @@
 import { badge, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
-import { url } from "../../../shared/navigation.js";
 import { reportedText } from "../../../shared/reporters.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, request } from "../../data/client.js";
@@ -17,7 +16,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
 import { banner, card, facts, hint, page, sideBySide } from "../../parts/layout.js";
 import { causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
-import { link, orderName } from "../../parts/links.js";
+import { letterListUrl, link, orderName } from "../../parts/links.js";
 import { money } from "../../parts/money.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 import { openCancel } from "./cancel-form.js";
@@ -132,13 +131,13 @@ export async function orderScreen({ ids: [orderId] }) {
   const short = order.lines
     .filter(({ backordered }) => backordered)
     .map(({ storeId, itemId }) => h("p", {}, text.lacksGoods({ store: storeId, item: nameOf(itemId) })));
-  const notices = letters.map(({ storeId, reason, cause }) =>
+  const notices = letters.map(({ storeId, kind, reason, cause }) =>
     banner(
       "warn",
       h("p", {}, h("b", {}, text.storeReports({ store: storeId }))),
       cause && h("p", {}, `${causeLabel(cause)}. `, remedyOf(cause)),
       detailsOf(reason, cause),
-      link(url("/attention/letters", { store: storeId }), common.attention()),
+      link(letterListUrl(kind, storeId), common.attention()),
     ),
   );
   const details = facts([

@@ -1,8 +1,8 @@
 // @ts-check
-// The dialog of every change to one balance. It shows the result while the store keeps selling, and has a large change confirmed.
+// The dialog of every change to one balance. It shows the result while the store keeps selling, and has a doubtful change confirmed.
 
 import { userText } from "../../../shared/components.js";
-import { LARGE_VALUE_MINOR, isLargeCorrection, isManyUnits } from "../../../shared/differences.js";
+import { LARGE_VALUE_MINOR } from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
 import { amount, decimalsOf, entryOf, nameOf, signed } from "../../data/catalog.js";
 import { at, request, write } from "../../data/client.js";
@@ -15,6 +15,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { facts, hint } from "../../parts/layout.js";
+import { entryQuestions } from "./entry-questions.js";
 import { oncePerAttempt, typedConfirmation } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
@@ -28,8 +29,8 @@ import { oncePerAttempt, typedConfirmation } from "./stock-fields.js";
  * @property {(row: Row, attempt: import("../../parts/forms.js").Attempt) => object} command
  * @property {(keyof Row)[]} guarded If one of these changes meanwhile, somebody else may have done the same job. No sale changes them.
  * @property {string} done
- * @property {boolean} [isCorrection] Whether it books a loss or a gain, which is large sooner than a routine change is.
- * @property {() => number} [announced] The units that a document vouches for, which need no confirmation.
+ * @property {boolean} [isCorrection] Whether it books a loss or a gain, whose value at cost may need a confirmation.
+ * @property {(row: Row) => import("../../../shared/questions.js").Entry} [entry] The change of on hand, if it makes one.
  * @property {boolean} [isDangerous]
  */
 
@@ -66,18 +67,16 @@ function comparison(before, after) {
 }
 
 /** @type {(change: Change, before: Row, after: Row) => import("./stock-fields.js").Question | null} */
-function questionOf({ isCorrection, announced }, before, after) {
+function questionOf({ isCorrection }, before, after) {
   const { itemId } = before;
   const decimals = decimalsOf(itemId);
   const units = after.onHand - before.onHand || before.blocked - after.blocked || after.sellable - before.sellable;
   const valueMinor = (Math.abs(units) / 10 ** decimals) * (entryOf(itemId)?.cost?.amountMinor ?? 0);
-  const isLarge = isCorrection
-    ? isLargeCorrection(before.onHand, units, decimals) || valueMinor >= LARGE_VALUE_MINOR
-    : isManyUnits(Math.max(0, Math.abs(units) - (announced?.() ?? 0)), decimals);
   const breaksPromises = before.reserved > before.blocked && after.available < Math.min(0, before.available);
-  const warnings = [isLarge && text.largeChange({ change: signed(units, itemId) }), breaksPromises && text.breaksPromises()].filter(
-    Boolean,
-  );
+  const warnings = [
+    isCorrection && valueMinor >= LARGE_VALUE_MINOR && text.largeValue({ change: signed(units, itemId) }),
+    breaksPromises && text.breaksPromises(),
+  ].filter(Boolean);
   return warnings.length > 0 ? { warning: warnings.join(" "), answer: Math.abs(units), decimals } : null;
 }
 
@@ -86,6 +85,7 @@ export function openBalanceDialog(opened, change) {
   const { storeId, itemId } = opened;
   const preview = h("div", { class: "o-card", role: "status", "data-preview": true });
   const confirmation = typedConfirmation();
+  const questions = entryQuestions();
   let row = opened;
 
   function show() {
@@ -119,6 +119,7 @@ export function openBalanceDialog(opened, change) {
     show();
     const after = withEffect(row, change.effect(row));
     const command = change.command(row, attempt);
+    if (change.entry) await questions.check([{ storeId, itemId, onHand: row.onHand, ...change.entry(row) }]);
     confirmation.check(questionOf(change, row, after));
     return command;
   });
@@ -128,6 +129,7 @@ export function openBalanceDialog(opened, change) {
       h("p", {}, h("strong", {}, userText(nameOf(itemId))), " · ", userText(storeName(storeId))),
       h("fieldset", { oninput: show, onchange: show }, ...change.content),
       preview,
+      questions.element,
       confirmation.element,
     ],
     submit: change.title,

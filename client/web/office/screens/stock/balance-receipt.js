@@ -13,9 +13,7 @@ import { text } from "../../messages/messages-office-stock.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, field, input, optional, quantityInput, radio } from "../../parts/fields.js";
 import { banner } from "../../parts/layout.js";
-import { earlierBookingWarnings } from "../goods/separate-receipts.js";
 import { openBalanceDialog } from "./balance-dialog.js";
-import { repeatField } from "./repeat-field.js";
 import { MAX_REFERENCE_LENGTH } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
@@ -42,12 +40,7 @@ function deliveryChoice(control, transfer) {
 /** @param {Row} opened */
 export async function openReceipt(opened) {
   const { storeId, itemId } = opened;
-  const [expected, requested, recent] = await Promise.all([
-    inbound(opened, "SHIPPED"),
-    hasVersion9() ? inbound(opened, "REQUESTED") : [],
-    repeatField(opened),
-  ]);
-  const warnings = expected.length > 0 ? await earlierBookingWarnings(storeId, [{ itemId, lines: expected }]) : [];
+  const [expected, requested] = await Promise.all([inbound(opened, "SHIPPED"), hasVersion9() ? inbound(opened, "REQUESTED") : []]);
   const qty = quantityInput(itemId, null, common.quantity());
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
   const referenceField = field(goods.referenceOptional(), reference);
@@ -65,7 +58,6 @@ export async function openReceipt(opened) {
   function command() {
     const transfer = chosen();
     if (!transfer && !separate.checked) throw new InputError(text.chooseDelivery(), options[0]);
-    recent.check(qty.read());
     if (transfer) {
       const { transferId, inTransit } = transfer;
       return { op: "receiveTransfer", transferId, qty: qty.read(), ifOpenQty: inTransit, allowExcess: qty.read() > inTransit };
@@ -75,16 +67,24 @@ export async function openReceipt(opened) {
   openBalanceDialog(opened, {
     title: text.receive(),
     content: [
-      warnings.length > 0 ? warnings : recent.gains,
       requested.length > 0 && banner("warn", text.requestNotShipped({ names: requested.map(documentName).join(", ") })),
       expected.length > 0 && [banner("warn", text.alreadyExpected({ amount: amount(opened.incoming, itemId) })), choices],
       field(common.quantity(), qty.element),
       referenceField,
-      recent.question,
     ],
     effect: ({ onHand, blocked }) => ({ onHand: onHand + qty.read(), blocked: chosen()?.fromBlockId ? blocked + qty.read() : blocked }),
     command,
-    announced: () => chosen()?.inTransit ?? 0,
+    entry() {
+      const transfer = chosen();
+      if (!transfer) return { kind: "receipt", qty: qty.read(), reference: optional(reference) };
+      return {
+        kind: "receipt",
+        qty: qty.read(),
+        reference: transfer.reference,
+        transferIds: [transfer.transferId],
+        expected: transfer.inTransit,
+      };
+    },
     guarded: ["received", "incoming", "counted", "adjusted"],
     done: text.received(),
   });

@@ -1,8 +1,6 @@
 // @ts-check
 // Counts, adjusts, writes off and blocks the units of one balance, with the reasons that the store view records.
 
-import { h } from "../../../shared/elements.js";
-import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
 import { REASONS, wasteReason } from "../../../shared/store-reasons.js";
 import { amount } from "../../data/catalog.js";
 import { at, request } from "../../data/client.js";
@@ -13,7 +11,6 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, optional, quantityInput, select } from "../../parts/fields.js";
 import { banner, hint } from "../../parts/layout.js";
 import { clusterTime, openBalanceDialog } from "./balance-dialog.js";
-import { repeatField } from "./repeat-field.js";
 import { MAX_REFERENCE_LENGTH, reasonField } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Hold} Hold */
@@ -36,7 +33,7 @@ const adjustment = ({ storeId, itemId, available }, delta, time) => ({
 });
 
 /** @param {Row} opened The count occurs when the dialog opens, so later sales are subtracted from it. */
-export async function openCount(opened) {
+export async function openCount(opened, reason = REASONS.SHELF_COUNT) {
   const { storeId, itemId, reserved } = opened;
   const occurredAt = await clusterTime(opened);
   const qty = quantityInput(itemId, null, text.countedQuantity());
@@ -44,11 +41,11 @@ export async function openCount(opened) {
     title: text.count(),
     content: [
       hint(text.countExplained()),
-      opened.incoming > 0 && banner("warn", unreceived.receiveFirst({ amount: amount(opened.incoming, itemId) })),
       field(text.countedQuantity(), qty.element, reserved > 0 && text.includeReserved({ amount: amount(reserved, itemId) })),
     ],
     effect: (row) => ({ onHand: qty.read(0) + row.onHand - opened.onHand }),
-    command: () => ({ op: "count", storeId, itemId, counted: qty.read(0), occurredAt, reason: REASONS.SHELF_COUNT }),
+    command: () => ({ op: "count", storeId, itemId, counted: qty.read(0), occurredAt, reason }),
+    entry: () => ({ kind: "count", qty: qty.read(0) }),
     guarded: ["counted", "adjusted"],
     isCorrection: true,
     done: text.counted(),
@@ -57,17 +54,11 @@ export async function openCount(opened) {
 
 /** @param {Row} opened */
 export async function openAdjustment(opened) {
-  const [time, recent] = await Promise.all([clusterTime(opened), repeatField(opened)]);
+  const time = await clusterTime(opened);
   const direction = select("direction", [
     ["add", text.addUnits()],
     ["remove", text.removeUnits()],
   ]);
-  const earlier = h("div", { hidden: !recent.gains }, recent.gains);
-  direction.addEventListener("change", () => {
-    const warning = direction.value === "add" ? recent.gains : recent.losses;
-    earlier.replaceChildren(warning || "");
-    earlier.hidden = !warning;
-  });
   const qty = quantityInput(opened.itemId, null, common.quantity());
   const reason = reasonField([REASONS.MISTAKE]);
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
@@ -77,19 +68,14 @@ export async function openAdjustment(opened) {
     title: text.adjust(),
     content: [
       hint(text.adjustExplained()),
-      opened.incoming > 0 && banner("warn", unreceived.receiveInstead({ amount: amount(opened.incoming, opened.itemId) })),
       field(common.change(), direction),
-      earlier,
       field(common.quantity(), qty.element),
       reason.elements,
       field(goods.referenceOptional(), reference),
-      recent.question,
     ],
     effect: (row) => ({ onHand: row.onHand + delta(row) }),
-    command(row) {
-      recent.check(delta(row));
-      return { ...adjustment(row, delta(row), time), reason: reason.read(), reference: optional(reference) };
-    },
+    command: (row) => ({ ...adjustment(row, delta(row), time), reason: reason.read(), reference: optional(reference) }),
+    entry: (row) => ({ kind: delta(row) > 0 ? "gain" : "loss", qty: qty.read(), reference: optional(reference) }),
     guarded: ["counted", "adjusted", "received"],
     isCorrection: true,
     done: text.adjusted(),
@@ -98,7 +84,7 @@ export async function openAdjustment(opened) {
 
 /** @param {Row} opened */
 export async function openWriteOff(opened) {
-  const [time, recent] = await Promise.all([clusterTime(opened), repeatField(opened)]);
+  const time = await clusterTime(opened);
   const qty = quantityInput(opened.itemId, null, common.quantity());
   const reason = reasonField([REASONS.DAMAGED, REASONS.OUT_OF_DATE, REASONS.STORE_USE]);
   openBalanceDialog(opened, {
@@ -106,16 +92,12 @@ export async function openWriteOff(opened) {
     content: [
       hint(text.writeOffExplained()),
       opened.blocked > 0 && banner("warn", text.writeOffTheBlock()),
-      recent.losses,
       field(common.quantity(), qty.element),
       reason.elements,
-      recent.question,
     ],
     effect: (row) => ({ onHand: row.onHand - readUnblocked(qty, row) }),
-    command(row) {
-      recent.check(-qty.read());
-      return { ...adjustment(row, -qty.read(), time), reason: wasteReason(reason.read()) };
-    },
+    command: (row) => ({ ...adjustment(row, -qty.read(), time), reason: wasteReason(reason.read()) }),
+    entry: () => ({ kind: "loss", qty: qty.read() }),
     guarded: ["counted", "adjusted", "blocked"],
     isCorrection: true,
     isDangerous: true,
@@ -151,28 +133,21 @@ export const heldUnits = ({ lines }, { storeId, itemId }) =>
 export async function openBlockEnding(opened, holdId, op) {
   const { storeId, itemId } = opened;
   const isLoss = op === "writeOff";
-  const [hold, recent] = await Promise.all([request(at`/holds/${holdId}`), isLoss ? repeatField(opened) : null]);
+  const hold = await request(at`/holds/${holdId}`);
   const held = heldUnits(hold, opened);
   if (held === 0) throw staleError();
   const qty = quantityInput(itemId, held, common.quantity());
   openBalanceDialog(opened, {
     title: isLoss ? text.writeOff() : text.release(),
-    content: [
-      hint(isLoss ? text.writeOffExplained() : text.releaseExplained()),
-      recent?.losses,
-      field(common.quantity(), qty.element),
-      recent?.question,
-    ],
+    content: [hint(isLoss ? text.writeOffExplained() : text.releaseExplained()), field(common.quantity(), qty.element)],
     effect({ onHand, blocked }) {
       const units = qty.read();
       if (units > held) throw new InputError(goods.moreThanBlocked({ amount: amount(held, itemId) }), qty.control);
       if (isLoss && units > onHand) throw new InputError(text.blockExceedsStock({ amount: amount(onHand, itemId) }), qty.control);
       return { blocked: blocked - units, onHand: isLoss ? onHand - units : onHand };
     },
-    command() {
-      recent?.check(-qty.read());
-      return { op, holdId, lines: [{ storeId, itemId, qty: qty.read() }], ifOpenQty: held };
-    },
+    command: () => ({ op, holdId, lines: [{ storeId, itemId, qty: qty.read() }], ifOpenQty: held }),
+    entry: isLoss ? () => ({ kind: "loss", qty: qty.read() }) : undefined,
     guarded: ["blocked"],
     isCorrection: isLoss,
     isDangerous: isLoss,

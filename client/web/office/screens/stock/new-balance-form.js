@@ -1,11 +1,11 @@
 // @ts-check
 // Adds an item of the chain to a store that does not stock it yet.
 
-import { isManyUnits } from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
 import { RequestError } from "../../../shared/transport.js";
-import { decimalsOf, nameOf, signed } from "../../data/catalog.js";
+import { nameOf } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
+import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
 import { may } from "../../data/viewer.js";
 import { text as catalog } from "../../messages/messages-office-catalog.js";
@@ -16,12 +16,12 @@ import { openDialog } from "../../parts/forms.js";
 import { itemPicker } from "../../parts/item-picker.js";
 import { hint } from "../../parts/layout.js";
 import { balanceUrl } from "../../parts/links.js";
-import { typedConfirmation } from "./stock-fields.js";
+import { entryQuestions } from "./entry-questions.js";
 
 /** @param {string} storeId The role `floor` may only create an empty balance. */
 export function openNewBalance(storeId) {
   const picker = itemPicker();
-  const confirmation = typedConfirmation();
+  const questions = entryQuestions();
   let qty = quantityInput("", 0, common.onHand());
   const opening = h("div", { hidden: !may.stock(storeId) }, field(common.onHand(), qty.element));
 
@@ -42,9 +42,7 @@ export function openNewBalance(storeId) {
     if (components.length > 0) throw new InputError(text.kitHasNoStock({ item: nameOf(itemId) }), picker.control);
     if (mergedInto) throw new InputError(text.itemWasMerged({ item: mergedInto }), picker.control);
     const available = qty.read(0);
-    const decimals = decimalsOf(itemId);
-    const question = { warning: text.largeChange({ change: signed(available, itemId) }), answer: available, decimals };
-    confirmation.check(isManyUnits(available, decimals) ? question : null);
+    await checkOnce({ key }, () => questions.check([{ storeId, itemId, kind: "count", qty: available }]));
     const store = storeName(storeId);
     await write(key, "POST", "/admin/newSKU", { storeId, itemId, available }).catch((error) => {
       throw error instanceof RequestError && error.code === "sku_exists"
@@ -54,7 +52,7 @@ export function openNewBalance(storeId) {
     return { message: text.stocked({ store }), url: balanceUrl(storeId, itemId) };
   }
   openDialog(text.stockAnItem(), {
-    content: [field(common.item(), picker.element), opening, hint(text.stockAnItemExplained()), confirmation.element],
+    content: [field(common.item(), picker.element), opening, hint(text.stockAnItemExplained()), questions.element],
     submit: common.save(),
     act,
   });

@@ -18,8 +18,8 @@ import { openLevels, openReactivation, openRetirement } from "./policy-forms.js"
 /** @type {(row: RowKey, name: string, label: string, open: (row: Row) => unknown) => HTMLElement} The page's row may be hours old. */
 const rowAction = (row, name, label, open) => dialogAction(name, label, async () => open(await readRow(row)));
 
-/** @param {RowKey} row */
-export const countAction = (row) => rowAction(row, "count", text.count(), openCount);
+/** @type {(row: RowKey, reason?: string) => HTMLElement} */
+export const countAction = (row, reason) => rowAction(row, "count", text.count(), (current) => openCount(current, reason));
 
 /** @type {(storeId: string) => HTMLElement[]} */
 export function storeStockActions(storeId) {
@@ -42,7 +42,7 @@ export function balanceActions(row) {
     isManager && rowAction(row, "levels", text.levels(), openLevels),
     isManager && !row.retired && rowAction(row, "retire", text.retire(), openRetirement),
     isManager && row.retired && rowAction(row, "reactivate", text.reactivate(), openReactivation),
-    dialogAction("new-stocktake", goods.newStocktake(), () => openNewStocktake(row.storeId, row.itemId)),
+    dialogAction("new-stocktake", goods.newStocktake(), () => openNewStocktake(row.storeId, [row.itemId])),
   ];
 }
 

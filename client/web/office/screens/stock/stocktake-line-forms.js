@@ -13,8 +13,7 @@ import { text } from "../../messages/messages-office-stocktakes.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, field, quantityInput, radio } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
-import { banner, facts, hint } from "../../parts/layout.js";
-import { noticesAwaitingCount } from "./booking-notices.js";
+import { facts, hint } from "../../parts/layout.js";
 import { oncePerAttempt } from "./stock-fields.js";
 import { readLines } from "./stocktake-review.js";
 
@@ -54,8 +53,8 @@ const lineFacts = ({ itemId, expected, counted }) =>
     [goods.counted(), counted !== null && amount(counted, itemId)],
   ]);
 
-/** @type {(stocktake: Stocktake, line: Line) => void} */
-export function openLineCorrection(stocktake, line) {
+/** @type {(stocktake: Stocktake, line: Line, hidesBooks: boolean) => void} */
+export function openLineCorrection(stocktake, line, hidesBooks) {
   const entries = line.tallies.map((tally) => {
     const label = PLACES.get(tally.place ?? "") ?? tally.place ?? common.quantity();
     const qty = quantityInput(line.itemId, tally.qty, label);
@@ -67,7 +66,7 @@ export function openLineCorrection(stocktake, line) {
     return changed.map(({ tally, qty }) => revised(line, tally, qty.read(0)));
   }
   openDialog(text.correctItem({ item: nameOf(line.itemId) }), {
-    content: [lineFacts(line), hint(text.correctExplained()), entries.map(({ element }) => element)],
+    content: [!hidesBooks && lineFacts(line), hint(text.correctExplained()), entries.map(({ element }) => element)],
     submit: common.save(),
     act: saveIfUnchanged(stocktake, line, tallies, text.corrected()),
   });
@@ -77,19 +76,16 @@ export function openLineCorrection(stocktake, line) {
 export const canAcceptBooks = ({ expected }) => typeof expected === "number" && expected >= 0;
 
 /**
- * A withdrawn item is uncounted, and would be zeroed with the others. Counting it as expected keeps its stock either way, but would also
- * close a notice that doubts this stock.
- * @type {(stocktake: Stocktake, line: Line) => Promise<void>}
+ * A withdrawn item is uncounted, and would be zeroed with the others. Counting it as expected keeps its stock either way.
+ * @type {(stocktake: Stocktake, line: Line) => void}
  */
-export async function openLineExclusion(stocktake, line) {
+export function openLineExclusion(stocktake, line) {
   const { itemId } = line;
   const expected = line.expected ?? 0;
-  const isInDoubt = (await noticesAwaitingCount(stocktake.storeId, itemId)).length > 0;
-  const canAccept = canAcceptBooks(line) && !isInDoubt;
+  const canAccept = canAcceptBooks(line);
   const accept = radio("exclusion", "accept", canAccept);
   const tallyId = newUuid();
   function tallies() {
-    if (isInDoubt && line.counted === null) throw new InputError(text.countInstead());
     if (!accept.checked) return withdrawals(line);
     // What is expected of an uncounted item is its stock at the opening.
     if (line.counted === null) return [{ tallyId, itemId, qty: expected, occurredAt: stocktake.openedAt }];
@@ -102,7 +98,7 @@ export async function openLineExclusion(stocktake, line) {
     line.counted !== null && choice(radio("exclusion", "withdraw", !accept.checked), text.withdraw(), text.withdrawHint()),
   );
   openDialog(text.excludeItem({ item: nameOf(itemId) }), {
-    content: [lineFacts(line), isInDoubt && banner("warn", text.bookedTwice()), choices],
+    content: [lineFacts(line), choices],
     submit: text.exclude(),
     act: saveIfUnchanged(stocktake, line, tallies, text.excluded()),
   });

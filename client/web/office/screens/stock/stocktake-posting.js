@@ -2,28 +2,17 @@
 // The dialogs that end a stocktake. Each acts only on the stocktake as it was reviewed.
 
 import { badge, userText } from "../../../shared/components.js";
-import {
-  headlineLines,
-  isLargeLine,
-  isLargePosting,
-  isLikelyTypo,
-  shortagesAfterReceipts,
-  unreceivedSurpluses,
-  zeroesMore,
-} from "../../../shared/differences.js";
+import { headlineLines, isLargeLine, isLargePosting, isLikelyTypo, zeroesMore } from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
-import { text as unreceived } from "../../../shared/messages/messages-unreceived.js";
-import { changesDuringStocktake } from "../../../shared/recent-changes.js";
 import { loadItems, nameOf } from "../../data/catalog.js";
-import { at, find, ifVersionOf, write } from "../../data/client.js";
+import { at, ifVersionOf, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
-import { listOf, readAll } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text } from "../../messages/messages-office-stocktakes.js";
 import { choice, radio } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
-import { banner, facts } from "../../parts/layout.js";
+import { facts } from "../../parts/layout.js";
 import { marked } from "../../parts/links.js";
 import { quantityColumn, tableFrame, tableParts } from "../../parts/table.js";
 import { typedConfirmation } from "./stock-fields.js";
@@ -96,40 +85,11 @@ function zeroingHint({ category, prefix, scopeItems }) {
 /** @param {Stocktake} stocktake The leader books a long posting in the background. */
 const outcomeOf = ({ status }) => ({ message: status === "POSTING" ? text.postingStarted() : goods.stocktakePosted() });
 
-/** @type {(message: typeof unreceived.surpluses, lines: Line[]) => Promise<HTMLElement | false>} */
-async function warningAbout(message, lines) {
-  await loadHeadlineItems(lines);
-  const named = headlineLines(lines).map(({ itemId }) => nameOf(itemId));
-  const names = named.join("; ") + (lines.length > named.length ? "…" : "");
-  return lines.length > 0 && banner("warn", message({ count: lines.length, names }));
-}
-
-/** @type {(stocktake: Stocktake, lines: Line[]) => Promise<(HTMLElement | false)[]>} */
-async function doubleBookingWarnings(stocktake, lines) {
-  const { storeId } = stocktake;
-  const [inbound, changes] = await Promise.all([
-    readAll(listOf("/transfers", "transfers", { toStoreId: storeId, status: "SHIPPED" }), Infinity),
-    changesDuringStocktake(stocktake, lines, (before, limit) => find("/movements", { storeId, before, limit })),
-  ]);
-  return Promise.all([
-    warningAbout(unreceived.correctedSince, changes.repeating),
-    warningAbout(unreceived.changedBeforeEntry, changes.undoing),
-    warningAbout(unreceived.departedSince, changes.departed),
-    !changes.isComplete && banner("warn", unreceived.correctionsUnchecked()),
-    warningAbout(unreceived.surpluses, unreceivedSurpluses(lines, inbound)),
-    warningAbout(unreceived.receivedSince, changes.arrived),
-    warningAbout(unreceived.receivedBetween, shortagesAfterReceipts(lines)),
-  ]);
-}
-
 /** @param {Review} review */
 export async function openPosting(review) {
   const { stocktake, differences, zeroable } = review;
   const withZeroed = [...differences, ...zeroable];
-  const [warnings] = await Promise.all([
-    doubleBookingWarnings(stocktake, differences),
-    ...[differences, withZeroed].map(loadHeadlineItems),
-  ]);
+  await Promise.all([differences, withZeroed].map(loadHeadlineItems));
   const zero = radio("uncounted", "ZERO");
   const summary = h("div", { "aria-live": "polite" });
   const confirmation = typedConfirmation();
@@ -147,7 +107,7 @@ export async function openPosting(review) {
   );
   show();
   openDialog(goods.postStocktake(), {
-    content: [reviewWarnings(review), warnings, zeroable.length > 0 && uncounted, summary, confirmation.element],
+    content: [reviewWarnings(review), zeroable.length > 0 && uncounted, summary, confirmation.element],
     submit: goods.post(),
     async act(attempt) {
       confirmation.check(questionOf(changed()));
@@ -162,12 +122,12 @@ export async function openPosting(review) {
 export async function openLatePosting(review) {
   const { stocktake } = review;
   const lines = review.differences.filter(({ held }) => held);
-  const [warnings] = await Promise.all([doubleBookingWarnings(stocktake, lines), loadHeadlineItems(lines)]);
+  await loadHeadlineItems(lines);
   const explanation = h("p", {}, goods.postLateExplained({ count: stocktake.heldItems ?? 0 }));
   const confirmation = typedConfirmation();
   confirmation.show(questionOf(lines));
   openDialog(goods.postLate(), {
-    content: [explanation, warnings, summaryOf(stocktake, lines), confirmation.element],
+    content: [explanation, summaryOf(stocktake, lines), confirmation.element],
     submit: goods.postLate(),
     async act(attempt) {
       confirmation.check(questionOf(lines));

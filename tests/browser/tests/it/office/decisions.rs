@@ -1,7 +1,7 @@
 //! What only a person can decide: a refund's amount, held refunds, a payment for goods that are gone, a won dispute, a merge after its
 //! preview, and a changed transfer.
 
-use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, new_id, paid_order, put, row};
+use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, paid_order, put, row};
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office, eventually};
 use serde_json::{Value, json};
 
@@ -30,87 +30,46 @@ async fn head_office_decides_on_held_refunds_disputes_and_merges() {
     cancel_a_changed_delivery(&desk, &admin).await;
     preview_a_merge(&desk, &admin).await;
     count_after_a_double_receipt(&desk, &admin).await;
-    post_a_tally_that_included_a_delivery(&desk, &admin).await;
-    heed_warnings_about_an_open_delivery(&desk, &admin).await;
+    count_from_the_list(&desk, &admin).await;
     win_a_dispute(&desk, &admin).await;
 }
 
-/// Ten bowls are on the shelf, and their delivery has not been received.
-async fn heed_warnings_about_an_open_delivery(desk: &Desk, admin: &Http) {
-    create(admin, "S1", "BOWL", 0).await;
-    let delivery =
-        json!({"itemId": "BOWL", "toStoreId": "S1", "qty": 10, "supplier": "Loza", "reference": "PO-9"});
-    admin.post("/transfers", delivery).await.expect(201);
-    desk.open("/transfers/new?kind=delivery&to=S1").await;
-    desk.fill("[name=supplier]", &format!("loza S.L.{TAB}")).await;
-    desk.sees(".o-banner", "Open PO-9").await;
-
-    desk.open("/stores/S1/items/BOWL").await;
-    desk.act("count").await;
-    desk.sees("dialog .o-banner", "Still expected: 10").await;
-
-    let id = new_id("ST");
-    admin.post("/stocktakes", json!({"stocktakeId": id, "storeId": "S1"})).await.expect(201);
-    let tallies = json!([{"tallyId": "t", "itemId": "BOWL", "qty": 10}]);
-    admin.post(&format!("/stocktakes/{id}/tallies"), tallies).await.expect(200);
-    desk.open(&format!("/stocktakes/{id}")).await;
-    desk.act("post").await;
-    desk.sees("dialog .o-banner", "an open delivery (1): BOWL").await;
-
-    let receipt = json!({"qty": 10, "reporter": "TILL", "reference": "REC-8"});
-    admin.post("/inventory/S1/items/BOWL/receive", receipt).await.expect(200);
-    desk.open("/stores/S1/items/BOWL").await;
-    desk.act("receive").await;
-    desk.sees("dialog .o-banner", "REC-8").await;
-
-    desk.open("/stores/S1/items/BOWL").await;
-    desk.act("adjust").await;
-    desk.sees("dialog .o-banner", "Do not add those goods").await;
-    admin.post("/inventory/S1/items/BOWL/count", json!({"counted": 11})).await.expect(200);
-    desk.open("/stores/S1/items/BOWL").await;
-    desk.act("receive").await;
-    desk.sees("dialog .o-banner", "while the delivery was expected").await;
-}
-
-/// The shelf has 10 vases and 12 from a delivery, which is received only after they have been tallied.
-async fn post_a_tally_that_included_a_delivery(desk: &Desk, admin: &Http) {
-    create(admin, "S3", "VASE", 10).await;
-    let delivery =
-        json!({"itemId": "VASE", "toStoreId": "S3", "qty": 12, "supplier": "Vidrio", "reference": "ALB-90"});
-    let transfer = admin.post("/transfers", delivery).await.expect(201).body["transferId"].take();
-    let tally_the_vases = async || {
-        let id = new_id("ST");
-        admin.post("/stocktakes", json!({"stocktakeId": id, "storeId": "S3"})).await.expect(201);
-        let tallies = json!([{"tallyId": "t", "itemId": "VASE", "qty": 22}]);
-        admin.post(&format!("/stocktakes/{id}/tallies"), tallies).await.expect(200);
-        format!("/stocktakes/{id}")
-    };
-    let stocktake = tally_the_vases().await;
-    admin.post(&format!("/transfers/{}/receive", transfer.as_str().unwrap()), json!({})).await.expect(200);
-    desk.open(&stocktake).await;
-    desk.act("post").await;
-    desk.sees("dialog .o-banner", "since they were counted (1): VASE").await;
-    admin.post(&format!("{stocktake}/post"), json!({"uncounted": "KEEP"})).await;
-    eventually("the stocktake is posted", || async {
-        (admin.get(&stocktake).await.body["status"] == "POSTED").then_some(())
+/// The books have 300 vases after a receipt of 240 for 24, and the shelf has 84.
+async fn count_from_the_list(desk: &Desk, admin: &Http) {
+    create(admin, "S3", "VASE", 12).await;
+    for (note, qty) in [24, 24, 240].into_iter().enumerate() {
+        let receipt = json!({"qty": qty, "reference": format!("ALB-9{note}")});
+        admin.post("/inventory/S3/items/VASE/receive", receipt).await.expect(200);
+    }
+    let list = async || admin.get("/stores/S3/count-list").await.body;
+    eventually("the vases are listed", || async {
+        (list().await["rows"][0]["itemId"] == "VASE").then_some(())
     })
     .await;
+    desk.open("/stores/S3").await;
+    desk.follow("Count list").await;
+    desk.sees("[data-list=count-list] tbody", "VASE").await;
+    desk.inspect("count-list").await;
 
-    // Counting the vases as expected would close the notice, and keep 34.
-    desk.open(&tally_the_vases().await).await;
-    desk.act("exclude-line").await;
-    desk.sees("dialog .o-banner", "may be booked twice").await;
-    assert_eq!(desk.count("dialog [value=accept]").await, 0);
+    desk.act("new-stocktake").await;
+    desk.click("[name=blind]", "").await;
+    desk.save("The stocktake was opened").await;
+    desk.sees("[data-list=stocktake]", "VASE").await;
+    assert!(!desk.browser.text("[data-list=stocktake]").await.contains("300"));
+    desk.follow("Review the differences").await;
+    desk.follow("Not counted").await;
+    desk.sees("[data-list=stocktake]", "300").await;
 
-    desk.open("/attention/letters").await;
-    desk.follow("A delivery may have been counted before it was received").await;
-    desk.sees("[data-list=letters]", "Surplus in the count").await;
-    desk.inspect("counted-before-receipt").await;
+    desk.open("/stocktakes/count-list?store=S3").await;
     desk.act("count").await;
-    desk.fill("[name=qty]", "22").await;
-    desk.save("The count was saved").await;
-    desk.sees(".o-problem", "All settled").await;
-    assert_fields(&admin.get("/inventory/S3/items/VASE").await.body, json!({"onHand": 22}));
+    desk.fill("[name=qty]", "84").await;
+    desk.save("On hand: 84").await;
+    eventually("the count is in the results", || async {
+        (list().await["results"]["counts"] == 1).then_some(())
+    })
+    .await;
+    desk.open("/stocktakes/count-list?store=S3").await;
+    desk.sees(".o-figures", "Found an error1 (100.0").await;
 }
 
 async fn count_after_a_double_receipt(desk: &Desk, admin: &Http) {
@@ -120,18 +79,23 @@ async fn count_after_a_double_receipt(desk: &Desk, admin: &Http) {
         admin.post("/inventory/S1/items/JUG/receive", receipt).await.expect(200);
     }
     desk.open("/attention/letters").await;
-    desk.sees("main a", "A delivery may have been received twice").await;
-    desk.open("/stores/S1/items/JUG").await;
-    desk.sees(".o-banner", "may be wrong until the item is counted").await;
+    assert!(!desk.browser.text("main").await.contains("received twice"));
+    desk.open("/").await;
+    desk.click(".o-tiles a", "Notices").await;
     desk.follow("A delivery may have been received twice").await;
     desk.sees("[data-action=count]", "Count").await;
     desk.inspect("double-receipt").await;
     desk.act("count").await;
     desk.fill("[name=qty]", "10").await;
-    desk.fill("[name=confirmation]", "10").await;
     desk.save("The count was saved").await;
     desk.sees(".o-problem", "All settled").await;
     assert_fields(&admin.get("/inventory/S1/items/JUG").await.body, json!({"onHand": 10}));
+
+    desk.open("/settings").await;
+    desk.act("edit-chain").await;
+    desk.click("[name=receipt-notices]", "").await;
+    desk.save("saved").await;
+    assert_eq!(admin.get("/config").await.body["receiptNotices"], 0);
 }
 
 /// Returns the path of a shared order, whose part in the manager's store is cancelled.

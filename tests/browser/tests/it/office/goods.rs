@@ -260,6 +260,7 @@ async fn recall_an_item(desk: &Desk, admin: &Http) {
 
     admin.post("/inventory/S1/items/MUG/sale", json!({"qty": 1})).await.expect(200);
     desk.section("Needs attention").await;
+    desk.follow("Notices").await;
     desk.sees("tbody", "Sold although its sale is stopped").await;
     desk.open("/stores/S1").await;
     desk.sees("[data-list=stock] tbody", "MugSale stopped").await;

@@ -126,6 +126,7 @@ async fn settle_dead_letters(desk: &Desk, chain: &Sample) {
     desk.save("2 events were booked").await;
     assert_eq!(chain.on_hand(store, "K-3009").await, before - 1);
 
+    desk.follow("Notices").await;
     desk.follow("Handed over although").await;
     desk.follow("Order WEB-1003").await;
     desk.sees(".o-banner", "Bristol has reported").await;

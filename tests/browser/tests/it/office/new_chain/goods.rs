@@ -91,10 +91,10 @@ async fn receive_it_while_a_phone_does(chain: &Chain) {
     desk.sees(".o-banner", "Su recepción no se guardó").await;
     desk.click("[name=excess]", "").await;
     desk.click("[name=close]", "").await;
-    let at_the_till = json!({"qty": 7, "kind": "DELIVERY", "reference": "CAJA-7"});
+    let at_the_till = json!({"qty": 7, "kind": "DELIVERY"});
     chain.cluster.api.post("/inventory/BCN/items/K-0502/receive", at_the_till).await.expect(200);
     desk.click(SUBMIT, "").await;
-    desk.sees(".o-form .o-banner", "CAJA-7").await;
+    desk.sees(".o-form .o-banner", "ya se registró lo mismo").await;
     desk.inspect("chain-separate-receipt").await;
     enter(desk, "Llega ahora:", 502, "0").await;
     desk.click("[name=excess]", "").await;

@@ -40,7 +40,7 @@ async fn count_while_the_store_sells(Chain { desk, cluster }: &Chain) {
     desk.act("count").await;
     desk.fill(QUANTITY, "185").await;
     desk.click(SUBMIT, "").await;
-    desk.sees("[role=alert]", "escriba 165,000").await;
+    desk.sees("dialog .o-banner", "185,000 kg es mucho más").await;
     desk.inspect("chain-large-count").await;
     cluster.api.post(&format!("{CHEESE}/sale"), json!({"qty": 500})).await.expect(200);
     desk.fill(QUANTITY, "18,5").await;

@@ -1,0 +1,61 @@
+// @ts-check
+// Asks the three questions of `shared/questions.js` before a form saves a change of stock.
+
+import { userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { SEARCHED_MOVEMENTS, stockQuestion } from "../../../shared/questions.js";
+import { amount, decimalsOf, nameOf } from "../../data/catalog.js";
+import { at, find } from "../../data/client.js";
+import { text } from "../../messages/messages-office-stock.js";
+import { InputError, checkbox, choice } from "../../parts/fields.js";
+import { banner } from "../../parts/layout.js";
+
+/**
+ * `onHand` is the balance, if the form knows it. With `orderId`, the movements of other orders are left out.
+ * @typedef {import("../../../shared/questions.js").Entry & { storeId: string, itemId: string, onHand?: number, orderId?: string }} Line
+ */
+
+/** It leaves the browser connections for other requests. */
+const CONCURRENT_READS = 4;
+
+/** @type {(line: Line, now: number) => Promise<string[]>} */
+async function questionsAbout(line, now) {
+  const { storeId, itemId, orderId } = line;
+  /** @type {import("../../../shared/api-types.d.ts").Movement[]} */
+  const movements = (await find(at`/inventory/${storeId}/items/${itemId}/movements`, { limit: SEARCHED_MOVEMENTS }))?.movements ?? [];
+  const row = {
+    history: movements.filter((movement) => !orderId || !movement.orderId || movement.orderId === orderId),
+    onHand: line.onHand ?? movements[0]?.onHand ?? 0,
+    decimals: decimalsOf(itemId),
+    amount: (/** @type {number} */ qty) => amount(qty, itemId),
+  };
+  const question = stockQuestion(line, row, now);
+  return question ? [`${nameOf(itemId)}: ${question}`] : [];
+}
+
+/** `check` throws until the viewer has confirmed every question. An answer does not carry over to another question. */
+export function entryQuestions() {
+  const element = h("div", { class: "o-stack", hidden: true });
+  const confirmation = checkbox("entry-checked");
+  let shown = new Set();
+
+  /** @param {Line[]} lines */
+  async function check(lines) {
+    if (lines.length === 0) return true;
+    // The computer's own clock may be wrong by more than the minutes that matter here.
+    const now = Date.parse((await find(at`/stores/${lines[0].storeId}`))?.cluster.now) || Date.now();
+    const questions = [];
+    for (let start = 0; start < lines.length; start += CONCURRENT_READS) {
+      const batch = lines.slice(start, start + CONCURRENT_READS);
+      questions.push(...(await Promise.all(batch.map((line) => questionsAbout(line, now)))).flat());
+    }
+    element.hidden = questions.length === 0;
+    if (questions.every((question) => confirmation.checked && shown.has(question))) return true;
+    shown = new Set(questions);
+    confirmation.checked = false;
+    const sentences = questions.map((question) => h("p", {}, userText(question)));
+    element.replaceChildren(banner("warn", sentences), choice(confirmation, text.entryChecked()));
+    throw new InputError(text.entryUnchecked(), confirmation);
+  }
+  return { element, check };
+}
