@@ -3,8 +3,8 @@
 
 use holdfast_api as api;
 use holdfast_model::{
-    ClusterTime, Command, Entry, Inventory, MODEL_VERSION, Movement, Record, Request, RowView, Seq, StoreId,
-    UtcMillis,
+    ClusterTime, Command, Entry, Inventory, Key, MODEL_VERSION, Movement, Record, Request, RowView, Seq,
+    StoreId, UtcMillis,
 };
 use holdfast_planner::{Buffer, History, Planner, RiskPolicy};
 use holdfast_report::{Day, Lookup, Summary};
@@ -23,6 +23,7 @@ pub struct Centre {
     ledger: Vec<Record>,
     history: History,
     records_read: usize,
+    records_ranked: usize,
     last_id: u128,
 }
 
@@ -34,10 +35,23 @@ impl Centre {
             ledger: Vec::new(),
             history: History::new(utc(0)),
             records_read: 0,
+            records_ranked: 0,
             last_id: 0,
         };
         centre.apply(Command::RaiseModelVersion { to: MODEL_VERSION });
         centre
+    }
+
+    pub const fn new_id(&mut self) -> Uuid {
+        self.last_id += 1;
+        // Orders are numbered from 0.
+        Uuid::from_u128(self.last_id << 64)
+    }
+
+    /// The movements since the last call.
+    pub fn unread_movements(&mut self) -> impl Iterator<Item = &Movement> {
+        let first = std::mem::replace(&mut self.records_ranked, self.ledger.len());
+        self.ledger[first..].iter().filter_map(Record::movement)
     }
 
     /// Applies a command as the leader would, and panics if it is refused.
@@ -50,7 +64,9 @@ impl Centre {
             let lookup = query.run(|seq| self.ledger.get(seq.0 as usize - 1).cloned().ok_or(seq));
             command.attach_lookup(lookup.expect("only committed records are read"));
         }
-        let requests = vec![Request { command, key: None, actor: None }];
+        let needs_key = matches!(command.plain(), Command::ReceiveTransfer { .. });
+        let key = needs_key.then(|| Key::new("receive", None, &self.new_id().to_string(), 0));
+        let requests = vec![Request { command, key, actor: None }];
         let entry =
             Entry { stamp: ClusterTime(self.now.cast_unsigned()), utc_offset_ms: Some(START_MS), requests };
         let applied = self.inventory.apply(&entry);

@@ -1,5 +1,7 @@
 //! The results of a policy, measured on the simulated shelves.
 
+use crate::setup::Mistake;
+
 /// Why a picker found too little, judged by the state of the shelf when the promise was made.
 #[derive(Clone, Copy)]
 pub enum Cause {
@@ -32,6 +34,45 @@ pub struct Outcome {
     pub store_days: u64,
     pub available_units: u64,
     pub withheld_units: u64,
+    /// Only of a single run under a set-up.
+    pub accuracy: Accuracy,
+}
+
+/// How far the books are from the shelves, summed over the mornings of all stores.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Accuracy {
+    pub store_days: u64,
+    pub wrong: u64,
+    pub capped: u64,
+    /// The ranking's counts, and those of them whose row was wrong.
+    pub counts: u64,
+    pub errors_found: u64,
+    pub notices: u64,
+    /// The mistakes that left a balance wrong, and those of them whose row had a notice.
+    pub mistakes: u64,
+    pub noticed_mistakes: u64,
+    /// The wrong units by [`Mistake`].
+    pub by_mistake: [u64; Mistake::ALL.len()],
+}
+
+impl Accuracy {
+    /// All figures, in the order in which they are cached.
+    pub fn figures(&mut self) -> impl Iterator<Item = &mut u64> {
+        let Self {
+            store_days,
+            wrong,
+            capped,
+            counts,
+            errors_found,
+            notices,
+            mistakes,
+            noticed_mistakes,
+            by_mistake,
+        } = self;
+        [store_days, wrong, capped, counts, errors_found, notices, mistakes, noticed_mistakes]
+            .into_iter()
+            .chain(by_mistake)
+    }
 }
 
 pub fn ratio(part: u64, whole: u64) -> f64 {
@@ -53,6 +94,7 @@ impl Outcome {
             store_days: sum.store_days + run.store_days,
             available_units: sum.available_units + run.available_units,
             withheld_units: sum.withheld_units + run.withheld_units,
+            accuracy: Accuracy::default(),
         })
     }
 

@@ -2,6 +2,7 @@
 
 use holdfast_model::Strategy;
 use holdfast_planner::{DEFAULT_MAX_WITHHELD, DEFAULT_RISK};
+use holdfast_report::count_list::{LIST_REASON, Signs};
 
 use crate::scenario::{MINUTE, Scenario};
 
@@ -28,10 +29,26 @@ pub enum Counts {
     Rotation,
     /// As many rows as in rotation, chosen by the planner.
     Planned,
+    /// As many, from the count list.
+    Listed(Signs),
+    /// As many, by [`crate::four_signs`].
+    FourSigns,
+    /// As many, by their true errors.
+    AllKnowing,
+    /// All rows that have a new notice.
+    Noticed,
+    Nobody,
     /// A rotation at another rate than the scenario's.
     RotationOf {
         rows_per_day: f64,
     },
+}
+
+impl Counts {
+    /// The reason that the store view sends with such a count.
+    pub fn reason(self) -> Option<&'static str> {
+        matches!(self, Self::Listed(_)).then_some(LIST_REASON)
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -62,12 +79,17 @@ impl Policy {
 
     /// One setting for groups and one for single stores, whatever the world. Both were chosen on seeds below 1000.
     pub const fn recommended(scenario: Scenario) -> Self {
-        let counting = Self { counts: Counts::Planned, checks_picks: true, scans_gaps: true, ..Self::LIVE };
+        let counting =
+            Self { counts: Counts::Listed(Signs::ALL), checks_picks: true, scans_gaps: true, ..Self::LIVE };
         if scenario.is_grouped {
             Self { strategy: Strategy::Deepest, reroutes: true, ..counting.with(SafetyStock::RANK_ONLY) }
         } else {
             counting.with(SafetyStock::Planned { risk: 0.1, max_withheld: 0.5 })
         }
+    }
+
+    pub const fn counting(counts: Counts) -> Self {
+        Self { counts, ..Self::LIVE }
     }
 
     pub const fn with(self, safety_stock: SafetyStock) -> Self {

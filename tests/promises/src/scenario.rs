@@ -9,6 +9,7 @@ use std::sync::LazyLock;
 use fastrand::Rng;
 use flate2::read::GzDecoder;
 
+use crate::setup::Setup;
 use crate::world::{Goods, Mistakes};
 
 pub const MINUTE: i64 = 60_000;
@@ -22,6 +23,8 @@ const ITEM_SPREAD: f64 = 1.2;
 const STORE_SPREAD: f64 = 0.3;
 const FASHION_SALES_PER_DAY: f64 = 0.08;
 const FASHION_ITEM_SPREAD: f64 = 0.8;
+const HARDWARE_SALES_PER_DAY: f64 = 0.15;
+const HARDWARE_ITEM_SPREAD: f64 = 1.5;
 /// Demand from Monday to Sunday, and in each hour from 08:00 to 22:00.
 const WEEKDAYS: [f64; 7] = [0.85, 0.8, 0.85, 0.95, 1.2, 1.4, 0.95];
 const OPENING_HOUR: i64 = 8;
@@ -59,6 +62,9 @@ static BASKETS: LazyLock<Vec<Vec<u64>>> = LazyLock::new(|| {
 static FASHION_BASKETS: LazyLock<Vec<Vec<u64>>> =
     LazyLock::new(|| [1, 1, 2, 3].map(|lines| vec![1; lines]).into());
 
+static HARDWARE_BASKETS: LazyLock<Vec<Vec<u64>>> =
+    LazyLock::new(|| vec![vec![1], vec![1, 1], vec![2, 1, 1], vec![1, 4], vec![1, 2, 6, 1], vec![10, 2, 24]]);
+
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Scenario {
     pub goods: Goods,
@@ -79,6 +85,8 @@ pub struct Scenario {
     pub time_to_pick: i64,
     /// Whether any of the three stores may supply an order, or only the customer's own.
     pub is_grouped: bool,
+    /// With a set-up, staff order and book the deliveries, and make mistakes in that.
+    pub setup: Option<Setup>,
 }
 
 /// Items and their quantities.
@@ -89,12 +97,30 @@ pub type TimedEvent = (i64, usize, Event);
 
 pub enum Event {
     WalkIn(Basket),
-    Order { number: u64, basket: Basket },
-    Pick { number: u64 },
-    Loss { item: usize, qty: u64 },
+    Order {
+        number: u64,
+        basket: Basket,
+    },
+    Pick {
+        number: u64,
+    },
+    Loss {
+        item: usize,
+        qty: u64,
+    },
     Delivery(Vec<Supply>),
+    /// Under a set-up, the night's ordering.
+    Restock(Vec<Demand>),
     Count,
-    Outage { until: i64 },
+    Outage {
+        until: i64,
+    },
+}
+
+/// An item's units a day in one store, without and with this week's promotion.
+pub struct Demand {
+    pub usual: f64,
+    pub current: f64,
 }
 
 /// How one item is replenished: whole cases, until the store's records reach `level`.
@@ -126,6 +152,7 @@ impl Scenario {
         let (median, spread, baskets) = match self.goods {
             Goods::Grocery => (MEDIAN_SALES_PER_DAY, ITEM_SPREAD, &*BASKETS),
             Goods::Fashion => (FASHION_SALES_PER_DAY, FASHION_ITEM_SPREAD, &*FASHION_BASKETS),
+            Goods::Hardware => (HARDWARE_SALES_PER_DAY, HARDWARE_ITEM_SPREAD, &*HARDWARE_BASKETS),
         };
         let popularity = Vec::from_iter((0..self.items).map(|_| median * log_normal(&mut rng, spread)));
         let loss_factors = Vec::from_iter(
@@ -153,8 +180,14 @@ impl Scenario {
                 |rng: &mut Rng| day * DAY + (OPENING_HOUR + hours.draw(rng) as i64) * HOUR + rng.i64(0..HOUR);
             for (store, usual) in usual.iter().enumerate() {
                 let rates = Vec::from_iter(usual.iter().zip(&lifts).map(|(rate, lift)| rate * lift));
+                if self.setup.is_some() && day >= 0 {
+                    let demands = usual.iter().zip(&rates).map(|(usual, current)| Demand {
+                        usual: usual * units_per_line,
+                        current: current * units_per_line,
+                    });
+                    events.push((day * DAY + HOUR, store, Event::Restock(demands.collect())));
                 // Each store has its own two delivery days a week.
-                if day == -self.prior_days || [store, store + 3].contains(&weekday) {
+                } else if day == -self.prior_days || [store, store + 3].contains(&weekday) {
                     let supplies = rates.iter().enumerate().map(|(item, rate)| {
                         let own_error = delivery_error(&mut rng);
                         supply(
@@ -166,7 +199,7 @@ impl Scenario {
                     events.push((day * DAY + 5 * HOUR, store, Event::Delivery(supplies.collect())));
                 }
                 events.push((day * DAY + 7 * HOUR, store, Event::Count));
-                if rng.f64() < OUTAGES_PER_DAY {
+                if rng.f64() < OUTAGES_PER_DAY && self.setup.is_none() {
                     let start = trading_time(&mut rng);
                     events.push((
                         start,
@@ -181,7 +214,7 @@ impl Scenario {
                         basket.entry(demand.draw(&mut rng)).or_insert(qty);
                     }
                     let (number, basket) = (events.len() as u64, Vec::from_iter(basket));
-                    if rng.f64() < ONLINE_SHARE {
+                    if rng.f64() < ONLINE_SHARE && self.setup.is_none_or(|setup| setup.has_online_orders) {
                         events.push((time, store, Event::Order { number, basket }));
                         events.push((time + self.pick_delay(&mut rng), store, Event::Pick { number }));
                     } else {
@@ -219,7 +252,7 @@ fn supply(goods: Goods, units_per_day: f64, error: i64) -> Supply {
     let demand = 4.0 * units_per_day;
     let level = (demand + 1.5 * demand.sqrt()).ceil() as i64;
     match goods {
-        Goods::Grocery => {
+        Goods::Grocery | Goods::Hardware => {
             Supply { level: level.max(2), case: if units_per_day < 3.0 { 6 } else { 12 }, error }
         }
         Goods::Fashion => Supply { level: level.clamp(1, 3), case: 1, error },
@@ -232,10 +265,10 @@ fn delivery_error(rng: &mut Rng) -> i64 {
 }
 
 /// Cumulative weights, from which a position is drawn.
-struct Weights(Vec<f64>);
+pub struct Weights(Vec<f64>);
 
 impl Weights {
-    fn new(weights: impl IntoIterator<Item = f64>) -> Self {
+    pub fn new(weights: impl IntoIterator<Item = f64>) -> Self {
         let accumulate = |sum: &mut f64, weight| {
             *sum += weight;
             Some(*sum)
@@ -247,7 +280,7 @@ impl Weights {
         self.0[self.0.len() - 1]
     }
 
-    fn draw(&self, rng: &mut Rng) -> usize {
+    pub fn draw(&self, rng: &mut Rng) -> usize {
         let point = rng.f64() * self.total();
         self.0.partition_point(|&sum| sum < point)
     }

@@ -13,7 +13,7 @@ const GAINS: &str =
     "fewer short picks (range of seeds) | fewer never delivered (lines) | lines kept | parcels | counts";
 const REROUTED_BASELINE: Policy = Policy { reroutes: true, ..Policy::BASELINE };
 
-fn table(header: &str, rows: impl IntoIterator<Item = String>) -> String {
+pub fn table(header: &str, rows: impl IntoIterator<Item = String>) -> String {
     let rule = format!("---{}", " | ---:".repeat(header.matches('|').count()));
     [header.to_owned(), rule].into_iter().chain(rows).map(|row| format!("| {row} |\n")).collect()
 }
@@ -123,7 +123,7 @@ pub fn levers(study: &mut Study) -> String {
         ("and pick checks", checked),
         ("and ranking buffers", ranked),
         ("and gap scans", Policy { scans_gaps: true, ..ranked }),
-        ("and planned counts and rerouting: recommended", Policy::recommended(GROCERY)),
+        ("and the count list and rerouting: recommended", Policy::recommended(GROCERY)),
     ];
     study.prepare(GROCERY, steps.map(|(_, policy)| policy));
     let rows = steps.map(|(name, policy)| {

@@ -2,8 +2,9 @@
 
 use crate::chain::simulate;
 use crate::outcome::{Cause, Outcome, ratio};
-use crate::policy::{Policy, SafetyStock};
+use crate::policy::{Counts, Policy, SafetyStock};
 use crate::scenario::{DAY, Event, HOUR, STORES, Scenario, Supply};
+use crate::setup::{SETUPS, without_mistakes};
 use crate::study::Study;
 use crate::world::{COUNTING_ERRORS, FASHION, GROCERY, Mistakes, WORLDS, YEARLY_COUNTS};
 
@@ -138,4 +139,24 @@ fn the_default_plan_keeps_the_lines_that_an_uncapped_plan_refuses() {
         default.kept_share(none) >= 0.99 && uncapped.kept_share(none) < 0.95,
         "{none:?} {default:?} {uncapped:?}"
     );
+}
+
+#[test]
+fn without_mistakes_losses_or_late_paperwork_the_books_match_the_shelves_in_every_setup() {
+    for (name, world) in SETUPS {
+        let mut scenario = Scenario { loss_share: 0.0, prior_days: 0, ..without_mistakes(small(world)) };
+        scenario.setup.as_mut().expect("it is a set-up").late_paperwork_share = 0.0;
+        let accuracy =
+            simulate(scenario, 1, &scenario.events(1), Policy::counting(Counts::Rotation)).accuracy;
+        assert!(accuracy.counts > 0 && accuracy.wrong + accuracy.mistakes == 0, "{name}: {accuracy:?}");
+    }
+}
+
+#[test]
+fn better_informed_rankings_leave_fewer_wrong_units() {
+    let scenario = small(SETUPS[1].1);
+    let events = scenario.events(1);
+    let wrong = [Counts::AllKnowing, Policy::recommended(scenario).counts, Counts::Nobody]
+        .map(|counts| simulate(scenario, 1, &events, Policy::counting(counts)).accuracy.wrong);
+    assert!(wrong[0] < wrong[1] && wrong[1] < wrong[2], "{wrong:?}");
 }

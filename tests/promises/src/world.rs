@@ -8,6 +8,8 @@ pub enum Goods {
     Grocery,
     /// Slow sellers with 1 to 3 units a row, which are sold, lost and delivered one at a time.
     Fashion,
+    /// A long tail of slow sellers, of which tradespeople sometimes buy dozens.
+    Hardware,
 }
 
 /// The probability of each mistake that staff make.
@@ -40,6 +42,7 @@ pub const GROCERY: Scenario = Scenario {
     mistakes: Mistakes::NONE,
     time_to_pick: HOUR,
     is_grouped: true,
+    setup: None,
 };
 
 /// The ledger grows to about the 90 days that `holdfast plan` reads.

@@ -1,9 +1,10 @@
 //! The counts that staff make in the store view, with their effort and their mistakes.
 
 use holdfast_model::{Command, FactKind};
+use holdfast_report::count_list::{Entry, row_states};
 
 use super::{Chain, position};
-use crate::centre::id;
+use crate::centre::{id, utc};
 use crate::policy::Counts;
 use crate::scenario::{BACK_ROOM_ONLY_SHARE, DAY};
 
@@ -15,7 +16,7 @@ impl Chain {
         for item in self.rows_to_count(store) {
             self.outcome.counts += 1;
             let seen = self.observe(store, item);
-            let count = self.count((store, item), seen, 0, None);
+            let count = self.count((store, item), seen, 0, self.policy.counts.reason());
             self.stores[store].unsent.push(count);
         }
         if self.policy.scans_gaps {
@@ -23,7 +24,7 @@ impl Chain {
         }
     }
 
-    fn rows_to_count(&mut self, store: usize) -> Vec<usize> {
+    pub(super) fn rows_to_count(&mut self, store: usize) -> Vec<usize> {
         let (scenario, day) = (self.scenario, self.centre.now / DAY);
         let usual = scenario.rotation(day, scenario.counts_per_day());
         match self.policy.counts {
@@ -38,6 +39,32 @@ impl Chain {
                 }
                 std::mem::take(&mut self.stores[store].planned_counts)
             }
+            Counts::Listed(signs) => {
+                for movement in self.centre.unread_movements() {
+                    if let Some(entry) = Entry::of(movement) {
+                        self.stores[position(movement.store.as_str())].evidence.add(&entry);
+                    }
+                }
+                let now = utc(self.centre.now);
+                let rows = row_states(|read| read(&self.centre.inventory), &self.store_ids[store], now);
+                let ranked = self.stores[store].evidence.rank(rows, now, signs, usual.len());
+                ranked.iter().map(|row| position(row.item.as_str())).collect()
+            }
+            Counts::FourSigns => {
+                for movement in self.centre.unread_movements() {
+                    self.stores[position(movement.store.as_str())].signs[position(movement.item.as_str())]
+                        .add(movement);
+                }
+                let scores = self.stores[store].signs.iter().map(|row| row.score(self.centre.now));
+                let mut rows = Vec::from_iter(scores.enumerate().filter(|&(_, score)| score > 0.0));
+                rows.sort_by(|one, other| other.1.total_cmp(&one.1));
+                // The rotation fills the places that no sign claims.
+                let spare = usual.iter().copied().filter(|&item| rows.iter().all(|row| row.0 != item));
+                rows.iter().map(|row| row.0).chain(spare).take(usual.len()).collect()
+            }
+            Counts::AllKnowing => self.worst_rows(store, usual.len()),
+            Counts::Noticed => std::mem::take(&mut self.stores[store].noticed),
+            Counts::Nobody => Vec::new(),
         }
     }
 
@@ -89,7 +116,7 @@ impl Chain {
     }
 
     /// Picked units are on hand until they are handed over, so a count includes them.
-    fn count(
+    pub(super) fn count(
         &mut self,
         (store, item): (usize, usize),
         seen: i64,

@@ -1,11 +1,13 @@
 //! Plays a scenario's events under one policy. The shelves here are the truth, of which the centre knows only what is reported.
 
+mod accuracy;
 mod counting;
 mod orders;
 mod picking;
+mod receiving;
 mod shelf;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::Duration;
 
 use fastrand::Rng;
@@ -14,10 +16,13 @@ use holdfast_model::{
     Command, Fact, FactKind, Heartbeat, ItemId, Occurred, OrderId, Quantity, ReceiptKind, RowView, StoreId,
 };
 use holdfast_planner::RiskPolicy;
+use holdfast_report::count_list::Evidence;
 
 use self::orders::{OpenOrder, order_id};
+use self::receiving::Task;
 use self::shelf::{Shelf, opening_shelves};
 use crate::centre::{Centre, id, utc};
+use crate::four_signs::RowSigns;
 use crate::outcome::Outcome;
 use crate::policy::{Policy, SafetyStock};
 use crate::scenario::{DAY, Event, HOUR, MINUTE, STORES, Scenario, Supply, TimedEvent};
@@ -36,6 +41,10 @@ struct Store {
     offline_until: i64,
     is_upload_due: bool,
     planned_counts: Vec<usize>,
+    evidence: Evidence,
+    signs: Vec<RowSigns>,
+    /// The items with a new notice.
+    noticed: Vec<usize>,
 }
 
 pub struct Chain {
@@ -50,6 +59,11 @@ pub struct Chain {
     later_picks: BTreeSet<(i64, OrderId)>,
     /// Draws whatever depends on the policy, so that the scenario's events do not.
     staff_rng: Rng,
+    seed: u64,
+    /// Under a set-up, the deliveries and paperwork that are due at each tick.
+    tasks: BTreeMap<i64, Vec<Task>>,
+    /// The rows of the mistakes that have not been checked for a notice.
+    recent_mistakes: Vec<[(usize, usize); 2]>,
     next_tick: i64,
     outcome: Outcome,
 }
@@ -68,6 +82,9 @@ pub fn simulate(scenario: Scenario, seed: u64, events: &[TimedEvent], policy: Po
     }
     chain.pick_moved_lines(i64::MAX);
     assert!(chain.orders.is_empty(), "every order is shipped or cancelled");
+    if scenario.setup.is_some() {
+        return chain.outcome;
+    }
     let reported = chain.centre.report(scenario.warm_up_days * DAY).total;
     assert_eq!(
         [reported.kept, reported.broken],
@@ -91,6 +108,7 @@ impl Chain {
         let store_ids: Vec<StoreId> = (0..STORES).map(|store| id(&format!("S{store}"))).collect();
         let item_ids: Vec<ItemId> = (0..scenario.items).map(|item| id(&format!("I{item}"))).collect();
         let mut centre = Centre::new();
+        // RECEIPT_NOTICES: once the model has the setting, turn it off here if `policy.counts` is `Counts::Listed(_)`.
         for (home, store) in store_ids.iter().enumerate() {
             for (item, shelf) in item_ids.iter().zip(&shelves[home]) {
                 let opening = shelf.on_record().cast_unsigned();
@@ -108,7 +126,11 @@ impl Chain {
             group.strategy = Some(policy.strategy);
             centre.apply(group.into_command(id(&format!("G{home}"))));
         }
-        let stores = shelves.map(|shelves| Store { shelves, ..Store::default() });
+        let stores = shelves.map(|shelves| Store {
+            shelves,
+            signs: vec![RowSigns::default(); scenario.items],
+            ..Store::default()
+        });
         Self {
             scenario,
             policy,
@@ -119,6 +141,9 @@ impl Chain {
             orders: HashMap::new(),
             later_picks: BTreeSet::new(),
             staff_rng: Rng::with_seed(seed).fork(),
+            seed,
+            tasks: BTreeMap::new(),
+            recent_mistakes: Vec::new(),
             next_tick: 0,
             outcome: Outcome::default(),
         }
@@ -146,6 +171,10 @@ impl Chain {
         let measured_from = self.scenario.warm_up_days * DAY;
         if now == measured_from {
             self.outcome = Outcome::default();
+        }
+        if let Some(setup) = self.scenario.setup {
+            self.do_paperwork(setup);
+            return;
         }
         if now % DAY == SAMPLE_AT && (0..self.scenario.measured_days * DAY).contains(&(now - measured_from)) {
             self.sample_stock();
@@ -200,7 +229,12 @@ impl Chain {
             Event::Pick { number } => self.pick(order_id(*number)),
             &Event::Loss { item, qty } => self.stores[store].shelves[item].lose(qty),
             Event::Delivery(supplies) => self.deliver(store, supplies),
-            Event::Count => self.count_in_the_morning(store),
+            Event::Restock(demands) => self.restock(store, demands),
+            Event::Count => match self.scenario.setup {
+                None => self.count_in_the_morning(store),
+                Some(setup) if store == 0 => self.count_and_measure(setup),
+                Some(_) => {}
+            },
             Event::Outage { until } => self.stores[store].offline_until = *until,
         }
     }

@@ -1,6 +1,7 @@
 //! What a store really has of an item, and how far its own records are from that.
 
 use crate::scenario::{DAY, Event, STORES, Scenario, Supply, TimedEvent};
+use crate::setup::Mistake;
 
 #[derive(Clone, Copy, Default)]
 pub struct Shelf {
@@ -8,6 +9,13 @@ pub struct Shelf {
     /// The units by which the store's own records are too high, through losses or miscounts, and through wrong deliveries.
     pub lost: i64,
     pub undelivered: i64,
+    /// Under a set-up, the units on their way, and those that have arrived and await their paperwork.
+    pub on_order: i64,
+    pub unbooked: i64,
+    /// The units that the ERP has beyond the centre's books.
+    pub erp_surplus: i64,
+    /// By [`Mistake`], the units that went wrong since the last count.
+    pub blame: [i64; Mistake::ALL.len()],
 }
 
 impl Shelf {
@@ -23,7 +31,9 @@ impl Shelf {
     }
 
     pub fn lose(&mut self, qty: u64) {
-        self.lost += self.take(qty);
+        let taken = self.take(qty);
+        self.lost += taken;
+        self.blame[Mistake::Loss as usize] += taken;
     }
 
     /// Returns the units that were ordered, and are booked.
@@ -32,12 +42,15 @@ impl Shelf {
         if ordered > 0 {
             self.units += ordered + error * case;
             self.undelivered -= error * case;
+            self.blame[Mistake::UnseenShortage as usize] += (error * case).abs();
         }
         ordered
     }
 
     pub const fn set_record(&mut self, counted: i64) {
         (self.lost, self.undelivered) = (counted - self.units, 0);
+        // The ERP takes over the stores' counts.
+        (self.erp_surplus, self.blame) = (0, [0; Mistake::ALL.len()]);
     }
 }
 
@@ -73,7 +86,7 @@ pub fn opening_shelves(scenario: Scenario, events: &[TimedEvent]) -> [Vec<Shelf>
                     shelf.set_record(shelf.units);
                 }
             }
-            Event::Pick { .. } | Event::Outage { .. } => {}
+            Event::Pick { .. } | Event::Restock(_) | Event::Outage { .. } => {}
         }
     }
     // An opening stock cannot be negative.
