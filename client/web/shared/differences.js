@@ -90,28 +90,3 @@ export function zeroesMore(confirmed, current) {
   const variances = new Map(confirmed.map(({ itemId, variance }) => [itemId, variance]));
   return current.some(({ itemId, variance }) => (variance ?? 0) < Math.min(0, variances.get(itemId) ?? 0));
 }
-
-/**
- * The lines whose surplus may be a delivery that was shelved but not received. Receiving it later would book the goods a second time.
- * @type {<T extends Line>(lines: T[], inbound: { itemId: string, inTransit: number }[]) => T[]}
- */
-export function unreceivedSurpluses(lines, inbound) {
-  const expected = new Set(inbound.filter(({ inTransit }) => inTransit > 0).map(({ itemId }) => itemId));
-  return rankDifferences(lines.filter(({ itemId, variance }) => (variance ?? 0) > 0 && expected.has(itemId)));
-}
-
-/**
- * The lines with a surplus whose stock has risen since they were tallied. If the tally included that delivery, posting books it again.
- * @type {<T extends Line>(lines: T[]) => T[]}
- */
-export function surplusesBeforeReceipts(lines) {
-  const surpluses = lines.filter(({ variance }) => (variance ?? 0) > 0);
-  return rankDifferences(surpluses.filter(({ expected, onHand }) => (onHand ?? 0) > (expected ?? 0)));
-}
-
-/**
- * The lines with a shortage whose stock rose between their tallies. The delivery may be in a place that had been tallied already.
- * @type {<T extends Line>(lines: T[]) => T[]}
- */
-export const shortagesAfterReceipts = (lines) =>
-  rankDifferences(lines.filter(({ variance, moved }) => (variance ?? 0) < 0 && (moved ?? 0) > 0));

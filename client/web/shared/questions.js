@@ -46,8 +46,8 @@ function repeatQuestion({ kind, qty, reference, transferIds = [] }, earlier, { a
     earlier.filter((it) => kindOf(it) === kind && !transferIds.includes(it.transferId ?? "") && now - Date.parse(it.at) <= maxAgeMs);
   const sameNote = kind === "receipt" && note && within(SAME_NOTE_MS).find((it) => spellingKey(it.reference) === note);
   if (sameNote) return text.sameNote({ reference: sameNote.reference ?? "", qty: amount(sameNote.qty), when: dateTime(sameNote.at) });
-  // Single pieces are thrown away or brought back one after another.
-  if (qty === 1 && !decimals && kind !== "receipt") return null;
+  // Single pieces are thrown away one after another.
+  if (kind === "loss" && qty === 1 && !decimals) return null;
   /** @param {Movement} movement */
   const hasOtherNote = (movement) => note && movement.reference && spellingKey(movement.reference) !== note;
   const same = within(SAME_ENTRY_MS).find((it) => Math.abs(it.qty) === qty && !hasOtherNote(it));

@@ -14,7 +14,6 @@ export const REASONS = {
   OUT_OF_DATE: "Out of date",
   STORE_USE: "Store use",
   SHELF_COUNT: "shelf count",
-  COUNT_LIST: "count list",
   PICK_CHECK: "pick check",
   EMPTY_SHELF: "empty shelf",
   SHORT_PICK: "short pick",
@@ -22,6 +21,9 @@ export const REASONS = {
   DID_NOT_ARRIVE: "did not arrive",
   MISTAKE: "entered by mistake",
 };
+
+/** The reason of a count that is made from the count list. It has no `reasonCode`. */
+export const COUNT_LIST = "count list";
 
 /** The reason of the event that records the dismissal of a held refund. */
 export const DISMISSED = "dismissed";
@@ -37,6 +39,7 @@ const STORED = {
   ORDER_EDITED: "the order's lines were replaced",
   REFUND_HELD: "held until a person releases it",
   DISMISSED,
+  COUNT_LIST,
   RETURNED_UNSELLABLE: "returned unsellable",
   SUPPLIER_RETURN: "supplier return",
 };

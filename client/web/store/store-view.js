@@ -29,6 +29,7 @@ import { pendingScreen } from "./screens/store-pending.js";
 import { orderScreen, pickScreen } from "./screens/store-pick.js";
 import { requestScreen, requestsScreen } from "./screens/store-sending.js";
 import { reviewScreen, stocktakesScreen } from "./screens/store-stocktakes.js";
+import { todayScreen } from "./screens/store-today.js";
 import { button, emptyState, icon, itemName, linkButton, loading, patch, userText } from "./store-dom.js";
 import { askForStore, mount } from "./store-frame.js";
 import { address, currentRoute, isStoreView, navigate } from "./store-route.js";
@@ -67,6 +68,7 @@ function screenOf(route) {
   if (route.tab === "pick" && route.filter === "transfers") return requestsScreen;
   if (route.stocktake) return route.filter === "review" ? reviewScreen : countingScreen;
   if (route.tab === "count" && route.filter === "gaps") return gapsScreen;
+  if (route.tab === "count" && route.filter === "today") return todayScreen;
   return route.tab === "pending" ? pendingScreen : (TABS.find(({ tab }) => tab === route.tab) ?? TABS[0]).screen;
 }
 

@@ -1,16 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import {
-  headlineLines,
-  isLargeCorrection,
-  isLargePosting,
-  isLikelyTypo,
-  rankDifferences,
-  shortagesAfterReceipts,
-  surplusesBeforeReceipts,
-  unreceivedSurpluses,
-  zeroesMore,
-} from "../shared/differences.js";
+import { headlineLines, isLargeCorrection, isLargePosting, isLikelyTypo, rankDifferences, zeroesMore } from "../shared/differences.js";
 
 const KG = { name: "kg", decimals: 3 };
 
@@ -76,22 +66,4 @@ test("sales do not outdate a confirmed zeroing, but more stock to remove does", 
   assert.ok(!zeroesMore(confirmed, [line("mug", 19, null), line("bag", -4, null)]));
   assert.ok(zeroesMore(confirmed, [line("mug", 21, null)]));
   assert.ok(zeroesMore(confirmed, [line("tea", 1, null)]));
-});
-
-test("only a surplus of goods that are still expected may be an unreceived delivery", () => {
-  const lines = [line("mug", 0, 10), line("jug", 5, 4), line("cup", 0, 10), line("pot", 0, 10)];
-  const inbound = Object.entries({ mug: 10, jug: 10, cup: 0 }).map(([itemId, inTransit]) => ({ itemId, inTransit }));
-  assert.deepEqual(unreceivedSurpluses(lines, inbound), [lines[0]]);
-});
-
-test("only a surplus whose stock has risen since its tally may include a later receipt", () => {
-  const lines = [line("mug", 10, 22), line("jug", 10, 9), line("cup", 10, 22), line("pot", 10, 22)];
-  const current = [22, 22, 10, 7].map((onHand, index) => ({ ...lines[index], onHand }));
-  assert.deepEqual(surplusesBeforeReceipts(current), [current[0]]);
-});
-
-test("only a shortage whose stock rose between its tallies may have missed a delivery", () => {
-  const lines = [line("mug", 42, 30), line("jug", 42, 42), line("cup", 42, 30), line("pot", 42, 30)];
-  const current = [12, 12, 0, -2].map((moved, index) => ({ ...lines[index], moved }));
-  assert.deepEqual(shortagesAfterReceipts(current), [current[0]]);
 });

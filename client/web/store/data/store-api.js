@@ -36,7 +36,7 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
  *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number, submitted?: boolean, heldItems?: number,
- *   version?: number, uncounted?: string, category?: string,
+ *   version?: number, uncounted?: string, category?: string, blind?: boolean,
  *   counters?: { counterId: string, name?: string, by?: string, status: string, at: string }[] }} Stocktake
  * @typedef {{ tallyId: string, qty: number, place?: string, occurredAt: string, revision: number, by?: string, withdrawn?: boolean }} Tally
  * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number,

@@ -29,9 +29,11 @@ const STREAM_VERSION = 8;
 export const PAIRING_VERSION = 9;
 /** The model version that added the records of stores, stop-sales, transfer requests and categories. */
 export const STORE_RECORDS_VERSION = 9;
+/** The model version that added blind stocktakes. */
+export const BLIND_VERSION = 10;
 /** These parts are stored together with the position in the feed, and the others each by itself. */
 const CHECKPOINT_PARTS = /** @type {const} */ (["rows", "catalog", "lists"]);
-const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes", "stopped", "directory"]);
+const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes", "stopped", "directory", "counts"]);
 const SAVE_DELAY_MS = 300;
 /** Changed rows are stored apart from the rest until there are this many, so that a sale does not rewrite a whole store. */
 const MAX_CHANGED_ROWS = 1000;
@@ -52,6 +54,8 @@ export const copy = {
   stopped: new Map(),
   /** @type {{ stores?: import("./store-api.js").StoreEntry[], readAt: number }} The stores are absent until they have been read. */
   directory: { readAt: 0 },
+  /** @type {import("./store-day-counts.js").DayCounts | null} */
+  counts: null,
   /**
    * `cursor` is the feed position of the rows below model version 8, and `seenAt` the last time at which the node responded.
    * @type {{ modelVersion: number, clockOffsetMs: number, seenAt: number, snapshotAt: number, cursor: string,
@@ -73,7 +77,7 @@ export const copy = {
   /**
    * What the user has entered, and the cluster does not keep.
    * @type {{ place: string, destinations: string[], picks: Record<string, Map<string, number>>, gaps?: Gap[],
-   *   packed?: Record<string, number> }}
+   *   packed?: Record<string, number>, isListBlind?: boolean, isStocktakeBlind?: boolean }}
    */
   notes: { place: "SALES_FLOOR", destinations: [], picks: {} },
 };

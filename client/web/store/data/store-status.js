@@ -3,7 +3,7 @@
 
 import { nodeTimeMs, sampleClock } from "./store-clock.js";
 import { request } from "./store-connection.js";
-import { changed, copy, hasShopFloorFeatures, pairsReports, redraw } from "./store-copy.js";
+import { PAIRING_VERSION, changed, copy, hasShopFloorFeatures, redraw } from "./store-copy.js";
 
 /** A page that works at its model version looks for a newer one this often. */
 const VERSION_CHECK_MS = 60_000;
@@ -30,8 +30,9 @@ export function recheckVersion() {
   mayVersionFall = true;
 }
 
-export async function readVersion() {
-  if (!mayVersionFall && (pairsReports() || (hasShopFloorFeatures() && performance.now() < versionDueAt))) return;
+/** @param {number} wanted The version that the caller needs. Only a page that is below it asks. */
+export async function readVersion(wanted = PAIRING_VERSION) {
+  if (!mayVersionFall && (copy.status.modelVersion >= wanted || (hasShopFloorFeatures() && performance.now() < versionDueAt))) return;
   const { modelVersion = 0 } = await request("/cluster");
   copy.status.modelVersion = Math.max(mayVersionFall ? 0 : copy.status.modelVersion, modelVersion);
   [mayVersionFall, versionDueAt] = [false, performance.now() + VERSION_CHECK_MS];

@@ -5,6 +5,7 @@ import { errorText } from "../../shared/errors.js";
 import { RequestError } from "../../shared/transport.js";
 import { Backoff, connectionChange, isOnline, isOutage, setOnline, sleep } from "./store-connection.js";
 import { isStreamed } from "./store-copy.js";
+import { followCountList } from "./store-count-list.js";
 import { POLL_MS, poll, pollList } from "./store-poll.js";
 import { startRereads } from "./store-rereads.js";
 import { readStatus, setSyncState, syncState } from "./store-status.js";
@@ -29,6 +30,7 @@ export async function startSync() {
   addEventListener("offline", () => setOnline(false));
   joinTabs();
   startRereads();
+  followCountList();
   const backoff = new Backoff();
   /** @param {boolean} isCurrent */
   function onProgress(isCurrent) {

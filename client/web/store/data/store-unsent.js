@@ -25,6 +25,10 @@ function afterCommand(onHand, item, command, effects) {
   return op === "writeOff" || command.fromStoreId === copy.store ? onHand - units.qty : onHand;
 }
 
+/** @returns {any[]} The commands of this store's waiting writes, as they were entered. */
+export const unsentCommands = () =>
+  waiting().flatMap(({ store, body, entered = body, isUndone }) => (store === copy.store && !isUndone && entered.commands) || []);
+
 /** @param {string} item */
 export function onHandWithUnsent(item) {
   let onHand = copy.rows.get(item)?.onHand ?? 0;

@@ -137,6 +137,18 @@ export const text = messages({
     es: "Contado {counted} · sistema {expected}",
     pt: "Contado {counted} · sistema {expected}",
   },
+  blindLabel: {
+    en: "Blind: nobody sees the records while counting",
+    es: "A ciegas: nadie ve el stock del sistema al contar",
+    pt: "Às cegas: ninguém vê o estoque do sistema ao contar",
+  },
+  blindLine: { en: "Counted {counted}", es: "Contado {counted}", pt: "Contado {counted}" },
+  blindTotals: {
+    en: "{counted}. This count is blind, so the differences are hidden.",
+    es: "{counted}. El conteo es a ciegas, así que no se muestran las diferencias.",
+    pt: "{counted}. A contagem é às cegas, por isso as diferenças ficam ocultas.",
+  },
+  reveal: { en: "Show the differences", es: "Ver las diferencias", pt: "Ver as diferenças" },
   notFound: { en: "Not found", es: "No encontrado", pt: "Não encontrado" },
   notFoundHint: {
     en: "An ended stocktake is kept for seven days.",

@@ -75,11 +75,6 @@ export const text = messages({
     es: "Las unidades salen del stock definitivamente. Retírelas de la tienda.",
     pt: "As unidades saem do estoque definitivamente. Retire-as da loja.",
   },
-  writeOffBelowZero: {
-    en: "The records have fewer units in the store. Release any that were already gone at the last count. This takes the stock below zero.",
-    es: "El sistema tiene menos unidades en la tienda. Libere las que ya faltaban en el último conteo. Esto deja el stock en negativo.",
-    pt: "O sistema tem menos unidades na loja. Libere as que já faltavam na última contagem. Isto deixa o estoque negativo.",
-  },
   wroteOff: { en: "wrote off {goods}", es: "baja de {goods}", pt: "baixa de {goods}" },
   wasteTitle: { en: "Record waste", es: "Registrar merma", pt: "Registrar perda" },
   saveWaste: { en: "Save waste", es: "Guardar merma", pt: "Salvar perda" },
@@ -90,11 +85,6 @@ export const text = messages({
     pt: "Para unidades já bloqueadas, use Dar baixa.",
   },
   wasted: { en: "waste of {goods}", es: "merma de {goods}", pt: "perda de {goods}" },
-  beyondAvailable: {
-    en: "The records have only {goods} that are not ordered, requested or blocked, and this takes {qty}.",
-    es: "Fuera de pedidos, solicitudes y bloqueos, el sistema solo tiene {goods}, y esto resta {qty}.",
-    pt: "Fora de pedidos, solicitações e bloqueios, o sistema só tem {goods}, e isto retira {qty}.",
-  },
   sendTitle: { en: "Send to another store", es: "Enviar a otra tienda", pt: "Enviar para outra loja" },
   send: { en: "Send", es: "Enviar", pt: "Enviar" },
   retiredThere: {

@@ -130,9 +130,9 @@ export const text = messages({
     pt: "Essa linha não está mais em aberto, então o pedido não mudou. O que você já entregou fica registrado. Se ainda estiver aqui, consulte a central.",
   },
   notSetAside: {
-    en: "Do not take units that are set aside. If the records are wrong, count the item first.",
-    es: "No tome unidades apartadas. Si el sistema está mal, cuente primero el artículo.",
-    pt: "Não pegue unidades separadas. Se o sistema estiver errado, conte o item primeiro.",
+    en: "The records have only {goods} free. Do not take units that are set aside. If the records are wrong, count the item first.",
+    es: "Sin apartar, el sistema solo tiene {goods}. No tome unidades apartadas. Si el sistema está mal, cuente primero el artículo.",
+    pt: "Sem reserva, o sistema só tem {goods}. Não pegue unidades separadas. Se o sistema estiver errado, conte o item primeiro.",
   },
   givesFor: {
     en: "This gives {goods} for {replaced}.",

@@ -72,11 +72,6 @@ export const text = messages({
     es: "{qty} más de lo previsto. Todo se suma al stock.",
     pt: "{qty} a mais que o previsto. Tudo entra no estoque.",
   },
-  largeExcess: {
-    en: "This receives {goods}, where {qty} are expected.",
-    es: "Esto recibe {goods}, y lo previsto es {qty}.",
-    pt: "Isto recebe {goods}, e o previsto é {qty}.",
-  },
   changedMeanwhile: {
     en: "Somebody has just received or changed this line, which now expects {qty}. Your {goods} are added to the stock as well.",
     es: "Alguien acaba de recibir o cambiar esta línea, que ahora tiene {qty} por recibir. Esto suma además {goods} al stock.",
@@ -148,41 +143,6 @@ export const text = messages({
     en: "{qty} of this item are announced. If these are those, cancel and receive them there, or they stay expected.",
     es: "Hay un envío anunciado con {qty} de este artículo. Si es este, cancele y recíbalo allí, o seguirá pendiente.",
     pt: "Há uma remessa anunciada com {qty} deste item. Se for esta, cancele e receba por lá, ou ela continuará pendente.",
-  },
-  repeatsGain: {
-    en: "Added recently, and in the stock already: {entries}. Yours are added as further goods.",
-    es: "Sumado hace poco, y ya en el stock: {entries}. Lo suyo se suma como mercadería adicional.",
-    pt: "Somado há pouco, e já no estoque: {entries}. O seu é somado como mercadoria adicional.",
-  },
-  receivedOnOtherDelivery: {
-    en: "Received already on another delivery: {references}. Yours are added as further goods.",
-    es: "Ya se recibió en otra entrega: {references}. Lo suyo se suma como mercadería adicional.",
-    pt: "Já foi recebido em outra entrega: {references}. O seu é somado como mercadoria adicional.",
-  },
-  repeatsReturn: {
-    en: "Taken back recently, and in the stock already: {entries}. Save only if yours are other units.",
-    es: "Devuelto hace poco, y ya en el stock: {entries}. Guarde solo si las suyas son otras unidades.",
-    pt: "Devolvido há pouco, e já no estoque: {entries}. Salve só se as suas forem outras unidades.",
-  },
-  repeatsRequest: {
-    en: "That store has an open request for {qty}. If these are its goods, cancel and ship the request instead.",
-    es: "Esa tienda tiene una solicitud pendiente de {qty}. Si es esta mercadería, cancele y envíela desde la solicitud.",
-    pt: "Essa loja tem uma solicitação pendente de {qty}. Se for esta mercadoria, cancele e envie pela solicitação.",
-  },
-  repeatsShipment: {
-    en: "Sent to that store recently, and out of the stock already: {entries}. Save only if yours are other units.",
-    es: "Enviado hace poco a esa tienda, y ya fuera del stock: {entries}. Guarde solo si las suyas son otras unidades.",
-    pt: "Enviado há pouco a essa loja, e já fora do estoque: {entries}. Salve só se as suas forem outras unidades.",
-  },
-  repeatsLoss: {
-    en: "Written off, sent back or found missing recently: {entries}. Yours are removed as further units.",
-    es: "Dado de baja, devuelto al proveedor o faltante hace poco: {entries}. Las suyas se quitan como otras unidades.",
-    pt: "Baixado, devolvido ao fornecedor ou em falta há pouco: {entries}. As suas são retiradas como outras unidades.",
-  },
-  repeatsUnsent: {
-    en: "This device has added {qty} already, which it has not sent yet. Yours are added as further goods.",
-    es: "Este dispositivo ya sumó {qty}, que aún no envió. Lo suyo se suma como mercadería adicional.",
-    pt: "Este dispositivo já somou {qty}, que ainda não enviou. O seu é somado como mercadoria adicional.",
   },
   addsItem: { en: "This adds the item to the store.", es: "Esto agrega el artículo a la tienda.", pt: "Isto adiciona o item à loja." },
   sameGoods: {

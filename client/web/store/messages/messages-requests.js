@@ -89,16 +89,6 @@ export const text = messages({
     es: "Esto cancela la solicitud. Sus unidades quedan en esta tienda y vuelven a la venta.",
     pt: "Isto cancela a solicitação. As unidades ficam nesta loja e voltam à venda.",
   },
-  beyondStock: {
-    en: "The records have only {goods} that are not blocked, and this takes {qty}.",
-    es: "Fuera de bloqueos, el sistema solo tiene {goods}, y esto resta {qty}.",
-    pt: "Fora de bloqueios, o sistema só tem {goods}, e isto retira {qty}.",
-  },
-  beyondRequest: {
-    en: "This ships {goods}, but the request is for {qty}.",
-    es: "Esto envía {goods}, pero la solicitud es de {qty}.",
-    pt: "Isto envia {goods}, mas a solicitação é de {qty}.",
-  },
   shipped: { en: "shipped {goods} ({name})", es: "envío de {goods} ({name})", pt: "envio de {goods} ({name})" },
   shippedNone: { en: "shipped nothing ({name})", es: "solicitud sin envío ({name})", pt: "solicitação sem envio ({name})" },
   shippedTwice: {

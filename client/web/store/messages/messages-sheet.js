@@ -24,16 +24,6 @@ export const text = messages({
   tooLong: { en: "This is too long. Shorten it.", es: "El texto es demasiado largo. Acórtelo.", pt: "O texto é longo demais. Encurte-o." },
   onHand: { en: "On hand", es: "En tienda", pt: "Na loja" },
   noChange: { en: "no change", es: "sin cambios", pt: "sem alteração" },
-  thisAdds: {
-    en: "This adds {units} of {name}: {before} on hand become {after}.",
-    es: "Esto suma {units} de {name}: el stock pasa de {before} a {after}.",
-    pt: "Isto soma {units} de {name}: o estoque passa de {before} para {after}.",
-  },
-  thisRemoves: {
-    en: "This removes {units} of {name}: {before} on hand become {after}.",
-    es: "Esto resta {units} de {name}: el stock pasa de {before} a {after}.",
-    pt: "Isto retira {units} de {name}: o estoque passa de {before} para {after}.",
-  },
   enterWholeNumber: {
     en: "Enter a whole number, for a total from {min} to {max}.",
     es: "Ingrese un número entero, para un total de {min} a {max}.",

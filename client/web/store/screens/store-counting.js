@@ -18,8 +18,20 @@ import { address, navigate } from "../store-route.js";
 import { stopWarning, withStop } from "../store-warnings.js";
 import { ownStatus, reportStatus } from "../tasks/store-counters.js";
 import { quantityPad, withScan, withText } from "../tasks/store-quantity.js";
-import { PLACES, difference, findStocktake, isInCategory, placeName, saveTally, stocktakeName, total } from "../tasks/store-stocktaking.js";
+import { questionAbout } from "../tasks/store-questions.js";
+import {
+  PLACES,
+  difference,
+  findStocktake,
+  isBlind,
+  isInCategory,
+  placeName,
+  saveTally,
+  stocktakeName,
+  total,
+} from "../tasks/store-stocktaking.js";
 import { countedText, finishButton, reviewScreen, scopeNote } from "./store-stocktakes.js";
+import { blindSwitch } from "./store-today.js";
 
 /** @typedef {import("../data/store-copy.js").ItemTally} ItemTally */
 /** @typedef {import("../data/store-api.js").Stocktake} Stocktake */
@@ -93,9 +105,9 @@ function moveTo(place) {
 
 /**
  * Keyed by the tally, so that a touch that began before a scan cannot end on the next item's keypad.
- * @param {ItemTally} tally
+ * @type {(tally: ItemTally, isHidden: boolean) => HTMLElement}
  */
-function tallyCard(tally) {
+function tallyCard(tally, isHidden) {
   const line = stocktakeLines(tally.stocktakeId).get(tally.itemId) ?? { itemId: tally.itemId, tallies: [tally] };
   const others = line.tallies.filter(({ tallyId }) => tallyId !== tally.tallyId);
   const { expected, change, isLarge } = difference(line);
@@ -106,10 +118,13 @@ function tallyCard(tally) {
     .join(" + ");
   // While units are scanned one by one, the count is always short at first.
   const isSuspect = isLarge && (change > 0 || quantity.source === "stated");
+  const warning = isHidden
+    ? questionAbout(tally.itemId, false)({ kind: "count", qty: total(line), isBlind: true })
+    : isSuspect && text.recordsHave({ amount: amount(expected, tally.itemId) });
   const note = [
     others.length > 0 ? userText(text.alreadyCounted({ earlier, total: amount(total(line), tally.itemId) })) : text.scanAgain(),
     " ",
-    isSuspect && badge(text.recordsHave({ amount: amount(expected, tally.itemId) }), "bad"),
+    warning ? badge(warning, "bad") : null,
   ];
   return h(
     "section",
@@ -268,8 +283,9 @@ export const countingScreen = {
       heading(userText(stocktakeName(stocktake)), countedText(stocktake)),
       scopeNote(stocktake),
       h("div", { class: "s-toolbar" }, h("div", { class: "s-switch", role: "group", "aria-label": text.where() }, places), review),
-      current ? tallyCard(current) : emptyState(text.scanItem(), text.scanHint()),
+      current ? tallyCard(current, isBlind(stocktake)) : emptyState(text.scanItem(), text.scanHint()),
       stocktake.scopeItems || stocktake.category ? stillToCount(context, stocktake) : null,
+      !stocktake.blind && blindSwitch("isStocktakeBlind", isBlind(stocktake)),
       finishButton(stocktake),
     ];
   },

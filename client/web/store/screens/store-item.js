@@ -130,17 +130,17 @@ const arrivals = (route) => [
 ];
 
 /** @type {(context: Context, row: Row) => HTMLElement} */
-function tasks({ caller, route }, row) {
+function tasks({ route }, row) {
   const qty = scannedUnits();
   return h(
     "div",
     { class: "s-tasks" },
     button(text.countShelf(), () => countShelf(row, qty), { "data-action": "count" }),
     arrivals(route),
-    task(text.waste(), "waste", () => recordWaste(row, caller.name, qty)),
-    task(text.sendAway(), "transfer", () => sendGoods(row, caller.name, qty)),
+    task(text.waste(), "waste", () => recordWaste(row, qty)),
+    task(text.sendAway(), "transfer", () => sendGoods(row, qty)),
     task(text.block(), "block", () => blockGoods(row, qty)),
-    task(text.returnToSupplier(), "to-supplier", () => returnToSupplier(row, caller.name, qty)),
+    task(text.returnToSupplier(), "to-supplier", () => returnToSupplier(row, qty)),
   );
 }
 

@@ -8,9 +8,10 @@ import { amount, signed } from "../data/store-amounts.js";
 import { hasRole, listStocktakeLines, recover } from "../data/store-api.js";
 import { nameOf } from "../data/store-catalog.js";
 import { isOnline } from "../data/store-connection.js";
-import { copy, hasShopFloorFeatures, putStocktakeLines } from "../data/store-copy.js";
+import { BLIND_VERSION, copy, hasShopFloorFeatures, putStocktakeLines, redraw } from "../data/store-copy.js";
 import { pollList } from "../data/store-poll.js";
 import { stocktakeLines, stocktakes } from "../data/store-records.js";
+import { readVersion } from "../data/store-status.js";
 import { randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-counting.js";
 import {
@@ -21,6 +22,7 @@ import {
   emptyState,
   heading,
   itemLink,
+  itemName,
   linkButton,
   loading,
   moreButton,
@@ -34,6 +36,7 @@ import {
   bySignificance,
   difference,
   findStocktake,
+  isBlind,
   placeName,
   saveTally,
   scopeText,
@@ -42,6 +45,7 @@ import {
   total,
 } from "../tasks/store-stocktaking.js";
 import { gapsButton } from "./store-gaps.js";
+import { todayButton } from "./store-today.js";
 
 /**
  * @typedef {import("../data/store-api.js").Stocktake} Stocktake
@@ -100,9 +104,10 @@ export const countedText = ({ stocktakeId, countedItems }) =>
 
 /** @type {import("../store-route.js").Screen} */
 export const stocktakesScreen = {
-  refresh: () => pollList("stocktakes"),
+  refresh: () => Promise.all([pollList("stocktakes"), readVersion(BLIND_VERSION)]),
   render({ caller, route: { store, shown }, route }) {
-    if (!hasShopFloorFeatures()) return [heading(text.stocktakes()), emptyState(text.unavailable(), text.unavailableHint())];
+    const today = actions(todayButton());
+    if (!hasShopFloorFeatures()) return [today, heading(text.stocktakes()), emptyState(text.unavailable(), text.unavailableHint())];
     const mayCount = hasRole(caller, "floor");
     /** @param {Stocktake} stocktake */
     function entry(stocktake) {
@@ -135,6 +140,7 @@ export const stocktakesScreen = {
     const all = stocktakes().toSorted((a, b) => urgency(b) - urgency(a) || b.openedAt.localeCompare(a.openedAt));
     const none = copy.lists.stocktakes ? emptyState(text.none(), text.noneHint()) : loading();
     return [
+      today,
       heading(text.stocktakes()),
       mayCount &&
         actions(
@@ -150,8 +156,8 @@ export const stocktakesScreen = {
   },
 };
 
-/** @type {(store: string, stocktakeId: string, line: StocktakeLine, mayChange: boolean) => HTMLElement} */
-function reviewEntry(store, stocktakeId, line, mayChange) {
+/** @type {(store: string, stocktakeId: string, line: StocktakeLine, mayChange: boolean, isHidden: boolean) => HTMLElement} */
+function reviewEntry(store, stocktakeId, line, mayChange, isHidden) {
   const { itemId, moved, result } = line;
   const { expected, change, isLarge } = difference(line);
   /** @param {import("../data/store-api.js").Tally} tally */
@@ -176,7 +182,7 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
     );
   }
   const marks = [
-    isLarge && (mayChange && change < 0 && !isOnline() ? badge(text.incomplete(), "warn") : badge(text.large(), "bad")),
+    isLarge && !isHidden && (mayChange && change < 0 && !isOnline() ? badge(text.incomplete(), "warn") : badge(text.large(), "bad")),
     moved ? badge(text.moved({ amount: signed(moved, itemId) }), "warn") : null,
     line.held && badge(text.held(), "bad"),
     result === "SUPERSEDED" && badge(text.superseded()),
@@ -187,6 +193,8 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
     { class: "s-figure" },
     h("b", { "data-state": change === 0 ? "quiet" : change < 0 ? "bad" : "good" }, change === 0 ? "0" : signed(change, itemId)),
   );
+  const counted = amount(total(line), itemId);
+  const figures = isHidden ? text.blindLine({ counted }) : text.line({ counted, expected: amount(expected, itemId) });
   return h(
     "li",
     { "data-key": itemId },
@@ -196,10 +204,10 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
       h(
         "div",
         {},
-        itemLink(store, itemId),
-        h("small", {}, text.line({ counted: amount(total(line), itemId), expected: amount(expected, itemId) }), " ", marks),
+        isHidden ? h("span", { class: "s-label" }, itemName(itemId)) : itemLink(store, itemId),
+        h("small", {}, figures, " ", marks),
       ),
-      figure,
+      !isHidden && figure,
     ),
     h("ul", { class: "s-tallies" }, line.tallies.map(tallyEntry)),
   );
@@ -211,8 +219,17 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
  */
 const isShort = ({ stocktake, shown }) => (findStocktake(stocktake)?.countedItems ?? 0) <= shown;
 
+/** Whether a supervisor has asked for the differences of the blind stocktake that is on screen. */
+let isRevealed = false;
+
+function reveal() {
+  isRevealed = true;
+  redraw();
+}
+
 /** @type {import("../store-route.js").Screen} */
 export const reviewScreen = {
+  deselect: () => (isRevealed = false),
   follows: (change, route) =>
     (change.stocktakes && isShort(route)) || change.movements.some(({ kind, reversedKind }) => (reversedKind ?? kind) === "COUNTED"),
   followsSlowly: (change, route) =>
@@ -245,12 +262,17 @@ export const reviewScreen = {
       return [back, heading(text.stocktake()), copy.lists.stocktakes ? emptyState(text.notFound(), text.notFoundHint()) : loading()];
     const mayChange = stocktake.status === "OPEN" && hasRole(caller, "floor");
     const [isSupervisor, { heldItems = 0 }] = [hasRole(caller, "stock"), stocktake];
+    const isHidden = isBlind(stocktake) && !isRevealed;
     const isUnbooked = (/** @type {StocktakeLine} */ line) => Number(line.result === "FAILED" || Boolean(line.held));
     const hasMoved = (/** @type {StocktakeLine} */ line) => Number(Boolean(line.moved));
     const lines = [...stocktakeLines(stocktakeId).values()]
       .filter(({ tallies }) => tallies.length > 0)
       .sort(
-        (a, b) => isUnbooked(b) - isUnbooked(a) || bySignificance(a, b) || hasMoved(b) - hasMoved(a) || a.itemId.localeCompare(b.itemId),
+        (a, b) =>
+          isUnbooked(b) - isUnbooked(a) ||
+          (isHidden ? 0 : bySignificance(a, b)) ||
+          hasMoved(b) - hasMoved(a) ||
+          a.itemId.localeCompare(b.itemId),
       );
     const differing = lines.filter((line) => difference(line).change !== 0).length;
     const none =
@@ -261,7 +283,12 @@ export const reviewScreen = {
       back,
       heading(userText(stocktakeName(stocktake)), statusBadge(stocktake)),
       scopeNote(stocktake),
-      h("p", { class: "s-hint", id: "store-totals" }, text.totals({ counted: countedText(stocktake), count: differing })),
+      h(
+        "p",
+        { class: "s-hint", id: "store-totals" },
+        (isHidden ? text.blindTotals : text.totals)({ counted: countedText(stocktake), count: differing }),
+      ),
+      isHidden && isSupervisor && actions(button(text.reveal(), reveal, { class: "s-secondary", "data-action": "reveal" })),
       stocktake.status === "OPEN" && !isOnline() && notice(text.offline()),
       heldItems > 0 && notice(text.heldItems({ count: heldItems })),
       heldItems > 0 && isSupervisor && actions(button(text.postLate(), () => postLateTallies(stocktake), { "data-action": "post-late" })),
@@ -283,7 +310,7 @@ export const reviewScreen = {
             h(
               "ul",
               { class: "s-rows", id: "store-lines" },
-              lines.slice(0, shown).map((line) => reviewEntry(store, stocktakeId, line, mayChange)),
+              lines.slice(0, shown).map((line) => reviewEntry(store, stocktakeId, line, mayChange, isHidden)),
             ),
           ),
       moreButton(route, { hasMore: Math.max(lines.length, lines.length > 0 ? stocktake.countedItems : 0) > shown }),

@@ -5,8 +5,7 @@ import { isLargeCorrection } from "../../shared/differences.js";
 import { h } from "../../shared/elements.js";
 import { byteLength } from "../../shared/ids.js";
 import { NOTHING, suggested, totalOf, withCount } from "../../shared/quantity.js";
-import { amount, decimalsOf, signed, toDecimal, toWhole, unitOf, unitsOf } from "../data/store-amounts.js";
-import { nameOf } from "../data/store-catalog.js";
+import { amount, decimalsOf, signed, toDecimal, toWhole, unitOf } from "../data/store-amounts.js";
 import { text } from "../messages/messages-sheet.js";
 import { button, patch } from "../store-dom.js";
 import { keyedAs, rangeText, runningTotal, withScan } from "./store-quantity.js";
@@ -155,7 +154,7 @@ export const changeText = (before, change, item) =>
   `${amount(before, item)} → ${amount(before + change, item)} (${change === 0 ? text.noChange() : signed(change, item)})`;
 
 /**
- * Shows how the units on hand change. `change` returns null while the fields are incomplete. `question` words a large change.
+ * Shows how the units on hand change. `change` returns null while the fields are incomplete.
  * @param {string} item
  * @param {number} before
  * @param {() => number | null} change
@@ -168,16 +167,6 @@ export function stockPreview(item, before, change) {
     element.replaceChildren(text.onHand(), " ", h("b", {}, units === null ? amount(before, item) : changeText(before, units, item)));
     element.dataset.state = isLarge(before, units ?? 0, item) ? "warn" : "";
   }
-  function question() {
-    const units = change() ?? 0;
-    const values = {
-      units: unitsOf(Math.abs(units), item),
-      name: nameOf(item),
-      before: amount(before, item),
-      after: amount(before + units, item),
-    };
-    return isLarge(before, units, item) ? (units > 0 ? text.thisAdds : text.thisRemoves)(values) : null;
-  }
   update();
-  return { element, update, question };
+  return { element, update };
 }

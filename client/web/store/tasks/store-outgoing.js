@@ -3,7 +3,6 @@
 
 import { h } from "../../shared/elements.js";
 import { REASONS, reasonText, wasteReason } from "../../shared/store-reasons.js";
-import { amount } from "../data/store-amounts.js";
 import { hasOpenUnits } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { copy } from "../data/store-copy.js";
@@ -13,7 +12,7 @@ import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { destinationField } from "./store-destination.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
-import { repeatedLossQuestion, repeatedShipmentQuestion } from "./store-repeats.js";
+import { questionAbout } from "./store-questions.js";
 import { openSheet } from "./store-sheet.js";
 import { blockWithout, blockedUnitsField, onHandAfter, supplierReturnFields } from "./store-tasks.js";
 
@@ -27,12 +26,8 @@ const SHIPMENT_REFUSALS = {
   insufficient_stock: text.fewerToSend(),
 };
 
-/** @type {(row: Row, qty: number) => string | null} */
-export const beyondAvailable = ({ available, itemId }, qty) =>
-  qty > available ? text.beyondAvailable({ goods: units(Math.max(0, available), itemId), qty: amount(qty, itemId) }) : null;
-
-/** @type {(row: Row, callerName: string | null, scanned?: number) => void} */
-export function recordWaste(row, callerName, scanned) {
+/** @type {(row: Row, scanned?: number) => void} */
+export function recordWaste(row, scanned) {
   const { storeId, itemId } = row;
   function form() {
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
@@ -51,11 +46,11 @@ export function recordWaste(row, callerName, scanned) {
       summary: text.wasted({ goods: units(qty.read(), itemId) }),
       items: [itemId],
     });
-    const repeated = repeatedLossQuestion(itemId, callerName);
+    const ask = questionAbout(itemId);
     return {
       body: [row.blocked > 0 && notice(text.useWriteOff()), qty.element, reason.element, preview.element],
       onInput: preview.update,
-      question: () => [repeated(qty.read()), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") || null,
+      question: () => ask({ kind: "loss", qty: qty.read() }),
       write,
       saved: onHandAfter,
     };
@@ -63,8 +58,8 @@ export function recordWaste(row, callerName, scanned) {
   openSheet({ title: text.wasteTitle(), subject: nameOf(itemId), submit: text.saveWaste(), isDestructive: true, form });
 }
 
-/** @type {(row: Row, callerName: string | null, scanned?: number) => void} */
-export function returnToSupplier(row, callerName, scanned) {
+/** @type {(row: Row, scanned?: number) => void} */
+export function returnToSupplier(row, scanned) {
   const { storeId, itemId } = row;
   function form() {
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
@@ -75,7 +70,7 @@ export function returnToSupplier(row, callerName, scanned) {
       summary: text.returnedToSupplier({ goods: units(qty.read(), itemId) }),
       items: [itemId],
     });
-    const repeated = repeatedLossQuestion(itemId, callerName);
+    const ask = questionAbout(itemId);
     return {
       body: [
         h("p", {}, text.supplierIntro()),
@@ -85,7 +80,7 @@ export function returnToSupplier(row, callerName, scanned) {
         preview.element,
       ],
       onInput: preview.update,
-      question: () => [repeated(qty.read()), preview.question() ?? beyondAvailable(row, qty.read())].filter(Boolean).join(" ") || null,
+      question: () => ask({ kind: "loss", qty: qty.read() }),
       write,
       saved: onHandAfter,
     };
@@ -104,8 +99,8 @@ const transferCommand = (itemId, qty, toStoreId) => ({
   ...dated(),
 });
 
-/** @type {(row: Row, callerName: string | null, scanned?: number) => void} */
-export function sendGoods(row, callerName, scanned) {
+/** @type {(row: Row, scanned?: number) => void} */
+export function sendGoods(row, scanned) {
   const { itemId } = row;
   function form() {
     const to = destinationField();
@@ -119,11 +114,9 @@ export function sendGoods(row, callerName, scanned) {
       refusals: SHIPMENT_REFUSALS,
       hasOwnIds: true,
     });
-    const repeated = repeatedShipmentQuestion(itemId, callerName);
+    const ask = questionAbout(itemId);
     const question = async () =>
-      [await to.question(), repeated(qty.read(), to.read()), preview.question() ?? beyondAvailable(row, qty.read())]
-        .filter(Boolean)
-        .join(" ") || null;
+      [await to.question(), ask({ kind: "shipment", qty: qty.read(), reference: reference.read() })].filter(Boolean).join(" ") || null;
     return {
       body: [qty.element, to.element, reference.element, preview.element],
       onInput: preview.update,

@@ -22,7 +22,6 @@ import { text } from "../messages/messages-orders.js";
 import { itemName, notice, userText } from "../store-dom.js";
 import { orderWarnings, stopText, stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview } from "./store-fields.js";
-import { countedDepartureQuestion } from "./store-repeats.js";
 import { sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
 import { countCommand } from "./store-tasks.js";
@@ -288,7 +287,6 @@ export function handOver(seen) {
       isPacked: isPicked,
     };
   }
-  const counted = countedDepartureQuestion(items);
   const form = () => ({
     body: [
       ...orderWarnings(openLines(order, copy.store).map(({ itemId }) => itemId)),
@@ -305,7 +303,6 @@ export function handOver(seen) {
         ),
       ...[...questions.values()].map(({ element }) => element),
     ],
-    question: () => counted((item) => parts.find(({ line }) => line.itemId === item)?.qty ?? 0),
     write,
     isCurrent: () =>
       hasOpenUnits(
@@ -372,7 +369,6 @@ export function emptyShelfFields({ itemId, reserved }, index, found) {
       others.element.hidden = preview.element.hidden = !isOn();
       preview.update();
     },
-    question: () => (isOn() ? preview.question() : null),
     // Picked units are in the store until they are handed over, so the count includes them.
     command() {
       if (!isOn()) return false;
@@ -477,8 +473,7 @@ export function shortPick(caller, order) {
     return {
       body: [intro, warning, ...groups, mayCount && hasRole(caller, "sell") && cancel.element],
       onInput: () => entries.forEach(({ line, shelf, missing }) => shelf.update(mayCount && missing() > 0 && !stopOf(line.itemId))),
-      question: () =>
-        [isReroutable(order) && keepsFromMoving(), ...entries.map(({ shelf }) => shelf.question())].filter(Boolean).join(" ") || null,
+      question: () => (isReroutable(order) && keepsFromMoving()) || null,
       write,
       saved: (/** @type {any} */ response) => (cancel.input.checked && holdsRefund(response) ? text.refundHeld() : ""),
       isCurrent: () =>

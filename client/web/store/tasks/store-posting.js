@@ -1,19 +1,17 @@
 // @ts-check
 // The end of a stocktake: staff submit it, and a supervisor posts or discards it.
 
-import { headlineLines, isLargePosting, shortagesAfterReceipts, unreceivedSurpluses, zeroesMore } from "../../shared/differences.js";
+import { headlineLines, isLargePosting, zeroesMore } from "../../shared/differences.js";
 import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
 import { parseNumber } from "../../shared/locale.js";
-import { text as unreceived } from "../../shared/messages/messages-unreceived.js";
-import { changesDuringStocktake } from "../../shared/recent-changes.js";
 import { amount, totalAmount, unitOf, unitsOf } from "../data/store-amounts.js";
 import { listStocktakeLines, recover, stocktakePath } from "../data/store-api.js";
 import { nameOf } from "../data/store-catalog.js";
 import { isOnline, request } from "../data/store-connection.js";
 import { copy, isStreamed } from "../data/store-copy.js";
 import { waiting } from "../data/store-outbox.js";
-import { stocktakes, transfers } from "../data/store-records.js";
+import { stocktakes } from "../data/store-records.js";
 import { catchUp } from "../data/store-sync.js";
 import { unchanged } from "../data/store-write.js";
 import { text } from "../messages/messages-posting.js";
@@ -43,26 +41,6 @@ const namesOf = (lines) => ({
   count: lines.length,
   names: Array.from(lines.slice(0, MAX_NAMED), ({ itemId }) => nameOf(itemId)).join("; ") + (lines.length > MAX_NAMED ? "…" : ""),
 });
-
-/** @type {(stocktake: Stocktake, lines: StocktakeLine[]) => Promise<(HTMLElement | false)[]>} */
-async function doubleBookingWarnings(stocktake, lines) {
-  const { repeating, undoing, arrived, departed, isComplete } = await changesDuringStocktake(stocktake, lines, (before, limit) =>
-    request(`/movements?${new URLSearchParams({ storeId: copy.store, before: String(before), limit: String(limit) })}`).catch(
-      recover([400, 410], null),
-    ),
-  );
-  const expected = unreceivedSurpluses(lines, transfers());
-  const missed = shortagesAfterReceipts(lines);
-  return [
-    repeating.length > 0 && notice(unreceived.correctedSince(namesOf(repeating))),
-    undoing.length > 0 && notice(unreceived.changedBeforeEntry(namesOf(undoing))),
-    departed.length > 0 && notice(unreceived.departedSince(namesOf(departed))),
-    !isComplete && notice(unreceived.correctionsUnchecked()),
-    expected.length > 0 && notice(unreceived.surpluses(namesOf(expected))),
-    arrived.length > 0 && notice(unreceived.receivedSince(namesOf(arrived))),
-    missed.length > 0 && notice(unreceived.receivedBetween(namesOf(missed))),
-  ];
-}
 
 /** @param {Stocktake} stocktake */
 function unfinishedText(stocktake) {
@@ -219,7 +197,6 @@ export function postStocktake(stocktake) {
     const body = [
       review.unfinished && notice(h("strong", {}, review.unfinished)),
       zeroing.summary,
-      ...(await doubleBookingWarnings(stocktake, review.lines)),
       superseded.length > 0 && notice(text.superseded(namesOf(superseded))),
       others.length > 0 && notice(text.alsoOpen({ names: others.map(stocktakeName).join("; ") })),
       isStreamed() ? h("p", { class: "s-hint" }, text.lateKept()) : notice(text.lateRefused()),
@@ -253,7 +230,7 @@ export function postLateTallies(stocktake) {
     }
     const question = () => (largeOf(lines).length > 0 ? text.makesLarge({ count: largeOf(lines).length }) : null);
     return {
-      body: [...describe(lines), ...(await doubleBookingWarnings(stocktake, lines)), confirmation && confirmation.element],
+      body: [...describe(lines), confirmation && confirmation.element],
       question,
       write,
       isCurrent: async () => (await readReview(stocktake)).fingerprint === fingerprint,

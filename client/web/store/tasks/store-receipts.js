@@ -4,7 +4,7 @@
 import { h } from "../../shared/elements.js";
 import { around } from "../../shared/locale.js";
 import { REASONS } from "../../shared/store-reasons.js";
-import { amount, decimalsOf, times, totalAmount } from "../data/store-amounts.js";
+import { amount, times, totalAmount } from "../data/store-amounts.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { request } from "../data/store-connection.js";
@@ -17,9 +17,8 @@ import { batch, byStaff, conditions, dated, randomId, unchanged } from "../data/
 import { text } from "../messages/messages-receipts.js";
 import { button, itemName, notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
-import { duplicateWarning } from "./store-duplicates.js";
-import { InvalidInput, checkboxField, isLarge, quantityField, stockPreview, textField } from "./store-fields.js";
-import { repeatedGainQuestion } from "./store-repeats.js";
+import { InvalidInput, checkboxField, quantityField, stockPreview, textField } from "./store-fields.js";
+import { questionAbout } from "./store-questions.js";
 import { othersText, sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
 import { newBlock } from "./store-tasks.js";
@@ -27,8 +26,8 @@ import { newBlock } from "./store-tasks.js";
 /** @typedef {import("../data/store-api.js").Transfer} Transfer */
 /** @typedef {import("../data/store-reports.js").Arrival} Arrival */
 
-/** A delivery often multiplies the stock, so only one of this size is queried. */
-const LARGE_DELIVERY = 100;
+/** "Receive all" reads the histories of this many of its items. */
+const MAX_HISTORIES = 20;
 
 /** @param {Transfer} transfer */
 export const sender = (transfer) => storeName(transfer.fromStoreId) || transfer.supplier || text.aSupplier();
@@ -154,7 +153,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
     const damaged = damagedField(itemId);
     const close = checkboxField("close", text.closeRest());
     const excessNote = notice();
-    const duplicates = duplicateWarning(lines);
+    const ask = questionAbout(itemId);
     const excess = () => Math.max(0, (qty.peek() ?? expected) - same.peek()) - unitsInTransit(latest(lines));
     function onInput() {
       all.textContent = text.allExpected(some(expected + same.peek()));
@@ -192,15 +191,13 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
         const change = text.changedMeanwhile({ ...some(unitsInTransit(latest(lines))), goods });
         return mayPair ? `${change} ${text.exceptReported()}` : change;
       }
-      const size = excess() > 0 && isLarge(expected, excess(), itemId) && text.largeExcess({ ...some(expected), goods });
-      return [qty.read() > 0 && duplicates.question(), size].filter(Boolean).join(" ") || null;
+      return qty.read() > 0 ? ask({ kind: "receipt", qty: qty.read(), reference: transfer.reference, expected }) : null;
     }
     const blocked = lines.filter(({ fromBlockId }) => fromBlockId).length;
     const blockedNote = blocked > 0 && notice(blocked === lines.length ? text.arriveBlocked() : text.someArriveBlocked());
     const body = [
       stopWarning(itemId),
       blockedNote,
-      duplicates.element,
       same.element,
       qty.element,
       scanned !== undefined && all,
@@ -228,7 +225,14 @@ export function endDelivery(reference, lines, ending) {
     );
     const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
     const total = () => text.total({ count: chosen().length, units: totalAmount(chosen(), (line) => line.inTransit) });
-    const duplicates = isReceived ? duplicateWarning(lines) : null;
+    const asks = new Map(lines.map((line, index) => [line, isReceived && questionAbout(line.itemId, index < MAX_HISTORIES)]));
+    /** @param {Transfer} line */
+    function questionOf(line) {
+      const ask = asks.get(line);
+      const doubt = ask && ask({ kind: "receipt", qty: line.inTransit, reference: line.reference, expected: line.inTransit });
+      return doubt ? `${nameOf(line.itemId)}: ${doubt}` : null;
+    }
+    const question = () => chosen().map(questionOf).find(Boolean) ?? null;
     const [totalText, list] = [h("strong"), h("ul", { class: "s-lines" })];
     function onInput() {
       totalText.textContent = total();
@@ -254,14 +258,13 @@ export function endDelivery(reference, lines, ending) {
         {},
         around((sum) => (isReceived ? text.confirmArrived : text.confirmMissing)({ total: sum }), totalText),
       ),
-      duplicates?.element,
       isReceived && lines.some(({ fromBlockId }) => fromBlockId) && notice(text.someArriveBlocked()),
       ...[...new Set(lines.map(({ itemId }) => itemId))].map((item) => isReceived && stopWarning(item)),
       list,
       ...short.filter(othersOnly).map((line) => notice(othersText([line]))),
       short.length > 0 && rest.element,
     ];
-    return { body, onInput, question: duplicates?.question, write, isCurrent: async () => !haveChanged(lines) && areCurrent(lines) };
+    return { body, onInput, question, write, isCurrent: async () => !haveChanged(lines) && areCurrent(lines) };
   }
   const title = isReceived ? text.receiveAll() : text.recordMissing();
   openSheet({ title, subject: text.delivery({ reference, sender: sender(lines[0]) }), submit: title, isDestructive: !isReceived, form });
@@ -304,11 +307,8 @@ export function receiveUnannounced(itemId, scanned, reference) {
         hasOwnIds: !isNew,
       };
     }
-    const repeated = repeatedGainQuestion(itemId);
-    function question() {
-      const size = qty.read() >= LARGE_DELIVERY * 10 ** decimalsOf(itemId) && preview.question();
-      return [repeated(qty.read()), size].filter(Boolean).join(" ") || null;
-    }
+    const ask = questionAbout(itemId);
+    const question = () => ask({ kind: "receipt", qty: qty.read(), reference: paper.read() });
     return {
       body: [
         stopWarning(itemId),

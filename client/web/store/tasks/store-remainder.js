@@ -18,6 +18,7 @@ import { text } from "../messages/messages-shelves.js";
 import { notice } from "../store-dom.js";
 import { isLarge, quantityField, stockPreview } from "./store-fields.js";
 import { picked, recordDrafts } from "./store-picking.js";
+import { questionAbout } from "./store-questions.js";
 import { confirmWrite, openSheet } from "./store-sheet.js";
 import { countCommand } from "./store-tasks.js";
 
@@ -80,6 +81,7 @@ export function enterRemainder(check, { value, warning } = {}) {
     const preview = stockPreview(itemId, left + setAside, () =>
       found.peek() === null || aside.peek() === null ? null : found.read() + aside.read() - left - setAside,
     );
+    const ask = questionAbout(itemId);
     return {
       body: [
         warning ? notice(warning) : null,
@@ -88,7 +90,7 @@ export function enterRemainder(check, { value, warning } = {}) {
         preview.element,
       ],
       onInput: preview.update,
-      question: preview.question,
+      question: () => ask({ kind: "count", qty: found.read() + aside.read() }),
       write: () => countWrite(check, found.read(), aside.read()),
       beforeSave: () => protectPicks(itemId, found.read() + aside.read()),
       done: check.close,

@@ -3,27 +3,23 @@
 
 import { h } from "../../shared/elements.js";
 import { amount, totalAmount } from "../data/store-amounts.js";
-import { units } from "../data/store-catalog.js";
+import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { changed, copy } from "../data/store-copy.js";
 import { storeName } from "../data/store-directory.js";
 import { packedOf, requests } from "../data/store-records.js";
-import { blockedWithUnsent, onHandWithUnsent } from "../data/store-unsent.js";
 import { CHANGED, batch } from "../data/store-write.js";
 import { text } from "../messages/messages-requests.js";
 import { itemName, notice } from "../store-dom.js";
 import { stopBadge } from "../store-warnings.js";
 import { InvalidInput, checkboxField } from "./store-fields.js";
-import { countedDepartureQuestion } from "./store-repeats.js";
+import { questionAbout } from "./store-questions.js";
 import { openSheet } from "./store-sheet.js";
 
 /**
  * @typedef {import("../data/store-api.js").TransferRequest} TransferRequest
  * @typedef {{ line: TransferRequest, qty: number }} Part
  */
-
-/** Goods cannot be cut to the gram, so only a weight that is this far above the requested one is queried. */
-const WEIGHT_TOLERANCE = 0.1;
 
 /** @param {TransferRequest} line A plan may use one reference for several destinations. A request without one stands alone. */
 export const documentId = ({ reference, toStoreId, transferId }) => (reference ? JSON.stringify([reference, toStoreId]) : transferId);
@@ -87,18 +83,6 @@ function shipment(lines, parts) {
 }
 
 /**
- * The cluster does not check a dated shipment.
- * @type {(itemId: string, qty: number, requested: number) => string | null}
- */
-function doubtAbout(itemId, qty, requested) {
-  const free = Math.max(0, onHandWithUnsent(itemId) - blockedWithUnsent(itemId));
-  if (qty > free) return text.beyondStock({ goods: units(free, itemId), qty: amount(qty, itemId) });
-  return qty > requested * (1 + WEIGHT_TOLERANCE)
-    ? text.beyondRequest({ goods: units(qty, itemId), qty: amount(requested, itemId) })
-    : null;
-}
-
-/**
  * Ships the picked units once picking has begun, and otherwise all.
  * @param {TransferRequest[]} lines
  */
@@ -115,8 +99,12 @@ export function shipRequest(lines) {
       const progress = text.progress({ have: amount(qtyOf(same), itemId), wanted: amount(requestedOf(same), itemId) });
       return h("li", {}, h("b", { class: "s-qty" }, progress), itemName(itemId), stopBadge(itemId));
     }
-    const doubts = () => byItem(lines).flatMap((same) => doubtAbout(same[0].itemId, qtyOf(same), requestedOf(same)) ?? []);
-    const counted = countedDepartureQuestion(byItem(lines).map(([{ itemId }]) => itemId));
+    /** @param {TransferRequest[]} same */
+    function question(same) {
+      const [{ itemId, reference }] = same;
+      const doubt = questionAbout(itemId, false)({ kind: "shipment", qty: qtyOf(same), expected: requestedOf(same), reference });
+      return doubt && `${nameOf(itemId)}: ${doubt}`;
+    }
     return {
       body: [
         h("p", {}, isPicked ? null : `${text.nothingScanned()} `, text.leavesNow()),
@@ -125,8 +113,7 @@ export function shipRequest(lines) {
         lines.some((line) => qtyOf([line]) === 0) && keep.element,
       ],
       onInput: () => (rest.hidden = parts().every(({ line, qty }) => qty >= line.qty)),
-      question: () =>
-        [...doubts(), counted((item) => qtyOf(lines.filter(({ itemId }) => itemId === item)))].filter(Boolean).join(" ") || null,
+      question: () => byItem(lines).map(question).find(Boolean) ?? null,
       write: () => shipment(lines, parts()),
     };
   }

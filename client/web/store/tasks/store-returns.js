@@ -12,8 +12,8 @@ import { text } from "../messages/messages-orders.js";
 import { notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
+import { questionAbout } from "./store-questions.js";
 import { damagedField, readDamage } from "./store-receipts.js";
-import { repeatedReturnQuestion } from "./store-repeats.js";
 import { openSheet } from "./store-sheet.js";
 
 /** @type {(itemId: string, scanned?: number) => void} */
@@ -59,8 +59,8 @@ export function takeBack(itemId, scanned) {
       receipt.element,
       preview.element,
     ];
-    const repeated = repeatedReturnQuestion(itemId);
-    const question = () => [repeated(qty.read()), preview.question()].filter(Boolean).join(" ") || null;
+    const ask = questionAbout(itemId);
+    const question = () => ask({ kind: "return", qty: qty.read(), reference: receipt.read() });
     return { body, onInput: preview.update, question, onCode, write };
   }
   openSheet({ title: text.returnTitle(), subject: nameOf(itemId), submit: text.takeBack(), form });

@@ -10,14 +10,14 @@ import { decimalsOf } from "../data/store-amounts.js";
 import { stocktakePath } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
-import { copy, entryOf } from "../data/store-copy.js";
+import { BLIND_VERSION, copy, entryOf } from "../data/store-copy.js";
 import { nameKey } from "../data/store-directory.js";
 import { enqueue } from "../data/store-outbox.js";
 import { stocktakes } from "../data/store-records.js";
 import { recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-counting.js";
 import { address, navigate } from "../store-route.js";
-import { isLarge, textField } from "./store-fields.js";
+import { checkboxField, isLarge, textField } from "./store-fields.js";
 import { openSheet } from "./store-sheet.js";
 
 /**
@@ -29,6 +29,9 @@ export const PLACES = { SALES_FLOOR: text.salesFloor(), BACK_ROOM: text.backRoom
 
 /** @param {string} stocktakeId */
 export const findStocktake = (stocktakeId) => stocktakes().find((stocktake) => stocktake.stocktakeId === stocktakeId);
+
+/** @type {(stocktake: Stocktake) => boolean} Whether the figures of the records are hidden, by the stocktake or by this device. */
+export const isBlind = ({ status, blind }) => status === "OPEN" && Boolean(blind || copy.notes.isStocktakeBlind);
 
 /** @param {string} place */
 export const placeName = (place) => PLACES[/** @type {keyof typeof PLACES} */ (place)] ?? place;
@@ -94,9 +97,10 @@ export function startStocktake() {
     const prefix = textField({ name: "prefix", label: text.prefixLabel(), maxBytes: MAX_ID_BYTES });
     prefix.input.setAttribute("autocapitalize", "off");
     const category = categoryField();
+    const blind = checkboxField("blind", text.blindLabel());
     function write() {
       const scope = category?.select.value ? { category: category.select.value } : { prefix: prefix.read().normalize("NFC") || undefined };
-      const labels = { stocktakeId, reference: name.read() || undefined, ...scope };
+      const labels = { stocktakeId, reference: name.read() || undefined, blind: blind.input.checked || undefined, ...scope };
       const stocktake = { ...labels, status: "OPEN", openedAt: now(), countedItems: 0, bookedItems: 0, failedItems: 0 };
       return {
         path: "/stocktakes",
@@ -108,7 +112,7 @@ export function startStocktake() {
     }
     const intro = h("p", {}, text.startHint());
     return {
-      body: [intro, name.element, category && category.element, prefix.element],
+      body: [intro, name.element, category && category.element, prefix.element, copy.status.modelVersion >= BLIND_VERSION && blind.element],
       onInput: () => (prefix.element.hidden = Boolean(category?.select.value)),
       write,
       done: () => navigate(address({ store: copy.store, tab: "count", stocktake: stocktakeId })),

@@ -13,9 +13,8 @@ import { basisOf } from "../data/store-decision.js";
 import { sendsFacts } from "../data/store-outbox.js";
 import { batch, fact, randomId, recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-orders.js";
-import { itemName } from "../store-dom.js";
+import { itemName, notice } from "../store-dom.js";
 import { checkboxField, quantityField } from "./store-fields.js";
-import { beyondAvailable } from "./store-outgoing.js";
 import { offerPickCheck } from "./store-pick-check.js";
 import {
   emptyShelfFields,
@@ -130,20 +129,23 @@ export function substitute(caller, order, line, { itemId, qty: scanned }) {
       const change = replacement(caller, order, line, { replacesQty: missing, itemId, qty: qty.read() }, shelf.command());
       return { ...change, summary: [change.summary, shelf.summary()].filter(Boolean).join("; ") };
     }
-    function unavailable() {
-      const row = copy.rows.get(itemId);
-      const shortage = row && beyondAvailable(row, qty.read());
-      return shortage && `${shortage} ${text.notSetAside()}`;
+    const shortage = notice();
+    function onInput() {
+      const [available, wanted] = [copy.rows.get(itemId)?.available ?? Infinity, qty.peek() ?? 0];
+      shortage.hidden = wanted <= Math.max(0, available);
+      shortage.textContent = shortage.hidden ? "" : text.notSetAside({ goods: units(Math.max(0, available), itemId) });
+      shelf.update(hasRole(caller, "floor"));
     }
     const larger = () => isSameUnit && qty.read() > 2 * missing + 2 && text.givesFor({ goods: units(qty.read(), itemId), replaced });
     return {
       body: [
         qty.element,
+        shortage,
         h("div", { class: "s-group" }, h("strong", {}, itemName(line.itemId)), shelf.element),
         h("p", { class: "s-hint" }, text.samePayment()),
       ],
-      onInput: () => shelf.update(hasRole(caller, "floor")),
-      question: () => [unavailable(), larger(), shelf.question()].filter(Boolean).join(" ") || null,
+      onInput,
+      question: () => larger() || null,
       write,
       isCurrent: () =>
         hasOpenUnits(

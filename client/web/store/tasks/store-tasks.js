@@ -3,7 +3,6 @@
 
 import { h } from "../../shared/elements.js";
 import { around } from "../../shared/locale.js";
-import { text as unreceived } from "../../shared/messages/messages-unreceived.js";
 import { NOTHING } from "../../shared/quantity.js";
 import { REASONS, reasonText, storedReason, supplierReturnReason } from "../../shared/store-reasons.js";
 import { amount, unitsOf } from "../data/store-amounts.js";
@@ -11,13 +10,13 @@ import { hasOpenUnits } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { copy } from "../data/store-copy.js";
-import { transfers } from "../data/store-records.js";
 import { onHandWithUnsent, unsentRequestedUnits } from "../data/store-unsent.js";
 import { batch, conditions, dated, randomId, recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
 import { withScan } from "./store-quantity.js";
+import { questionAbout } from "./store-questions.js";
 import { openSheet } from "./store-sheet.js";
 
 /**
@@ -93,9 +92,10 @@ export const countCommand = (itemId, counted, occurredAt, reason) => ({
 
 /**
  * The scan that opened the item gives the unit, but is not counted: the count starts when the sheet opens.
- * @type {(row: Row, scanned?: number) => void}
+ * A blind count shows no figure of the records until it is saved.
+ * @type {(row: Row, scanned?: number, options?: { reason?: string, isBlind?: boolean }) => void}
  */
-export function countShelf(row, scanned = 1) {
+export function countShelf(row, scanned = 1, { reason = REASONS.SHELF_COUNT, isBlind = false } = {}) {
   const { itemId } = row;
   function form() {
     const [onHand, reserved] = [onHandWithUnsent(itemId), row.reserved - unsentRequestedUnits(itemId)];
@@ -107,8 +107,8 @@ export function countShelf(row, scanned = 1) {
       min: 0,
     });
     const preview = stockPreview(itemId, onHand, () => (counted.peek() === null ? null : counted.read() - onHand));
-    const incoming = transfers().reduce((sum, line) => sum + (line.itemId === itemId ? line.inTransit : 0), 0);
-    const setAside = reserved > 0 ? text.recordsSetAside({ units: unitsOf(reserved, itemId) }) : "";
+    const ask = questionAbout(itemId);
+    const setAside = reserved > 0 && !isBlind ? text.recordsSetAside({ units: unitsOf(reserved, itemId) }) : "";
     return {
       body: [
         h(
@@ -118,15 +118,14 @@ export function countShelf(row, scanned = 1) {
           " ",
           setAside,
         ),
-        incoming > 0 && notice(unreceived.receiveFirst({ amount: unitsOf(incoming, itemId) })),
         counted.element,
-        preview.element,
+        !isBlind && preview.element,
         h("p", { class: "s-hint" }, text.countIsDated()),
       ],
       onInput: preview.update,
-      question: preview.question,
+      question: () => ask({ kind: "count", qty: counted.read(), isBlind }),
       write: () => ({
-        ...batch(countCommand(itemId, counted.read(), startedAt, REASONS.SHELF_COUNT)),
+        ...batch(countCommand(itemId, counted.read(), startedAt, reason)),
         summary: text.counted({ goods: units(counted.read(), itemId) }),
         items: [itemId],
         hasOwnIds: true,
@@ -195,12 +194,9 @@ export function endBlock(block, line, ending) {
       };
     }
     const isCurrent = () => hasOpenUnits(`/holds/${block.holdId}`, [line]);
-    // The cluster does not check a dated write-off.
-    const question = () => (isLeaving && qty.read() > onHand ? text.writeOffBelowZero() : null);
     return {
       body: [h("p", {}, intro), qty.element, ...(details?.elements ?? []), isLeaving && preview.element],
       onInput: preview.update,
-      question,
       write,
       isCurrent,
     };

@@ -1,0 +1,64 @@
+import "./support/language.js";
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { stockQuestion } from "../shared/questions.js";
+
+const NOW = Date.parse("2027-01-10T09:00:00Z");
+const DAY = 24 * 60;
+
+const ago = (minutes, kind, qty, more) => ({
+  seq: 1e6 - minutes,
+  at: new Date(NOW - minutes * 60_000).toISOString(),
+  kind,
+  qty,
+  onHand: 30,
+  ...more,
+});
+const ask = (entry, history, row) => stockQuestion(entry, { history, onHand: 22, amount: String, ...row }, NOW);
+const bread = [...Array(10).keys()].map((day) => ago((day + 1) * DAY, "RECEIVED", 24, { reference: `DN-${90 - day}` }));
+
+test("daily bread raises a question only under a number that was used before, however it is spelled", () => {
+  for (const reference of ["DN-91", undefined]) assert.equal(ask({ kind: "receipt", qty: 24, reference }, bread), null);
+  assert.match(ask({ kind: "receipt", qty: 12, reference: "dn 085" }, bread), /^Delivery note DN-85 has already been received.*: 24/);
+  const undone = [ago(1, "REVERSED", -24, { reversesSeq: bread[0].seq }), ...bread];
+  assert.equal(ask({ kind: "receipt", qty: 24, reference: "DN-90" }, undone), null);
+  const part = [ago(1, "RECEIVED", 12, { reference: "DN-1", transferId: "T" })];
+  assert.equal(ask({ kind: "receipt", qty: 12, reference: "DN-1", transferIds: ["T"] }, part), null);
+});
+
+test("the same entry is queried for ten minutes, unless its note differs or it is a single piece of waste", () => {
+  const history = [ago(2, "ADJUSTED", -1), ago(3, "ADJUSTED", -4), ago(9, "RECEIVED", 6, { reference: "A-1" }), ago(11, "RECEIVED", 7)];
+  for (const entry of [
+    { kind: "loss", qty: 4 },
+    { kind: "receipt", qty: 6 },
+  ])
+    assert.match(ask(entry, history), /^The same entry/);
+  for (const [kind, qty, reference] of [
+    ["loss", 1],
+    ["gain", 4],
+    ["return", 6],
+    ["count", 6],
+    ["receipt", 7],
+    ["receipt", 6, "A-2"],
+  ])
+    assert.equal(ask({ kind, qty, reference }, history), null, `${kind} ${qty}`);
+});
+
+test("only a quantity far outside the row's history is queried", () => {
+  for (const history of [bread, []]) {
+    assert.match(ask({ kind: "count", qty: 2222 }, history), /^2222 is far more/);
+    assert.match(ask({ kind: "receipt", qty: 24_000 }, history), /far more/);
+    for (const qty of [0, 120]) assert.equal(ask({ kind: "count", qty }, history), null);
+  }
+  assert.match(ask({ kind: "receipt", qty: 240 }, bread), /far more/);
+  assert.equal(ask({ kind: "receipt", qty: 240 }, []), null);
+  assert.equal(ask({ kind: "receipt", qty: 24_000, expected: 24_000 }, bread), null);
+  assert.equal(ask({ kind: "receipt", qty: 24_000 }, bread, { decimals: 3 }), null);
+  assert.equal(ask({ kind: "count", qty: 22 }, bread, { onHand: 24_022 }), null);
+});
+
+test("a blind count's question says nothing about the books", () => {
+  assert.equal(ask({ kind: "count", qty: 2222, isBlind: true }, bread), "You entered 2222. Check the digits.");
+  assert.match(ask({ kind: "count", qty: 22 }, [], { onHand: 2222 }), /far less/);
+  assert.equal(ask({ kind: "count", qty: 22, isBlind: true }, [], { onHand: 2222 }), null);
+});
