@@ -31,7 +31,7 @@ pub use options::Options;
 pub use routes::catalog::{CatalogQuery, OrderStage};
 pub use routes::queries::{HoldQuery, ListOrder, MovementQuery, OrderQuery, RowQuery, TransferQuery};
 pub use routes::relay::Relay;
-pub use routes::stock_reports::ItemReportQuery;
+pub use routes::stock_reports::{CountListQuery, ItemReportQuery};
 pub use routes::sync_service::{SinkState, SyncService, ViewPage, ViewRow};
 pub use streams::backup::Download;
 pub use streams::feed::{FeedError, FeedEvent, FeedEventDetails, FeedFilter};

@@ -43,6 +43,7 @@ pub fn node() -> Document {
     batch::routes::openapi::describe_batch(&mut document);
     describe_ledger(&mut document);
     ledger::routes::openapi::describe_stock_reports(&mut document);
+    ledger::count_list::describe_count_list(&mut document);
     ledger::agreement::describe_agreements(&mut document);
     ledger::run_change::describe_run_changes(&mut document);
     describe_settings(&mut document);

@@ -17,6 +17,7 @@ pub use crate::cluster::routes::{
 pub use crate::cluster::services::ServiceRoute;
 pub use crate::holds::routes::{BlockRoute, HoldRoute, RowHoldRoute};
 pub use crate::ledger::agreement::AgreementRoute;
+pub use crate::ledger::count_list::CountListRoute;
 pub use crate::ledger::routes::{
     FeedRoute, MovementRoute, ReportRoute, ReversalRoute, StockReportRoute, TicketCheckRoute, TicketRoute,
 };
@@ -66,6 +67,7 @@ pub const NODE: &[Access] = routes_of![
     ReversalRoute,
     ReportRoute,
     StockReportRoute,
+    CountListRoute,
     FeedRoute,
     SettingsRoute,
     ClusterRoute,

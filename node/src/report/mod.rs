@@ -1,13 +1,18 @@
-//! Keeps the node's summary of the ledger for `GET /report`.
+//! Keeps the node's summary of the ledger for `GET /report` and the count lists.
 //!
 //! The ledger's follower reads each new record into a [`Summary`], and every few minutes adds that to the [`SummaryStore`]. A report reads
 //! its stores' days from there, and adds what is still in memory. A summary that is lost or corrupt is built again from the ledger.
+//!
+//! The follower also appends the movements that matter for counts to their stores' [journals](journal).
 
+mod count_list;
+mod journal;
 mod store;
 #[cfg(test)]
 mod tests;
 
 use std::cell::RefCell;
+use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -19,9 +24,12 @@ use holdfast_api::time::rfc3339;
 use holdfast_model::{CatalogItem, ItemId, Movement, OrderId, Record, Seq, StoreId, UtcMillis};
 use holdfast_replica::storage::block_log::is_corrupt;
 use holdfast_replica::{LedgerError, Replica, SLICE_RECORDS};
+use holdfast_report::count_list::Entry;
 use holdfast_report::{Day, Lookup, ReportBuilder, Summary, Zone};
 use parking_lot::Mutex;
 
+pub use self::count_list::CountListQuery;
+use self::journal::Unsaved;
 use self::store::{Position, SummaryStore};
 
 /// How far a report may reach back. Older days are deleted.
@@ -120,6 +128,7 @@ pub struct ReportQuery {
 pub struct LedgerSummary {
     dir: PathBuf,
     state: Mutex<State>,
+    count_lists: Mutex<count_list::Cache>,
 }
 
 #[derive(Default)]
@@ -134,13 +143,17 @@ struct OpenSummary {
     store: Arc<SummaryStore>,
     /// The figures of the records that the store lacks.
     unsaved: Summary,
+    /// The entries of the same records, by store.
+    journals: BTreeMap<StoreId, Unsaved>,
+    /// The stores whose saved journals are due to be folded. A store that is lost from here returns with its next save.
+    to_fold: VecDeque<StoreId>,
     position: Position,
     saved: (Seq, Instant),
 }
 
 impl LedgerSummary {
     pub fn new(data_dir: &Path) -> Self {
-        Self { dir: data_dir.join(SUMMARIES_DIR), state: Mutex::default() }
+        Self { dir: data_dir.join(SUMMARIES_DIR), state: Mutex::default(), count_lists: Mutex::default() }
     }
 
     /// Reads towards the record `last` for a request that `began` then, so that queued requests share one time limit.
@@ -151,12 +164,7 @@ impl LedgerSummary {
         (last, began): (Seq, Instant),
     ) -> Result<Report, SummaryError> {
         self.with_open(ledger, |open| {
-            while open.position.through < last {
-                open.read_next(ledger)?;
-                if began.elapsed() >= READ_BUDGET {
-                    break;
-                }
-            }
+            open.read_towards(ledger, (last, began))?;
             open.report(ledger, query, last)
         })
     }
@@ -173,7 +181,7 @@ impl LedgerSummary {
         if ledger.epoch().is_none() || ledger.seqs().is_empty() {
             return Ok(Vec::new());
         }
-        match self.with_open(ledger, |open| open.read_next(ledger)) {
+        match self.with_open(ledger, |open| open.fold_next(ledger).and_then(|()| open.read_next(ledger))) {
             // The node reports the gap itself.
             Err(SummaryError::Ledger(LedgerError::Rebuilding { .. })) => Ok(Vec::new()),
             result => result.map_err(|error| io::Error::other(error.to_string())),
@@ -230,7 +238,28 @@ impl OpenSummary {
         };
         let unsaved =
             Summary::resume(&position.pending).ok_or_else(store::corrupt).map_err(SummaryError::Storage)?;
-        Ok(Self { store, unsaved, saved: (position.through, Instant::now()), position })
+        let (journals, to_fold) = Default::default();
+        Ok(Self { store, unsaved, journals, to_fold, saved: (position.through, Instant::now()), position })
+    }
+
+    fn read_towards(
+        &mut self,
+        ledger: &impl LedgerSource,
+        (last, began): (Seq, Instant),
+    ) -> Result<(), SummaryError> {
+        while self.position.through < last {
+            self.read_next(ledger)?;
+            if began.elapsed() >= READ_BUDGET {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Folds one journal. Many stores become due at the same save, and folding all at once would keep requests waiting.
+    fn fold_next(&mut self, ledger: &impl LedgerSource) -> Result<(), SummaryError> {
+        let Some(store) = self.to_fold.pop_front() else { return Ok(()) };
+        self.store.fold(&store, ledger.now()).map_err(SummaryError::Storage)
     }
 
     fn read_next(&mut self, ledger: &impl LedgerSource) -> Result<Vec<Record>, SummaryError> {
@@ -250,6 +279,11 @@ impl OpenSummary {
             LocalLookup { ledger, records: &records, store: &self.store, failure: RefCell::default() };
         for record in &records {
             self.unsaved.add(record, &lookup);
+            if let Some(movement) = record.movement()
+                && let Some(entry) = Entry::of(movement)
+            {
+                self.journals.entry(movement.store.clone()).or_default().push(record.seq(), &entry);
+            }
             self.position.through = record.seq();
         }
         lookup.failure.into_inner().map_or(Ok(()), Err)?;
@@ -262,10 +296,18 @@ impl OpenSummary {
 
     fn save(&mut self, ledger: &impl LedgerSource) -> Result<(), SummaryError> {
         if self.position.through > self.saved.0 {
+            let mut batch = sled::Batch::default();
+            for (store, unsaved) in std::mem::take(&mut self.journals) {
+                let is_due =
+                    self.store.append(&mut batch, &store, &unsaved).map_err(SummaryError::Storage)?;
+                if is_due && !self.to_fold.contains(&store) {
+                    self.to_fold.push_back(store);
+                }
+            }
             let changes = self.unsaved.take_changes();
             self.position.pending = self.unsaved.pending();
             let oldest = Day(Day::of(ledger.now()).0 - MAX_AGE_DAYS - LEAD_DAYS);
-            self.store.save(changes, &self.position, oldest).map_err(SummaryError::Storage)?;
+            self.store.save(batch, changes, &self.position, oldest).map_err(SummaryError::Storage)?;
         }
         self.saved = (self.position.through, Instant::now());
         Ok(())

@@ -1,9 +1,11 @@
-//! The summaries in sled: the figures of each store and day, the lines of the orders that are open, and the ledger position that
-//! both include. A save is one atomic batch, so after a crash they agree with each other.
+//! The summaries in sled: the figures of each store and day, the lines of the orders that are open, the evidence of the count lists,
+//! and the ledger position that they include. A save is one atomic batch, so after a crash they agree with each other.
 //!
 //! | key | value |
 //! |---|---|
 //! | `d`, the store, a zero byte, the day | a [`StoreDay`] |
+//! | `e` or `j`, the store, a zero byte, an offset | a piece of its evidence or [journal](super::journal) |
+//! | `h`, the store, a zero byte | the lengths of those two |
 //! | `o`, the order's UUID | its [`PromisedLines`] |
 //! | `p` | the [`Position`] |
 //!
@@ -24,7 +26,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 /// Part of the directory's name. A release that computes or encodes the figures differently raises it, and so rebuilds them.
-const FORMAT: u32 = 2;
+const FORMAT: u32 = 3;
 
 /// sled accounts for a page by its encoded size, and takes a few times this much memory.
 const CACHE_BYTES: u64 = 2 << 20;
@@ -46,22 +48,31 @@ pub struct Position {
     pub pending: Vec<u8>,
 }
 
-pub struct SummaryStore(sled::Db);
+pub struct SummaryStore(pub(super) sled::Db);
 
 pub fn corrupt() -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, "a value does not match its checksum")
 }
 
-fn encode(key: &[u8], value: &impl Serialize) -> Vec<u8> {
-    let mut bytes = codec::encode(value);
+pub fn encode(key: &[u8], value: &impl Serialize) -> Vec<u8> {
+    sealed(key, codec::encode(value))
+}
+
+/// Appends the checksum.
+pub fn sealed(key: &[u8], mut bytes: Vec<u8>) -> Vec<u8> {
     bytes.extend(xxh3_64_with_seed(&bytes, xxh3_64(key)).to_le_bytes());
     bytes
 }
 
 fn decode<T: DeserializeOwned>(key: &[u8], bytes: &[u8]) -> io::Result<T> {
+    codec::decode(checked(key, bytes)?).map_err(|_| corrupt())
+}
+
+/// Verifies and removes the checksum.
+pub fn checked<'a>(key: &[u8], bytes: &'a [u8]) -> io::Result<&'a [u8]> {
     let (value, sum) = bytes.split_last_chunk().ok_or_else(corrupt)?;
     let is_intact = xxh3_64_with_seed(value, xxh3_64(key)) == u64::from_le_bytes(*sum);
-    codec::decode(value).ok().filter(|_| is_intact).ok_or_else(corrupt)
+    if is_intact { Ok(value) } else { Err(corrupt()) }
 }
 
 /// An id has no control character, so one store's keys never lie between another's.
@@ -106,7 +117,7 @@ impl SummaryStore {
         if root.is_dir() { fs::remove_dir_all(root) } else { fs::remove_file(root) }
     }
 
-    fn get<T: DeserializeOwned>(&self, key: &[u8]) -> io::Result<Option<T>> {
+    pub(super) fn get<T: DeserializeOwned>(&self, key: &[u8]) -> io::Result<Option<T>> {
         catch_panic(|| self.0.get(key))?.map(|bytes| decode(key, &bytes)).transpose()
     }
 
@@ -122,9 +133,14 @@ impl SummaryStore {
         self.get(&order_key(order))
     }
 
-    /// Adds `changes`, which reach up to `position`. A store that begins a day loses those before `oldest`.
-    pub fn save(&self, changes: Changes, position: &Position, oldest: Day) -> io::Result<()> {
-        let mut batch = sled::Batch::default();
+    /// Adds `changes` and the journals' `batch`, which reach up to `position`. A store that begins a day loses those before `oldest`.
+    pub fn save(
+        &self,
+        mut batch: sled::Batch,
+        changes: Changes,
+        position: &Position,
+        oldest: Day,
+    ) -> io::Result<()> {
         for (store, day, added) in changes.days.into_iter().filter(|(_, day, _)| *day >= oldest) {
             let key = day_key(&store, day);
             let figures = if let Some(mut saved) = self.get::<StoreDay>(&key)? {

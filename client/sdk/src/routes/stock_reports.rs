@@ -1,7 +1,7 @@
-//! The reports on stock: its value, and each item's movements in a period.
+//! The reports on stock: its value, each item's movements in a period, and the rows to count.
 
-use holdfast_api::routes::StockReportRoute;
-use holdfast_api::{ItemReport, StockValueReport, StoreValue};
+use holdfast_api::routes::{CountListRoute, StockReportRoute};
+use holdfast_api::{CountList, ItemReport, RankBy, StockValueReport, StoreValue};
 use holdfast_model::{Reference, StoreId};
 
 use crate::transport::url::{Url, path};
@@ -21,11 +21,27 @@ pub struct ItemReportQuery {
     pub category: Option<Reference>,
 }
 
+/// Selects the length and the order of [`Client::count_list`].
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CountListQuery {
+    /// The maximum number of rows, up to 1,000. The default is 1 % of the store's rows, and at least 10.
+    pub limit: Option<usize>,
+    /// The order of the rows.
+    pub rank_by: RankBy,
+}
+
 /// The reports on stock.
 ///
 /// # Errors
 /// Every method returns an [`Error`] on failure.
 impl Client {
+    /// Returns the rows that `store` should count first. Repeat the call until the list is `complete`.
+    pub async fn count_list(&self, store: &StoreId, query: &CountListQuery) -> Result<CountList, Error> {
+        let url = Url(path(CountListRoute::Get, &[store])).with("limit", query.limit);
+        self.get(&url.with("rankBy", Some(query.rank_by.name())).0).await
+    }
+
     /// Returns the value of the stock of `store`, or of all the caller's stores, by category.
     pub async fn stock_value(&self, store: Option<&StoreId>) -> Result<Vec<StoreValue>, Error> {
         let (mut stores, mut after) = (Vec::new(), None::<StoreId>);

@@ -7,10 +7,10 @@ use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
     Access, AvailabilityRoute, BatchRoute, BlockRoute, CatalogRoute, CategoryRoute, ClusterRoute,
-    DiagnosisRoute, EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, LaunchRoute, MergePreviewRoute,
-    MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, ReversalRoute, RunChangeRoute,
-    SecretRoute, SettingsRoute, StockReportRoute, StockRoute, StocktakeRoute, StopSaleRoute, StoreListRoute,
-    StoreRecordRoute, StoreRoute, TransferRoute, WriteBackRoute,
+    CountListRoute, DiagnosisRoute, EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, LaunchRoute,
+    MergePreviewRoute, MovementRoute, OrderRoute, RefundRoute, RegistryRoute, ReportRoute, ReversalRoute,
+    RunChangeRoute, SecretRoute, SettingsRoute, StockReportRoute, StockRoute, StocktakeRoute, StopSaleRoute,
+    StoreListRoute, StoreRecordRoute, StoreRoute, TransferRoute, WriteBackRoute,
 };
 use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
 use holdfast_service::of_cluster;
@@ -38,6 +38,7 @@ const RELAYED: &[Access] = &[
     CatalogRoute::SetScaleLabels.access(),
     CategoryRoute::List.access(),
     ClusterRoute::Status.access(),
+    CountListRoute::Get.access(),
     DiagnosisRoute::Health.access(),
     EnrolmentRoute::Create.access(),
     EnrolmentRoute::List.access(),

@@ -1,6 +1,7 @@
 //! The ledger: its records, reversals and the change feed.
 
 pub(crate) mod agreement;
+pub(crate) mod count_list;
 mod cursor;
 mod feed;
 mod movement;
@@ -19,6 +20,7 @@ pub use agreement::{
     AgreedRow, AgreedRowPage, Agreement, AgreementList, AgreementResult, AgreementWithdrawal, BookEntries,
     BookEntry,
 };
+pub use count_list::{CountList, CountListReason, CountListResults, CountListRow, RankBy};
 pub use cursor::*;
 pub use feed::*;
 pub use movement::*;

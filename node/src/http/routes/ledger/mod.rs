@@ -1,6 +1,7 @@
 //! The handlers of the ledger: its records, the book entries that have no record, and the reports that sum it up.
 
 mod agreements;
+mod count_list;
 mod item_orders;
 mod movements;
 mod report;
@@ -18,6 +19,7 @@ pub fn routes() -> Routes<App> {
     movements::routes()
         .merge(agreements::routes())
         .merge(run_changes::routes())
+        .merge(count_list::routes())
         .merge(report::routes())
         .merge(stock_reports::routes())
 }

@@ -1,5 +1,6 @@
 //! The handler of `GET /report`.
 
+use std::sync::Arc;
 use std::time::Instant;
 
 use axum::extract::State;
@@ -17,7 +18,7 @@ use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::report::{LedgerSource, MAX_AGE_DAYS, ReportQuery, SummaryError};
+use crate::report::{LedgerSource, LedgerSummary, MAX_AGE_DAYS, ReportQuery, SummaryError};
 
 const DEFAULT_DAYS: i64 = 28;
 
@@ -33,11 +34,8 @@ async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> Handl
     let Period { zone, zone_name, from, to } = Period::of(&app, &params)?;
     let (last, began) = (app.replica().applied_seq(), Instant::now());
     let turn = tokio::time::timeout(app.request_timeout(), app.report_turn().lock_owned()).await;
-    let turn =
-        turn.map_err(|_| Problem::new(ErrorCode::Overloaded, "this node is busy with other reports; retry"))?;
-    let summary = app
-        .ledger_summary()
-        .ok_or_else(|| Problem::new(ErrorCode::Stopped, "this node keeps no summaries"))?;
+    let turn = turn.map_err(|_| busy())?;
+    let summary = summary_of(&app)?;
     let (replica, query) = (
         app.replica().clone(),
         ReportQuery { zone, days: from..=to, stores, shows_costs: principal.sees_costs() },
@@ -46,14 +44,26 @@ async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> Handl
         let _turn = turn;
         summary.report(&replica, &query, (last, began))
     });
-    let mut report = read.await?.map_err(|error| match error {
-        SummaryError::Ledger(error) => of_ledger_error(&error),
+    let mut report = read.await?.map_err(|error| of_summary_error(&error))?;
+    report.time_zone = zone_name;
+    Ok(json(200, &report))
+}
+
+pub(super) fn busy() -> Problem {
+    Problem::new(ErrorCode::Overloaded, "this node is busy with other reports; retry")
+}
+
+pub(super) fn summary_of(app: &App) -> Result<Arc<LedgerSummary>, Problem> {
+    app.ledger_summary().ok_or_else(|| Problem::new(ErrorCode::Stopped, "this node keeps no summaries"))
+}
+
+pub(super) fn of_summary_error(error: &SummaryError) -> Problem {
+    match error {
+        SummaryError::Ledger(error) => of_ledger_error(error),
         SummaryError::Storage(_) => {
             Problem::new(ErrorCode::Overloaded, format!("this node cannot report now; try another: {error}"))
         }
-    })?;
-    report.time_zone = zone_name;
-    Ok(json(200, &report))
+    }
 }
 
 /// The days that a report's parameters name.

@@ -40,7 +40,7 @@ pub fn routes() -> Routes<App> {
     )
 }
 
-fn check_known(app: &App, store: &StoreId) -> Result<(), Problem> {
+pub(super) fn check_known(app: &App, store: &StoreId) -> Result<(), Problem> {
     if app.replica().read(|inventory| {
         inventory.is_known_store(store) || !inventory.row_heads(store, 0, 1).items.is_empty()
     }) {
