@@ -2,6 +2,7 @@
 // The planner's three kinds of suggestions: their options, their columns, and what accepting some of them writes.
 
 import { userText } from "../../../shared/components.js";
+import { countReasonText } from "../../../shared/count-reasons.js";
 import { h } from "../../../shared/elements.js";
 import { derivedUuid, newUuid } from "../../../shared/ids.js";
 import { number } from "../../../shared/locale.js";
@@ -200,6 +201,12 @@ async function plannedStocktake(day, store, items) {
   }
 }
 
+/** @param {Record<string, any>} line It has `reasons` if it comes from a count list, and only `reason` if the planner has ranked it. */
+function whyCounted({ itemId, reason, reasons }) {
+  if (reasons?.length) return countReasonText(reasons[0], (qty) => amount(qty, itemId));
+  return countReasons[/** @type {keyof typeof countReasons} */ (reason)]?.() ?? reason;
+}
+
 /** @returns {PlanKind} */
 const counts = () => ({
   name: "counts",
@@ -211,7 +218,7 @@ const counts = () => ({
   },
   columns: [
     quantityColumn(common.onHand(), (line) => line.onHand),
-    { title: common.reason(), value: (line) => countReasons[/** @type {keyof typeof countReasons} */ (line.reason)]?.() ?? line.reason },
+    { title: common.reason(), value: whyCounted },
     { title: text.daysUncounted(), isNumber: true, value: (line) => line.uncountedDays },
   ],
   mayAccept: (line) => may.floor(line.storeId),
