@@ -961,6 +961,58 @@ tests:
             exp_annotations:
               summary: "3 dead letters need to be replayed or deleted by an operator."
               runbook: docs/operating/alerts.md#holdfastdeadletters
+  - name: Receipt notices alone open no ticket
+    interval: 1m
+    input_series:
+      - series: 'holdfast_dead_letters{job="holdfast-node",instance="n1"}'
+        values: '5x70'
+      - series: 'holdfast_dead_letter_failures{job="holdfast-node",instance="n1"}'
+        values: '0x70'
+      - series: 'holdfast_notices{job="holdfast-node",instance="n1"}'
+        values: '5x70'
+      - series: 'holdfast_receipt_notices{job="holdfast-node",instance="n1"}'
+        values: '5x70'
+    alert_rule_test:
+      - alertname: HoldfastDeadLetters
+        eval_time: 65m
+      - alertname: HoldfastNotices
+        eval_time: 65m
+      - alertname: HoldfastReceiptNotices
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels:
+              severity: info
+            exp_annotations:
+              summary: "5 rows have a receipt notice, which asks for a count."
+              runbook: docs/operating/alerts.md#holdfastreceiptnotices
+  - name: Failures and other notices open a ticket each
+    interval: 1m
+    input_series:
+      - series: 'holdfast_dead_letters{job="holdfast-node",instance="n1"}'
+        values: '8x70'
+      - series: 'holdfast_dead_letter_failures{job="holdfast-node",instance="n1"}'
+        values: '1x70'
+      - series: 'holdfast_notices{job="holdfast-node",instance="n1"}'
+        values: '7x70'
+      - series: 'holdfast_receipt_notices{job="holdfast-node",instance="n1"}'
+        values: '5x70'
+    alert_rule_test:
+      - alertname: HoldfastDeadLetters
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+            exp_annotations:
+              summary: "1 dead letters need to be replayed or deleted by an operator."
+              runbook: docs/operating/alerts.md#holdfastdeadletters
+      - alertname: HoldfastNotices
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+            exp_annotations:
+              summary: "2 notices about money, orders or tills need a decision."
+              runbook: docs/operating/alerts.md#holdfastnotices
   - name: HoldfastOrdersFailing
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 # Alerts for Prometheus. The rules expect the job names holdfast-node, holdfast-order and holdfast-sync. Each links to its remedy in
-# docs/operating/alerts.md. Severity "page" pages the on-call engineer; "ticket" can wait until the next working day.
+# docs/operating/alerts.md. Severity "page" pages the on-call engineer; "ticket" can wait until the next working day;
+# "info" needs no operator.
 groups:
   - name: holdfast
     rules:
@@ -311,14 +312,32 @@ groups:
         annotations:
           summary: "Sink {{ $labels.sink }} lags by {{ $value }} records."
           runbook: docs/operating/alerts.md#holdfastsinkbehind
+      # Nodes of release 0.5 export only the total, which includes notices.
       - alert: HoldfastDeadLetters
-        expr: max(holdfast_dead_letters) > 0
+        expr: (max(holdfast_dead_letter_failures) or max(holdfast_dead_letters)) > 0
         for: 10m
         labels:
           severity: ticket
         annotations:
           summary: "{{ $value }} dead letters need to be replayed or deleted by an operator."
           runbook: docs/operating/alerts.md#holdfastdeadletters
+      - alert: HoldfastNotices
+        expr: max(holdfast_notices - holdfast_receipt_notices) > 0
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $value }} notices about money, orders or tills need a decision."
+          runbook: docs/operating/alerts.md#holdfastnotices
+      # The store's next counts close most of these.
+      - alert: HoldfastReceiptNotices
+        expr: max(holdfast_receipt_notices) > 0
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: "{{ $value }} rows have a receipt notice, which asks for a count."
+          runbook: docs/operating/alerts.md#holdfastreceiptnotices
       # Every node exports the store series, but only the leader's are certain to be current. Without a leader, these three are quiet.
       - alert: HoldfastStoreSilent
         expr: >-

@@ -4,7 +4,7 @@ import { leadButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, bytes, count, failure, fill, h, note, number, s, short } from "./dom.js";
 import { openList } from "./operator/operator-attention.js";
-import { hasFailure, lacksQuorum } from "./operator/operator-health.js";
+import { hasFailure, lacksQuorum, letterCounts } from "./operator/operator-health.js";
 
 /** Between two looks at the members, in milliseconds. */
 const EVERY_MS = 1000;
@@ -105,6 +105,7 @@ function figures(status, seq) {
   const rate = recent.reduce((sum, one) => sum + one, 0) / Math.max(1, recent.length);
   const figure = (title, value, more = {}, ...rest) => h("dl", { class: "figure", ...more }, h("dt", {}, title), h("dd", {}, value), rest);
   const worry = (value) => (value > 0 ? { "data-state": "warn" } : {});
+  const failures = letterCounts?.failures ?? status.deadLetters;
   fill(
     byId("figures"),
     figure("Records a second", rate >= 10 || rate === 0 ? short(Math.round(rate)) : rate.toFixed(1), {}, spark()),
@@ -113,7 +114,8 @@ function figures(status, seq) {
     figure("Open holds", short(status.holdsOpen)),
     figure("Orders to be paid", short(status.ordersPlaced)),
     figure("Refunds due", h("button", { type: "button", class: "link", "data-key": "refunds", "aria-label": `${short(status.refundsDue)}: list the refunds due`, onclick: () => openList("refunds") }, short(status.refundsDue)), worry(status.refundsDue)),
-    figure("Dead letters", short(status.deadLetters), worry(status.deadLetters)),
+    figure("Dead letters", short(failures), worry(failures)),
+    letterCounts ? figure("Notices", short(letterCounts.notices), worry(letterCounts.notices - letterCounts.receiptNotices)) : figure("Notices", "–"),
   );
 }
 

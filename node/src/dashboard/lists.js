@@ -88,6 +88,6 @@ function stores(place, { stores: all, lagMs }) {
 function letters(place, { deadLetters, next }) {
   tag("letters-count", deadLetters.length > 0 ? `${deadLetters.length}${next === null ? "" : " or more"}` : "", "warn");
   if (deadLetters.length === 0) return fill(place, note("No dead letters", "What a store sent and nobody could apply, or nobody would take, waits here for a person."));
-  const line = (letter) => h("li", {}, h("span", {}, letter.storeId, " ", h("small", {}, letter.direction === "FROM_STORE" ? "from the store" : "to the store")), h("small", {}, clock(letter.at)), h("small", { class: "wide" }, letter.reason), h("small", { class: "mono" }, letter.deadLetterId), letter.status === "DEAD" ? requeueButton(letter) : h("span", { class: "tag" }, "requeued"));
+  const line = (letter) => h("li", {}, h("span", {}, letter.storeId, " ", h("small", {}, letter.kind === "NOTICE" ? "notice" : letter.direction === "FROM_STORE" ? "from the store" : "to the store")), h("small", {}, clock(letter.at)), h("small", { class: "wide" }, letter.reason), h("small", { class: "mono" }, letter.deadLetterId), letter.status === "DEAD" ? requeueButton(letter) : h("span", { class: "tag" }, "requeued"));
   fill(place, h("ul", { class: "list" }, deadLetters.map(line)));
 }

@@ -30,6 +30,16 @@ open_responses! {
         epoch: String,
     }
 
+    /// The numbers of dead letters in all stores.
+    DeadLetterCounts {
+        /// The events that were not booked, and the webhook messages that were not delivered.
+        failures: u64,
+        /// The notices.
+        notices: u64,
+        /// The notices that only ask for a count, because a delivery may have been booked twice or lost. `notices` includes them.
+        receipt_notices: u64,
+    }
+
     /// The result of the health checks.
     HealthReport {
         /// The level of the most serious finding.
@@ -38,6 +48,9 @@ open_responses! {
         findings: Vec<HealthFinding>,
         /// The nodes whose findings are included.
         nodes: Vec<CheckedNode>,
+        /// The open dead letters. Absent if no node with a quorum has reported them.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        dead_letters: Option<DeadLetterCounts>,
     }
 }
 
@@ -79,8 +92,8 @@ impl HealthReport {
     /// The report of one node.
     #[must_use]
     pub fn of_node(id: u64, epoch: String, findings: Vec<HealthFinding>) -> Self {
-        let mut report =
-            Self { level: HealthLevel::Ok, findings: Vec::new(), nodes: vec![CheckedNode { id, epoch }] };
+        let nodes = vec![CheckedNode { id, epoch }];
+        let mut report = Self { level: HealthLevel::Ok, findings: Vec::new(), nodes, dead_letters: None };
         report.add(findings);
         report
     }
@@ -91,7 +104,8 @@ impl HealthReport {
         let mut nodes = Vec::from_iter(reports.iter().flat_map(|report| &report.nodes).cloned());
         nodes.sort_by_key(|node| (node.id, node.epoch.clone()));
         nodes.dedup();
-        let mut merged = Self { level: HealthLevel::Ok, findings: Vec::new(), nodes };
+        let dead_letters = reports.iter().find_map(|report| report.dead_letters.clone());
+        let mut merged = Self { level: HealthLevel::Ok, findings: Vec::new(), nodes, dead_letters };
         merged.add(Self::check_epochs(merged.nodes.iter().map(|node| (node.id, node.epoch.as_str()))));
         let stands =
             |finding: &&HealthFinding| !finding.is_reminder() || reports.iter().all(|it| it.has(finding));

@@ -207,6 +207,9 @@ checks! {
     EvenVoters: "even_voters", Warning,
         "The number of voters is even, so the cluster tolerates no more failures than with one fewer.",
         "Add a voter with `holdfast cluster add`, or finish the replacement that is in progress with `holdfast cluster remove`.";
+    NoticesDropped: "notices_dropped", Warning,
+        "There is no space for new notices, or there was none in the last day. Below model version 10, that starts when the dead letters are half full.",
+        "Settle the letters that `holdfast dead-letter groups` lists, or raise `maxDeadLetters` and `deadLetterCapBytes`. Dropped notices do not return, so work through the count lists and check the refunds of that time.";
 }
 
 impl HealthCheck {

@@ -19,6 +19,11 @@ const REFRESH_MS = 3000;
 /** @type {Finding[]} */
 let findings = [];
 
+/** @typedef {{ failures: number, notices: number, receiptNotices: number }} LetterCounts */
+
+/** @type {LetterCounts | undefined} Unknown without a quorum. */
+export let letterCounts;
+
 export function startHealth() {
   poll("/cluster/health", REFRESH_MS, show, showFailure);
 }
@@ -32,9 +37,10 @@ export function hasFailure() {
   return findings.some((finding) => finding.level === "FAILURE");
 }
 
-/** @param {{ findings: Finding[] }} report */
+/** @param {{ findings: Finding[], deadLetters?: LetterCounts }} report */
 function show(report) {
   findings = report.findings;
+  letterCounts = report.deadLetters;
   const codes = [...new Set(findings.map((finding) => finding.code))];
   const notes = codes.map((code) => checkNote(findings.filter((finding) => finding.code === code)));
   fill(byId("findings"), notes.length > 0 ? notes : note("All checks pass", "They cover the cluster, its nodes and its stores."));
@@ -43,6 +49,7 @@ function show(report) {
 /** @param {unknown} error */
 function showFailure(error) {
   findings = [];
+  letterCounts = undefined;
   fill(byId("findings"), failure(error));
 }
 

@@ -41,6 +41,14 @@ pub async fn doctor(client: &Client, retired: Option<String>, out: &Output) -> C
     {
         out.line(&summary)?;
     }
+    if let Some(letters) = report.dead_letters.as_ref().filter(|it| it.failures + it.notices > 0) {
+        out.line(&format!(
+            "Dead letters: {} not booked or delivered, and {} ({} about receipts). See `holdfast dead-letter groups`.",
+            letters.failures,
+            counted(letters.notices as usize, "notice"),
+            letters.receipt_notices
+        ))?;
+    }
     let count = |level| report.findings.iter().filter(|finding| finding.level == level).count();
     match (count(HealthLevel::Failure), count(HealthLevel::Warning)) {
         (0, 0) => out.line(&format!("All checks passed on {}.", counted(report.nodes.len(), "node"))),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use comfy_table::Table;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
@@ -28,6 +28,9 @@ pub struct Filter {
     /// Only this store's letters
     #[arg(long)]
     pub store: Option<StoreId>,
+    /// Only letters of this kind
+    #[arg(long, value_enum, ignore_case = true)]
+    pub kind: Option<Kind>,
     /// Only letters with this cause, such as `unknown_item`
     #[arg(long)]
     pub cause: Option<String>,
@@ -37,6 +40,14 @@ pub struct Filter {
     /// Only letters that name this barcode, in any of its forms
     #[arg(long)]
     pub code: Option<Code>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Kind {
+    /// Nothing was booked or delivered.
+    Failure,
+    /// Something needs a decision, and there is nothing to replay.
+    Notice,
 }
 
 #[derive(Serialize)]
@@ -88,7 +99,8 @@ impl Filter {
     }
 
     fn matches(&self, summary: &LetterSummary) -> bool {
-        self.cause.as_ref().is_none_or(|cause| *cause == summary.cause)
+        self.kind.is_none_or(|kind| (kind == Kind::Notice) == (summary.kind == LetterKind::Notice))
+            && self.cause.as_ref().is_none_or(|cause| *cause == summary.cause)
             && (self.item.is_none() || self.item == summary.item_id)
             && self.code.as_ref().is_none_or(|code| Some(code.key()) == summary.code.as_ref().map(Code::key))
     }

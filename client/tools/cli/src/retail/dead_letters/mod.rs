@@ -285,9 +285,10 @@ impl Outcome {
 fn letter_table(letters: &[Shown]) -> Table {
     let line = |Shown { found, .. }: &Shown| {
         let DeadLetterDetails { dead_letter_id, store_id, direction, status, at, reason, .. } = &found.letter;
-        [dead_letter_id, store_id, direction, status, at, reason].map(String::clone).to_vec()
+        let kind = format!("{:?}", found.summary.kind).to_uppercase();
+        [dead_letter_id, store_id, &kind, direction, status, at, reason].map(String::clone).to_vec()
     };
-    let header = ["letter", "store", "direction", "status", "at", "reason"];
+    let header = ["letter", "store", "kind", "direction", "status", "at", "reason"];
     sparse_table(&header, &[], letters.iter().map(line).collect())
 }
 
