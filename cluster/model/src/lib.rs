@@ -84,7 +84,7 @@ pub use types::stores::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, 
 pub use types::stores::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
 pub use types::stores::launch::{Launch, LaunchCause, LaunchRefusal, MAX_LAUNCH_OWNERS};
 pub use types::stores::letter::{
-    CauseCode, CauseCodeError, LetterCause, LetterKind, LetterSummary, letter_id,
+    CauseCode, CauseCodeError, DroppedNotices, LetterCause, LetterKind, LetterRoom, LetterSummary, letter_id,
 };
 pub use types::stores::merge::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergePreview, MergeRefusal};
 pub use types::stores::record::{MAX_STORE_RECORDS, StayReason, StoreChange, StoreRecord, TradingState};

@@ -168,4 +168,10 @@ rules! {
     orders_condensed: 10,
     /// A return that waits for its order is not tallied with unannounced receipts that have its reference.
     returns_apart_from_receipts: 10,
+    /// A movement records the reporter that its report has named.
+    reporters_on_movements: 10,
+    /// The limits on a store's recent records apply to each store separately.
+    recent_limits_per_store: 10,
+    /// Each [`crate::LetterRoom`] has the limits of dead letters to itself, and a notice that does not fit is counted.
+    letter_rooms: 10,
 }

@@ -43,6 +43,7 @@ pub fn of_reply_with(
 fn with_version(inventory: &Inventory, written: &StocktakeView) -> Stocktake {
     let mut body = Stocktake::from(inventory.stocktake(written.id).as_ref().unwrap_or(written));
     body.version = inventory.stocktake_version(written.id);
+    body.blind = inventory.is_stocktake_blind(written.id);
     body
 }
 

@@ -112,7 +112,7 @@ impl Consumer {
                 Ok(details) => {
                     self.cursor = details.event.cursor().to_string();
                     if let FeedEvent::Record { record, .. } = details.event {
-                        let record = RecordDetails::new(*record, details.sellable);
+                        let record = RecordDetails::new(*record, details.sellable, details.reporter);
                         let record = serde_json::to_value(record).expect("a record is JSON");
                         self.record_delivery(0, &[record]);
                     }

@@ -64,7 +64,12 @@ pub struct FeedEventDetails {
     pub event: FeedEvent,
     /// For a movement, its row's sellable quantity afterwards. `None` for a movement from before model version 10.
     pub sellable: Option<i64>,
+    /// `TILL`, `STAFF` or `SYSTEM`, for a movement whose report named its reporter under model version 10 or later.
+    pub reporter: Option<String>,
 }
+
+/// A movement's `sellable` and `reporter`.
+type AddedFields = (Option<i64>, Option<String>);
 
 /// Why the feed failed.
 #[derive(Debug, thiserror::Error)]
@@ -200,22 +205,19 @@ fn query(filter: &FeedFilter) -> String {
     stores.chain(items).chain(kinds).collect()
 }
 
-/// Parses a line and its movement's `sellable`. `Record` is untagged, which makes serde buffer all its fields, so the usual line is
+/// Parses a line and its movement's added fields. `Record` is untagged, which makes serde buffer all its fields, so the usual line is
 /// tried without it first.
-fn parse(line: &[u8]) -> serde_json::Result<(FeedLine, Option<i64>)> {
+fn parse(line: &[u8]) -> serde_json::Result<(FeedLine, AddedFields)> {
     #[derive(serde::Deserialize)]
     struct MovementLine {
         cursor: Cursor,
         record: MovementDetails,
     }
-    let Ok(MovementLine { cursor, record }) = serde_json::from_slice(line) else {
-        return Ok((serde_json::from_slice(line)?, None));
+    let Ok(MovementLine { cursor, mut record }) = serde_json::from_slice(line) else {
+        return Ok((serde_json::from_slice(line)?, (None, None)));
     };
-    let sellable = record.sellable;
-    Ok((
-        FeedLine { cursor: Some(cursor), record: Some(Record::Movement(record.into())), error: None },
-        sellable,
-    ))
+    let added = (record.sellable, record.reporter.take());
+    Ok((FeedLine { cursor: Some(cursor), record: Some(Record::Movement(record.into())), error: None }, added))
 }
 
 struct Subscription {
@@ -260,7 +262,7 @@ impl Subscription {
             return self.connection.connect(&(after + &self.query)).await.map(|()| None);
         };
         let outcome = match lines.next_with(parse).await {
-            Ok(Some((line, sellable))) => self.handle_line(line, sellable),
+            Ok(Some((line, added))) => self.handle_line(line, added),
             Ok(None) => LineOutcome::Broken("the stream has ended".to_owned()),
             Err(detail) => LineOutcome::Broken(detail),
         };
@@ -275,7 +277,7 @@ impl Subscription {
         }
     }
 
-    fn handle_line(&mut self, line: FeedLine, sellable: Option<i64>) -> LineOutcome {
+    fn handle_line(&mut self, line: FeedLine, (sellable, reporter): AddedFields) -> LineOutcome {
         let (cursor, record) = match line {
             FeedLine { error: Some(problem), .. } => {
                 return self
@@ -310,7 +312,7 @@ impl Subscription {
             Some(record) => FeedEvent::Record { cursor, record: Box::new(record) },
             None => FeedEvent::Bookmark { cursor },
         };
-        LineOutcome::Event(FeedEventDetails { event, sellable })
+        LineOutcome::Event(FeedEventDetails { event, sellable, reporter })
     }
 }
 

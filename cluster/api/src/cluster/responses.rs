@@ -150,6 +150,9 @@ impl From<&model::Digest> for Digest {
 /// The name of the setting that refuses unknown stores. Its value is 0 or 1.
 pub const REQUIRE_KNOWN_STORES: &str = "requireKnownStores";
 
+/// The name of the setting that raises notices about receipts which may have been booked twice. Its value is 0 or 1.
+pub const RECEIPT_NOTICES: &str = "receiptNotices";
+
 /// The replicated settings by name.
 pub type Settings = BTreeMap<String, u64>;
 
@@ -166,5 +169,7 @@ pub fn settings_at_version(config: &Config, model_version: u32) -> Settings {
     let known = Setting::all().filter(|setting| setting.model_version() <= model_version);
     let flag = (model_version >= holdfast_model::VERSION_9)
         .then(|| (REQUIRE_KNOWN_STORES.to_owned(), config.retention.require_known_stores.into()));
-    known.map(|setting| (setting.name().to_owned(), config.get(setting))).chain(flag).collect()
+    let notices = (model_version >= holdfast_model::VERSION_10)
+        .then(|| (RECEIPT_NOTICES.to_owned(), config.retention.receipt_notices.into()));
+    known.map(|setting| (setting.name().to_owned(), config.get(setting))).chain(flag).chain(notices).collect()
 }

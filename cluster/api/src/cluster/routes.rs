@@ -140,6 +140,7 @@ pub(crate) mod openapi {
         let mut properties: Map<String, Value> = Setting::all().map(property).collect();
         let flag = json!({"type": "integer", "minimum": 0, "maximum": 1});
         let flag = if is_whole { flag } else { json!({"anyOf": [flag, {"type": "boolean"}]}) };
+        properties.insert(crate::cluster::RECEIPT_NOTICES.to_owned(), flag.clone());
         properties.insert(crate::cluster::REQUIRE_KNOWN_STORES.to_owned(), flag);
         let required = if is_whole { Setting::ALL.map(Setting::name).to_vec() } else { Vec::new() };
         json!({"type": "object", "properties": properties, "required": required, "additionalProperties": false})

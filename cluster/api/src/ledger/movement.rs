@@ -132,6 +132,9 @@ extended_response! {
         /// The row's sellable quantity after the movement. Absent on movements booked before model version 10.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         sellable: Option<i64>,
+        /// `TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent before model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reporter: Option<String>,
     }
 }
 
@@ -232,11 +235,19 @@ impl From<&model::Movement> for Movement {
     }
 }
 
+pub(super) fn reporter_name(movement: &model::Movement) -> Option<String> {
+    movement.reporter().map(|reporter| reporter.name().to_owned())
+}
+
 impl MovementDetails {
     /// Converts a movement of the ledger. `version_10_after` is [`model::Inventory::version_10_after`].
     #[must_use]
     pub fn of(movement: &model::Movement, version_10_after: Option<model::Seq>) -> Self {
-        Self { sellable: movement.sellable(version_10_after), ..Movement::from(movement).into() }
+        Self {
+            sellable: movement.sellable(version_10_after),
+            reporter: reporter_name(movement),
+            ..Movement::from(movement).into()
+        }
     }
 }
 

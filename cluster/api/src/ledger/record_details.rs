@@ -3,6 +3,7 @@
 use holdfast_model as model;
 use serde::{Deserialize, Serialize};
 
+use super::movement::reporter_name;
 use crate::Record;
 
 /// A ledger record with all of its fields.
@@ -15,19 +16,23 @@ pub struct RecordDetails {
     /// The row's sellable quantity after a movement. `None` for an order event, and for a movement from before model version 10.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sellable: Option<i64>,
+    /// `TILL`, `STAFF` or `SYSTEM`, for a movement whose report named its reporter under model version 10 or later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reporter: Option<String>,
 }
 
 impl RecordDetails {
-    /// Joins a record and its row's sellable quantity.
+    /// Joins a record and the fields that it lacks.
     #[must_use]
-    pub const fn new(record: Record, sellable: Option<i64>) -> Self {
-        Self { record, sellable }
+    pub const fn new(record: Record, sellable: Option<i64>, reporter: Option<String>) -> Self {
+        Self { record, sellable, reporter }
     }
 
     /// Converts a record of the ledger. `version_10_after` is [`model::Inventory::version_10_after`].
     #[must_use]
     pub fn of(record: &model::Record, version_10_after: Option<model::Seq>) -> Self {
-        Self::new(record.into(), record.movement().and_then(|movement| movement.sellable(version_10_after)))
+        let sellable = record.movement().and_then(|movement| movement.sellable(version_10_after));
+        Self::new(record.into(), sellable, record.movement().and_then(reporter_name))
     }
 }
 

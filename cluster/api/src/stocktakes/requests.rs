@@ -34,6 +34,9 @@ open_requests! {
         /// A label, such as the aisle.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
+        /// Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        blind: bool,
     }
 
     /// The units of one item that were found in one place. It names the item by `itemId` or by `code`.
@@ -205,7 +208,7 @@ impl NewStocktake {
         let stocktake = self.stocktake_id.unwrap_or(StocktakeId::from_uuid(Uuid::nil()));
         let action =
             StocktakeAction::Open { store: self.store_id, scope: Box::new(scope), reference: self.reference };
-        Ok(Command::Stocktake { stocktake, action })
+        Ok(Command::Stocktake { stocktake, action }.with_tagged(|tagged| tagged.blind = self.blind))
     }
 }
 

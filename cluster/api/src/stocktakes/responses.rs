@@ -58,6 +58,9 @@ open_responses! {
         /// The category that it covers, if it has one. Only reads have it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         category: Option<Reference>,
+        /// True if pages hide the book figures from those who count.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        blind: bool,
         /// The number of items that it covers, if it lists them.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         scope_items: Option<u64>,
@@ -231,6 +234,7 @@ impl From<&StocktakeView> for Stocktake {
             reference: view.reference.clone(),
             prefix: view.prefix.clone(),
             category: None,
+            blind: false,
             scope_items: view.scope_items,
             opened_at: rfc3339(view.opened.at),
             opened_by: view.opened_by.clone(),

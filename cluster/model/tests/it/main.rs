@@ -10,3 +10,4 @@ mod lists;
 mod properties;
 mod short_searches;
 mod stocktakes;
+mod store_limits;

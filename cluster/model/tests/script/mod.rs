@@ -167,6 +167,17 @@ impl Shop {
             "stocktake_lines" => self.stocktake_lines(args)?,
             "rows" => self.rows(args)?,
             "history" => self.history(&args.row()?),
+            "blind" => self.live.is_stocktake_blind(stocktakes::id(args)?).to_string(),
+            "letter_counts" => {
+                let [failures, notices] =
+                    [holdfast_model::LetterKind::Failure, holdfast_model::LetterKind::Notice]
+                        .map(|kind| self.live.dead_letter_count(kind, None));
+                let dropped = self.live.dropped_notices();
+                format!(
+                    "failures {failures}, notices {notices}, dropped {}, dropping {}",
+                    dropped.count, dropped.is_dropping
+                )
+            }
             "settings" => self.live.config().show(),
             "stats" => show::stats(&self.live.stats()),
             "now" => show::time(self.live.now().0),

@@ -108,6 +108,7 @@ fn body_of(inventory: &Inventory, view: &StocktakeView) -> Stocktake {
     let mut body = Stocktake::from(view);
     body.version = inventory.stocktake_version(view.id);
     body.category = inventory.stocktake_category(view.id).cloned();
+    body.blind = inventory.is_stocktake_blind(view.id);
     if matches!(view.status, model::StocktakeStatus::Posting | model::StocktakeStatus::Posted) {
         let run = RunId::from_uuid(view.id.uuid());
         body.run_id = inventory.run_records(run).map(|_| run);

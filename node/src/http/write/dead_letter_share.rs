@@ -1,7 +1,7 @@
 //! Admission control that keeps a store from filling the dead-letter queue for the others. The write path calls it on the leader,
 //! before proposing, so it needs no particular model version.
 //!
-//! The rule applies to the number of letters and to their size alike:
+//! The rule applies to the number of letters and to their size alike, in each [`LetterRoom`] by itself:
 //!
 //! - A store may hold no more than is still free. One store therefore gets at most half of the queue.
 //! - The last quarter is reserved for the stores that have stock rows, in equal parts of at least one letter. Letters spread over
@@ -12,7 +12,8 @@ use std::sync::atomic::Ordering;
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{
-    Command, DeadLetterId, History, Inventory, LetterAction, Refusal, Reply, Request, Seq, StoreId,
+    Command, DeadLetterId, History, Inventory, LetterAction, LetterRoom, LetterSummary, Refusal, Reply,
+    Request, Seq, StoreId,
 };
 use holdfast_replica::Submitted;
 use tokio::time::{Instant, timeout_at};
@@ -91,10 +92,10 @@ struct Projection<'a> {
     capacity: Usage,
     /// The number of stores that have stock rows.
     stores: u64,
-    total: Usage,
-    by_store: BTreeMap<StoreId, Usage>,
-    /// The letters that the batch adds, with their store and size, and those that it removes, as `None`.
-    changed: BTreeMap<DeadLetterId, Option<(StoreId, u64)>>,
+    /// The usage of a room by one store, or by all.
+    usage: BTreeMap<(LetterRoom, Option<StoreId>), Usage>,
+    /// The letters that the batch adds, with their room, store and size, and those that it removes, as `None`.
+    changed: BTreeMap<DeadLetterId, Option<(LetterRoom, StoreId, u64)>>,
 }
 
 impl<'a> Projection<'a> {
@@ -104,8 +105,7 @@ impl<'a> Projection<'a> {
             inventory,
             capacity: (config.max_dead_letters, config.dead_letter_cap_bytes),
             stores: inventory.store_count(),
-            total: inventory.dead_letter_usage(None),
-            by_store: BTreeMap::new(),
+            usage: BTreeMap::new(),
             changed: BTreeMap::new(),
         }
     }
@@ -119,18 +119,29 @@ impl<'a> Projection<'a> {
         }
         match (action, self.find(*letter)) {
             // The state machine refuses an oversized letter, with a more precise error.
-            (LetterAction::Keep { store, body, .. }, None)
+            (LetterAction::Keep { store, direction, reason, body }, None)
                 if body.as_bytes().len() as u64 <= self.inventory.config().max_dead_letter_bytes =>
             {
                 let bytes = Inventory::dead_letter_bytes(body);
-                if !self.fits(store, bytes) {
+                let summary = match request.command.options().tagged.letter_cause.as_deref() {
+                    Some(cause) => cause.clone().into(),
+                    None => LetterSummary::of(
+                        *letter,
+                        store.as_str(),
+                        *direction,
+                        reason.as_str(),
+                        body.as_bytes(),
+                    ),
+                };
+                let room = self.inventory.letter_room(&summary);
+                if !self.fits(room, store, bytes) {
                     return false;
                 }
-                self.update(store, |(count, size)| (count + 1, size + bytes));
-                self.changed.insert(*letter, Some((store.clone(), bytes)));
+                self.update(room, store, |(count, size)| (count + 1, size + bytes));
+                self.changed.insert(*letter, Some((room, store.clone(), bytes)));
             }
-            (LetterAction::Remove, Some((store, bytes))) => {
-                self.update(&store, |(count, size)| (count - 1, size - bytes));
+            (LetterAction::Remove, Some((room, store, bytes))) => {
+                self.update(room, &store, |(count, size)| (count - 1, size - bytes));
                 self.changed.insert(*letter, None);
             }
             _ => {}
@@ -138,29 +149,31 @@ impl<'a> Projection<'a> {
         true
     }
 
-    /// The store and size of a letter, if it exists.
-    fn find(&self, letter: DeadLetterId) -> Option<(StoreId, u64)> {
+    /// The room, store and size of a letter, if it exists.
+    fn find(&self, letter: DeadLetterId) -> Option<(LetterRoom, StoreId, u64)> {
         if let Some(changed) = self.changed.get(&letter) {
             return changed.clone();
         }
         let stored = self.inventory.dead_letter(letter)?;
-        Some((stored.store, Inventory::dead_letter_bytes(&stored.body)))
+        let room = self.inventory.letter_room(&self.inventory.dead_letter_summary(letter)?);
+        Some((room, stored.store, Inventory::dead_letter_bytes(&stored.body)))
     }
 
-    fn usage(&mut self, store: &StoreId) -> &mut Usage {
+    fn usage(&mut self, room: LetterRoom, store: Option<&StoreId>) -> &mut Usage {
         let inventory = self.inventory;
-        self.by_store.entry(store.clone()).or_insert_with(|| inventory.dead_letter_usage(Some(store)))
+        self.usage.entry((room, store.cloned())).or_insert_with(|| inventory.letter_room_usage(room, store))
     }
 
-    fn update(&mut self, store: &StoreId, change: impl Fn(Usage) -> Usage) {
-        self.total = change(self.total);
-        let usage = self.usage(store);
-        *usage = change(*usage);
+    fn update(&mut self, room: LetterRoom, store: &StoreId, change: impl Fn(Usage) -> Usage) {
+        for store in [None, Some(store)] {
+            let usage = self.usage(room, store);
+            *usage = change(*usage);
+        }
     }
 
     /// Whether one more letter of `bytes` bytes is within the share of `store`.
-    fn fits(&mut self, store: &StoreId, bytes: u64) -> bool {
-        let own = *self.usage(store);
+    fn fits(&mut self, room: LetterRoom, store: &StoreId, bytes: u64) -> bool {
+        let (total, own) = (*self.usage(room, None), *self.usage(room, Some(store)));
         let has_rows = self.inventory.has_store(store);
         let within = |capacity: u64, total: u64, used: u64, more: u64| {
             let reserve = if self.stores == 0 { 0 } else { capacity.div_ceil(RESERVE_DIVISOR) };
@@ -171,6 +184,6 @@ impl<'a> Projection<'a> {
                 total + more <= capacity - reserve && used + more <= capacity - total
             }
         };
-        within(self.capacity.0, self.total.0, own.0, 1) && within(self.capacity.1, self.total.1, own.1, bytes)
+        within(self.capacity.0, total.0, own.0, 1) && within(self.capacity.1, total.1, own.1, bytes)
     }
 }

@@ -59,8 +59,9 @@ impl Naive {
         }
     }
 
-    pub(super) fn configure(&mut self, changes: &[ConfigChange]) -> Decision {
+    pub(super) fn configure(&mut self, changes: &[ConfigChange], receipt_notices: Option<bool>) -> Decision {
         let mut config = self.config.clone();
+        config.retention.receipt_notices = receipt_notices.unwrap_or(config.retention.receipt_notices);
         for change in changes {
             let (min, max) = change.setting.range();
             if !(min..=max).contains(&change.value) {

@@ -220,7 +220,7 @@ impl Naive {
             Command::RetireSku { store, item, remove: true } => self.remove(&key(store, item), attribution),
             Command::Subscription { subscription, action } => self.act_on_subscription(*subscription, action),
             Command::DeadLetter { letter, action } => self.act_on_letter(*letter, action),
-            Command::Configure { changes } => self.configure(changes),
+            Command::Configure { changes } => self.configure(changes, options.receipt_notices),
             Command::TrimLedger { before } => self.trim(*before),
             Command::RaiseModelVersion { to } => self.raise(*to),
             Command::ApiKey { name, action } => self.act_on_api_key(name, action),

@@ -212,6 +212,11 @@ impl Naive {
         let is_counted = movements
             .iter()
             .any(|it| it.tagged().and_then(|it| it.count).is_some_and(|it| !it.is_superseded));
+        if !self.config.retention.receipt_notices {
+            self.evidence.remove(row);
+            self.letters.retain(|it| !is_counted || it.letter != notice_of(row));
+            return;
+        }
         let open_cause = self.letter_view(notice_of(row)).map(|notice| notice.reason);
         let has_lost_doubt = known.needs_count
             || known.receipts.is_empty()
@@ -266,10 +271,12 @@ impl Naive {
         }
     }
 
-    /// Stores or replaces a row's notice. A new one needs a queue that is less than half full, and each must fit like any dead letter.
+    /// Stores or replaces a row's notice. At version 9 a new one needs a queue that is less than half full, and each must fit like any dead letter.
     fn raise_notice(&mut self, row: &RowKey, doubt: &Doubt) {
         let letter = notice_of(row);
-        if self.letter_view(letter).is_none() && self.letters.len() as u64 >= self.config.max_dead_letters / 2
+        if self.model_version == 9
+            && self.letter_view(letter).is_none()
+            && self.letters.len() as u64 >= self.config.max_dead_letters / 2
         {
             return;
         }

@@ -158,12 +158,16 @@ impl Naive {
         }
         let (limit, cap_bytes) = (self.config.max_dead_letters, self.config.dead_letter_cap_bytes);
         let id = letter.letter;
-        let after: Vec<DeadLetterView> = self.letters.iter().cloned().chain([letter]).collect();
+        // From version 10 on, notices have the limits to themselves. Only they have a JSON body here.
+        let room =
+            |letter: &DeadLetterView| self.model_version >= 10 && letter.body.as_bytes().starts_with(b"{");
+        let after =
+            Vec::from_iter(self.letters.iter().filter(|it| room(it) == room(&letter)).chain([&letter]));
         let total: u64 = after.iter().map(|letter| bytes(letter) + LETTER_BYTES).sum();
         if after.len() as u64 > limit || total > cap_bytes {
             return Err(Refusal::DeadLettersFull { limit, cap_bytes });
         }
-        self.letters = after;
+        self.letters.push(letter);
         Ok((Outcome::DeadLetter(id), None))
     }
 }

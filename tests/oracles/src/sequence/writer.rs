@@ -198,12 +198,17 @@ impl Writer {
     }
 }
 
-/// Gives some payments and confirms the options of model version 10. The request's `number` chooses them, so that shrinking works.
+/// Gives some payments, confirms and settings the options of model version 10. The request's `number` chooses them, so that shrinking works.
 fn with_checks(command: Command, inventory: &Inventory, number: usize) -> Command {
     let order = match command {
         _ if inventory.model_version() < VERSION_10 => return command,
         Command::Order { order, action: OrderAction::Pay { .. } } => inventory.order(order),
         Command::Confirm { .. } => None,
+        Command::Configure { .. } => {
+            return command.with_tagged(|options| {
+                options.receipt_notices = [Some(false), Some(true), None][number % 3];
+            });
+        }
         _ => return command,
     };
     command.with_tagged(|options| {

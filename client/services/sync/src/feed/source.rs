@@ -63,8 +63,8 @@ pub fn follow(
     let after = Cursor::new(epoch.clone(), after);
     client.subscribe_with_details(Some(after), &FeedFilter::default(), &[]).filter_map(|event| {
         ready(match event {
-            Ok(FeedEventDetails { event: FeedEvent::Record { record, .. }, sellable, .. }) => {
-                Some(feed_record(*record, sellable))
+            Ok(FeedEventDetails { event: FeedEvent::Record { record, .. }, sellable, reporter, .. }) => {
+                Some(feed_record(*record, sellable, reporter))
             }
             Ok(FeedEventDetails { event: FeedEvent::Bookmark { .. }, .. }) => None,
             Err(error) => Some(Err(error.into())),
@@ -117,11 +117,15 @@ pub async fn snapshot(
     Ok(Snapshot { epoch, seq, at_ms, rows: snapshot.into_rows().map(|row| snapshot_row(&row?)) })
 }
 
-fn feed_record(record: Record, sellable: Option<i64>) -> Result<FeedRecord, SourceError> {
+fn feed_record(
+    record: Record,
+    sellable: Option<i64>,
+    reporter: Option<String>,
+) -> Result<FeedRecord, SourceError> {
     match record {
         Record::Movement(movement) => {
             let mut movement = Box::new(MovementDetails::from(movement));
-            movement.sellable = sellable;
+            (movement.sellable, movement.reporter) = (sellable, reporter);
             Ok(FeedRecord {
                 seq: movement.seq,
                 at_ms: parse_time_ms(&movement.at)?,

@@ -236,7 +236,7 @@ fn read_ahead(
 /// The record with its cursor, or `None` for a bookmark.
 fn record_of(details: FeedEventDetails) -> Option<(Cursor, RecordDetails)> {
     let FeedEvent::Record { cursor, record } = details.event else { return None };
-    Some((cursor, RecordDetails::new(*record, details.sellable)))
+    Some((cursor, RecordDetails::new(*record, details.sellable, details.reporter)))
 }
 
 /// Splits feed events into the messages to publish and the error that ended the feed, if any.

@@ -28,7 +28,7 @@ pub enum ConfigCommand {
     /// Example: holdfast cluster config set ledgerRetentionMs=400d ledgerRetentionBytes=500GB
     Set {
         /// Settings to change, each as NAME=VALUE. A name that ends in Ms also takes a duration, as in maxTtlMs=7d, and one that
-        /// ends in Bytes a size, as in 3GB or 64MiB. requireKnownStores takes true or false
+        /// ends in Bytes a size, as in 3GB or 64MiB. requireKnownStores and receiptNotices take true or false
         #[arg(required = true, value_parser = change)]
         changes: Vec<Change>,
         #[command(flatten)]

@@ -146,6 +146,7 @@ const RECORD: &[Column] = &[
     ("editId", Text),
     ("storeIds", Json),
     ("sellable", Number),
+    ("reporter", Text),
 ];
 
 /// The columns of one line of an open hold.

@@ -327,7 +327,7 @@ impl Inventory {
                     }
                 }
             }
-            Op::Stocktake(id, action) => self.act_on_stocktake(step, by, id, action),
+            Op::Stocktake(id, action) => self.act_on_stocktake(step, by, id, action, tagged.blind),
             Op::PutCatalogItem(entry, options) => self.put_catalog_item(entry, options),
             Op::DeleteCatalogItem(item, options) => self.delete_catalog_item(item, options),
             Op::SetGroup(group, stores, strategy) => self.set_group(group, stores, strategy),
@@ -343,7 +343,7 @@ impl Inventory {
             }
             Op::ApiKey(name, action) => self.act_on_api_key(name, action),
             Op::Enrolment(name, action) => self.act_on_enrolment(name, action),
-            Op::Configure(changes) => self.configure(changes, tagged.require_known_stores),
+            Op::Configure(changes) => self.configure(changes, tagged),
             Op::TrimLedger(before) => self.trim_ledger(step, before),
             Op::TrimArchive(before) => {
                 self.archive.trim(before);

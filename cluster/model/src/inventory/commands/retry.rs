@@ -102,7 +102,10 @@ impl Inventory {
             (Op::Reverse(request), _) => return Ok(self.earlier_reversal(step, request)),
             (Op::Stocktake(id, action), _) => {
                 let Some(Stocktake { header, .. }) = self.stocktakes.get(*id) else { return Ok(None) };
-                (earlier_on_stocktake(header, action), Outcome::Stocktake(Box::new(header.clone())).into())
+                (
+                    earlier_on_stocktake(header, action, tagged.blind),
+                    Outcome::Stocktake(Box::new(header.clone())).into(),
+                )
             }
             (&Op::PutCatalogItem(stated, options), _) => {
                 let entry = self.entry_after_put(stated, options);
@@ -398,10 +401,10 @@ fn earlier_on_transfer(transfer: &Transfer, op: TransferOp) -> Earlier {
     by_state(is_reached, transfer.last_seq)
 }
 
-fn earlier_on_stocktake(known: &StocktakeView, action: &StocktakeAction) -> Earlier {
+fn earlier_on_stocktake(known: &StocktakeView, action: &StocktakeAction, is_blind: bool) -> Earlier {
     match action {
         StocktakeAction::Open { store, scope, reference } => {
-            let is_same = known.content == stocktake_hash(store, scope, reference.as_ref());
+            let is_same = known.content == stocktake_hash(store, scope, reference.as_ref(), is_blind);
             by_id(is_same, 0, StocktakeRefusal::Exists(known.id).into())
         }
         StocktakeAction::Post(uncounted) => by_state(known.uncounted == Some(*uncounted), 0),

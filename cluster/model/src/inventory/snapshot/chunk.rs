@@ -92,6 +92,8 @@ pub(super) enum Chunk {
     Version10After(crate::Seq),
     ForcedHolds(Vec<HoldId>),
     OrderSubscriptions(Vec<SubscriptionId>),
+    ReceiptNoticesOff,
+    DroppedNotices((u64, UtcMillis)),
 }
 
 #[derive(Serialize, Deserialize)]

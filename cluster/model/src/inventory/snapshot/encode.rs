@@ -156,6 +156,10 @@ impl Frozen {
             Box::new(raise.map(Chunk::Version10After).into_iter()),
             batches(forced, size_of_val, Chunk::ForcedHolds),
             batches(subscriptions, size_of_val, Chunk::OrderSubscriptions),
+            Box::new(
+                (!self.config.retention.receipt_notices).then_some(Chunk::ReceiptNoticesOff).into_iter(),
+            ),
+            Box::new(self.clock.dropped_notices.map(Chunk::DroppedNotices).into_iter()),
         ])
     }
 

@@ -276,6 +276,14 @@ impl<T: LargeTables> Restorer<T> {
                 self.inventory.config.retention.require_known_stores = true;
                 Ok(())
             }
+            Chunk::ReceiptNoticesOff => {
+                self.inventory.config.retention.receipt_notices = false;
+                Ok(())
+            }
+            Chunk::DroppedNotices(dropped) => {
+                self.inventory.clock.dropped_notices = Some(dropped);
+                Ok(())
+            }
             Chunk::Version10After(seq) => {
                 self.inventory.clock.version_10_after = seq;
                 Ok(())
@@ -420,7 +428,6 @@ impl<T: LargeTables> Restorer<T> {
         let at = &mut self.inventory;
         let is_new = at.letters.find(letter.id.uuid()).is_none() && !at.letters.has_number(letter.number);
         check(is_new, "a dead letter")?;
-        at.letter_bytes += letter.bytes();
         at.letters.insert(letter);
         self.counts.dead_letters += 1;
         Ok(())

@@ -9,6 +9,7 @@ mod archived;
 mod availability;
 mod catalog;
 mod history;
+mod letter_rooms;
 mod lists;
 mod lookup;
 mod memory;
@@ -94,8 +95,6 @@ pub struct Inventory {
     pub(super) recent: RecentTable,
     pub(super) subscriptions: RegistryTable<Subscription>,
     pub(super) letters: RegistryTable<DeadLetter>,
-    /// The total size of all dead letters in bytes, as counted against their configured size limit.
-    pub(super) letter_bytes: u64,
     pub(super) api_keys: ApiKeys,
     pub(super) keys: DedupTable,
     pub(super) events: DedupTable,
@@ -125,6 +124,7 @@ impl Inventory {
                 model_version: 1,
                 last_number: 0,
                 version_10_after: Seq(0),
+                dropped_notices: None,
             },
             config: Config::default(),
             stores: Interner::default(),
@@ -138,7 +138,6 @@ impl Inventory {
             recent: RecentTable::default(),
             subscriptions: RegistryTable::default(),
             letters: RegistryTable::default(),
-            letter_bytes: 0,
             api_keys: ApiKeys::default(),
             keys: DedupTable::default(),
             events: DedupTable::default(),

@@ -488,5 +488,12 @@ fn config_digest(clock: &Clock, config: &Config, marks: ArchiveMarks) -> u128 {
         Seq(0) => 0,
         seq => digest::hash(DigestKind::Raise, &codec::encode(&seq)),
     };
-    released.wrapping_add(digest::hash(DigestKind::Retention, &later)).wrapping_add(raise)
+    let notices = match (config.retention.receipt_notices, clock.dropped_notices) {
+        (true, None) => 0,
+        state => digest::hash(DigestKind::Notices, &codec::encode(&state)),
+    };
+    released
+        .wrapping_add(digest::hash(DigestKind::Retention, &later))
+        .wrapping_add(raise)
+        .wrapping_add(notices)
 }

@@ -149,6 +149,12 @@ impl Inventory {
         self.stocktakes.get(id)?.category.as_ref()
     }
 
+    /// Whether pages hide the book figures from those who count in a stocktake.
+    #[must_use]
+    pub fn is_stocktake_blind(&self, id: StocktakeId) -> bool {
+        self.stocktakes.get(id).is_some_and(|stocktake| stocktake.is_blind)
+    }
+
     /// A stocktake's counters, in the order of their ids.
     pub fn stocktake_counters(&self, id: StocktakeId) -> impl Iterator<Item = &Counter> {
         self.stocktakes.get(id).into_iter().flat_map(|stocktake| stocktake.counters().values())

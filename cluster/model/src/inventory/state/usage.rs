@@ -2,8 +2,7 @@
 
 use super::Inventory;
 use crate::inventory::tables::recent::Class;
-use crate::inventory::tables::registry::letter_bytes;
-use crate::{Caps, Key, LetterBody, RunId, Seq, StoreId};
+use crate::{Caps, Key, RunId, Seq, StoreId};
 
 impl Inventory {
     /// The limits of the cluster's model version.
@@ -34,24 +33,6 @@ impl Inventory {
     #[inline]
     pub(in crate::inventory) fn archives(&self) -> bool {
         self.rules().archive
-    }
-
-    /// The number of dead letters, and the bytes that they count against their size limit. With a `store`, only its letters are
-    /// counted, which takes time proportional to their number.
-    #[must_use]
-    pub fn dead_letter_usage(&self, store: Option<&StoreId>) -> (u64, u64) {
-        if store.is_none() {
-            return (self.letters.len(), self.letter_bytes);
-        }
-        self.letters
-            .after(store, 0)
-            .fold((0, 0), |(count, bytes), letter| (count + 1, bytes + letter.bytes()))
-    }
-
-    /// The bytes that a dead letter with this body counts against the size limit of all dead letters.
-    #[must_use]
-    pub fn dead_letter_bytes(body: &LetterBody) -> u64 {
-        letter_bytes(body)
     }
 
     /// The number of API keys.
@@ -85,11 +66,20 @@ impl Inventory {
     pub fn shortened_windows(&self) -> Vec<(&'static str, u64)> {
         // One large import fills the class of changes, and no late report depends on it.
         let classes = Class::ALL.into_iter().filter(|class| !matches!(class, Class::RunChanges));
-        let full = classes.filter(|&class| self.recent.weight(class) >= class.limit() / 100 * 99);
-        let ages = full.filter_map(|class| Some((class, self.clock.now.since(self.recent.oldest(class)?))));
+        let oldest_if_full = |class: Class| {
+            if self.is_limited_per_store(class) {
+                return self.recent.shares(class).oldest_of_nearly_full();
+            }
+            self.recent.oldest(class).filter(|_| self.recent.weight(class) >= class.nearly_full())
+        };
+        let ages = classes.filter_map(|class| Some((class, self.clock.now.since(oldest_if_full(class)?))));
         ages.filter(|&(class, age_ms)| age_ms < class.window_ms(self.config.event_window_ms))
             .map(|(class, age_ms)| (class.name(), age_ms))
             .collect()
+    }
+
+    pub(in crate::inventory) const fn is_limited_per_store(&self, class: Class) -> bool {
+        class.is_per_store() && self.rules().recent_limits_per_store
     }
 
     /// Estimates the memory of pending matches, voids, superseded catalog entries and runs, in bytes. They have limits of their own
@@ -103,16 +93,14 @@ impl Inventory {
                     (1500, 550)
                 }
                 Class::Catalog
-                | Class::Marks
-                | Class::Documents
                 | Class::Runs
                 | Class::Carts
                 | Class::Redated
-                | Class::Deliveries
                 | Class::Reviews
                 | Class::Arrivals
                 | Class::Surpluses
                 | Class::References => (170, 50),
+                Class::Marks | Class::Documents | Class::Deliveries => (280, 50),
                 Class::RunChanges => (170, 180),
                 Class::Launches => (300, 300),
             };

@@ -22,6 +22,9 @@ pub struct Clock {
     /// The last ledger record from before model version 10. A snapshot stores this apart from the clock, whose encoding predates it.
     #[serde(skip)]
     pub version_10_after: Seq,
+    /// The number of notices that could not be stored, and when the last one arose. A snapshot stores this apart too.
+    #[serde(skip)]
+    pub dropped_notices: Option<(u64, UtcMillis)>,
 }
 
 impl Clock {

@@ -63,6 +63,7 @@ pub enum DigestKind {
     Raise,
     ForcedHold,
     OrderSubscription,
+    Notices,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

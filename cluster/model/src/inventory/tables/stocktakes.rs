@@ -26,6 +26,8 @@ pub enum StocktakeRecord {
     Late(ItemId, LateItem),
     /// The category whose items the scope lists.
     Category(crate::Reference),
+    /// The stocktake was opened as a blind one.
+    Blind,
 }
 
 /// An item whose tallies have changed since posting began.
@@ -56,6 +58,7 @@ impl StocktakeRecord {
 pub struct Stocktake {
     pub header: StocktakeView,
     pub category: Option<crate::Reference>,
+    pub is_blind: bool,
     items: Arc<BTreeSet<ItemId>>,
     /// The tallies by [`tally_key`], in the form of [`pack_tally`].
     tallies: PackedMap,
@@ -77,6 +80,7 @@ impl Stocktake {
         Self {
             header,
             category: None,
+            is_blind: false,
             items: Arc::default(),
             tallies: PackedMap::default(),
             item_of: PackedMap::default(),
@@ -193,6 +197,7 @@ impl Stocktake {
         let (tallies, results) = (self.tallies.starting_at(&[]), self.results.starting_at(&[]));
         std::iter::once(StocktakeRecord::Header(Box::new(self.header.clone())))
             .chain(self.category.clone().map(StocktakeRecord::Category))
+            .chain(self.is_blind.then_some(StocktakeRecord::Blind))
             .chain(self.items.iter().cloned().map(StocktakeRecord::Item))
             .chain(tallies.map(|(key, value)| StocktakeRecord::Tally(item_in(key), unpack_tally(key, value))))
             .chain(results.map(|(item, result)| StocktakeRecord::Result(stored_id(item), decode(result))))
@@ -202,7 +207,7 @@ impl Stocktake {
 
     /// The number of records that are not the header.
     pub fn line_records(&self) -> usize {
-        let scope = self.items.len() + usize::from(self.category.is_some());
+        let scope = self.items.len() + usize::from(self.category.is_some()) + usize::from(self.is_blind);
         scope + self.item_of.len() + self.results.len() + self.counters.len() + self.late.len()
     }
 
@@ -213,6 +218,9 @@ impl Stocktake {
                 Some(StocktakeRecord::Header(Box::new(std::mem::replace(&mut self.header, *header))))
             }
             StocktakeRecord::Category(name) => self.category.replace(name).map(StocktakeRecord::Category),
+            StocktakeRecord::Blind => {
+                std::mem::replace(&mut self.is_blind, true).then_some(StocktakeRecord::Blind)
+            }
             StocktakeRecord::Item(item) => {
                 Arc::make_mut(&mut self.items).replace(item).map(StocktakeRecord::Item)
             }

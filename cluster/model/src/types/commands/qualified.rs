@@ -135,6 +135,10 @@ tagged! {
         31 => pub paid: bool,
         /// Whether a new subscription gets order events instead of movements.
         32 => pub order_events: bool,
+        /// If set, the setting [`crate::Retention::receipt_notices`] from now on.
+        33 => pub receipt_notices: Option<bool>,
+        /// Whether pages hide the book figures from those who count in a new stocktake.
+        34 => pub blind: bool,
     }
 }
 
@@ -146,6 +150,8 @@ impl TaggedOptions {
             || self.merge
             || self.paid
             || self.order_events
+            || self.receipt_notices.is_some()
+            || self.blind
         {
             10
         } else if self.reporter.is_some()
@@ -339,7 +345,9 @@ impl Command {
         match self {
             Self::DeadLetter { .. } => self.takes_tagged_options() && tagged.letter_cause.is_some(),
             Self::Subscription { .. } => self.takes_tagged_options() && tagged.order_events,
-            Self::Configure { .. } => tagged.require_known_stores.is_some(),
+            Self::Configure { .. } => {
+                tagged.require_known_stores.is_some() || tagged.receipt_notices.is_some()
+            }
             Self::RetireSku { .. } | Self::ReactivateSku { .. } => tagged.undoable,
             _ => self.takes_tagged_options(),
         }

@@ -9,7 +9,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::types::replies::detail::MovementExtension;
-use crate::{Movement, MovementDetail, OrderEvent, OrderEventDetail, Record, StoreId, TaggedMovement};
+use crate::{
+    Movement, MovementDetail, OrderEvent, OrderEventDetail, Record, Reporter, StoreId, TaggedMovement,
+};
 
 /// A record as it is written. [`Stored`] must have the same variants in the same order.
 #[derive(Encode, Serialize)]
@@ -21,6 +23,8 @@ enum Borrowed<'a> {
     ExtendedMovement(&'a Movement, &'a MovementDetail, &'a MovementExtension),
     OrderInStores(&'a OrderEvent, Option<&'a OrderEventDetail>, &'a [StoreId]),
     TaggedMovement(&'a Movement, &'a MovementDetail, Option<&'a MovementExtension>, &'a TaggedMovement),
+    /// A movement whose detail is only its reporter. That is most of a till's sales, and it takes one byte here.
+    ReportedMovement(&'a Movement, Reporter),
 }
 
 #[derive(BorrowDecode, Deserialize)]
@@ -32,6 +36,7 @@ enum Stored {
     ExtendedMovement(Movement, Box<MovementDetail>, Box<MovementExtension>),
     OrderInStores(OrderEvent, Option<Box<OrderEventDetail>>, Stores),
     TaggedMovement(Movement, Box<MovementDetail>, Option<Box<MovementExtension>>, Box<TaggedMovement>),
+    ReportedMovement(Movement, Reporter),
 }
 
 /// Decoded through serde, which does not allocate for a corrupt length.
@@ -47,7 +52,12 @@ impl<'a> From<&'a Record> for Borrowed<'a> {
                 Some(detail) => match (detail.extension.as_deref(), &detail.tagged) {
                     (None, None) => Self::DetailedMovement(movement, detail),
                     (Some(extension), None) => Self::ExtendedMovement(movement, detail, extension),
-                    (extension, Some(tagged)) => Self::TaggedMovement(movement, detail, extension, tagged),
+                    (extension, Some(tagged)) => match tagged.reporter {
+                        Some(reporter) if has_only_reporter(detail, tagged) => {
+                            Self::ReportedMovement(movement, reporter)
+                        }
+                        _ => Self::TaggedMovement(movement, detail, extension, tagged),
+                    },
                 },
             },
             Record::Order(event) if !event.stores.is_empty() => {
@@ -59,6 +69,14 @@ impl<'a> From<&'a Record> for Borrowed<'a> {
             },
         }
     }
+}
+
+fn has_only_reporter(detail: &MovementDetail, tagged: &TaggedMovement) -> bool {
+    matches!(
+        detail,
+        MovementDetail { committed: 0, blocked: 0, low_stock_at: None, incoming: None, returned_from: None, extension: None, signals, tagged: _ }
+            if signals.is_empty()
+    ) && *tagged == TaggedMovement { reporter: tagged.reporter, ..TaggedMovement::default() }
 }
 
 impl From<Stored> for Record {
@@ -77,6 +95,10 @@ impl From<Stored> for Record {
             Stored::TaggedMovement(movement, mut detail, extension, tagged) => {
                 (detail.extension, detail.tagged) = (extension, Some(tagged));
                 Self::Movement(Movement { detail: Some(detail), ..movement })
+            }
+            Stored::ReportedMovement(mut movement, reporter) => {
+                movement.tagged_mut().reporter = Some(reporter);
+                Self::Movement(movement)
             }
             Stored::ExtendedMovement(movement, mut detail, extension) => {
                 detail.extension = Some(extension);

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::codec::tagged::tagged;
-use crate::{CountTime, Description, Movement, MovementKind, RunId, Seq, StoreId};
+use crate::{CountTime, Description, Movement, MovementKind, Reporter, RunId, Seq, StoreId};
 
 tagged! {
     /// The fields of a movement from model version 8 on.
@@ -44,6 +44,8 @@ tagged! {
         20 => pub staff: Option<Description>,
         /// The row's sellable quantity after the movement, if that differs from its available one.
         21 => pub sellable: Option<i64>,
+        /// Who reported the goods, if the report said so.
+        22 => pub reporter: Option<Reporter>,
     }
 }
 
@@ -226,6 +228,12 @@ impl Movement {
     pub fn reason_code(&self) -> Option<ReasonCode> {
         let tagged = self.tagged()?;
         tagged.reason_code.or(tagged.later_reason_code)
+    }
+
+    /// Who reported the goods, if the report said so, from model version 10 on.
+    #[must_use]
+    pub fn reporter(&self) -> Option<Reporter> {
+        self.tagged()?.reporter
     }
 
     /// Whether the units left for their supplier.

@@ -174,3 +174,52 @@ impl LetterSummary {
 pub fn letter_id(parts: &[&[u8]]) -> DeadLetterId {
     DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(&parts.join(&0))))
 }
+
+pub(crate) const POSSIBLE_DOUBLE_RECEIPT: &str = "possible_double_receipt";
+pub(crate) const COUNTED_BEFORE_RECEIPT: &str = "counted_before_receipt";
+pub(crate) const ADJUSTED_BEFORE_RECEIPT: &str = "adjusted_before_receipt";
+pub(crate) const ADJUSTED_AFTER_RECEIPT: &str = "adjusted_after_receipt";
+pub(crate) const RECEIPT_REMOVED_BY_IMPORT: &str = "receipt_removed_by_import";
+
+/// A part of the dead letters. From model version 10 on, each has the limits on their number and size to itself.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum LetterRoom {
+    /// The events that were not booked, and the messages that were not delivered.
+    Failures,
+    /// The notices about money and other facts.
+    Notices,
+    /// The notices that [`crate::Retention::receipt_notices`] turns off.
+    ReceiptNotices,
+}
+
+impl LetterRoom {
+    pub(crate) const ALL: [Self; 3] = [Self::Failures, Self::Notices, Self::ReceiptNotices];
+
+    pub(crate) fn of(kind: LetterKind, cause: &str) -> Self {
+        match (kind, cause) {
+            (LetterKind::Failure, _) => Self::Failures,
+            (
+                LetterKind::Notice,
+                POSSIBLE_DOUBLE_RECEIPT
+                | COUNTED_BEFORE_RECEIPT
+                | ADJUSTED_BEFORE_RECEIPT
+                | ADJUSTED_AFTER_RECEIPT
+                | RECEIPT_REMOVED_BY_IMPORT,
+            ) => Self::ReceiptNotices,
+            (LetterKind::Notice, _) => Self::Notices,
+        }
+    }
+}
+
+/// The notices that the state machine had no room for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct DroppedNotices {
+    /// Their number since the cluster reached model version 10.
+    pub count: u64,
+    /// When the last of those arose.
+    pub last_at: Option<crate::UtcMillis>,
+    /// Whether some kind of notice would be dropped now. This is known at every model version.
+    pub is_dropping: bool,
+}

@@ -2,10 +2,25 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::codec::{BorrowDecode, Encode};
 use crate::{LetterBody, RowKey};
 
 /// A source of reports. Two reports of one reporter are always different goods.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug,
+    Clone,
+    Copy,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Encode,
+    BorrowDecode,
+    Serialize,
+    Deserialize,
+)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]

@@ -113,6 +113,14 @@ pub struct Retention {
     /// [`crate::TaggedOptions::require_known_stores`] changes it.
     #[serde(skip)]
     pub require_known_stores: bool,
+    /// Whether receipts that may have been booked twice, or removed by an import, raise notices.
+    /// [`crate::TaggedOptions::receipt_notices`] changes it.
+    #[serde(skip, default = "enabled")]
+    pub receipt_notices: bool,
+}
+
+const fn enabled() -> bool {
+    true
 }
 
 impl Default for Retention {
@@ -123,6 +131,7 @@ impl Default for Retention {
             ledger_bytes: 0,
             unpaid_order_ms: 0,
             require_known_stores: false,
+            receipt_notices: true,
         }
     }
 }

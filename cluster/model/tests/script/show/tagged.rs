@@ -55,6 +55,7 @@ impl Show for TaggedMovement {
             flag("superseded", self.count.is_some_and(|count| count.is_superseded)),
             flag("ends kit", self.ends_kit),
             if_some("staff", self.staff.as_ref()),
+            if_some("reporter", self.reporter.map(holdfast_model::Reporter::name)),
         ];
         joined(parts, ", ")
     }

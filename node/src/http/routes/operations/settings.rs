@@ -3,7 +3,9 @@
 use axum::extract::{Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::SettingsRoute;
-use holdfast_api::{Problem, REQUIRE_KNOWN_STORES, Settings, TrimLedger, settings_at_version};
+use holdfast_api::{
+    Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings, TrimLedger, settings_at_version,
+};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, ConfigChange, Seq, Setting};
@@ -31,34 +33,44 @@ async fn config(State(app): State<App>, uri: Uri) -> HandlerResult {
 
 async fn configure(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let (settings, require_known_stores) = without_flag(&buffered)?;
+    let mut members: Members = buffered.json()?;
+    let flags = (take_flag(&mut members, REQUIRE_KNOWN_STORES)?, take_flag(&mut members, RECEIPT_NOTICES)?);
+    let settings: Settings = match flags {
+        (None, None) => buffered.json()?,
+        _ => serde_json::from_value(members.into()).map_err(|error| malformed(error.to_string()))?,
+    };
     let command = Command::Configure { changes: changes(&settings)? };
-    let command = command.with_tagged(|tagged| tagged.require_known_stores = require_known_stores);
+    let command = command.with_tagged(|tagged| (tagged.require_known_stores, tagged.receipt_notices) = flags);
     let request = keyed(command, "config", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, false).await)
 }
 
-/// Splits the body into its numbers and `requireKnownStores`, which may also be written as true or false.
-fn without_flag(buffered: &BufferedRequest) -> Result<(Settings, Option<bool>), Problem> {
-    let mut members: serde_json::Map<String, serde_json::Value> = buffered.json()?;
-    let Some(value) = members.remove(REQUIRE_KNOWN_STORES) else { return Ok((buffered.json()?, None)) };
+type Members = serde_json::Map<String, serde_json::Value>;
+
+/// Removes a setting from the body that is 0 or 1, and may also be written as true or false.
+fn take_flag(members: &mut Members, name: &'static str) -> Result<Option<bool>, Problem> {
+    let Some(value) = members.remove(name) else { return Ok(None) };
     let flag =
         value.as_bool().or_else(|| value.as_u64().filter(|&number| number <= 1).map(|number| number == 1));
-    let flag = flag.ok_or_else(|| {
+    flag.map(Some).ok_or_else(|| {
         let problem = Problem::new(
             holdfast_api::ErrorCode::SettingOutOfRange,
-            format!("{REQUIRE_KNOWN_STORES} must be 0 or 1, got {value}"),
+            format!("{name} must be 0 or 1, got {value}"),
         );
-        problem.with("setting", REQUIRE_KNOWN_STORES).with("min", 0).with("max", 1)
-    })?;
-    Ok((serde_json::from_value(members.into()).map_err(|error| malformed(error.to_string()))?, Some(flag)))
+        problem.with("setting", name).with("min", 0).with("max", 1)
+    })
 }
 
 fn changes(body: &Settings) -> Result<Vec<ConfigChange>, Problem> {
     let change = |(name, &value): (&String, &u64)| {
         let setting = Setting::all().find(|setting| setting.name() == name);
-        let known =
-            || Setting::all().map(Setting::name).chain([REQUIRE_KNOWN_STORES]).collect::<Vec<_>>().join(", ");
+        let known = || {
+            Setting::all()
+                .map(Setting::name)
+                .chain([REQUIRE_KNOWN_STORES, RECEIPT_NOTICES])
+                .collect::<Vec<_>>()
+                .join(", ")
+        };
         let setting = setting
             .ok_or_else(|| malformed(format!("there is no setting {name:?}; there are {}", known())))?;
         Ok(ConfigChange { setting, value })

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use holdfast_api::{ErrorCode, HealthCheck, REQUIRE_KNOWN_STORES};
+use holdfast_api::{ErrorCode, HealthCheck, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES};
 use holdfast_kit::{Agent, Cluster, Http, OrderService, Sync, binary};
 use holdfast_model::Setting;
 use serde_json::json;
@@ -256,7 +256,7 @@ async fn configuration_page_is_current() {
         let description = setting_description(&source, setting);
         [code(setting.name()), default.to_string(), format!("{min} to {max}"), description]
     });
-    // This one is no `Setting`, because that released enum cannot gain a variant.
+    // These two are no `Setting`, because that released enum cannot gain a variant.
     let known_stores = [
         code(REQUIRE_KNOWN_STORES),
         defaults[REQUIRE_KNOWN_STORES].as_u64().expect("every setting has a value").to_string(),
@@ -264,7 +264,13 @@ async fn configuration_page_is_current() {
         "With 1, a command that names an [unknown store](http-api.md#known-stores) is refused instead of creating it."
             .to_owned(),
     ];
-    let rows = rows.chain([known_stores]);
+    let receipt_notices = [
+        code(RECEIPT_NOTICES),
+        defaults[RECEIPT_NOTICES].as_u64().expect("every setting has a value").to_string(),
+        "0 to 1".to_owned(),
+        "With 0, receipts that may have been booked twice raise no [notices](order-rules.md#turning-the-notices-about-receipts-off). Needs model version 10.".to_owned(),
+    ];
+    let rows = rows.chain([known_stores, receipt_notices]);
     let replicated = "## Replicated settings\n\n\
                       These affect the outcome of commands, so they are stored in the cluster. Change one with\n\
                       `holdfast cluster config set NAME=VALUE`. The defaults are those of a new cluster.";

@@ -185,6 +185,8 @@ impl Draw<'_> {
             tagged.merge = on(PAYING);
             tagged.paid = on(&[K::RequestRefund]) || on(&[K::RequestRefund]);
             tagged.order_events = on(&[K::Subscribe]) || on(&[K::Subscribe]);
+            tagged.receipt_notices = (on(&[K::Configure]) || on(&[K::Configure])).then(|| self.rng.bool());
+            tagged.blind = on(&[K::OpenStocktake]) || on(&[K::OpenStocktake]);
         }
         command.with_options(options)
     }

@@ -57,13 +57,13 @@ impl Watch {
         let (mut left, mut has_seen_any) = (self.count.unwrap_or(u64::MAX), false);
         while let Some(next) = feed.next().await {
             match next {
-                Ok(FeedEventDetails { event, sellable, .. }) => {
+                Ok(FeedEventDetails { event, sellable, reporter, .. }) => {
                     has_seen_any = true;
                     if !is_selected(&self.rows, &event) {
                         continue;
                     }
                     left -= u64::from(matches!(event, FeedEvent::Record { .. }));
-                    if !out.stream(text(event, sellable, out.is_json()))? || left == 0 {
+                    if !out.stream(text(event, sellable, reporter, out.is_json()))? || left == 0 {
                         return Ok(());
                     }
                 }
@@ -93,11 +93,13 @@ struct JsonLine {
 }
 
 /// Formats a feed event as one line. Bookmarks, which carry only a cursor to report progress, are printed only in JSON format.
-fn text(event: FeedEvent, sellable: Option<i64>, is_json: bool) -> String {
+fn text(event: FeedEvent, sellable: Option<i64>, reporter: Option<String>, is_json: bool) -> String {
     match event {
         event if is_json => {
             let (cursor, record) = match event {
-                FeedEvent::Record { cursor, record } => (cursor, Some(RecordDetails::new(*record, sellable))),
+                FeedEvent::Record { cursor, record } => {
+                    (cursor, Some(RecordDetails::new(*record, sellable, reporter)))
+                }
                 FeedEvent::Bookmark { cursor } => (cursor, None),
             };
             let line = JsonLine { cursor, record };

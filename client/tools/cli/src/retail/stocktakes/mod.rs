@@ -76,6 +76,9 @@ pub struct OpenArgs {
     /// A label, such as the aisle
     #[arg(long)]
     reference: Option<Reference>,
+    /// Hide the book figures from those who count on a page. Needs model version 10
+    #[arg(long)]
+    blind: bool,
     /// Stocktake ID, generated if omitted. Reuse it to retry safely
     #[arg(long)]
     id: Option<StocktakeId>,
@@ -86,6 +89,7 @@ impl OpenArgs {
         let id = self.id.unwrap_or_else(|| StocktakeId::from_uuid(Uuid::now_v7()));
         let mut body = NewStocktake::new(self.store);
         (body.stocktake_id, body.prefix, body.reference) = (Some(id), self.prefix, self.reference);
+        body.blind = self.blind;
         body.category.clone_from(&self.category);
         body.item_ids = (!self.items.is_empty()).then_some(self.items);
         let opened = client.open_stocktake(body).await;

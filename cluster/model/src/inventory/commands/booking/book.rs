@@ -139,6 +139,9 @@ impl Inventory {
         if sellable.is_some() {
             self.tag_last(step, |tagged| tagged.sellable = sellable);
         }
+        if by.recorded_reporter.is_some() && self.rules().reporters_on_movements {
+            self.tag_last(step, |tagged| tagged.reporter = by.recorded_reporter);
+        }
         if extra.ranking_buffer > 0 {
             self.tag_last(step, |tagged| tagged.ranking_buffer = extra.ranking_buffer);
         }

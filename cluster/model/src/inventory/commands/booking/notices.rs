@@ -65,8 +65,19 @@ impl Inventory {
                 Notice::Raise(id, keep, cause) => (id, keep, Some(cause)),
                 Notice::Close(id) => (id, LetterAction::Remove, None),
             };
-            // A notice may never have been stored, and a full table has an alert of its own. The order shows what has happened in any case.
-            _ = self.act_on_letter(step, id, self.letters.find(id.uuid()), &action, cause.as_deref());
+            let result =
+                self.act_on_letter(step, id, self.letters.find(id.uuid()), &action, cause.as_deref());
+            // The command stands even if its notice does not fit. A notice that it closes may never have been stored.
+            if result.is_err() && cause.is_some() {
+                self.count_dropped_notice();
+            }
+        }
+    }
+
+    pub(super) fn count_dropped_notice(&mut self) {
+        if self.rules().letter_rooms {
+            let earlier = self.clock.dropped_notices.map_or(0, |(count, _)| count);
+            self.clock.dropped_notices = Some((earlier + 1, self.clock.utc().0));
         }
     }
 }

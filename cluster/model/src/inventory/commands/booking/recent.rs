@@ -2,9 +2,11 @@
 
 use super::step::Step;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::Class;
+use crate::inventory::tables::recent::shares::Owner;
 use crate::inventory::tables::recent::typed::RecentWriter;
-use crate::{Record, RunId, Seq};
+use crate::inventory::tables::recent::{CROWDED_WINDOW_MS, Class};
+use crate::inventory::tables::slots::{OrderSlot, RowSlot};
+use crate::{Record, RunId, Seq, StoreId};
 
 /// The base limit on how many records of a class one entry forgets. Each request raises it by one.
 const FORGOTTEN_PER_ENTRY: usize = 256;
@@ -15,6 +17,20 @@ impl Inventory {
         RecentWriter::new(&mut self.recent, &mut self.sums.keys, &mut self.undo, self.clock.now)
     }
 
+    /// The owner of a store's new recent record. Below model version 10, a record stores none.
+    pub(in crate::inventory::commands) fn store_as_owner(&self, store: &StoreId) -> Option<Owner> {
+        self.rules().recent_limits_per_store.then(|| Owner::of(store))
+    }
+
+    pub(in crate::inventory::commands) fn owner_of_row(&self, row: RowSlot) -> Option<Owner> {
+        self.store_as_owner(self.stores.text(self.rows.get(row).store))
+    }
+
+    /// An order's records count for the store of its first line.
+    pub(in crate::inventory::commands) fn owner_of_order(&self, order: OrderSlot) -> Option<Owner> {
+        self.owner_of_row(self.holds.get(self.hold_of(order)).lines.iter().next()?.row)
+    }
+
     /// Forgets the records that are past the event window, and all that the previous entry has put beyond a limit.
     pub(in crate::inventory) fn forget_recent(&mut self, requests: usize) {
         for class in Class::ALL {
@@ -23,13 +39,34 @@ impl Inventory {
             } else {
                 FORGOTTEN_PER_ENTRY + requests
             };
+            let is_per_store = self.is_limited_per_store(class);
+            if is_per_store {
+                self.forget_beyond_shares(class, budget);
+            }
             while let Some(at) = self.recent.oldest(class)
-                && (self.recent.weight(class) > class.limit()
+                && ((!is_per_store && self.recent.weight(class) > class.limit())
                     || (budget > 0 && self.is_past_window(at, class.window_ms(self.config.event_window_ms))))
             {
                 self.recent_mut().remove_oldest(class);
                 budget = budget.saturating_sub(1);
+                if matches!(class, Class::Reviews) {
+                    self.count_dropped_notice();
+                }
             }
+        }
+    }
+
+    /// Forgets the oldest records of each store that is beyond a limit of `class`.
+    fn forget_beyond_shares(&mut self, class: Class, mut budget: usize) {
+        while let Some(id) = self.recent.shares(class).beyond(class.limit()) {
+            self.recent_mut().remove(id);
+        }
+        while budget > 0
+            && let Some((at, id)) = self.recent.shares(class).oldest_of_crowded()
+            && self.is_past_window(at, CROWDED_WINDOW_MS)
+        {
+            self.recent_mut().remove(id);
+            budget -= 1;
         }
     }
 

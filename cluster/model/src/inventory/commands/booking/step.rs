@@ -185,9 +185,11 @@ pub struct Attribution<'a> {
     pub reason: Option<&'a Reason>,
     pub reference: Option<&'a Reference>,
     pub code: Option<ReasonCode>,
-    /// Who reports the goods and for which order, if the request says so. The ledger records neither.
+    /// Who reports the goods and for which order, if the request says so.
     pub reporter: Option<Reporter>,
     pub order_reference: Option<&'a Reference>,
+    /// The reporter that movements record. Unlike `reporter`, it decides nothing, and a stored report has it when it is booked later.
+    pub recorded_reporter: Option<Reporter>,
     /// What the sender says that the quantities beside its codes count.
     pub qty_counts: Option<QtyCounts>,
     /// How far a book entry is below 0.

@@ -4,17 +4,20 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION, VERSION_8};
-use crate::{Config, ConfigChange, Outcome, Refusal, Seq, Setting};
+use crate::{Config, ConfigChange, Outcome, Refusal, Seq, Setting, TaggedOptions};
 
 impl Inventory {
     pub(in crate::inventory::commands) fn configure(
         &mut self,
         changes: &[ConfigChange],
-        require_known_stores: Option<bool>,
+        tagged: &TaggedOptions,
     ) -> Decision {
         let mut config = self.config.clone();
-        if let Some(is_required) = require_known_stores {
+        if let Some(is_required) = tagged.require_known_stores {
             config.retention.require_known_stores = is_required;
+        }
+        if let Some(is_on) = tagged.receipt_notices {
+            config.retention.receipt_notices = is_on;
         }
         for &change in changes {
             let (min, max) = change.setting.range();

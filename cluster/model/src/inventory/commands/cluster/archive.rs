@@ -253,7 +253,8 @@ impl Inventory {
             && self.deliveries_beside(id).into_iter().flatten().any(|other| other != ArchiveId::Transfer(id))
         {
             let shared = (to, reference.clone());
-            self.recent_mut().shared_references().set(id, shared);
+            let owner = self.owner_of_row(to);
+            self.recent_mut().shared_references().set_for(owner, id, shared);
         }
         let transfer = self.transfers.get(ix);
         let Some(reference) = transfer.tagged.reference.as_ref().filter(|_| self.rules().filed_reports)
@@ -267,7 +268,8 @@ impl Inventory {
             let position = deliveries.partition_point(|(made_seq, _)| *made_seq > transfer.made_seq);
             deliveries.insert(position, (transfer.made_seq, transfer.id));
             deliveries.truncate(MAX_ENDED_PER_REFERENCE);
-            self.recent_mut().archived_deliveries().set((to, &key), deliveries);
+            let owner = self.owner_of_row(to);
+            self.recent_mut().archived_deliveries().set_for(owner, (to, &key), deliveries);
         }
     }
 }

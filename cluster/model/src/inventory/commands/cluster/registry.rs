@@ -6,9 +6,7 @@ use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::commands::op::requests::SubscriptionRequest;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::registry::{
-    DeadLetter, LIVE_SECRETS, RegistryRecord, Subscription, letter_bytes,
-};
+use crate::inventory::tables::registry::{DeadLetter, LIVE_SECRETS, RegistryRecord, Subscription};
 use crate::{DeadLetterId, LetterAction, LetterCause, LetterStatus, Outcome, Refusal, SubscriptionId};
 
 impl Inventory {
@@ -89,6 +87,9 @@ impl Inventory {
                     cause: cause.filter(|_| self.rules().typed_letter_causes).cloned().map(Box::new),
                 };
                 let Some(ix) = found else { return self.keep_letter(letter) };
+                if self.letter_room(&letter.summary()) != self.letter_room(&self.letters.get(ix).summary()) {
+                    self.check_letter_room(&letter)?;
+                }
                 // The redelivery of a requeued letter has failed.
                 self.change_letter(ix, |known| {
                     known.status = letter.status;
@@ -109,7 +110,6 @@ impl Inventory {
                     self.remember_event(event, 0, StoredOutcome::voided());
                 }
                 let letter = self.letters.remove(known?);
-                self.letter_bytes -= letter.bytes();
                 self.sums.registry = self.sums.registry.wrapping_sub(letter.digest());
                 Ok(Success::applied(Outcome::DeadLetterRemoved(id)))
             }
@@ -121,17 +121,22 @@ impl Inventory {
         if letter.body.as_bytes().len() as u64 > limit_bytes {
             return Err(Refusal::DeadLetterTooLarge { limit_bytes });
         }
-        let (limit, cap_bytes) = (self.config.max_dead_letters, self.config.dead_letter_cap_bytes);
-        let bytes = self.letter_bytes.saturating_add(letter_bytes(&letter.body));
-        if self.letters.len() >= limit || bytes > cap_bytes {
-            return Err(Refusal::DeadLettersFull { limit, cap_bytes });
-        }
+        self.check_letter_room(&letter)?;
         let letter = DeadLetter { number: self.next_number(), ..letter };
-        self.letter_bytes = bytes;
         self.sums.registry = self.sums.registry.wrapping_add(letter.digest());
         let id = letter.id;
         self.letters.insert(letter);
         Ok(Success::applied(Outcome::DeadLetter(id)))
+    }
+
+    fn check_letter_room(&self, letter: &DeadLetter) -> Result<(), Refusal> {
+        if self.has_room_for_letter(self.letter_room(&letter.summary()), letter.bytes()) {
+            return Ok(());
+        }
+        Err(Refusal::DeadLettersFull {
+            limit: self.config.max_dead_letters,
+            cap_bytes: self.config.dead_letter_cap_bytes,
+        })
     }
 
     /// Stores the UTC time of each dead letter from before model version 7, so that it stops shifting.

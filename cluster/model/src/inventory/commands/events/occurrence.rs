@@ -38,7 +38,8 @@ impl Inventory {
             if event.kind == OrderEventKind::Fulfilled {
                 self.note_part(ix, event.seq, occurred_at);
             } else if event.kind == OrderEventKind::Paid && !self.orders.get(ix).is_deferred() {
-                self.recent_mut().payment_times().set(event.order, occurred_at);
+                let owner = self.owner_of_order(ix);
+                self.recent_mut().payment_times().set_for(owner, event.order, occurred_at);
             }
         }
     }
@@ -51,7 +52,8 @@ impl Inventory {
         occurred_at: UtcMillis,
     ) {
         if self.has_split_item(ix) {
-            self.recent_mut().part_times().set(event, occurred_at);
+            let owner = self.owner_of_order(ix);
+            self.recent_mut().part_times().set_for(owner, event, occurred_at);
         }
         if self.has_split_item(ix) || self.orders.get(ix).tagged.has_early_returns {
             self.review_returns(ix);

@@ -79,6 +79,11 @@ impl Report {
             reason: self.reason.as_ref(),
             reference: self.reference.as_ref(),
             code,
+            recorded_reporter: if let Sender::Stated(reporter) = self.reporter {
+                Some(reporter)
+            } else {
+                None
+            },
             ..Attribution::default()
         }
     }

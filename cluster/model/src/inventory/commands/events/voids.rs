@@ -78,7 +78,13 @@ impl Inventory {
             }
         }
         for (id, event) in changed {
-            self.track_event(step, id, event);
+            if event.store().is_none() {
+                // Only the void tells whose event is awaited.
+                let owner = self.store_as_owner(&void.store);
+                self.recent_mut().events().set_for(owner, id, event);
+            } else {
+                self.track_event(step, id, event);
+            }
         }
         let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
 

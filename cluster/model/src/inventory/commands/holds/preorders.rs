@@ -105,14 +105,16 @@ impl Inventory {
     /// Remembers the place in the queue for deliveries of a cart that reserves `qty` units of a row, which then has `preordered`.
     pub(super) fn remember_preorder(&mut self, cart: HoldId, row: RowSlot, qty: u64, preordered: u64) {
         let ahead = self.arrived(row) + signed(preordered) - signed(qty);
-        self.recent_mut().preorder_places().set((cart, row), ahead);
+        let owner = self.owner_of_row(row);
+        self.recent_mut().preorder_places().set_for(owner, (cart, row), ahead);
     }
 
     /// Keeps a cart's distance from the front of the queue when a merge moves its line to another row.
     pub(in crate::inventory::commands) fn move_preorder(&mut self, cart: HoldId, old: RowSlot, new: RowSlot) {
         if let Some(&ahead) = self.recent.preorder_places().get((cart, old)) {
             let ahead = ahead - self.arrived(old) + self.arrived(new);
-            self.recent_mut().preorder_places().set((cart, new), ahead);
+            let owner = self.owner_of_row(new);
+            self.recent_mut().preorder_places().set_for(owner, (cart, new), ahead);
         }
     }
 

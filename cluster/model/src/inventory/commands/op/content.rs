@@ -292,8 +292,13 @@ pub fn refund_hash(amount: Amount, payment: Option<&PaymentId>, is_paid: bool) -
     hash_of(&(if is_paid { "paid refund" } else { "refund" }, amount, payment))
 }
 
-pub fn stocktake_hash(store: &StoreId, scope: &StocktakeScope, reference: Option<&Reference>) -> u128 {
-    digest::hash(DigestKind::Stocktake, &codec::encode(&(store, scope, reference)))
+pub fn stocktake_hash(
+    store: &StoreId,
+    scope: &StocktakeScope,
+    reference: Option<&Reference>,
+    is_blind: bool,
+) -> u128 {
+    digest::hash(DigestKind::Stocktake, &codec::encode(&(store, scope, reference))) ^ u128::from(is_blind)
 }
 
 /// The hash of a value's encoding.

@@ -25,6 +25,7 @@ impl<'a> Operation<'a> {
             deficit: if options.tagged.book_entry { request.command.deficit() } else { 0 },
             is_scoped: matches!(&request.command, Command::Qualified(it) if it.scope.is_some()),
             reporter: options.tagged.reporter,
+            recorded_reporter: options.tagged.reporter,
             order_reference: options.tagged.order_reference.as_ref(),
             ..Attribution::default()
         };

@@ -79,6 +79,7 @@ impl FiledReport {
             actor: self.actor.as_ref(),
             reason: self.reason.as_ref(),
             reference: self.reference.as_ref(),
+            recorded_reporter: self.is_stated.then_some(self.reporter),
             ..Attribution::default()
         }
     }

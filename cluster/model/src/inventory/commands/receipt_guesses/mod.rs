@@ -10,20 +10,23 @@
 //! | `receipt_removed_by_import` | a receipt, then an import that removes it | The nightly file was written before the 12 arrived. |
 //!
 //! The check reads each command's [`movements`], so it covers every way to book or take back a receipt or a count. The [`rules`] then
-//! compare the row's latest arrivals, and this file raises or closes its one notice.
+//! compare the row's latest arrivals, and this file raises or closes its one notice. The setting `receiptNotices` turns all five off.
 
 mod movements;
 mod notices;
 mod rules;
 
 use self::movements::{occurred_at_ms, settles_doubt};
-use self::notices::{RECEIPT_REMOVED_BY_IMPORT, cause_of, letter_of};
+use self::notices::{cause_of, letter_of};
 use self::rules::OtherBooking;
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{ArrivalChange, Step};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::arrivals::Arrivals;
+use crate::inventory::tables::recent::Class;
 use crate::inventory::tables::slots::RowSlot;
-use crate::{MovementKind, Record};
+use crate::types::stores::letter::RECEIPT_REMOVED_BY_IMPORT;
+use crate::{LetterRoom, MovementKind, Record};
 
 impl Inventory {
     /// Follows each command, also within an atomic batch.
@@ -33,9 +36,32 @@ impl Inventory {
             return;
         }
         let mut changes = std::mem::take(&mut step.arrival_changes);
+        if !self.config.retention.receipt_notices {
+            return self.retire_guesses(step, &changes);
+        }
         changes.sort_by_key(|(row, _)| *row);
         for of_row in changes.chunk_by(|one, next| one.0 == next.0) {
             self.review_arrivals_of(step, of_row[0].0, of_row);
+        }
+    }
+
+    /// While the notices are off, a count still closes its row's notice. A row's arrivals are forgotten at their first change, so that
+    /// no outdated record raises a notice once they are on again.
+    fn retire_guesses(&mut self, step: &mut Step, changes: &[(RowSlot, ArrivalChange)]) {
+        let has_notices =
+            self.letter_room_usage(LetterRoom::ReceiptNotices, None).0 > 0 || !step.notices.is_empty();
+        let has_arrivals = self.recent.count(Class::Arrivals) + self.recent.count(Class::Surpluses) > 0;
+        for &(row, ref change) in changes {
+            if has_arrivals && self.recent.arrivals().get(row).is_some() {
+                self.recent_mut().arrivals().remove(row);
+            }
+            if has_notices
+                && let ArrivalChange::Movement { record, .. } = *change
+                && let Some(movement) = step.records.get(record).and_then(Record::movement)
+                && settles_doubt(movement, &Arrivals::default())
+            {
+                step.notices.push(Notice::Close(letter_of(&self.row_key(row))));
+            }
         }
     }
 

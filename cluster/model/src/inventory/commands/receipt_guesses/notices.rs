@@ -7,13 +7,11 @@ use crate::inventory::commands::booking::notices::{Notice, cause_about, raise};
 use crate::inventory::commands::booking::step::Step;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::arrivals::Arrival;
+use crate::types::stores::letter::{
+    ADJUSTED_AFTER_RECEIPT, ADJUSTED_BEFORE_RECEIPT, COUNTED_BEFORE_RECEIPT, POSSIBLE_DOUBLE_RECEIPT,
+    RECEIPT_REMOVED_BY_IMPORT,
+};
 use crate::{DeadLetterId, LetterCause, RowKey, notice_id};
-
-const POSSIBLE_DOUBLE_RECEIPT: &str = "possible_double_receipt";
-const COUNTED_BEFORE_RECEIPT: &str = "counted_before_receipt";
-const ADJUSTED_BEFORE_RECEIPT: &str = "adjusted_before_receipt";
-const ADJUSTED_AFTER_RECEIPT: &str = "adjusted_after_receipt";
-pub(super) const RECEIPT_REMOVED_BY_IMPORT: &str = "receipt_removed_by_import";
 
 impl Inventory {
     pub(super) fn notify_of_receipt(
@@ -22,9 +20,7 @@ impl Inventory {
         row: &RowKey,
         (other, receipt): (OtherBooking<'_>, &Arrival),
     ) {
-        // A chain that books every delivery twice must keep room for the events that could not be booked.
-        let has_notice = self.open_notice(step, letter_of(row)).is_some();
-        if !has_notice && self.letters.len() >= self.config.max_dead_letters / 2 {
+        if self.withholds_receipt_notices() && self.open_notice(step, letter_of(row)).is_none() {
             return;
         }
         let (other_seq, other_qty, text) = match other {

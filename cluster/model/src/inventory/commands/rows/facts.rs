@@ -373,7 +373,8 @@ impl Inventory {
         if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
             let number = self.rows.get(ix).number.get();
             let seq = self.clock.last_seq;
-            self.recent_mut().idle_counts().set(number, seq);
+            let owner = self.owner_of_row(ix);
+            self.recent_mut().idle_counts().set_for(owner, number, seq);
         }
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         let row = (ix, self.row_names(ix));

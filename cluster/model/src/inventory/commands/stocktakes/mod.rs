@@ -31,12 +31,17 @@ impl Inventory {
         by: Attribution<'_>,
         id: StocktakeId,
         action: &StocktakeAction,
+        is_blind: bool,
     ) -> Decision {
         let before = self.stocktakes.digest();
         let changed = match action {
-            StocktakeAction::Open { store, scope, reference } => {
-                self.open_stocktake(Attribution { reference: reference.as_ref(), ..by }, id, store, scope)
-            }
+            StocktakeAction::Open { store, scope, reference } => self.open_stocktake(
+                Attribution { reference: reference.as_ref(), ..by },
+                id,
+                store,
+                scope,
+                is_blind,
+            ),
             StocktakeAction::Tally(tallies) => self.add_tallies(by, id, tallies),
             StocktakeAction::TallyAsFact(tallies) => self.add_tallies_as_facts(step, by, id, tallies),
             StocktakeAction::PostLate => self.post_held_items(step, by, id),
@@ -58,9 +63,10 @@ impl Inventory {
         id: StocktakeId,
         store: &StoreId,
         scope: &StocktakeScope,
+        is_blind: bool,
     ) -> Changed {
         let reference: Option<Reference> = by.reference.cloned();
-        let content = stocktake_hash(store, scope, by.reference);
+        let content = stocktake_hash(store, scope, by.reference, is_blind);
         let category = if let StocktakeScope::Category(name) = scope { Some(name) } else { None };
         let in_category = category.map(|name| self.stocked_in_category(store, name, MAX_STOCKTAKE_ITEMS + 1));
         let items = in_category.as_deref().unwrap_or_else(|| scope.items());
@@ -79,7 +85,7 @@ impl Inventory {
         if self.stocktakes.all().len() - self.stocktakes.ended().len() >= MAX_STOCKTAKES {
             return Err(StocktakeRefusal::Limit(StocktakeLimit::Stocktakes));
         }
-        self.make_space(items.len() + usize::from(category.is_some()))?;
+        self.make_space(items.len() + usize::from(category.is_some()) + usize::from(is_blind))?;
         self.remove_old_stocktakes();
         self.put_header(StocktakeView {
             id,
@@ -104,6 +110,9 @@ impl Inventory {
         });
         if let Some(name) = category {
             self.stocktakes.put(id, StocktakeRecord::Category(name.clone()));
+        }
+        if is_blind {
+            self.stocktakes.put(id, StocktakeRecord::Blind);
         }
         for item in items {
             self.stocktakes.put(id, StocktakeRecord::Item(item.clone()));

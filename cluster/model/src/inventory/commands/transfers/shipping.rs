@@ -77,7 +77,9 @@ impl Inventory {
         if let Timing::Fact { occurred_at } = timing
             && occurred_at <= self.clock.utc().0
         {
-            self.recent_mut().departure_times().set(transfer, occurred_at);
+            let owner =
+                self.transfers.find(transfer).and_then(|ix| self.owner_of_row(self.transfers.get(ix).to));
+            self.recent_mut().departure_times().set_for(owner, transfer, occurred_at);
         }
     }
 
@@ -90,7 +92,8 @@ impl Inventory {
             let earlier = self.recent.blocked_transfers().list(key).iter().copied();
             let transfers =
                 [transfer.id].into_iter().chain(earlier).take(MAX_BLOCKED_PER_REFERENCE).collect();
-            self.recent_mut().blocked_transfers().set(key, transfers);
+            let owner = self.store_as_owner(&to.store);
+            self.recent_mut().blocked_transfers().set_for(owner, key, transfers);
         }
     }
 

@@ -134,6 +134,11 @@ impl TrackedEvent {
         self.report.is_none() && self.booked.is_empty()
     }
 
+    /// The event's store, unless only its voids have arrived.
+    pub fn store(&self) -> Option<&StoreId> {
+        self.report.as_ref().map(|it| &it.store).or_else(|| self.booked.first().map(|it| &it.row.store))
+    }
+
     pub fn lines(&self) -> usize {
         self.report.as_ref().map_or(0, |report| report.goods.len()).max(1)
     }

@@ -1,5 +1,5 @@
 //! Recent history, which gives a late report the result that it would have had on time. Each record ends with the event
-//! window, or earlier if it is the oldest of a class that is over its limit.
+//! window, or earlier if it is the oldest of a class that is over its limit. Most limits apply to each store by itself: see [`shares`].
 //!
 //! All records share one storage, which snapshots, the digest and the undo log see. The rules see only the [`typed`] tables over it, as
 //! in `self.recent.arrivals().get(row)` and `self.recent_mut().arrivals().set(row, arrivals)`.
@@ -7,6 +7,7 @@
 pub mod events;
 pub mod keys;
 pub mod launches;
+pub mod shares;
 pub mod typed;
 
 use std::collections::BTreeSet;
@@ -18,6 +19,7 @@ use uuid::Uuid;
 use self::events::{EventKind, MAX_VOID_CHAIN, Report, TrackedEvent};
 use self::keys::{IndexKey, ReferenceMatch, awaited_keys};
 use self::launches::{LaunchBasket, LaunchTotals};
+use self::shares::{Owner, Shares};
 use self::typed::{RedatedCount, StoredValue};
 use super::arrivals::ARRIVALS_WINDOW_MS;
 use super::digest;
@@ -36,6 +38,9 @@ pub const REVIEW_DELAY_MS: u64 = 24 * 60 * 60_000;
 
 /// The bytes of a run's change that count as one against its class's limit. A new entry with a name and a barcode takes half.
 pub const RUN_CHANGE_BYTES: usize = 256;
+
+/// How long a store keeps its records beyond [`Class::lasting_limit`]. It is twice the time within which receipts pair.
+pub const CROWDED_WINDOW_MS: u64 = ARRIVALS_WINDOW_MS;
 
 /// The classes of records. Each has its own limit, so that a flood of one cannot displace another.
 #[derive(Clone, Copy)]
@@ -127,6 +132,35 @@ impl Class {
         }
     }
 
+    /// Whether, from model version 10 on, each store has the limit to itself.
+    pub const fn is_per_store(self) -> bool {
+        matches!(
+            self,
+            Self::Pending
+                | Self::Unannounced
+                | Self::Settled
+                | Self::Prepaid
+                | Self::Returns
+                | Self::Marks
+                | Self::Documents
+                | Self::Deliveries
+        )
+    }
+
+    /// The most lines or entries with which a store keeps records that are older than [`CROWDED_WINDOW_MS`]. It is lower than the limit
+    /// for the records of everyday trade, which would otherwise take a month's memory in every store.
+    pub const fn lasting_limit(self) -> u64 {
+        match self {
+            Self::Unannounced | Self::Prepaid | Self::Documents | Self::Deliveries => self.limit() / 25,
+            _ => self.limit(),
+        }
+    }
+
+    /// The weight from which an operator is warned.
+    pub const fn nearly_full(self) -> u64 {
+        self.limit() / 100 * 99
+    }
+
     /// The most lines or entries. An event takes about 1.4 KB plus 0.5 KB per line, and an entry of another class about 200 bytes.
     pub const fn limit(self) -> u64 {
         match self {
@@ -163,9 +197,19 @@ impl Recent {
         if let StoredValue::LaunchBasket(basket) = &*self.value { Some(basket) } else { None }
     }
 
+    fn owner(&self) -> Owner {
+        match &*self.value {
+            StoredValue::Owned(owner, _) => *owner,
+            StoredValue::Event(event) => event.store().map(Owner::of).unwrap_or_default(),
+            _ => Owner::default(),
+        }
+    }
+
     /// The record's class, what it counts against that class's limit, and the index keys by which it is found.
-    fn index_entries(&self) -> (usize, u64, Vec<IndexKey>) {
-        let (class, weight) = match &*self.value {
+    fn index_entries(&self) -> (Class, u64, Vec<IndexKey>) {
+        let value = self.value.content();
+        let (class, weight) = match value {
+            StoredValue::Owned(..) => unreachable!("the content has no owner"),
             StoredValue::Event(event) => (class_of(event), event.lines()),
             StoredValue::Code(past) => (Class::Catalog, past.len()),
             StoredValue::Kit(past) => (Class::Catalog, past.iter().map(|(_, parts)| parts.len()).sum()),
@@ -191,9 +235,9 @@ impl Recent {
             }
         };
         (
-            class as usize,
+            class,
             weight as u64,
-            if let StoredValue::Event(event) = &*self.value { index_keys_of(event) } else { Vec::new() },
+            if let StoredValue::Event(event) = value { index_keys_of(event) } else { Vec::new() },
         )
     }
 }
@@ -237,13 +281,14 @@ pub struct RecentTable {
     records: Slab<Recent>,
     by_age: [BTreeSet<(ClusterTime, u128)>; Class::ALL.len()],
     weights: [u64; Class::ALL.len()],
+    shares: [Shares; Class::ALL.len()],
     event_index: BTreeSet<(IndexKey, u128)>,
     pub launch_totals: LaunchTotals,
 }
 
 impl RecentTable {
     fn value(&self, id: u128) -> Option<&StoredValue> {
-        Some(&self.records.get(self.records.find(Uuid::from_u128(id))?).value)
+        Some(self.records.get(self.records.find(Uuid::from_u128(id))?).value.content())
     }
 
     pub fn has_indexed_events(&self) -> bool {
@@ -295,6 +340,10 @@ impl RecentTable {
         self.weight(Class::Pending) + self.weight(Class::Unannounced) > 0
     }
 
+    pub const fn shares(&self, class: Class) -> &Shares {
+        &self.shares[class as usize]
+    }
+
     pub fn count(&self, class: Class) -> u64 {
         self.by_age[class as usize].len() as u64
     }
@@ -322,8 +371,11 @@ impl RecentTable {
         let old = self.records.find(Uuid::from_u128(id)).map(|ix| self.records.remove(ix));
         if let Some(old) = &old {
             let (class, weight, keys) = old.index_entries();
-            self.by_age[class].remove(&(old.at, id));
-            self.weights[class] -= weight;
+            self.by_age[class as usize].remove(&(old.at, id));
+            self.weights[class as usize] -= weight;
+            if class.is_per_store() {
+                self.shares[class as usize].remove(class, old.owner(), (old.at, id), weight);
+            }
             keys.into_iter().for_each(|key| _ = self.event_index.remove(&(key, id)));
             if let Some(basket) = old.launch_basket() {
                 self.launch_totals.remove(id, basket);
@@ -331,8 +383,11 @@ impl RecentTable {
         }
         if let Some(record) = record {
             let (class, weight, keys) = record.index_entries();
-            self.by_age[class].insert((record.at, id));
-            self.weights[class] += weight;
+            self.by_age[class as usize].insert((record.at, id));
+            self.weights[class as usize] += weight;
+            if class.is_per_store() {
+                self.shares[class as usize].add(class, record.owner(), (record.at, id), weight);
+            }
             self.event_index.extend(keys.into_iter().map(|key| (key, id)));
             if let Some(basket) = record.launch_basket() {
                 self.launch_totals.add(id, basket);

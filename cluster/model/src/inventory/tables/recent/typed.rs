@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::events::TrackedEvent;
 use super::keys::HashedKey;
 use super::launches::LaunchBasket;
+use super::shares::Owner;
 use super::{Class, Recent, RecentTable};
 use crate::codec::tagged::tagged;
 use crate::inventory::tables::arrivals::Arrivals;
@@ -146,6 +147,14 @@ pub(super) enum StoredValue {
     Arrivals(Box<Arrivals>),
     LaunchBasket(Box<LaunchBasket>),
     EndedLaunches(Vec<u64>),
+    /// A value that does not name its store itself.
+    Owned(Owner, Box<Self>),
+}
+
+impl StoredValue {
+    pub(super) fn content(&self) -> &Self {
+        if let Self::Owned(_, value) = self { value.content() } else { self }
+    }
 }
 
 // Every archived order with a reference has a record, so a variant that is larger than this is boxed.
@@ -217,6 +226,10 @@ impl<'a> RecentWriter<'a> {
         }
     }
 
+    pub fn remove(self, id: u128) {
+        self.replace(id, None);
+    }
+
     fn replace(self, id: u128, new: Option<Recent>) {
         let added = new.as_ref().map_or(0, Recent::digest);
         let old = self.storage.set(id, new);
@@ -237,6 +250,14 @@ impl<K, V> TableMut<'_, K, V> {
     pub fn set(self, key: K, value: V) {
         let now = self.writer.now;
         self.set_since(key, value, now);
+    }
+
+    /// Like `set`, for a record that counts against the limit of `owner`.
+    pub fn set_for(self, owner: Option<Owner>, key: K, value: V) {
+        let Some(owner) = owner else { return self.set(key, value) };
+        let (id, at) = ((self.id_of)(key), self.writer.now);
+        let value = Arc::new(StoredValue::Owned(owner, Box::new((self.pack)(value))));
+        self.writer.replace(id, Some(Recent { id, at, value }));
     }
 
     /// Like `set`, for a record whose age counts from `at`.

@@ -3,6 +3,7 @@
 //! The registry commands change them, and the read accessors page through them.
 
 pub mod letter_groups;
+mod letter_usage;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -11,12 +12,13 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use self::letter_groups::{GroupKey, LetterGroups};
+use self::letter_usage::LetterUsage;
 use super::digest::{self, DigestKind};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{
-    ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterCause, LetterStatus, LetterSummary,
-    Reason, Secret, Signals, StoreId, SubscriptionId, UtcMillis, WebhookUrl, codec,
+    ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterCause, LetterRoom, LetterStatus,
+    LetterSummary, Reason, Secret, Signals, StoreId, SubscriptionId, UtcMillis, WebhookUrl, codec,
 };
 
 /// The number of secrets that are valid at once: the current one, and the previous one that receivers may still use.
@@ -108,6 +110,11 @@ pub trait RegistryRecord: Identified + Clone + Serialize {
         None
     }
 
+    /// The bytes that a dead letter counts against the limit on their total size.
+    fn counted_bytes(&self) -> u64 {
+        0
+    }
+
     /// The record's contribution to the digest.
     fn digest(&self) -> u128;
 }
@@ -159,6 +166,10 @@ impl RegistryRecord for DeadLetter {
         Some(GroupKey::new(self.direction, self.summary()))
     }
 
+    fn counted_bytes(&self) -> u64 {
+        self.bytes()
+    }
+
     fn digest(&self) -> u128 {
         let bytes = match &self.cause {
             Some(cause) => codec::encode(&(self, cause)),
@@ -184,6 +195,7 @@ pub struct RegistryTable<T> {
     /// By the discriminant of the status.
     by_status: [BTreeMap<u64, u32>; 2],
     groups: LetterGroups,
+    pub usage: LetterUsage,
 }
 
 impl<T> Default for RegistryTable<T> {
@@ -194,6 +206,7 @@ impl<T> Default for RegistryTable<T> {
             by_store: BTreeMap::new(),
             by_status: Default::default(),
             groups: LetterGroups::default(),
+            usage: LetterUsage::default(),
         }
     }
 }
@@ -229,6 +242,7 @@ impl<T: RegistryRecord> RegistryTable<T> {
             self.by_status[status as usize].insert(record.number(), ix);
         }
         if let Some(group) = record.group() {
+            self.usage.add(LetterRoom::of(group.kind, &group.cause), record.store(), record.counted_bytes());
             self.groups.insert(group, record.store(), record.number());
         }
     }
@@ -239,6 +253,11 @@ impl<T: RegistryRecord> RegistryTable<T> {
             self.by_status[status as usize].remove(&record.number());
         }
         if let Some(group) = record.group() {
+            self.usage.remove(
+                LetterRoom::of(group.kind, &group.cause),
+                record.store(),
+                record.counted_bytes(),
+            );
             self.groups.remove(&group, record.store(), record.number());
         }
     }
