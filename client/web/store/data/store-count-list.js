@@ -30,16 +30,17 @@ export const isOfToday = () => startOfDay(copy.counts?.readAt ?? 0) === startOfD
 
 const isBegun = () => isOfToday() && todaysCounts()?.some(({ isDone }) => isDone);
 
-/** Replaces the list, unless today's has been begun. If the node lacks the route or fails, the device keeps the list that it has. */
+/** Replaces the list unless today's has been begun, and tells whether it did. If the node lacks the route or fails, the old list stays. */
 export async function readCountList() {
-  if (isBegun()) return;
+  if (isBegun()) return false;
   const readAt = (attemptedAt = nodeTimeMs());
   /** @type {{ rows: import("./store-day-counts.js").ListedRow[], complete: boolean } | null} */
   const list = await request(`/stores/${encodeURIComponent(copy.store)}/count-list`).catch(() => null);
-  if (!list || isBegun()) return;
+  if (!list || isBegun()) return false;
   const rows = list.rows.map(({ itemId, reasons }) => ({ itemId, reasons: reasons.slice(0, 1) }));
   copy.counts = { readAt, rows, counted: {}, isPartial: !list.complete, checkedSeq: isOfToday() ? copy.counts?.checkedSeq : 0 };
   changed("counts");
+  return true;
 }
 
 /** Finds today's counts that the stream has not brought, because it skips movements after a time without a connection. */

@@ -16,7 +16,7 @@ import { COUNT_LIST } from "../../shared/store-reasons.js";
  */
 
 /** The size of the cluster's list: 1 % of the store's rows, and at least 10. */
-const dailyRows = (/** @type {number} */ storeRows) => Math.max(10, Math.floor(storeRows / 100));
+const dailyRows = (/** @type {number} */ storeRows) => Math.max(10, Math.ceil(storeRows / 100));
 
 /** @param {number} time In the device's zone. */
 export const startOfDay = (time) => new Date(time).setHours(0, 0, 0, 0);

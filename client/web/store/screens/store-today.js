@@ -76,9 +76,11 @@ export const todayScreen = {
   deselect: () => (isRead = false),
 
   async refresh() {
-    if (!isRead || !isOfToday()) await readCountList();
+    // A count that the device has missed may have begun the list, which must then stay.
+    if (isOfToday()) await readMissedCounts();
+    if (isRead && isOfToday()) return;
+    if (await readCountList()) await readMissedCounts();
     isRead = true;
-    await readMissedCounts();
   },
 
   scan({ caller, route: { store } }, { itemId, qty }) {

@@ -42,7 +42,6 @@ async fn waste_entered_in_spanish_is_read_in_portuguese() {
     phone.shows(".s-headline", "12.500 para vender").await;
     phone.act("waste").await;
     phone.enter("#sheet-qty", "1.000").await;
-    phone.submit().await;
     phone.save("1.000").await;
     phone.in_sync().await;
     let waste = last_movement(&admin).await;

@@ -111,8 +111,6 @@ pub async fn move_goods(day: &Day) {
     ann.open(BULK).await;
     ann.act("delivery").await;
     ann.enter("[name=qty]", thousand).await;
-    ann.submit().await;
-    ann.shows("dialog .said", day.text("13,500", "13.500")).await;
     day.moves(BULK, 1000).await;
     ann.save(&format!("{thousand} × {}", BULK.name())).await;
     report(&[ann], "an unannounced delivery of a thousand units", 4);

@@ -144,7 +144,7 @@ async fn picks_survive_a_stale_pick_and_an_undone_hand_over() {
 }
 
 #[tokio::test]
-async fn a_substitute_that_is_not_available_needs_a_confirmation() {
+async fn a_substitute_that_is_not_available_gets_a_warning() {
     let Some((_cluster, admin, phone)) = start().await else { return };
     OATS.sell(&admin, 19).await;
     order(&admin, "WEB-1", &[(COLA, 2)]).await;
@@ -153,8 +153,7 @@ async fn a_substitute_that_is_not_available_needs_a_confirmation() {
     phone.scan("WEB-1").await;
     phone.act("substitute").await;
     phone.scan(&OATS.ean()).await;
-    phone.submit().await;
-    phone.shows("dialog .said", "The records have only 1 ×").await;
+    phone.shows("dialog", "The records have only 1 ×").await;
 }
 
 #[tokio::test]

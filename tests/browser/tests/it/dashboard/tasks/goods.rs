@@ -5,6 +5,7 @@ use std::time::Duration;
 use holdfast_kit::{Cluster, Http};
 use serde_json::json;
 
+use super::corrections::{go_offline, reconnect};
 use crate::dashboard::store_phone::{Item, Phone, STORE, announce, apply, stock};
 
 const COLA: Item = Item(0);
@@ -23,16 +24,6 @@ async fn start() -> Option<(Cluster, Http, Phone)> {
 async fn shelves(phone: &Phone, admin: &Http) -> [i64; 3] {
     phone.in_sync().await;
     [COLA.on_hand(admin).await, TEA.on_hand(admin).await, OATS.on_hand(admin).await]
-}
-
-#[tokio::test]
-async fn a_count_warns_of_goods_that_have_not_been_received() {
-    let Some((_cluster, admin, phone)) = start().await else { return };
-    announce(&admin, "ALB-80", &[(TEA, 10)]).await;
-    phone.shows("#store-rows", "10 incoming").await;
-    phone.scan(&TEA.ean()).await;
-    phone.act("count").await;
-    phone.shows("dialog", "Still expected: 10").await;
 }
 
 #[tokio::test]
@@ -69,8 +60,6 @@ async fn scans_and_numbers_add_up_alike_in_every_sheet() {
     phone.act("transfer").await;
     phone.browser.press("3").await;
     phone.tap("#sheet-stores [data-key=York]").await;
-    phone.submit().await;
-    phone.shows("dialog .said", "This removes 36 units").await;
     phone.save("Saved: sent 36 ×").await;
     assert_eq!(shelves(&phone, &admin).await, [-12, 20, 20]);
 }
@@ -104,66 +93,35 @@ async fn each_scanned_case_of_a_delivery_is_received_once() {
 }
 
 #[tokio::test]
-async fn goods_that_were_received_on_another_delivery_need_a_second_tap() {
+async fn a_delivery_needs_a_second_tap_only_if_its_note_or_its_entry_is_repeated() {
     let Some((_cluster, admin, phone)) = start().await else { return };
-    announce(&admin, "PO-7", &[(COLA, 24), (TEA, 10)]).await;
-    announce(&admin, "DN-1", &[(COLA, 24), (TEA, 9)]).await;
-    phone.has_stored("DN-1").await;
-    phone.scan("DN-1").await;
-    phone.act("receive-all").await;
-    phone.shows("dialog", "(2): PO-7").await;
-    phone.save("DN-1").await;
-    assert_eq!(shelves(&phone, &admin).await, [44, 29, 20]);
-
-    phone.scan("PO-7").await;
-    phone.act("receive-all").await;
-    phone.shows("dialog", "(2): DN-1").await;
-    phone.submit().await;
-    phone.shows("dialog .said", "Received already on another delivery: DN-1").await;
-    assert_eq!([COLA.on_hand(&admin).await, TEA.on_hand(&admin).await], [44, 29]);
-}
-
-#[tokio::test]
-async fn a_shipment_that_head_office_has_requested_or_entered_needs_a_second_tap() {
-    let Some((_cluster, admin, phone)) = start().await else { return };
-    apply(&admin, [json!({"op": "createSku", "storeId": "York", "itemId": OATS.id(), "available": 0})]).await;
-    for (item, is_requested, question, on_hand) in [
-        (COLA, false, "Sent to that store recently, and out of the stock already: 6", 14),
-        (TEA, true, "open request for 6", 20),
-    ] {
-        let entered = json!({"fromStoreId": STORE, "toStoreId": "York", "itemId": item.id(), "qty": 6, "requested": is_requested, "reference": item.id()});
-        admin.post("/transfers", entered).await.expect(201);
-        phone.open(item).await;
-        phone.shows("#store-screen", "14").await;
-        phone.act("transfer").await;
-        phone.tap("#sheet-stores [data-key=York]").await;
-        phone.submit().await;
-        phone.shows("dialog .said", question).await;
-        assert_eq!(item.on_hand(&admin).await, on_hand);
-        phone.tap(".s-sheet-end .s-secondary").await;
-        phone.browser.until("the sheet has closed", "!document.querySelector('dialog')").await;
-    }
-}
-
-#[tokio::test]
-async fn a_delivery_or_waste_that_repeats_a_colleagues_quantity_needs_a_second_tap() {
-    let Some((_cluster, admin, phone)) = start().await else { return };
-    admin.post(&format!("{}/receive", TEA.row()), json!({"qty": 6, "reporter": "STAFF"})).await.expect(200);
+    let first = json!({"qty": 6, "reporter": "STAFF", "reference": "DN-1"});
+    admin.post(&format!("{}/receive", TEA.row()), first).await.expect(200);
     phone.open(TEA).await;
-    phone.act("delivery").await;
-    phone.enter("[name=qty]", "6").await;
-    phone.submit().await;
-    phone.shows("dialog .said", "in the stock already: 6").await;
-    assert_eq!(TEA.on_hand(&admin).await, 26);
-    phone.save("Saved: received 6").await;
-    assert_eq!(TEA.on_hand(&admin).await, 32);
-
-    admin.post(&format!("{}/count", TEA.row()), json!({"counted": 31})).await.expect(200);
-    phone.shows(".s-movements", "Counted").await;
-    phone.act("waste").await;
-    phone.submit().await;
-    phone.shows("dialog .said", "found missing recently: 1").await;
-    assert_eq!(TEA.on_hand(&admin).await, 31);
+    phone.shows(".s-movements", "DN-1").await;
+    for is_offline in [false, true] {
+        let [known, new] = if is_offline { ["DN-3", "DN-4"] } else { ["DN-1", "DN-2"] };
+        let enter = async |reference| {
+            phone.act("delivery").await;
+            phone.enter("[name=qty]", "6").await;
+            phone.enter("[name=reference]", reference).await;
+        };
+        if is_offline {
+            go_offline(&phone).await;
+            enter(known).await;
+            phone.save("received 6").await;
+        }
+        enter(known).await;
+        phone.submit().await;
+        phone.shows("dialog .said", &format!("Delivery note {known} has already been received")).await;
+        phone.enter("[name=reference]", " ").await;
+        phone.submit().await;
+        phone.shows("dialog .said", "The same entry was saved a few minutes ago: 6").await;
+        phone.enter("[name=reference]", new).await;
+        phone.save("received 6").await;
+    }
+    reconnect(&phone).await;
+    assert_eq!(TEA.on_hand(&admin).await, 44);
 }
 
 #[tokio::test]

@@ -76,31 +76,31 @@ async fn scan_while_saving(phone: &Phone, admin: &Http) {
     assert_eq!([COLA.on_hand(admin).await, TEA.on_hand(admin).await], [22, 37]);
 }
 
-async fn count_1212(phone: &Phone, question: &str) {
+async fn count_1212(phone: &Phone) {
     phone.act("count").await;
     phone.enter("[name=counted]", "1212").await;
     phone.submit().await;
-    phone.shows("dialog .said", question).await;
+    phone.shows("dialog .said", "1,212 is far more than is usual").await;
 }
 
 async fn large_count(phone: &Phone, admin: &Http) {
-    count_1212(phone, &format!("This adds 1,190 units of {}: 22 on hand become 1,212", COLA.name())).await;
+    count_1212(phone).await;
     phone.audit("large-count").await;
     // Another number needs another confirmation.
-    phone.enter("[name=counted]", "1").await;
+    phone.enter("[name=counted]", "2121").await;
     phone.submit().await;
-    phone.shows("dialog .said", "This removes 21 units").await;
+    phone.shows("dialog .said", "2,121 is far more").await;
     phone.tap(".s-sheet-end .s-secondary").await;
     assert_eq!(COLA.on_hand(admin).await, 22);
 
-    count_1212(phone, "become 1,212").await;
+    count_1212(phone).await;
     phone.save(&format!("counted 1,212 × {}", COLA.name())).await;
     phone.act("undo-last").await;
     phone.shows("#store-toast", "Undone: counted 1,212").await;
     assert_eq!(COLA.on_hand(admin).await, 22);
 
     // The mistake is noticed only after a sale, which the undo must keep.
-    count_1212(phone, "become 1,212").await;
+    count_1212(phone).await;
     phone.save("counted 1,212").await;
     phone.in_sync().await;
     COLA.sell(admin, 2).await;
@@ -132,8 +132,6 @@ async fn short_pick(phone: &Phone, admin: &Http) {
     phone.act("short-pick").await;
     phone.tap("[name=empty-0]").await;
     phone.shows("dialog .s-preview", "32 → 2 (−30)").await;
-    phone.submit().await;
-    phone.shows("dialog .said", &format!("This removes 30 units of {}", OATS.name())).await;
     phone.audit("short-pick").await;
     phone.save("in place of 32").await;
     phone.act("undo-last").await;

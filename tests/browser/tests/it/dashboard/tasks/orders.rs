@@ -91,21 +91,6 @@ async fn one_label_or_one_number_picks_a_weighed_line() {
 }
 
 #[tokio::test]
-async fn a_hand_over_that_a_count_may_have_booked_needs_a_second_tap() {
-    let Some((_cluster, admin, phone)) = start().await else { return };
-    order(&admin, "WEB-1", &[(TEA, 5)]).await;
-    admin.post(&format!("{}/count", TEA.row()), json!({"counted": 15})).await.expect(200);
-    phone.open(TEA).await;
-    phone.shows(".s-movements", "Counted").await;
-    phone.tab("pick").await;
-    phone.act("fulfil").await;
-    phone.submit().await;
-    phone.shows("dialog .said", "A recent count may have booked these goods").await;
-    assert_eq!(TEA.on_hand(&admin).await, 15);
-    phone.save("handed over WEB-1").await;
-}
-
-#[tokio::test]
 async fn a_return_that_the_shop_also_records_is_booked_once() {
     let Some((mut cluster, admin, phone)) = start().await else { return };
     for (item, reference, is_offline) in [(COLA, "WEB-1001", false), (TEA, "WEB-1002", true)] {
@@ -129,7 +114,7 @@ async fn a_return_that_the_shop_also_records_is_booked_once() {
     // A second report of staff would be added, so the phone asks.
     phone.act("return").await;
     phone.submit().await;
-    phone.shows("dialog .said", "Taken back recently, and in the stock already: 1").await;
+    phone.shows("dialog .said", "The same entry was saved a few minutes ago: 1").await;
     assert_eq!(TEA.on_hand(&admin).await, 19);
     assert_eq!(notices(&admin).await, 0);
     cluster.audit().await;

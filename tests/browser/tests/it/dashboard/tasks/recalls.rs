@@ -67,8 +67,6 @@ async fn a_stopped_item_is_announced_offline_kept_from_its_order_and_returned_to
     phone.act("to-supplier").await;
     phone.enter("[name=reference]", "RMA-7").await;
     phone.audit("supplier-return").await;
-    phone.submit().await;
-    phone.shows("dialog .said", "12").await;
     phone.save("al proveedor").await;
 
     phone.scan("WEB-1").await;

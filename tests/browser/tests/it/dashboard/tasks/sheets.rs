@@ -304,8 +304,6 @@ async fn a_concurrent_change_refuses_a_decision_but_not_a_fact() {
     page.fill("[name=found-0]", "1").await;
     page.click("[name=empty-0]").await;
     page.click("[name=cancel]").await;
-    page.submit().await;
-    page.shows("dialog .said", "This removes 19 units").await;
     let first = json!({"fulfillmentId": "first", "lines": [line("S1", "TEA", 1)]});
     race(&page, &format!("{order}/fulfillments"), first).await;
     page.shows("#store-toast", "Somebody has changed this").await;
@@ -376,8 +374,7 @@ async fn blocked_units_are_not_fulfilled_and_are_sent_blocked() {
 
     page.tab("blocked").await;
     page.click("[data-action=write-off]").await;
-    page.submit().await;
-    page.shows("dialog .said", "The records have fewer units").await;
+    page.shows("dialog .s-preview", "→ −").await;
     page.cancel().await;
 
     page.click("[data-action=send]").await;

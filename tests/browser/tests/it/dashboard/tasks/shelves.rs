@@ -1,8 +1,8 @@
-//! Tests the check after a pick, the scan of empty shelves, and picking an order that is rerouted, in a real browser.
+//! Tests today's counts, the check after a pick, the scan of empty shelves, and picking an order that is rerouted, in a real browser.
 
 use std::time::Duration;
 
-use holdfast_kit::{Cluster, Http};
+use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
 use super::corrections::{go_offline, reconnect};
@@ -36,6 +36,57 @@ async fn last_reason_code(admin: &Http, item: Item) -> Value {
 
 fn control(item: Item, action: &str) -> String {
     format!("[data-key='{}'] [data-action={action}]", item.id())
+}
+
+#[tokio::test]
+async fn todays_counts_are_blind_work_offline_and_are_ticked_off_by_colleagues() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let admin = cluster.leader_http().await;
+    stock(&admin, &[3, 3, 3]).await;
+    for item in [COLA, TEA, OATS] {
+        item.sell(&admin, 80).await;
+    }
+    eventually("the list has the three rows", || async {
+        let list = admin.get(&format!("/stores/{STORE}/count-list")).await.body;
+        (list["complete"] == true && list["rows"][2].is_object()).then_some(())
+    })
+    .await;
+    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
+    phone.browser.prefer("es-AR").await;
+    phone.enrol_as(&admin, "phone", "floor").await;
+    phone.has_stored("reasons").await;
+    phone.link.cut(true);
+    phone.browser.reload().await;
+    phone.tab("count").await;
+    phone.act("today").await;
+    phone.shows(".s-heading", "0 de 3").await;
+    phone.scan(&COLA.ean()).await;
+    phone.enter("[name=counted]", "2222").await;
+    phone.submit().await;
+    phone.shows("dialog .said", "Revise").await;
+    let page = phone.browser.text("body").await;
+    assert!(!page.contains("77") && !page.contains("negativo"), "{page}");
+    phone.enter("[name=counted]", "22").await;
+    phone.save("conteo de 22").await;
+    phone.shows(".s-heading", "1 de 3").await;
+    phone.audit("todays-counts").await;
+
+    // The stream replays only the latest movements, so the phone has to search for this count.
+    admin.post(&format!("{}/count", TEA.row()), json!({"counted": 5})).await.expect(200);
+    apply(&admin, vec![json!({"op": "sale", "storeId": STORE, "itemId": OATS.id(), "qty": 1}); 150]).await;
+    phone.link.cut(false);
+    phone.shows(".s-heading", "2 de 3").await;
+    phone.act("blind").await;
+    phone.shows("#store-today", "El sistema tiene −227").await;
+    admin.post(&format!("{}/count", OATS.row()), json!({"counted": 5})).await.expect(200);
+    phone.shows("#store-screen", "No queda nada por contar").await;
+    phone.in_sync().await;
+    phone.tab("stock").await;
+    phone.open(COLA).await;
+    phone.shows(".s-movements", "lista de conteo").await;
+    assert_eq!(COLA.on_hand(&admin).await, 22);
+    let requests = phone.link.requests();
+    assert_eq!(requests.iter().filter(|it| it.ends_with("/count-list")).count(), 1, "{requests:?}");
 }
 
 #[tokio::test]

@@ -99,3 +99,30 @@ async fn zeroing_most_of_a_store_is_in_the_headline_and_takes_a_typed_confirmati
     phone.save("posted Aisle 4").await;
     balances_become(&admin, [20, 0, 0]).await;
 }
+
+#[tokio::test]
+async fn a_blind_stocktake_shows_the_records_only_to_a_supervisor_who_asks() {
+    let (cluster, admin) = start().await;
+    let Some(phone) = join(&cluster, &admin, "ann", "stock").await else { return };
+    scan_and_key(&phone, &COLA.ean(), "77").await;
+    phone.shows("#store-tally", "The records have 20").await;
+    phone.act("blind").await;
+    phone.browser.until("the figure is hidden", "!document.querySelector('#store-tally .tag')").await;
+    phone.act("blind").await;
+
+    phone.tab("count").await;
+    phone.act("start").await;
+    phone.tap("[name=blind]").await;
+    phone.save("started").await;
+    scan_and_key(&phone, &TEA.ean(), "2222").await;
+    phone.shows("#store-tally", "Check the digits").await;
+    phone.in_sync().await;
+    phone.tap("[data-open=review]").await;
+    phone.shows("#store-totals", "This count is blind").await;
+    let lines = phone.browser.text("#store-lines").await;
+    assert!(lines.contains("Counted 2,222") && !lines.contains("20"), "{lines}");
+    phone.act("reveal").await;
+    phone.shows("#store-lines", "records 20").await;
+    let listed = admin.get("/stocktakes").await.expect(200).body;
+    assert!(listed["stocktakes"].as_array().expect("a list").iter().any(|it| it["blind"] == true));
+}
