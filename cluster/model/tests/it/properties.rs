@@ -486,15 +486,14 @@ impl ComparedCluster {
 }
 
 #[test]
-fn a_notice_takes_room_in_the_dead_letter_queue_until_a_count_closes_it() {
+fn a_notice_takes_no_room_from_failures() {
     for (setting, value) in [(Setting::MaxDeadLetters, 1), (Setting::DeadLetterCapBytes, 1024)] {
         let mut cluster = ComparedCluster::new();
         cluster.count(22);
         cluster.receive(12);
         cluster.configure(setting, value);
-        assert!(matches!(cluster.keep_letter(), Err(Refusal::DeadLettersFull { .. })), "{setting:?}");
-        cluster.count(22);
         assert_eq!(cluster.keep_letter(), Ok(()), "{setting:?}");
+        assert_eq!(cluster.real.stats().dead_letters, 2, "{setting:?}");
     }
 }
 

@@ -103,7 +103,7 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.requested = args.flag("requested");
     options.require_known_stores = args.parse("known_stores")?;
     options.receipt_notices = args.parse("receipt_notices")?;
-    options.blind = args.flag("blind");
+    options.blind = args.parse("blind")?.unwrap_or(false);
     options.item_details = super::trading::item_details(args)?.map(Box::new);
     Ok(options)
 }

@@ -349,6 +349,7 @@ impl Command {
                 tagged.require_known_stores.is_some() || tagged.receipt_notices.is_some()
             }
             Self::RetireSku { .. } | Self::ReactivateSku { .. } => tagged.undoable,
+            Self::Stocktake { .. } => self.takes_tagged_options() && tagged.blind,
             _ => self.takes_tagged_options(),
         }
     }
@@ -368,6 +369,7 @@ impl Command {
                 | Self::Heartbeat(_)
                 | Self::DeadLetter { action: LetterAction::Keep { .. }, .. }
                 | Self::Subscription { action: SubscriptionAction::Subscribe { .. }, .. }
+                | Self::Stocktake { action: crate::StocktakeAction::Open { .. }, .. }
                 | Self::SetGroup { .. }
                 | Self::PutCatalogItem(_)
                 | Self::DeleteCatalogItem { .. }
