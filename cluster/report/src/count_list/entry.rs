@@ -1,6 +1,6 @@
 //! The part of a movement that the list needs. The node journals these by store.
 
-use holdfast_model::{Cause, ItemId, Movement, MovementKind, ReasonCode, ReceiptKind};
+use holdfast_model::{Cause, ItemId, Movement, MovementKind, ReasonCode, ReceiptKind, Reporter};
 use serde::{Deserialize, Serialize};
 
 use super::clock::{Minute, minute_of};
@@ -13,10 +13,9 @@ pub const LIST_REASON: &str = "count list";
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BookingKind {
     Opening,
-    /// `source` is a hash of its reference and its reporter.
     Receipt {
         is_announced: bool,
-        source: u8,
+        reporter: Option<Reporter>,
     },
     /// An adjustment that adds units.
     Addition,
@@ -31,7 +30,9 @@ pub enum BookingKind {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Change {
-    Sale,
+    Sale {
+        is_order: bool,
+    },
     Booking(BookingKind, u64),
     /// The booking with this sequence number never happened.
     Reversal(u64),
@@ -73,14 +74,14 @@ fn change_of(movement: &Movement) -> Option<Change> {
     let is_import = || movement.tagged().is_some_and(|it| it.book_entry);
     match movement.kind {
         Kind::Sold if movement.is_of_negative_balance() => None,
-        Kind::Sold | Kind::Confirmed => Some(Change::Sale),
+        Kind::Sold | Kind::Confirmed => Some(Change::Sale { is_order: movement.kind == Kind::Confirmed }),
         Kind::Created => booking(BookingKind::Opening),
         Kind::Received if movement.fact().is_some_and(|it| it.receipt_kind == Some(ReceiptKind::Return)) => {
             None
         }
         Kind::Received | Kind::TransferIn => booking(BookingKind::Receipt {
             is_announced: matches!(movement.cause, Cause::Transfer { .. }),
-            source: source_of(movement),
+            reporter: movement.reporter(),
         }),
         Kind::Adjusted if movement.reason_code() == Some(ReasonCode::Merged) => Some(Change::Merge),
         Kind::Adjusted if movement.tagged().is_some_and(|it| it.run.is_some()) => {
@@ -109,9 +110,4 @@ fn change_of(movement: &Movement) -> Option<Change> {
 
 fn is_superseded(movement: &Movement) -> bool {
     movement.tagged().and_then(|it| it.count).is_some_and(|count| count.is_superseded)
-}
-
-fn source_of(movement: &Movement) -> u8 {
-    let reference = movement.reference.as_ref().map_or("", |it| it.as_str());
-    reference.bytes().fold(0, |hash: u8, byte| hash.wrapping_mul(31).wrapping_add(byte))
 }

@@ -11,6 +11,9 @@ use super::entry::{BookingKind, Change, Entry};
 /// The bookings that a row keeps. They show its usual delivery, and an error in an older one still shows as high stock.
 pub const MAX_BOOKINGS: usize = 10;
 
+/// The number of sales over which the share of orders is averaged.
+const ORDER_SHARE_SALES: f64 = 500.0;
+
 /// The days that [`Results`] cover.
 const RESULT_DAYS: u16 = 28;
 
@@ -169,6 +172,8 @@ pub struct Evidence {
     pub(super) since: Option<Minute>,
     /// The number of sales in each hour since 1970.
     pub(super) hourly_sales: BTreeMap<Minute, u32>,
+    /// The share of recent sales that were reserved first.
+    pub(super) order_share: f64,
     /// The counts from the list, by their sequence numbers: the time, and the difference found.
     list_counts: BTreeMap<u64, (Minute, i64)>,
 }
@@ -180,7 +185,8 @@ impl Evidence {
         let row = self.rows.entry(entry.item.clone()).or_default();
         (row.since, self.since) = (earliest(row.since), earliest(self.since));
         match entry.change {
-            Change::Sale => {
+            Change::Sale { is_order } => {
+                self.order_share += (f64::from(is_order) - self.order_share) / ORDER_SHARE_SALES;
                 row.sell(entry);
                 let sales = self.hourly_sales.entry(entry.at / HOUR).or_default();
                 *sales = sales.saturating_add(1);

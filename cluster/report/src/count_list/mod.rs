@@ -34,7 +34,7 @@ pub struct Ranked {
     pub item: ItemId,
     /// The units on record.
     pub on_hand: i64,
-    /// The expected difference between the records and the shelf, in either direction.
+    /// The expected difference between the records and the shelf, in either direction, rounded up.
     pub likely_error_qty: u64,
     /// The time of its last count, if that is recent enough to be known.
     pub last_counted_at: Option<UtcMillis>,
@@ -56,7 +56,10 @@ impl Evidence {
         let (blank, mut proposals) = (evidence::RowEvidence::default(), Vec::new());
         let mut assess = |state: &RowState| {
             let row = self.rows.get(&state.item).unwrap_or(&blank);
-            (estimate(&Case::new(state, row, &clock), signs, &mut proposals), row.counted_at())
+            (
+                estimate(&Case::new(state, row, &clock), signs, self.order_share, &mut proposals),
+                row.counted_at(),
+            )
         };
         let mut scored = Vec::from_iter(
             rows.into_iter()
@@ -69,7 +72,7 @@ impl Evidence {
         let ranked = scored.into_iter().take(limit).map(|((estimate, counted_at), state)| Ranked {
             item: state.item,
             on_hand: state.on_hand,
-            likely_error_qty: estimate.error.round() as u64,
+            likely_error_qty: estimate.error.ceil() as u64,
             last_counted_at: counted_at.map(time_of),
             reasons: estimate.reasons.into_iter().flatten().collect(),
         });

@@ -9,12 +9,27 @@ use super::evidence::{Booking, MAX_BOOKINGS, RowEvidence};
 use super::rows::RowState;
 use super::signs::{Proposal, Reason, Sign, Signs, is_receipt, propose};
 
-pub fn k(index: usize, default: f64) -> f64 {
-    static KNOBS: std::sync::LazyLock<[f64; 64]> = std::sync::LazyLock::new(|| {
-        std::array::from_fn(|at| std::env::var(format!("K{at}")).map_or(1.0, |it| it.parse().unwrap_or(1.0)))
-    });
-    default * KNOBS[index]
-}
+/// Days without a sale that every rate starts with, so that one sale is no rate.
+const IDLE_DAYS: f64 = 2.0;
+/// The squared coefficient of variation of a rate of sales, for weekdays and promotions.
+const RATE_VARIATION: f64 = 0.15;
+/// The share of sales that is lost unseen, until a row's own counts have covered about [`LOSS_PRIOR_SALES`] sales.
+const LOSS_SHARE: f64 = 0.02;
+const LOSS_PRIOR_SALES: f64 = 300.0;
+/// Whatever the rate of losses, goods are sometimes misplaced as a whole.
+const MISPLACED_CHANCE: f64 = 0.001;
+/// The likelihood of an error that would put the shelf below 0 now, or at an earlier sale. Paperwork can be late, so neither is 0.
+const IMPOSSIBLE: f64 = 0.001;
+const REFUTED: f64 = 0.005;
+/// The weight of an error's pieces beyond [`FULL_WEIGHT_PIECES`], so that one typo does not crowd out ten empty shelves.
+const LARGE_ERROR_WEIGHT: f64 = 0.3;
+const FULL_WEIGHT_PIECES: f64 = 24.0;
+/// The worth, in pieces, of finding the empty shelf of a daily seller in a store whose sales are all orders.
+const PROMISE_WEIGHT: f64 = 50.0;
+/// Losses keep adding up, so a count does more good the longer it has waited. At this age they have their face value.
+const PATIENCE_DAYS: f64 = 40.0;
+/// A sign that is less likely than this adds to the rank, but is not shown as a reason.
+const MIN_REASON_CHANCE: f64 = 0.1;
 
 /// The lower median of up to [`MAX_BOOKINGS`] values.
 pub fn median(values: impl Iterator<Item = f64>) -> Option<f64> {
@@ -48,8 +63,8 @@ impl<'a> Case<'a> {
     pub fn new(state: &'a RowState, row: &'a RowEvidence, clock: &'a TradingClock) -> Self {
         let (since, last_sale) = (row.since.unwrap_or(clock.start), row.last_sale.unwrap_or(clock.now));
         let weight = decay((clock.now - last_sale).max(0));
-        // The time after the last sale is left out, because the shelf may be empty. A few idle days keep one sale from being a rate.
-        let days = clock.weighted_days(since, last_sale) + k(31, 2.0) * weight;
+        // The time after the last sale is left out, because the shelf may be empty.
+        let days = clock.weighted_days(since, last_sale) + IDLE_DAYS * weight;
         let sales_per_day = f64::from(row.sales) * weight / days.max(f64::MIN_POSITIVE);
         let sale_size = if row.sales > 0.0 { f64::from(row.units / row.sales) } else { state.piece };
         let receipts = || row.bookings.iter().filter(|it| is_receipt(it));
@@ -81,26 +96,25 @@ impl<'a> Case<'a> {
     /// How likely a shelf is to hold `stock`, relative to an amount up to its usual `level`.
     pub fn plausibility(&self, stock: f64, level: f64) -> f64 {
         let margin = 6.0 * self.state.piece;
-        if stock < self.floor {
-            0.05
-        } else {
-            ((level + margin) / (stock.max(level) + margin)).powf(k(32, 3.0))
-        }
+        if stock < self.floor { 0.05 } else { ((level + margin) / (stock.max(level) + margin)).powi(3) }
     }
 
     /// The probability that a stocked shelf sells nothing between two times. The rate varies, so that is more than a Poisson's.
     fn chance_of_silence(&self, first: Minute, last: Minute) -> f64 {
-        let variation = k(33, 0.15) + 1.0 / (f64::from(self.row.sales) + 1.0);
+        let variation = RATE_VARIATION + 1.0 / (f64::from(self.row.sales) + 1.0);
         (1.0 + variation * self.sales_per_day * self.clock.days_between(first, last)).powf(-1.0 / variation)
+    }
+
+    fn unchecked_days(&self) -> f64 {
+        f64::from((self.clock.now - self.row.checked.unwrap_or(self.clock.start - 28 * DAY)).max(0))
+            / f64::from(DAY)
     }
 
     /// The units that are expected to have gone missing since the last count.
     fn unseen_loss(&self) -> f64 {
-        let (row, prior) = (self.row, k(34, 300.0) * self.sale_size);
-        let share =
-            (f64::from(row.lost_units) + k(35, 0.02) * prior) / (f64::from(row.audited_units) + prior);
-        let days = f64::from((self.clock.now - row.checked.unwrap_or(self.clock.start - 28 * DAY)).max(0))
-            / f64::from(DAY);
+        let (row, prior) = (self.row, LOSS_PRIOR_SALES * self.sale_size);
+        let share = (f64::from(row.lost_units) + LOSS_SHARE * prior) / (f64::from(row.audited_units) + prior);
+        let days = self.unchecked_days();
         let idle = if self.state.on_hand > 0 { 0.05 * days * self.state.piece } else { 0.0 };
         share * (f64::from(row.unchecked_units) + idle)
     }
@@ -149,14 +163,14 @@ fn periods(case: &Case<'_>, signs: Signs) -> [Period; MAX_BOOKINGS + 1] {
     periods
 }
 
-pub fn estimate(case: &Case<'_>, signs: Signs, proposals: &mut Vec<Proposal>) -> Estimate {
+pub fn estimate(case: &Case<'_>, signs: Signs, order_share: f64, proposals: &mut Vec<Proposal>) -> Estimate {
     let (on_hand, piece) = (case.state.on_hand as f64, case.state.piece);
     let (periods, last) = (periods(case, signs), case.row.bookings.len().saturating_sub(1));
     let loss = case.unseen_loss();
-    // Losses come in lumps. Whatever their rate, goods are sometimes misplaced as a whole.
-    let lump = k(36, 2.0) * case.sale_size + loss;
+    // Losses come in lumps.
+    let lump = 2.0 * case.sale_size + loss;
     let chance_of_empty = |stock: f64| {
-        if stock <= 0.0 { 1.0 } else { (loss / lump * (-stock / lump).exp()).max(k(37, 0.001)) }
+        if stock <= 0.0 { 1.0 } else { (loss / lump * (-stock / lump).exp()).max(MISPLACED_CHANCE) }
     };
     // The likelihood of the row's sales if it has `error` from the booking `from` on, and the chance that its shelf is then empty.
     let test = |error: f64, from: usize| {
@@ -168,58 +182,73 @@ pub fn estimate(case: &Case<'_>, signs: Signs, proposals: &mut Vec<Proposal>) ->
             let factor = empty + (1.0 - empty) * period.silence;
             (likelihood, empty) = (likelihood * factor, empty / factor);
         }
-        // Paperwork can be late, so past balances do not rule anything out entirely.
         let doubt = if on_hand - error < case.floor {
-            k(38, 0.001)
+            IMPOSSIBLE
         } else if is_refuted {
-            k(39, 0.01)
+            REFUTED
         } else {
             1.0
         };
         (likelihood * doubt, empty)
     };
-    // Large errors matter more, but not in proportion: a tenfold typo must not crowd out ten empty shelves.
     let use_of = |error: f64| {
         let pieces = error.abs() / piece;
-        pieces.min(24.0) + k(40, 0.3) * (pieces - 24.0).max(0.0)
+        pieces.min(FULL_WEIGHT_PIECES) + LARGE_ERROR_WEIGHT * (pieces - FULL_WEIGHT_PIECES).max(0.0)
     };
     // Stock that is only on record breaks promises.
-    let harm = if on_hand > 0.0 { k(41, 1.0) * (1.0 + case.sales_per_day) } else { 0.0 };
+    let harm = PROMISE_WEIGHT * order_share * (0.3 + case.sales_per_day.sqrt());
+    let stock =
+        on_hand.max(case.level_before(case.row.bookings.len()).min(on_hand + case.usual_receipt)).max(piece);
+    let worth_of = |error: f64| use_of(error) + harm * (error / stock).clamp(0.0, 1.0);
     let stopped = Reason::new(Sign::SalesStopped, case.row.last_sale);
     let uncounted = Reason::new(Sign::NotCounted, case.row.counted_at());
     proposals.clear();
     propose(case, proposals);
     proposals.retain(|it| signs.has(it.reason.sign));
     proposals.push(Proposal { reason: uncounted, error: 0.0, odds: 1.0, from: 0 });
-    let counted_loss = if signs.has(Sign::NotCounted) { loss } else { 0.0 };
+    let patience = (case.unchecked_days() / PATIENCE_DAYS).sqrt();
+    let counted_loss = if signs.has(Sign::NotCounted) { loss * patience } else { 0.0 };
     let (mut total, mut error, mut worth) = (0.0, 0.0, 0.0);
-    let mut by_sign = [(0.0, 0.0, uncounted); Sign::ALL.len()];
-    let mut credit = |reason: Reason, share: f64| {
-        let (sum, best, shown) = &mut by_sign[reason.sign as usize];
-        *sum += share;
-        if share > *best {
-            (*best, *shown) = (share, reason);
-        }
-    };
+    let mut by_sign = [Support { chance: 0.0, worth: 0.0, strongest: (0.0, uncounted) }; Sign::ALL.len()];
     for proposal in &*proposals {
         let (likelihood, empty) = test(proposal.error, proposal.from);
         let weight = proposal.odds * likelihood;
         let if_stocked = if proposal.error == 0.0 { counted_loss } else { proposal.error + counted_loss };
         let if_empty = if on_hand > 0.0 { on_hand } else { proposal.error.min(on_hand) };
-        let shares =
-            [weight * (1.0 - empty) * use_of(if_stocked), weight * empty * (use_of(if_empty) + harm)];
+        let shares = [
+            weight * (1.0 - empty) * worth_of(if_stocked),
+            weight * empty * (use_of(if_empty) + if on_hand > 0.0 { harm } else { 0.0 }),
+        ];
         total += weight;
         error += weight * ((1.0 - empty) * if_stocked.abs() + empty * if_empty.abs());
         worth += shares[0] + shares[1];
-        credit(proposal.reason, shares[0]);
-        credit(
-            if periods[last].silence < 0.2 && on_hand > 0.0 { stopped } else { proposal.reason },
-            shares[1],
-        );
+        let why_empty = if periods[last].silence < 0.2 && on_hand > 0.0 { stopped } else { proposal.reason };
+        by_sign[proposal.reason.sign as usize].add(proposal.reason, weight * (1.0 - empty), shares[0]);
+        by_sign[why_empty.sign as usize].add(why_empty, weight * empty, shares[1]);
     }
-    by_sign.sort_unstable_by(|one, other| other.0.total_cmp(&one.0));
-    let reasons = std::array::from_fn(|at| {
-        Some(by_sign[at].2).filter(|_| at == 0 || by_sign[at].0 > 0.25 * by_sign[0].0)
-    });
-    Estimate { error: error / total, worth: worth / total, reasons }
+    by_sign.sort_unstable_by(|one, other| other.worth.total_cmp(&one.worth));
+    let mut likely =
+        by_sign.iter().filter(|it| it.chance > MIN_REASON_CHANCE * total && it.strongest.1 != uncounted);
+    let mut reasons: [_; 3] = std::array::from_fn(|_| likely.next().map(|it| it.strongest.1));
+    let is_resting =
+        reasons[0].is_none() && case.row.counted_at().is_some_and(|at| case.clock.now - at < DAY);
+    reasons[0].get_or_insert(uncounted);
+    Estimate { error: error / total, worth: if is_resting { 0.0 } else { worth / total }, reasons }
+}
+
+/// The part of an estimate that one sign accounts for.
+#[derive(Clone, Copy)]
+struct Support {
+    chance: f64,
+    worth: f64,
+    strongest: (f64, Reason),
+}
+
+impl Support {
+    fn add(&mut self, reason: Reason, chance: f64, worth: f64) {
+        (self.chance, self.worth) = (self.chance + chance, self.worth + worth);
+        if worth > self.strongest.0 {
+            self.strongest = (worth, reason);
+        }
+    }
 }

@@ -1,11 +1,32 @@
 //! The signs of a wrong balance. Each proposes errors, with their odds before the row's later sales are looked at.
 
-use holdfast_model::UtcMillis;
+use holdfast_model::{Reporter, UtcMillis};
 
 use super::clock::{DAY, HOUR, Minute, minute_of, time_of};
 use super::entry::BookingKind;
 use super::evidence::Booking;
-use super::posterior::{Case, k, median};
+use super::posterior::{Case, median};
+
+// The odds of each mistake against none. They were chosen on the simulation's seeds below 1000.
+const SHORTFALL_ODDS: f64 = 0.3;
+const WRONG_QTY_ODDS: f64 = 2.5e-4;
+const CASES_AS_PIECES_ODDS: f64 = 1.0;
+const STRAY_RECEIPT_ODDS: f64 = 0.018;
+const MISSING_RECEIPT_ODDS: f64 = 0.018;
+const RECEIPT_AFTER_SURPLUS_ODDS: f64 = 3.0;
+const SAME_DAY_REPEAT_ODDS: f64 = 1.0;
+const EARLY_REPEAT_ODDS: f64 = 0.3;
+const PUNCTUAL_REPEAT_ODDS: f64 = 0.003;
+const COUNT_TOO_HIGH_ODDS: f64 = 0.1;
+const COUNT_TOO_LOW_ODDS: f64 = 0.03;
+const REMOVED_RECEIPT_ODDS: f64 = 0.3;
+const WRONG_IMPORT_ODDS: f64 = 0.006;
+const DAY_OVERDUE_ODDS: f64 = 0.3;
+const LONG_OVERDUE_ODDS: f64 = 2.0;
+const NEGATIVE_STOCK_ODDS: f64 = 0.02;
+const HIGH_STOCK_ODDS: f64 = 0.015;
+/// A receipt against a document is wrong less often.
+const ANNOUNCED_FACTOR: f64 = 0.5;
 
 /// A kind of reason to count a row.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -136,7 +157,9 @@ pub fn propose(case: &Case<'_>, proposals: &mut Vec<Proposal>) {
             BookingKind::Receipt { .. } | BookingKind::Addition => receipt(case, from, &mut add),
             BookingKind::Count { .. } => count(case, from, &mut add),
             BookingKind::Import => import(case, from, &mut add),
-            BookingKind::Shortfall => add(Reason::about(Sign::OverdueDelivery, booking), -qty, k(0, 0.3)),
+            BookingKind::Shortfall => {
+                add(Reason::about(Sign::OverdueDelivery, booking), -qty, SHORTFALL_ODDS)
+            }
             BookingKind::Opening => {}
         }
     }
@@ -156,16 +179,15 @@ fn fit(case: &Case<'_>, position: usize, error: f64) -> f64 {
     let bookings = &case.row.bookings;
     let peak = |booking: &Booking| is_receipt(booking).then_some(booking.balance as f64);
     let Some(usual) = median(bookings[..position].iter().filter_map(peak)) else { return 1.0 };
-    let spread = k(1, 0.3) * case.usual_receipt + k(2, 0.1) * usual.abs() + case.state.piece;
+    let spread = 0.3 * case.usual_receipt + 0.1 * usual.abs() + case.state.piece;
     let ratio = |peak: f64| {
-        let likelihood = |peak: f64| bell((peak - usual) / spread) + k(3, 0.01);
+        let likelihood = |peak: f64| bell((peak - usual) / spread) + 0.01;
         likelihood(peak - error) / likelihood(peak)
     };
     let mut peaks = bookings[position..].iter().filter_map(peak);
     // A store that orders by its books brings them back to the level, even if they are wrong.
     let (first, latest) = (peaks.next(), peaks.next_back());
-    first.map_or(1.0, ratio)
-        * latest.map_or(1.0, |peak| k(4, 0.5) + (1.0 - k(4, 0.5)) * ratio(peak).powf(k(5, 0.7)))
+    first.map_or(1.0, ratio) * latest.map_or(1.0, |peak| 0.5 + 0.5 * ratio(peak).powf(0.7))
 }
 
 pub const fn is_receipt(booking: &Booking) -> bool {
@@ -180,27 +202,31 @@ fn receipt(case: &Case<'_>, position: usize, add: &mut impl FnMut(Reason, f64, f
     let known = median(others().map(|it| it.qty as f64));
     let usual = known
         .unwrap_or_else(|| (booking.balance as f64 - qty).max(7.0 * case.units_per_day).max(12.0 * piece));
-    let trust =
-        if matches!(booking.kind, BookingKind::Receipt { is_announced: true, .. }) { k(6, 0.5) } else { 1.0 };
+    let trust = if matches!(booking.kind, BookingKind::Receipt { is_announced: true, .. }) {
+        ANNOUNCED_FACTOR
+    } else {
+        1.0
+    };
     let unusual =
         Reason { usual_qty: known.map(|qty| qty as i64), ..Reason::about(Sign::UnusualReceipt, booking) };
 
     // The quantity may be wrong.
-    let spread = k(7, 0.35) + k(8, 0.6) / (others().count() as f64 + 0.5);
+    let spread = 0.35 + 0.6 / (others().count() as f64 + 0.5);
     let surprise = ((qty / usual).ln() / spread).powi(2) / 2.0;
     if surprise > 1.0 && (known.is_some() || qty > usual) {
-        let odds = trust * k(9, 0.001) * (1.0 + surprise / 4.0).powf(k(10, 5.0));
+        let odds = trust * WRONG_QTY_ODDS * (1.0 + surprise / 4.0).powi(5);
         add(unusual, qty - usual, odds * fit(case, position, qty - usual));
     }
     // Cases may have been booked as pieces.
     let pack = others().fold(0, |pack, it| gcd(pack, it.qty.unsigned_abs())) as f64;
     if pack >= 4.0 * piece && qty < pack && others().count() >= 2 {
         let error = qty - (qty / piece * pack).min(2.0 * usual);
-        add(unusual, error, k(11, 1.0) * fit(case, position, error));
+        add(unusual, error, CASES_AS_PIECES_ODDS * fit(case, position, error));
     }
     // The goods may be another item's or another store's, or may be on the books already.
     let fits = fit(case, position, qty);
-    add(unusual, qty, trust * k(12, 0.006) * fits);
+    let high = Reason::new(Sign::HighStock, None).usually(case.level_before(position));
+    add(high, qty, trust * STRAY_RECEIPT_ODDS * fits);
     let odds_of_repeat = earlier.iter().map(|it| repeat(case, it, booking)).fold(0.0, f64::max);
     if odds_of_repeat > 0.0 {
         add(Reason::about(Sign::PossibleRepeat, booking), qty, odds_of_repeat * fits);
@@ -208,7 +234,7 @@ fn receipt(case: &Case<'_>, position: usize, add: &mut impl FnMut(Reason, f64, f
     // An earlier delivery may never have been booked.
     let missing = Reason::new(Sign::MissingReceipt, Some(booking.at)).usually(usual);
     if known.is_some() {
-        add(missing, -usual, trust * k(13, 0.006) * fit(case, position, -usual));
+        add(missing, -usual, trust * MISSING_RECEIPT_ODDS * fit(case, position, -usual));
     }
 }
 
@@ -219,20 +245,26 @@ fn repeat(case: &Case<'_>, earlier: &Booking, booking: &Booking) -> f64 {
     match earlier.kind {
         _ if gap > 5 * DAY => 0.0,
         BookingKind::Count { .. } | BookingKind::Import if (0.6..1.2).contains(&likeness) => {
-            if gap < 2 * DAY { k(14, 3.0) } else { k(15, 0.1) }
+            if gap < 2 * DAY { RECEIPT_AFTER_SURPLUS_ODDS } else { RECEIPT_AFTER_SURPLUS_ODDS / 30.0 }
         }
         BookingKind::Receipt { .. } | BookingKind::Addition if earlier.qty == booking.qty => {
-            let is_early = f64::from(gap) < k(16, 0.4) * case.usual_interval;
+            // Two deliveries are usually booked in the same way, and the second booking of one often is not.
+            let share = if reporter_of(earlier) == reporter_of(booking) { 0.4 } else { 0.7 };
+            let is_early = f64::from(gap) < share * case.usual_interval;
             if gap < 16 * HOUR && is_early {
-                k(17, 1.0)
+                SAME_DAY_REPEAT_ODDS
             } else if is_early {
-                k(18, 0.3)
+                EARLY_REPEAT_ODDS
             } else {
-                k(19, 0.003)
+                PUNCTUAL_REPEAT_ODDS
             }
         }
         _ => 0.0,
     }
+}
+
+const fn reporter_of(booking: &Booking) -> Option<Reporter> {
+    if let BookingKind::Receipt { reporter, .. } = booking.kind { reporter } else { None }
 }
 
 const fn gcd(one: u64, other: u64) -> u64 {
@@ -250,7 +282,7 @@ fn count(case: &Case<'_>, position: usize, add: &mut impl FnMut(Reason, f64, f64
         let level = case.level_before(position).max(before.min(counted));
         let expected = before.clamp(0.0, level);
         let plausible = |stock: f64| case.plausibility(stock, level);
-        let prior = if difference > 0.0 { k(20, 0.1) } else { k(21, 0.03) };
+        let prior = if difference > 0.0 { COUNT_TOO_HIGH_ODDS } else { COUNT_TOO_LOW_ODDS };
         add(
             reason.usually(before),
             counted - expected,
@@ -267,9 +299,9 @@ fn import(case: &Case<'_>, position: usize, add: &mut impl FnMut(Reason, f64, f6
     };
     let level = case.level_before(position).max(balance.min(balance - change));
     let odds = if earlier.iter().any(removes) {
-        k(22, 0.3)
+        REMOVED_RECEIPT_ODDS
     } else {
-        k(23, 0.03) * case.plausibility(balance - change, level) / case.plausibility(balance, level)
+        WRONG_IMPORT_ODDS * case.plausibility(balance - change, level) / case.plausibility(balance, level)
     };
     add(Reason::about(Sign::UnusualImport, booking), change, odds);
 }
@@ -280,7 +312,7 @@ fn overdue_delivery(case: &Case<'_>, add: &mut impl FnMut(Reason, f64, f64)) {
     if case.row.counted_at().is_none_or(|at| at < minute_of(due) + 12 * HOUR) {
         let reason =
             Reason { qty: Some(qty as i64), ..Reason::new(Sign::OverdueDelivery, Some(minute_of(due))) };
-        add(reason, -(qty as f64), (k(24, 0.1) * late_days * late_days).min(k(25, 2.0)));
+        add(reason, -(qty as f64), (DAY_OVERDUE_ODDS * late_days * late_days).min(LONG_OVERDUE_ODDS));
     }
 }
 
@@ -289,17 +321,17 @@ fn level(case: &Case<'_>, add: &mut impl FnMut(Reason, f64, f64)) {
     let (on_hand, row) = (case.state.on_hand as f64, case.row);
     if on_hand < case.floor {
         // The goods that were sold came from somewhere, and some of them are probably left.
-        add(Reason::new(Sign::NegativeStock, None), on_hand - k(26, 0.5) * case.usual_receipt, k(27, 0.02));
+        add(Reason::new(Sign::NegativeStock, None), on_hand - case.usual_receipt, NEGATIVE_STOCK_ODDS);
     }
     let level =
-        case.level_before(row.bookings.len()).min(case.usual_receipt * k(28, 3.0) + 7.0 * case.units_per_day);
+        case.level_before(row.bookings.len()).min(case.usual_receipt * 3.0 + 7.0 * case.units_per_day);
     let is_confirmed = row
         .bookings
         .get(case.first_unchecked)
         .is_some_and(|it| it.balance as f64 * 2.0 > on_hand && !is_receipt(it));
     if level > 0.0 && on_hand > 2.0 * level && !is_confirmed {
-        let odds = k(29, 0.003) / case.plausibility(on_hand, level);
-        add(Reason::new(Sign::HighStock, None).usually(level), on_hand - level, odds.min(k(30, 1.0)));
+        let odds = HIGH_STOCK_ODDS / case.plausibility(on_hand, level);
+        add(Reason::new(Sign::HighStock, None).usually(level), on_hand - level, odds.min(1.0));
     }
     if let Some(at) = row.short_picked.filter(|_| on_hand > 0.0) {
         add(Reason::new(Sign::ShortPick, Some(at)), on_hand, 2.0);

@@ -1,3 +1,4 @@
+mod count_list;
 mod item_flow;
 mod losses;
 mod promises;

@@ -24,7 +24,7 @@ use self::shelf::{Shelf, opening_shelves};
 use crate::centre::{Centre, id, utc};
 use crate::four_signs::RowSigns;
 use crate::outcome::Outcome;
-use crate::policy::{Policy, SafetyStock};
+use crate::policy::{Counts, Policy, SafetyStock};
 use crate::scenario::{DAY, Event, HOUR, MINUTE, STORES, Scenario, Supply, TimedEvent};
 
 /// The interval of heartbeats, and of the check whether an upload is due.
@@ -108,7 +108,10 @@ impl Chain {
         let store_ids: Vec<StoreId> = (0..STORES).map(|store| id(&format!("S{store}"))).collect();
         let item_ids: Vec<ItemId> = (0..scenario.items).map(|item| id(&format!("I{item}"))).collect();
         let mut centre = Centre::new();
-        // RECEIPT_NOTICES: once the model has the setting, turn it off here if `policy.counts` is `Counts::Listed(_)`.
+        if matches!(policy.counts, Counts::Listed(_)) {
+            let configure = Command::Configure { changes: Vec::new() };
+            centre.apply(configure.with_tagged(|options| options.receipt_notices = Some(false)));
+        }
         for (home, store) in store_ids.iter().enumerate() {
             for (item, shelf) in item_ids.iter().zip(&shelves[home]) {
                 let opening = shelf.on_record().cast_unsigned();
