@@ -2,6 +2,7 @@
 
 mod clock_jumps;
 mod cluster;
+mod dropped_notices;
 mod due_refunds;
 mod fsync;
 mod node;
@@ -13,12 +14,13 @@ mod stores;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use holdfast_api::{HealthCheck, HealthFinding, HealthReport};
+use holdfast_api::{DeadLetterCounts, HealthCheck, HealthFinding, HealthReport};
 use holdfast_replica::{ClockVerdict, Replica, Role, Timing};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
 use self::clock_jumps::ClockJumps;
+use self::dropped_notices::NoticeSpace;
 use self::due_refunds::DueRefunds;
 use self::fsync::FsyncLatency;
 use self::raft_history::RaftHistory;
@@ -45,6 +47,7 @@ pub struct Measurements {
     raft: Mutex<RaftHistory>,
     clock_jumps: Mutex<ClockJumps>,
     due_refunds: Mutex<DueRefunds>,
+    notice_space: Mutex<NoticeSpace>,
     /// The longest healthy round trip between voters.
     max_round_trip: Mutex<Option<Duration>>,
 }
@@ -81,6 +84,7 @@ impl Health<'_> {
         let mut findings = node::check(self, &status, has_quorum, memory_limit_bytes());
         findings.extend(cluster::check(self, &status));
         let now = self.replica.utc_now();
+        findings.extend(self.replica.read(|state| self.measurements.notice_space.lock().check(state, now)));
         let instances = self.services.instances(has_merged);
         let own_backup = self.last_backup.unix_seconds(status.cluster_id.as_deref().unwrap_or_default());
         let backup_ms = self.replica.share_last_backup(own_backup).saturating_mul(1000);
@@ -94,7 +98,9 @@ impl Health<'_> {
             findings.extend(self.measurements.due_refunds.lock().check(Instant::now()));
             findings.extend(self.replica.read(|inventory| orders::check(inventory, now)));
         }
-        HealthReport::of_node(status.me.id, status.epoch, findings)
+        let mut report = HealthReport::of_node(status.me.id, status.epoch, findings);
+        report.dead_letters = has_quorum.then(|| self.replica.read(|state| DeadLetterCounts::from(state)));
+        report
     }
 
     /// Takes measurements and logs the changes, until the replica stops. `dir` is the data directory.

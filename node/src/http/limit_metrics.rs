@@ -51,10 +51,11 @@ pub fn write(out: &mut Text, app: &App) {
 fn bounded_tables(inventory: &Inventory) -> Vec<BoundedTable> {
     let (stats, config) = (inventory.stats(), inventory.config());
     let table = |name, used, limit| BoundedTable { name, used, limit };
+    let (letters, letter_bytes) = inventory.dead_letter_fill();
     let mut tables = vec![
         table("subscriptions", stats.subscriptions, config.max_subscriptions),
-        table("dead_letters", stats.dead_letters, config.max_dead_letters),
-        table("dead_letter_bytes", inventory.dead_letter_usage(None).1, config.dead_letter_cap_bytes),
+        table("dead_letters", letters, config.max_dead_letters),
+        table("dead_letter_bytes", letter_bytes, config.dead_letter_cap_bytes),
         table("api_keys", inventory.api_key_count(), inventory.caps().api_keys),
         table("groups", inventory.group_count(), MAX_GROUPS),
     ];

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use holdfast_api::{ErrorCode, HealthCheck, Problem};
+use holdfast_api::{DeadLetterCounts, ErrorCode, HealthCheck, Problem};
 use holdfast_metrics::{Text, process};
 use holdfast_model::{Inventory, Stats};
 use holdfast_replica::{Role, Status};
@@ -25,6 +25,7 @@ pub fn text(app: &App) -> String {
     times(&mut out, app);
     sizes(&mut out, &status);
     state(&mut out, &stats, awaiting_fulfillment, app.replica().read(Inventory::held_refund_count));
+    dead_letters(&mut out, app);
     store_metrics::write(&mut out, app);
     archive(&mut out, app);
     limit_metrics::write(&mut out, app);
@@ -178,12 +179,24 @@ fn state(out: &mut Text, stats: &Stats, awaiting_fulfillment: u64, refunds_held:
         ("holdfast_refunds_held", "Orders with a refund that waits for a person's decision.", refunds_held),
         ("holdfast_transfers_open", "Transfers with goods in transit.", stats.transfers_open),
         ("holdfast_subscriptions", "Webhook subscriptions.", stats.subscriptions),
-        ("holdfast_dead_letters", "Dead letters.", stats.dead_letters),
+        ("holdfast_dead_letters", "Dead letters of both kinds: failures and notices.", stats.dead_letters),
         ("holdfast_keys", "Idempotency keys in memory.", stats.keys),
         ("holdfast_events", "Ids of store events in memory.", stats.events),
     ] {
         out.gauge(name, help, value);
     }
+}
+
+fn dead_letters(out: &mut Text, app: &App) {
+    let (letters, dropped) =
+        app.replica().read(|inventory| (DeadLetterCounts::from(inventory), inventory.dropped_notices()));
+    let about = "Dead letters whose event was not booked, or whose webhook message was not delivered.";
+    out.gauge("holdfast_dead_letter_failures", about, letters.failures);
+    out.gauge("holdfast_notices", "Dead letters that are notices.", letters.notices);
+    let about = "Notices that only ask for a count, because a delivery may have been booked twice or lost.";
+    out.gauge("holdfast_receipt_notices", about, letters.receipt_notices);
+    let about = "Notices that found no space, counted from model version 10 on.";
+    out.counter("holdfast_notices_dropped_total", about, dropped.count);
 }
 
 fn archive(out: &mut Text, app: &App) {

@@ -4,6 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
+use holdfast_model::{Inventory, LetterKind};
+
 use super::health_checks::{HealthCheck, HealthLevel};
 use crate::wire::macros::open_responses;
 
@@ -51,6 +53,16 @@ open_responses! {
         /// The open dead letters. Absent if no node with a quorum has reported them.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         dead_letters: Option<DeadLetterCounts>,
+    }
+}
+
+impl From<&Inventory> for DeadLetterCounts {
+    fn from(inventory: &Inventory) -> Self {
+        Self {
+            failures: inventory.dead_letter_count(LetterKind::Failure, None),
+            notices: inventory.dead_letter_count(LetterKind::Notice, None),
+            receipt_notices: inventory.receipt_notice_count(),
+        }
     }
 }
 

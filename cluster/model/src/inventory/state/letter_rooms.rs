@@ -8,6 +8,12 @@ use crate::{DroppedNotices, LetterBody, LetterKind, LetterRoom, LetterSummary, S
 const NOTICE_BYTES: u64 = 1024;
 
 impl Inventory {
+    /// The number of notices about receipts in all stores, at any model version.
+    #[must_use]
+    pub fn receipt_notice_count(&self) -> u64 {
+        self.letters.usage.of(&[LetterRoom::ReceiptNotices], None).0
+    }
+
     /// The number of dead letters, and the bytes that they count against their size limit. With a `store`, only its letters count.
     #[must_use]
     pub fn dead_letter_usage(&self, store: Option<&StoreId>) -> (u64, u64) {

@@ -1,7 +1,9 @@
 //! `holdfast doctor`, `holdfast status`, the metrics and the log report the same faults. The chaos tests cover disks and clocks.
 
 use holdfast_kit::compat::current_bin;
-use holdfast_kit::scenario::requests::{create, line, paid_order};
+use holdfast_kit::compat::fixture::Fixture;
+use holdfast_kit::scenario::requests::{create, line, paid_order, put};
+use holdfast_kit::scenario::upgrade::fixture_dir;
 use holdfast_kit::{Cli, Cluster, Http, OrderService, Receiver, Refunder, Sync, eventually};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -97,6 +99,60 @@ async fn doctor_names_a_store_in_trouble_a_second_epoch_and_a_node_that_is_down(
         doctor(&cli).await,
         (1, vec![format!("node_unreachable node {}", cluster.nodes[0].http_address)])
     );
+}
+
+#[tokio::test]
+async fn notices_are_counted_apart_from_failures_and_a_dropped_one_is_a_warning() {
+    let cluster = Cluster::start(1).await;
+    let (node, dir) = (cluster.leader_http().await, TempDir::new().unwrap());
+    let cli = Cli::new(&current_bin(), &cluster, dir.path());
+    put(&node, "/config", json!({"maxDeadLetters": 1})).await.expect(200);
+    for item in ["KEPT", "DROPPED"] {
+        create(&node, "S1", item, 10).await;
+        for reporter in ["STAFF", "TILL"] {
+            let receipt = json!({"qty": 12, "reference": reporter, "reporter": reporter});
+            node.post(&format!("/inventory/S1/items/{item}/receive"), receipt).await.expect(200);
+        }
+    }
+    let text = cli.text(&["doctor"]).await;
+    assert!(text.contains("notices_dropped\n  The dead letters have no space"), "{text}");
+
+    put(&node, "/config", json!({"maxDeadLetters": 100})).await.expect(200);
+    let failure = json!({"storeId": "S1", "direction": "FROM_STORE", "reason": "r", "bodyBase64": "e30="});
+    node.post("/dead-letters", failure).await.expect(201);
+    let text = cli.text(&["doctor"]).await;
+    assert!(text.contains("which makes 1 in all"), "{text}");
+    assert!(text.contains("1 not booked or delivered, and 1 notice (1 about receipts)"), "{text}");
+    let metrics = node.get("/metrics").await.text;
+    for sample in [
+        "dead_letters 2",
+        "dead_letter_failures 1",
+        "notices 1",
+        "receipt_notices 1",
+        "notices_dropped_total 1",
+    ] {
+        assert!(metrics.contains(&format!("\nholdfast_{sample}\n")), "{sample}: {metrics}");
+    }
+    for kind in ["FAILURE", "NOTICE"] {
+        let listed = cli.text(&["dead-letter", "list", "--kind", &kind.to_lowercase()]).await;
+        assert_eq!((listed.matches(kind).count(), listed.matches("DEAD").count()), (1, 1), "{listed}");
+    }
+}
+
+#[tokio::test]
+async fn under_model_version_9_doctor_warns_while_the_dead_letters_are_half_full_and_afterwards() {
+    let fixture = Fixture::unpack(&fixture_dir("4f4417c"));
+    let mut cluster = fixture.prepare_cluster();
+    std::fs::rename(fixture.dir().join("node"), &cluster.nodes[0].dir).unwrap();
+    cluster.start_node(0);
+    let (node, cli) = (cluster.leader_http().await, Cli::new(&current_bin(), &cluster, fixture.dir()));
+    let letters = node.get("/cluster").await.body["deadLetters"].as_u64().unwrap();
+    assert!(!cli.text(&["doctor"]).await.contains("notices_dropped"));
+    for (limit, warning) in [(2 * letters, "have no space"), (4 * letters, "may have been dropped")] {
+        put(&node, "/config", json!({"maxDeadLetters": limit})).await.expect(200);
+        let text = cli.text(&["doctor"]).await;
+        assert!(text.contains(warning), "{text}");
+    }
 }
 
 /// Waits for the findings, and shows them as an operator sees them.
