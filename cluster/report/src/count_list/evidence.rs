@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use holdfast_model::{ItemId, UtcMillis};
+use holdfast_model::{ItemId, Reporter, UtcMillis};
 use serde::{Deserialize, Serialize};
 
 use super::clock::{DAY, HOUR, MEMORY, Minute, decay, minute_of};
@@ -81,14 +81,12 @@ impl RowEvidence {
     }
 
     fn book(&mut self, entry: &Entry, mut kind: BookingKind, seq: u64) {
-        let is_restated = matches!(kind, BookingKind::Import | BookingKind::Count { .. });
         let is_new = self.last_sale.is_none() && self.bookings.iter().all(|it| it.qty == 0 && !it.is_count());
         if kind == BookingKind::Opening {
             self.bookings.clear();
-        } else if is_restated && is_new && entry.qty == entry.on_hand && kind == BookingKind::Import {
+        } else if is_new && entry.qty == entry.on_hand && kind == BookingKind::Import {
             kind = BookingKind::Opening;
         }
-        let booking = Booking { kind, seq, at: entry.at, qty: entry.qty, balance: entry.on_hand, sold: None };
         match kind {
             BookingKind::Count { .. } => self.count(entry),
             BookingKind::Opening => self.checked = Some(entry.at),
@@ -99,6 +97,10 @@ impl RowEvidence {
                     self.bookings.iter().rev().take_while(|it| !it.is_count()).find(|it| undone(it))
                 {
                     return self.reverse(earlier.seq, entry.qty);
+                }
+                // In some chains, only the file reports deliveries.
+                if entry.qty > 0 && self.last_sale.is_some() {
+                    kind = BookingKind::Receipt { is_announced: false, reporter: Some(Reporter::System) };
                 }
             }
             BookingKind::Receipt { .. } | BookingKind::Addition => {
@@ -112,7 +114,7 @@ impl RowEvidence {
         }
         if self.bookings.len() == MAX_BOOKINGS {
             // Daily counts or files must not push the receipts out.
-            let is_spare = |it: &Booking| it.kind == kind && is_restated;
+            let is_spare = |it: &Booking| it.kind == kind && (it.is_count() || kind == BookingKind::Import);
             let spare = self
                 .bookings
                 .iter()
@@ -120,7 +122,14 @@ impl RowEvidence {
                 .filter(|_| self.bookings.iter().filter(|it| is_spare(it)).count() > 2);
             self.bookings.remove(spare.unwrap_or(0));
         }
-        self.bookings.push(booking);
+        self.bookings.push(Booking {
+            kind,
+            seq,
+            at: entry.at,
+            qty: entry.qty,
+            balance: entry.on_hand,
+            sold: None,
+        });
     }
 
     fn count(&mut self, entry: &Entry) {

@@ -226,7 +226,11 @@ fn receipt(case: &Case<'_>, position: usize, add: &mut impl FnMut(Reason, f64, f
     // The goods may be another item's or another store's, or may be on the books already.
     let fits = fit(case, position, qty);
     let high = Reason::new(Sign::HighStock, None).usually(case.level_before(position));
-    add(high, qty, trust * STRAY_RECEIPT_ODDS * fits);
+    add(
+        if known.is_some() && qty >= 2.0 * usual { unusual } else { high },
+        qty,
+        trust * STRAY_RECEIPT_ODDS * fits,
+    );
     let odds_of_repeat = earlier.iter().map(|it| repeat(case, it, booking)).fold(0.0, f64::max);
     if odds_of_repeat > 0.0 {
         add(Reason::about(Sign::PossibleRepeat, booking), qty, odds_of_repeat * fits);
