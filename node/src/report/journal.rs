@@ -5,12 +5,15 @@
 
 use std::io;
 
-use holdfast_model::{Seq, StoreId, UtcMillis, codec};
+use holdfast_model::{
+    Cause, Movement, MovementKind, OrderEvent, OrderEventKind, ReasonCode, Seq, StoreId, UtcMillis, codec,
+};
 use holdfast_replica::storage::block_log::catch_panic;
+use holdfast_report::Lookup;
 use holdfast_report::count_list::{Entry, Evidence};
 use serde::{Deserialize, Serialize};
 
-use super::store::{SummaryStore, checked, corrupt, encode, sealed};
+use super::store::{SummaryStore, checked, corrupt, decode, encode, sealed};
 
 /// sled reads a value together with up to 15 neighbours, which may belong to other stores. Small values bound that cost.
 const PIECE_BYTES: usize = 4 << 10;
@@ -42,6 +45,28 @@ impl Unsaved {
         self.journal.extend(bytes);
         self.last = seq;
     }
+}
+
+/// The releases of the lines that an edit has replaced with substitutes. They get the edit's reason, which only its event states.
+pub fn substituted(event: &OrderEvent, lookup: &impl Lookup) -> Vec<Movement> {
+    let code = event.reason.as_ref().and_then(|reason| ReasonCode::of_reason(reason.as_str()));
+    if event.kind != OrderEventKind::Edited || code != Some(ReasonCode::Substitute) {
+        return Vec::new();
+    }
+    let is_of_edit = |it: &Movement| {
+        it.at == event.at && matches!(it.cause, Cause::Hold { order, .. } if order == Some(event.order))
+    };
+    // The event `LinesReplaced` can lie between the movements and this one.
+    let mut earlier = (1..event.seq.0).rev().map(|seq| lookup.movement(Seq(seq))).peekable();
+    earlier.next_if(Option::is_none);
+    let movements = Vec::from_iter(earlier.map_while(|it| it.filter(is_of_edit)));
+    let is_kept = |released: &Movement| {
+        let mut reserved = movements.iter().filter(|it| it.kind == MovementKind::Reserved);
+        reserved
+            .any(|it| (&it.store, &it.item) == (&released.store, &released.item) && it.qty >= released.qty)
+    };
+    let released = movements.iter().filter(|it| it.kind == MovementKind::Released && !is_kept(it));
+    released.map(|it| Movement { reason: event.reason.clone(), ..it.clone() }).collect()
 }
 
 /// A store's evidence and journal, still encoded, so that they can be folded without the summary's mutex.
@@ -97,14 +122,28 @@ impl SummaryStore {
         Ok(self.head(store)?.last)
     }
 
-    /// Adds `unsaved` to the store's journal in `batch`, and returns whether the journal is then due to be folded.
-    pub fn append(&self, batch: &mut sled::Batch, store: &StoreId, unsaved: &Unsaved) -> io::Result<bool> {
+    /// Adds `unsaved` to the store's journal in `batch`.
+    pub fn append(&self, batch: &mut sled::Batch, store: &StoreId, unsaved: &Unsaved) -> io::Result<()> {
         let (mut head, key) = (self.head(store)?, prefix(HEAD, store));
         write_pieces(batch, &prefix(JOURNAL, store), head.journal_bytes, &unsaved.journal);
         head.journal_bytes += unsaved.journal.len();
         head.last = unsaved.last;
         batch.insert(&key[..], encode(&key, &head));
-        Ok(head.journal_bytes >= MIN_FOLD_BYTES.max(head.evidence_bytes / 2))
+        Ok(())
+    }
+
+    /// The stores whose journals are due to be folded, with the longest journal last.
+    pub fn due_journals(&self) -> io::Result<Vec<StoreId>> {
+        let (mut due, mut heads) = (Vec::new(), self.0.scan_prefix([HEAD]));
+        while let Some((key, bytes)) = catch_panic(|| heads.next().transpose())? {
+            let head: Head = decode(&key, &bytes)?;
+            if head.journal_bytes >= MIN_FOLD_BYTES.max(head.evidence_bytes / 2) {
+                let store = String::from_utf8_lossy(&key[1..key.len() - 1]).parse().map_err(|_| corrupt())?;
+                due.push((head.journal_bytes, store));
+            }
+        }
+        due.sort_unstable();
+        Ok(due.into_iter().map(|(_, store)| store).collect())
     }
 
     /// Reads the store's evidence and journal, and calls `visit` with the key of each piece.

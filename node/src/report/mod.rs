@@ -12,7 +12,7 @@ mod store;
 mod tests;
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -41,6 +41,9 @@ const LEAD_DAYS: i64 = 7;
 
 /// How long a request waits for its turn and reads the ledger before it responds with partial figures.
 const READ_BUDGET: Duration = Duration::from_millis(500);
+
+/// How long the follower keeps folding journals before it releases the mutex.
+const FOLD_BUDGET: Duration = Duration::from_millis(20);
 
 /// The summary is saved after this many records, or this long after the first. A crash costs reading them again, and each save
 /// rewrites one day of every store that has traded.
@@ -145,8 +148,8 @@ struct OpenSummary {
     unsaved: Summary,
     /// The entries of the same records, by store.
     journals: BTreeMap<StoreId, Unsaved>,
-    /// The stores whose saved journals are due to be folded. A store that is lost from here returns with its next save.
-    to_fold: VecDeque<StoreId>,
+    /// The stores whose saved journals are due to be folded. `None` after a start or a save, until the follower has looked.
+    to_fold: Option<Vec<StoreId>>,
     position: Position,
     saved: (Seq, Instant),
 }
@@ -256,10 +259,16 @@ impl OpenSummary {
         Ok(())
     }
 
-    /// Folds one journal. Many stores become due at the same save, and folding all at once would keep requests waiting.
+    /// Folds a few journals. Many stores become due at the same save, and folding all at once would keep requests waiting.
     fn fold_next(&mut self, ledger: &impl LedgerSource) -> Result<(), SummaryError> {
-        let Some(store) = self.to_fold.pop_front() else { return Ok(()) };
-        self.store.fold(&store, ledger.now()).map_err(SummaryError::Storage)
+        let due = self.to_fold.take().map_or_else(|| self.store.due_journals(), Ok);
+        let (due, began) = (self.to_fold.insert(due.map_err(SummaryError::Storage)?), Instant::now());
+        while began.elapsed() < FOLD_BUDGET
+            && let Some(store) = due.pop()
+        {
+            self.store.fold(&store, ledger.now()).map_err(SummaryError::Storage)?;
+        }
+        Ok(())
     }
 
     fn read_next(&mut self, ledger: &impl LedgerSource) -> Result<Vec<Record>, SummaryError> {
@@ -279,10 +288,14 @@ impl OpenSummary {
             LocalLookup { ledger, records: &records, store: &self.store, failure: RefCell::default() };
         for record in &records {
             self.unsaved.add(record, &lookup);
-            if let Some(movement) = record.movement()
-                && let Some(entry) = Entry::of(movement)
-            {
-                self.journals.entry(movement.store.clone()).or_default().push(record.seq(), &entry);
+            let mut append = |movement: &Movement| {
+                if let Some(entry) = Entry::of(movement) {
+                    self.journals.entry(movement.store.clone()).or_default().push(record.seq(), &entry);
+                }
+            };
+            match record {
+                Record::Movement(movement) => append(movement),
+                Record::Order(event) => journal::substituted(event, &lookup).iter().for_each(append),
             }
             self.position.through = record.seq();
         }
@@ -298,12 +311,9 @@ impl OpenSummary {
         if self.position.through > self.saved.0 {
             let mut batch = sled::Batch::default();
             for (store, unsaved) in std::mem::take(&mut self.journals) {
-                let is_due =
-                    self.store.append(&mut batch, &store, &unsaved).map_err(SummaryError::Storage)?;
-                if is_due && !self.to_fold.contains(&store) {
-                    self.to_fold.push_back(store);
-                }
+                self.store.append(&mut batch, &store, &unsaved).map_err(SummaryError::Storage)?;
             }
+            self.to_fold = None;
             let changes = self.unsaved.take_changes();
             self.position.pending = self.unsaved.pending();
             let oldest = Day(Day::of(ledger.now()).0 - MAX_AGE_DAYS - LEAD_DAYS);

@@ -184,6 +184,51 @@ fn a_report_after_a_clean_stop_reads_no_ledger_record() {
 }
 
 #[test]
+fn a_count_list_is_the_same_through_folds_restarts_and_crashes() {
+    use holdfast_report::count_list::{Evidence, Signs, row_states};
+    let (mut chain, dir) = (Chain::new(2), tempfile::tempdir().unwrap());
+    let (store, mut summary) = (StoreId::new("S1").unwrap(), LedgerSummary::new(dir.path()));
+    for item in 0..300 {
+        chain.apply(Command::CreateSku {
+            store: store.clone(),
+            item: format!("I{item}").parse().unwrap(),
+            opening: 50,
+        });
+    }
+    for day in 0..12 {
+        for item in 0..300 {
+            let op = if (item + day) % 5 == 0 { "receive" } else { "sale" };
+            chain.send(
+                &json!({"op": op, "storeId": store, "itemId": format!("I{item}"), "qty": 1 + item * day % 7}),
+            );
+        }
+        chain.trade(2);
+        while !summary.advance(&chain).unwrap().is_empty() {}
+        if day % 4 > 0 {
+            summary.save(&chain).unwrap();
+            summary.advance(&chain).unwrap();
+        }
+        if day % 3 == 0 {
+            summary = LedgerSummary::new(dir.path());
+        }
+        let mut whole = Evidence::default();
+        let movements = chain.ledger.iter().filter_map(Record::movement).filter(|it| it.store == store);
+        movements.filter_map(super::Entry::of).for_each(|entry| whole.add(&entry));
+        let rows = row_states(|visit| visit(&chain.inventory), &store, chain.now());
+        let expected = whole.rank(rows.clone(), chain.now(), Signs::ALL, 50);
+        let query = CountListQuery::new(store.clone(), rows, 50, holdfast_api::RankBy::Units);
+        let no_deadline = Instant::now() + Duration::from_secs(600);
+        let list = summary.count_list(&chain, query, (*chain.seqs().end(), no_deadline)).unwrap();
+        assert_eq!(
+            Vec::from_iter(list.rows.into_iter().map(|it| (it.item_id, it.likely_error_qty))),
+            Vec::from_iter(expected.into_iter().map(|it| (it.item, it.likely_error_qty))),
+        );
+    }
+    let saved = summary.state.lock().store.clone().unwrap();
+    assert!(saved.0.scan_prefix("eS1").count() > 1, "the evidence has several pieces");
+}
+
+#[test]
 fn corrupt_summaries_and_those_of_another_epoch_are_rebuilt() {
     let mut chain = traded(3, 5);
     let query = chain.query(7, None);
