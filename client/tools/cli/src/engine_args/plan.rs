@@ -12,6 +12,7 @@ use holdfast_engines::planning::{
 use holdfast_files::columns::PastSalesArgs;
 use holdfast_planner::History;
 use holdfast_sdk::Client;
+use holdfast_sdk::api::RankBy;
 use holdfast_sdk::model::{MAX_STOCKTAKE_ITEMS, StoreId};
 
 use crate::duration;
@@ -29,7 +30,8 @@ pub enum PlanCommand {
     SafetyStock(SafetyStockArgs),
     /// List the rows most worth counting today, and open a stocktake of them in each store
     ///
-    /// A store whose last planned stocktake is still open gets no other.
+    /// The rows come from each store's count list. With --sales, --peers, another --history or more than 1,000 rows, the command
+    /// ranks them itself, by fewer signs. A store whose last planned stocktake is still open gets no other.
     ///
     /// Example: holdfast plan counts --store S1 --rows 30
     Counts(CountsArgs),
@@ -102,6 +104,12 @@ pub struct CountsArgs {
     /// Number of rows that each store should count
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=MAX_STOCKTAKE_ITEMS as i64))]
     rows: u16,
+    /// Rank the rows by the units that are likely to be wrong, or by their cost
+    #[arg(long, default_value = "units", value_parser = ["units", "value"])]
+    rank_by: String,
+    /// Open blind stocktakes, whose counters do not see the book figures. Needs model version 10
+    #[arg(long)]
+    blind: bool,
     /// Only list the rows, and open no stocktake
     #[arg(long)]
     dry_run: bool,
@@ -115,6 +123,8 @@ impl CountsArgs {
     pub fn into_options(self) -> CountsOptions {
         CountsOptions {
             rows: self.rows,
+            rank_by: if self.rank_by == "value" { RankBy::Value } else { RankBy::Units },
+            blind: self.blind,
             dry_run: self.dry_run,
             input: self.input.into_options(),
             listing: self.listing.into_options(),

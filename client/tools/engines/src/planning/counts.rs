@@ -1,16 +1,18 @@
 //! `holdfast plan counts`.
 
-use holdfast_planner::{CountReason, PlannedCount, Planner};
+use holdfast_planner::Planner;
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::api::{ErrorCode, NewStocktake, Stocktake, StocktakeStatus};
+use holdfast_sdk::api::{CountList, ErrorCode, NewStocktake, RankBy, Stocktake, StocktakeStatus};
 use holdfast_sdk::model::{ItemId, StocktakeId, StoreId};
 use holdfast_sdk::{Client, Error};
-use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
+use super::count_lists;
 use super::input::{Input, Purpose};
+use super::left_out::LeftOut;
 use super::listing::Listing;
+use super::past_sales::SalesReport;
 use super::spool::Spool;
 use crate::export::Column;
 use crate::export::Kind::{Number, Text};
@@ -18,9 +20,18 @@ use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 use crate::{Task, clock};
 
-const COLUMNS: &[Column] =
-    &[("storeId", Text), ("itemId", Text), ("onHand", Number), ("reason", Text), ("uncountedDays", Number)];
+const COLUMNS: &[Column] = &[
+    ("storeId", Text),
+    ("itemId", Text),
+    ("onHand", Number),
+    ("reason", Text),
+    ("uncountedDays", Number),
+    ("likelyErrorQty", Number),
+    ("why", Text),
+    ("reasons", Text),
+];
 const TITLES: &[&str] = &["store", "item", "on hand", "reason", "days uncounted"];
+const OPTIONAL_TITLES: &[&str] = &["likely error", "why"];
 /// Starts the reference of a planned stocktake, by which the next run recognises it.
 const REFERENCE: &str = "Planned counts";
 
@@ -29,6 +40,10 @@ const REFERENCE: &str = "Planned counts";
 pub struct CountsOptions {
     /// Number of rows that each store should count.
     pub rows: u16,
+    /// The order of each store's rows.
+    pub rank_by: RankBy,
+    /// Open the stocktakes as blind ones.
+    pub blind: bool,
     /// Only list the rows, and open no stocktake.
     pub dry_run: bool,
     /// The source data of the plan.
@@ -37,21 +52,43 @@ pub struct CountsOptions {
     pub listing: Listing,
 }
 
-#[derive(Clone, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Line {
-    store_id: String,
-    item_id: String,
-    on_hand: i64,
-    reason: CountReason,
-    uncounted_days: u64,
+/// The rows to count.
+pub(super) struct Plan {
+    stores: Vec<(String, Vec<ItemId>)>,
+    /// Each line as JSON text, because the spool's encoding cannot leave out fields.
+    lines: Spool<String, ()>,
 }
 
-impl From<&PlannedCount<'_>> for Line {
-    fn from(count: &PlannedCount<'_>) -> Self {
-        let PlannedCount { store_id, item_id, on_hand, reason, uncounted_days, .. } = *count;
-        Self { store_id: store_id.to_owned(), item_id: item_id.to_owned(), on_hand, reason, uncounted_days }
+impl Plan {
+    pub fn new() -> Self {
+        Self { stores: Vec::new(), lines: Spool::new(|_| ()) }
     }
+
+    /// Adds a store's lines, in the shape of `-o json`.
+    pub fn add(&mut self, store: &str, lines: impl Iterator<Item = Value>) -> CliResult {
+        let mut items = Vec::new();
+        for line in lines {
+            items.extend(line["itemId"].as_str().and_then(|item| item.parse::<ItemId>().ok()));
+            self.lines.push(line.to_string())?;
+        }
+        if !items.is_empty() {
+            self.stores.push((store.to_owned(), items));
+        }
+        Ok(())
+    }
+
+    fn lines(&mut self) -> impl Iterator<Item = Result<Value, Failure>> {
+        self.lines.sorted().map(|line| Ok(serde_json::from_str(&line?).expect("the spool holds JSON")))
+    }
+}
+
+/// A file has only the codes of a line's reasons, separated by spaces.
+fn flattened(mut line: Value) -> Value {
+    if let Some(reasons) = line["reasons"].as_array() {
+        line["reasons"] =
+            Vec::from_iter(reasons.iter().filter_map(|it| it["code"].as_str())).join(" ").into();
+    }
+    line
 }
 
 impl CountsOptions {
@@ -61,22 +98,45 @@ impl CountsOptions {
         Box::pin(self.execute(client, out))
     }
 
-    async fn execute(self, client: &Client, out: &Output) -> CliResult {
-        let mut reader = self.input.open(client, out, &self.listing, Purpose::Suggest).await?;
-        let (mut stores, mut lines) = (Vec::new(), Spool::new(|_: &Line| ()));
+    /// Takes the nodes' count lists if they can honour the options, and otherwise ranks the rows here.
+    async fn plan(
+        &self,
+        client: &Client,
+        out: &Output,
+    ) -> Result<(Plan, LeftOut, Option<SalesReport>), Failure> {
+        let rows = usize::from(self.rows);
+        if !self.input.is_customised()
+            && rows <= CountList::MAX_ROWS
+            && let Some((plan, left_out)) =
+                count_lists::read(client, out, &self.input, (rows, self.rank_by)).await?
+        {
+            return Ok((plan, left_out, None));
+        }
+        if self.rank_by != RankBy::Units {
+            return Err(Failure::Check(format!(
+                "--rank-by value needs the nodes' count lists; upgrade the nodes, or drop --sales, --history and --peers and ask for at most {} rows",
+                CountList::MAX_ROWS
+            )));
+        }
+        let (mut reader, mut plan) =
+            (self.input.open(client, out, &self.listing, Purpose::Suggest).await?, Plan::new());
         while let Some(mut history) = reader.next(out).await? {
-            let planned = Planner::new(&mut history, clock::now()).counts(self.rows.into());
+            let planned = Planner::new(&mut history, clock::now()).counts(rows);
             for counts in planned.iter().filter(|counts| self.input.selects(counts[0].store_id)) {
-                let items = Vec::from_iter(counts.iter().filter_map(|count| count.item_id.parse().ok()));
-                stores.push((counts[0].store_id.to_owned(), items));
-                counts.iter().try_for_each(|count| lines.push(Line::from(count)))?;
+                plan.add(counts[0].store_id, counts.iter().map(|count| json!(count)))?;
             }
         }
+        Ok((plan, reader.left_out, reader.sales_report))
+    }
+
+    async fn execute(self, client: &Client, out: &Output) -> CliResult {
+        let (mut plan, left_out, sales) = self.plan(client, out).await?;
+        let stores = std::mem::take(&mut plan.stores);
         let total = stores.iter().map(|(_, items)| items.len()).sum();
-        self.listing.save(COLUMNS, lines.sorted())?;
+        self.listing.save(COLUMNS, plan.lines().map(|line| line.map(flattened)))?;
         let (mut opened, mut still_open, mut refusals) = (Vec::new(), Vec::new(), Vec::new());
         for (store, items) in stores.into_iter().filter(|_| !self.dry_run) {
-            match open(client, &store, items).await {
+            match open(client, &store, items, self.blind).await {
                 Ok((stocktake, true)) => opened.push(stocktake),
                 Ok((stocktake, false)) => still_open.push(stocktake),
                 Err(Error::Refused(problem)) => {
@@ -93,10 +153,10 @@ impl CountsOptions {
         }
         self.listing.print(
             out,
-            (COLUMNS, TITLES, &[]),
-            (lines.sorted(), total),
+            (COLUMNS, TITLES, OPTIONAL_TITLES),
+            (plan.lines(), total),
             json!({"opened": opened, "stillOpen": still_open}),
-            &reader,
+            (&left_out, sales.as_ref()),
         )?;
         if total == 0 {
             out.line("no row needs a count")?;
@@ -118,7 +178,12 @@ impl CountsOptions {
 }
 
 /// Returns the store's planned stocktake, and whether it is new.
-async fn open(client: &Client, store: &str, items: Vec<ItemId>) -> Result<(Stocktake, bool), Error> {
+async fn open(
+    client: &Client,
+    store: &str,
+    items: Vec<ItemId>,
+    blind: bool,
+) -> Result<(Stocktake, bool), Error> {
     let store = StoreId::new(store).map_err(|error| Error::Protocol(error.to_string()))?;
     let mut planned = client.stocktakes(Some(&store), None).await?;
     planned.retain(|known| known.reference.as_ref().is_some_and(|text| text.as_str().starts_with(REFERENCE)));
@@ -137,7 +202,7 @@ async fn open(client: &Client, store: &str, items: Vec<ItemId>) -> Result<(Stock
     );
     let mut body = NewStocktake::new(store);
     (body.stocktake_id, body.reference) = (Some(id), reference.parse().ok());
-    body.item_ids = Some(items);
+    (body.item_ids, body.blind) = (Some(items), blind);
     match client.open_stocktake(body).await {
         Err(Error::Refused(problem)) if problem.code == ErrorCode::StocktakeExists => {
             Ok((client.stocktake(id).await?, false))

@@ -27,6 +27,8 @@ pub const DAY_SECONDS: u64 = 86_400;
 /// A plan from less would take away the buffers of most rows, only because their sales are trimmed.
 const MIN_TRIMMED_HISTORY_MS: i64 = 6 * 86_400_000;
 
+/// The default of `--history`.
+const DEFAULT_HISTORY_DAYS: u64 = 90;
 /// The number of other stores from which a store borrows estimates, unless `--peers` is given.
 const DEFAULT_PEERS: usize = 3;
 /// One store's plan of transfers reads up to this many members of its groups, unless `--peers` is given.
@@ -95,6 +97,28 @@ impl Input {
         self.store.as_ref().is_none_or(|wanted| wanted.as_str() == store)
     }
 
+    /// Whether it differs from the default in more than the store.
+    pub(super) fn is_customised(&self) -> bool {
+        self.peers.is_some()
+            || self.sales.sales.is_some()
+            || self.history.as_secs() != DEFAULT_HISTORY_DAYS * DAY_SECONDS
+    }
+
+    /// Opens the ledger, and returns whether the API key may read all stores.
+    pub(super) async fn open_scan<'a>(&self, client: &'a Client) -> Result<(LedgerScan<'a>, bool), Failure> {
+        match LedgerScan::open(client, None, None).await {
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {
+                if self.store.is_none() {
+                    return Err(Failure::Check(
+                        "this API key may not read all stores; pass --store".to_owned(),
+                    ));
+                }
+                Ok((LedgerScan::open(client, self.store.clone(), None).await?, false))
+            }
+            scan => Ok((scan?, true)),
+        }
+    }
+
     pub(super) async fn open<'a>(
         &'a self,
         client: &'a Client,
@@ -102,19 +126,7 @@ impl Input {
         listing: &Listing,
         purpose: Purpose,
     ) -> Result<Reader<'a>, Failure> {
-        let mut reads_all_stores = true;
-        let scan = match LedgerScan::open(client, None, None).await {
-            Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {
-                if self.store.is_none() {
-                    return Err(Failure::Check(
-                        "this API key may not read all stores; pass --store".to_owned(),
-                    ));
-                }
-                reads_all_stores = false;
-                LedgerScan::open(client, self.store.clone(), None).await?
-            }
-            scan => scan?,
-        };
+        let (scan, reads_all_stores) = self.open_scan(client).await?;
         let sales = self.sales.read(client, out, self.store.as_ref(), listing).await?;
         let now = clock::now();
         let mut start = UtcMillis(now.0 - self.history.as_millis() as i64);
@@ -222,6 +234,11 @@ async fn off_sale(client: &Client) -> Result<Option<OffSale>, Error> {
 }
 
 impl Reader<'_> {
+    /// The rows and the lines of the sales file that the plan has not used.
+    pub const fn findings(&self) -> (&LeftOut, Option<&SalesReport>) {
+        (&self.left_out, self.sales_report.as_ref())
+    }
+
     /// Reads the next cohort, or returns `None` after the last.
     pub async fn next(&mut self, out: &Output) -> Result<Option<History>, Failure> {
         let Some(cohort) = self.cohorts.next() else { return Ok(None) };

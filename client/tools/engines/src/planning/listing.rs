@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::input::Reader;
+use super::left_out::LeftOut;
+use super::past_sales::SalesReport;
 use crate::export::{self, Column};
 use crate::files::paths::check_outputs;
 use crate::output::Output;
@@ -42,26 +43,26 @@ impl Listing {
     }
 
     /// Prints the first of `total` lines, with `titles` for the first of `columns`, and `optional` ones for the next if they have values.
-    /// With `-o json`, it prints `summary` with what `reader` found and the lines.
+    /// With `-o json`, it prints `summary` with the findings about the input and the lines.
     pub(super) fn print<T: Serialize>(
         &self,
         out: &Output,
         (columns, titles, optional): (&[Column], &[&str], &[&str]),
         (lines, total): (impl Iterator<Item = Result<T, Failure>>, usize),
         mut summary: Value,
-        reader: &Reader<'_>,
+        (left_out, sales): (&LeftOut, Option<&SalesReport>),
     ) -> CliResult {
         let listed: Vec<Value> =
             lines.take(self.limit).map(|line| Ok(json!(line?))).collect::<Result<_, Failure>>()?;
         if out.is_json() {
-            summary["leftOut"] = json!(reader.left_out);
-            if let Some(sales) = &reader.sales_report {
+            summary["leftOut"] = json!(left_out);
+            if let Some(sales) = sales {
                 summary["sales"] = json!(sales);
             }
             (summary["unlistedLines"], summary["lines"]) = (json!(total - listed.len()), Value::from(listed));
             return out.json(&summary);
         }
-        reader.left_out.notes().for_each(|note| out.note(&note));
+        left_out.notes().for_each(|note| out.note(&note));
         let cell = |value: &Value| match value {
             Value::Null => String::new(),
             Value::String(text) => text.clone(),

@@ -1,6 +1,7 @@
 //! `holdfast plan`: feeds the ledger to `holdfast-planner`, and shows or applies its plans.
 
 mod cohorts;
+mod count_lists;
 mod counts;
 mod documents;
 mod input;

@@ -148,7 +148,7 @@ impl ReplenishmentOptions {
             (COLUMNS, TITLES, OPTIONAL_TITLES),
             (lines.sorted().map(describe), transfers + deliveries),
             summary,
-            &reader,
+            reader.findings(),
         )?;
         if let Some(table) = suppliers.table() {
             out.line(&format!("\n{}", table.trim_fmt()))?;

@@ -196,7 +196,13 @@ impl SafetyStockOptions {
             "withheld": shares, "warnings": warnings, "rows": rows, "raised": raised, "lowered": lowered,
             "reranked": reranked, "applied": self.apply,
         });
-        self.listing.print(out, (COLUMNS, TITLES, &[]), (plan.sorted().map(line), rows), summary, &reader)?;
+        self.listing.print(
+            out,
+            (COLUMNS, TITLES, &[]),
+            (plan.sorted().map(line), rows),
+            summary,
+            reader.findings(),
+        )?;
         let rows = quantity(rows, "row", "rows");
         out.line(&if self.apply {
             format!("{rows}: {raised} raised, {lowered} lowered, {reranked} only reranked")

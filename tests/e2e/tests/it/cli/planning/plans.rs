@@ -87,7 +87,8 @@ async fn planned_counts_are_ranked_by_symptom_and_open_one_stocktake() {
         .post("/inventory/S1/items/SHORT/count", json!({"counted": 0, "reason": "short pick"}))
         .await
         .expect(200);
-    let plan = "plan counts --store S1 --rows 4";
+    // `--peers` makes the command rank the rows itself.
+    let plan = "plan counts --store S1 --rows 4 --peers 3";
     let ranked = json!([
         ["OWED", "NEGATIVE"],
         ["QUIET", "GONE_QUIET"],
@@ -95,6 +96,16 @@ async fn planned_counts_are_ranked_by_symptom_and_open_one_stocktake() {
         ["FAST", "LONG_UNCOUNTED"]
     ]);
     assert_eq!(columns(&shell.json(&format!("{plan} --dry-run")).await, ["itemId", "reason"]), ranked);
+    shell.shows(&format!("{plan} --rank-by value"), 1, &["needs the nodes' count lists"]).await;
+
+    let from_list = "plan counts --store S1 --rows 4";
+    let listed = shell.node().get("/stores/S1/count-list?limit=4").await.body["rows"].take();
+    let fields = ["itemId", "onHand", "uncountedDays", "likelyErrorQty", "reasons"];
+    let planned = shell.json(&format!("{from_list} --dry-run --rank-by value --to counts.parquet")).await;
+    assert_eq!(columns(&planned, fields), columns(&json!({"lines": listed}), fields));
+    let sentences =
+        ["QUIET 4 GONE_QUIET", "has not sold since", "OWED -2 NEGATIVE", "The books are below zero."];
+    shell.shows(&format!("{from_list} --dry-run"), 0, &sentences).await;
     assert_eq!(shell.json("stocktake list").await, json!([]));
 
     tokio::join!(shell.json(plan), shell.json(plan));
@@ -109,6 +120,8 @@ async fn planned_counts_are_ranked_by_symptom_and_open_one_stocktake() {
         (columns(&next, ["itemId"]), &next["opened"][0]["scopeItems"]),
         (json!([["SLOW"]]), &json!(1))
     );
+    let opened = shell.json("plan counts --store S2 --blind").await["opened"][0].take();
+    assert_eq!([&opened["blind"], &opened["scopeItems"]], [&json!(true), &json!(1)]);
 }
 
 #[tokio::test]
