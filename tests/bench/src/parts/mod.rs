@@ -43,6 +43,8 @@ pub enum Part {
     Sdks,
     /// The CPU time of refusing an order from a sold-out group of 800 stores, against one of ten
     Refusal,
+    /// The CPU time of one store's count list, at ten times the stores and on day 90 against day 7
+    CountList,
     /// Many holds that expire at the same moment
     Expiry,
     /// A day of a whole chain, with both services, the web shop and the stores' devices
@@ -84,7 +86,7 @@ impl Part {
     pub fn rounds(self) -> u16 {
         match self {
             Self::Read | Self::Order | Self::Expiry | Self::Baseline => 2 * ROUNDS,
-            Self::Sdks | Self::Threads | Self::Batch | Self::Budget | Self::Growth => 3,
+            Self::Sdks | Self::CountList | Self::Threads | Self::Batch | Self::Budget | Self::Growth => 3,
             _ => ROUNDS,
         }
     }
@@ -111,6 +113,7 @@ impl Part {
             Self::Order => requests::order::measure(config).await,
             Self::Sdks => requests::sdks::measure(config).await,
             Self::Refusal => requests::refusal::measure(config).await,
+            Self::CountList => requests::count_list::measure(config).await,
             Self::Expiry => expiry::measure(config).await,
             Self::Chain => chain::measure(config).await,
             Self::Trading => trading::measure(config).await,

@@ -3,6 +3,7 @@
 pub mod baseline;
 pub mod batch;
 pub mod budget;
+pub mod count_list;
 pub mod order;
 pub mod read;
 pub mod refusal;
