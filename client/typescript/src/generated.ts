@@ -534,6 +534,52 @@ export interface components {
       /** The import that this request belongs to. A retry may name another. */
       runId?: RunId | null;
     };
+    /** The rows of a store that are most worth counting. */
+    CountList: {
+      /** False while the node is still reading its ledger. The rows are then based on older movements, so repeat the request. */
+      complete: boolean;
+      /** How often the recent counts from the list found an error. */
+      results: CountListResults;
+      /** The rows, with the most useful count first. */
+      rows: CountListRow[];
+      /** The store. */
+      storeId: StoreId;
+    };
+    /** One reason to count a row. Quantities are as the item is stocked. */
+    CountListReason: {
+      /** The time of the event that the reason refers to. */
+      at?: string | null;
+      /** The kind of evidence, such as `UNUSUAL_RECEIPT` or `SALES_STOPPED`. Later releases can add codes. */
+      code: string;
+      /** The quantity that is in doubt. */
+      qty?: number | null;
+      /** The quantity that was to be expected. */
+      usualQty?: number | null;
+    };
+    /** The outcome of the recent counts whose `reason` is `count list`. */
+    CountListResults: {
+      /** The number of such counts. */
+      counts: number;
+      /** The length of the period, which ends now. */
+      days: number;
+      /** Those of them that changed the balance. */
+      errorsFound: number;
+    };
+    /** A row to count. */
+    CountListRow: {
+      /** The item. */
+      itemId: ItemId;
+      /** The time of the row's last count, if one is known. */
+      lastCountedAt?: string | null;
+      /** An estimate of the units by which the records are wrong, in either direction. */
+      likelyErrorQty: number;
+      /** The units on record. */
+      onHand: number;
+      /** Why the row is listed: at least one reason, with the strongest first. */
+      reasons: CountListReason[];
+      /** The whole days since its last count, or since its history begins. */
+      uncountedDays: number;
+    };
     /** A device or a person that counts in a stocktake. */
     Counter: {
       /** When that report arrived, in RFC 3339. */
@@ -597,6 +643,15 @@ export interface components {
       status: string;
       /** The store that the message was addressed to or came from. */
       storeId: string;
+    };
+    /** The numbers of dead letters in all stores. */
+    DeadLetterCounts: {
+      /** The events that were not booked, and the webhook messages that were not delivered. */
+      failures: number;
+      /** The notices. */
+      notices: number;
+      /** The notices that only ask for a count, because a delivery may have been booked twice or lost. `notices` includes them. */
+      receiptNotices: number;
     };
     /** The dead letters with one kind, cause and item or barcode. */
     DeadLetterGroup: {
@@ -874,6 +929,8 @@ export interface components {
     HealthLevel: "OK" | "WARNING" | "FAILURE";
     /** The result of the health checks. */
     HealthReport: {
+      /** The open dead letters. Absent if no node with a quorum has reported them. */
+      deadLetters?: DeadLetterCounts | null;
       /** The findings, failures first. */
       findings: HealthFinding[];
       /** The level of the most serious finding. */
@@ -1358,6 +1415,8 @@ export interface components {
       receiptKind?: string | null;
       /** An external reference, such as a document number. */
       reference?: string | null;
+      /** `TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent before model version 10. */
+      reporter?: string | null;
       /** The row's reserved quantity after the movement. */
       reserved: number;
       /** For `REVERSED`: the kind of that movement. */
@@ -1594,6 +1653,8 @@ export interface components {
     };
     /** Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store. */
     NewStocktake: {
+      /** Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10. */
+      blind?: boolean;
       /** Covers only the items of this category, up to 10,000. Needs model version 9. */
       category?: Reference | null;
       /** Covers only these items. */
@@ -2669,12 +2730,12 @@ export interface components {
       "POST /cluster/snapshot": { response: SnapshotTaken; };
       "GET /config": {
         query?: { consistency?: Consistency; };
-        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; requireKnownStores?: number; };
+        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; receiptNotices?: number; recentHistoryBytes?: number; requireKnownStores?: number; };
       };
       "PUT /config": {
         query?: { acceptDataLoss?: boolean; };
-        body?: { deadLetterCapBytes?: number; defaultOrderTtlMs?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; recentHistoryBytes?: number; requireKnownStores?: number | boolean; };
-        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; requireKnownStores?: number; };
+        body?: { deadLetterCapBytes?: number; defaultOrderTtlMs?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; receiptNotices?: number | boolean; recentHistoryBytes?: number; requireKnownStores?: number | boolean; };
+        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; receiptNotices?: number; recentHistoryBytes?: number; requireKnownStores?: number; };
       };
       "GET /dead-letter-groups": {
         query?: { storeId?: StoreId; cause?: string; itemId?: ItemId; code?: Code; letters?: number; limit?: number; consistency?: Consistency; };
@@ -3074,6 +3135,11 @@ export interface components {
         path: { storeId: StoreId; };
         body?: StoreChange;
         response: StoreStatus;
+      };
+      "GET /stores/{storeId}/count-list": {
+        path: { storeId: StoreId; };
+        query?: { limit?: number; rankBy?: "UNITS" | "VALUE"; consistency?: Consistency; };
+        response: CountList;
       };
       "DELETE /stores/{storeId}/heartbeat": {
         path: { storeId: StoreId; };
@@ -3710,6 +3776,8 @@ export interface components {
     };
     /** A stocktake, without its lines. */
     Stocktake: {
+      /** True if pages hide the book figures from those who count. */
+      blind?: boolean;
       /** The number of counts in the ledger, those of zeroed rows included. */
       bookedItems: number;
       /** The category that it covers, if it has one. Only reads have it. */
@@ -3802,6 +3870,8 @@ export interface components {
     };
     /** A stocktake with one page of its lines. */
     StocktakeReport: {
+      /** True if pages hide the book figures from those who count. */
+      blind?: boolean;
       /** The number of counts in the ledger, those of zeroed rows included. */
       bookedItems: number;
       /** The category that it covers, if it has one. Only reads have it. */
@@ -4364,6 +4434,10 @@ export type Confirm = components['schemas']['Confirm'];
 export type ConfirmHold = components['schemas']['ConfirmHold'];
 export type Consistency = components['schemas']['Consistency'];
 export type Count = components['schemas']['Count'];
+export type CountList = components['schemas']['CountList'];
+export type CountListReason = components['schemas']['CountListReason'];
+export type CountListResults = components['schemas']['CountListResults'];
+export type CountListRow = components['schemas']['CountListRow'];
 export type Counter = components['schemas']['Counter'];
 export type CounterId = components['schemas']['CounterId'];
 export type CounterReport = components['schemas']['CounterReport'];
@@ -4372,6 +4446,7 @@ export type Currency = components['schemas']['Currency'];
 export type Cursor = components['schemas']['Cursor'];
 export type DatedQuantity = components['schemas']['DatedQuantity'];
 export type DeadLetter = components['schemas']['DeadLetter'];
+export type DeadLetterCounts = components['schemas']['DeadLetterCounts'];
 export type DeadLetterGroup = components['schemas']['DeadLetterGroup'];
 export type DeadLetterGroups = components['schemas']['DeadLetterGroups'];
 export type DeadLetterId = components['schemas']['DeadLetterId'];

@@ -586,6 +586,14 @@ export class Methods extends BaseClient {
   }
 
   /**
+   * Returns the rows that a store should count first, each with its reasons. Repeat the call until the list is
+   * `complete`.
+   */
+  countList(storeId: string, query: { limit?: number; rankBy?: "UNITS" | "VALUE" } = {}, options?: ReadOptions): Promise<api.CountList> {
+    return this.read("GET /stores/{storeId}/count-list", { path: { storeId }, query }, options);
+  }
+
+  /**
    * Iterates over a store's items, with their opening balances, movements and closing balances in a period. State
    * both days, or midnight can move the period between two pages.
    */

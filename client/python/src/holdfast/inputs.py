@@ -1025,6 +1025,8 @@ class NewSku(TypedDict):
 class NewStocktake(TypedDict):
     """Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store."""
 
+    blind: ReadOnly[NotRequired[bool]]
+    """Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10."""
     category: ReadOnly[NotRequired[Reference | UUID | None]]
     """Covers only the items of this category, up to 10,000. Needs model version 9."""
     itemIds: ReadOnly[NotRequired[list[ItemId] | list[UUID] | None]]

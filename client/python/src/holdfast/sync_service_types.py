@@ -511,6 +511,8 @@ class Movement(TypedDict):
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
     reference: NotRequired[str | None]
     """An external reference, such as a document number."""
+    reporter: NotRequired[str | None]
+    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent before model version 10."""
     reserved: int
     """The row's reserved quantity after the movement."""
     reversedKind: NotRequired[str | None]

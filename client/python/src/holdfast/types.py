@@ -107,6 +107,32 @@ Code: TypeAlias = str
 Consistency: TypeAlias = Literal["linearizable", "local"]
 
 
+@final
+class CountListReason(TypedDict):
+    """One reason to count a row. Quantities are as the item is stocked."""
+
+    at: NotRequired[str | None]
+    """The time of the event that the reason refers to."""
+    code: str
+    """The kind of evidence, such as `UNUSUAL_RECEIPT` or `SALES_STOPPED`. Later releases can add codes."""
+    qty: NotRequired[int | None]
+    """The quantity that is in doubt."""
+    usualQty: NotRequired[int | None]
+    """The quantity that was to be expected."""
+
+
+@final
+class CountListResults(TypedDict):
+    """The outcome of the recent counts whose `reason` is `count list`."""
+
+    counts: int
+    """The number of such counts."""
+    days: int
+    """The length of the period, which ends now."""
+    errorsFound: int
+    """Those of them that changed the balance."""
+
+
 CounterId: TypeAlias = str
 """The caller's id for a device or a person that counts. Unique within the stocktake. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
@@ -140,6 +166,18 @@ class DatedQuantity(TypedDict):
     """When they are expected, in RFC 3339. Absent if the sender stated no time."""
     qty: int
     """The number of units."""
+
+
+@final
+class DeadLetterCounts(TypedDict):
+    """The numbers of dead letters in all stores."""
+
+    failures: int
+    """The events that were not booked, and the webhook messages that were not delivered."""
+    notices: int
+    """The notices."""
+    receiptNotices: int
+    """The notices that only ask for a count, because a delivery may have been booked twice or lost. `notices` includes them."""
 
 
 DeadLetterId: TypeAlias = str
@@ -841,6 +879,8 @@ class Movement(TypedDict):
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
     reference: NotRequired[str | None]
     """An external reference, such as a document number."""
+    reporter: NotRequired[str | None]
+    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent before model version 10."""
     reserved: int
     """The row's reserved quantity after the movement."""
     reversedKind: NotRequired[str | None]
@@ -2955,6 +2995,24 @@ class Count(TypedDict):
 
 
 @final
+class CountListRow(TypedDict):
+    """A row to count."""
+
+    itemId: ItemId
+    """The item."""
+    lastCountedAt: NotRequired[str | None]
+    """The time of the row's last count, if one is known."""
+    likelyErrorQty: int
+    """An estimate of the units by which the records are wrong, in either direction."""
+    onHand: int
+    """The units on record."""
+    reasons: list[CountListReason]
+    """Why the row is listed: at least one reason, with the strongest first."""
+    uncountedDays: int
+    """The whole days since its last count, or since its history begins."""
+
+
+@final
 class Counter(TypedDict):
     """A device or a person that counts in a stocktake."""
 
@@ -3174,6 +3232,8 @@ class HealthFinding(TypedDict):
 class HealthReport(TypedDict):
     """The result of the health checks."""
 
+    deadLetters: NotRequired[DeadLetterCounts | None]
+    """The open dead letters. Absent if no node with a quorum has reported them."""
     findings: list[HealthFinding]
     """The findings, failures first."""
     level: HealthLevel
@@ -3555,6 +3615,8 @@ class NewSku(TypedDict):
 class NewStocktake(TypedDict):
     """Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store."""
 
+    blind: NotRequired[bool]
+    """Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10."""
     category: NotRequired[Reference | None]
     """Covers only the items of this category, up to 10,000. Needs model version 9."""
     itemIds: NotRequired[list[ItemId] | None]
@@ -4398,6 +4460,8 @@ class StockedStorePage(TypedDict):
 class Stocktake(TypedDict):
     """A stocktake, without its lines."""
 
+    blind: NotRequired[bool]
+    """True if pages hide the book figures from those who count."""
     bookedItems: int
     """The number of counts in the ledger, those of zeroed rows included."""
     category: NotRequired[Reference | None]
@@ -5237,6 +5301,20 @@ class ConfirmHold(TypedDict):
 
 
 @final
+class CountList(TypedDict):
+    """The rows of a store that are most worth counting."""
+
+    complete: bool
+    """False while the node is still reading its ledger. The rows are then based on older movements, so repeat the request."""
+    results: CountListResults
+    """How often the recent counts from the list found an error."""
+    rows: list[CountListRow]
+    """The rows, with the most useful count first."""
+    storeId: StoreId
+    """The store."""
+
+
+@final
 class DeadLetterGroup(TypedDict):
     """The dead letters with one kind, cause and item or barcode."""
 
@@ -5676,6 +5754,8 @@ class StocktakeLine(TypedDict):
 class StocktakeReport(TypedDict):
     """A stocktake with one page of its lines."""
 
+    blind: NotRequired[bool]
+    """True if pages hide the book figures from those who count."""
     bookedItems: int
     """The number of counts in the ledger, those of zeroed rows included."""
     category: NotRequired[Reference | None]

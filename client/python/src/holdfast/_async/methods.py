@@ -1006,6 +1006,16 @@ class AsyncMethods(AsyncBase):
             types.StoreValue, "/report/stock-value", "stores", {"storeId": store_id}, page_size, cursor
         )
 
+    async def count_list(
+        self, store_id: Id, *, limit: int | None = None, rank_by: Literal["UNITS", "VALUE"] | None = None
+    ) -> types.CountList:
+        """Returns the rows that a store should count first, each with its reasons.
+
+        Repeat the call until the list is `complete`.
+        """
+        call = self._read(route("/stores/{}/count-list", store_id), {"limit": limit, "rankBy": rank_by})
+        return await self._send(types.CountList, call)
+
     def item_report(
         self,
         *,

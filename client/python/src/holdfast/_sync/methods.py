@@ -1001,6 +1001,16 @@ class Methods(Base):
             types.StoreValue, "/report/stock-value", "stores", {"storeId": store_id}, page_size, cursor
         )
 
+    def count_list(
+        self, store_id: Id, *, limit: int | None = None, rank_by: Literal["UNITS", "VALUE"] | None = None
+    ) -> types.CountList:
+        """Returns the rows that a store should count first, each with its reasons.
+
+        Repeat the call until the list is `complete`.
+        """
+        call = self._read(route("/stores/{}/count-list", store_id), {"limit": limit, "rankBy": rank_by})
+        return self._send(types.CountList, call)
+
     def item_report(
         self,
         *,

@@ -1109,6 +1109,16 @@ public abstract class AsyncMethods {
     return new AsyncPages<>(caller, caller.consistent(Call.read("/report/stock-value").with(query)), "stores", "after", 1000, StoreValue::new);
   }
 
+  /** List the rows that a store should count first: <code>GET /stores/{storeId}/count-list</code>. */
+  public CompletableFuture<CountList> countList(String storeId) {
+    return countList(storeId, null);
+  }
+
+  /** List the rows that a store should count first: <code>GET /stores/{storeId}/count-list</code>. */
+  public CompletableFuture<CountList> countList(String storeId, CountListQuery query) {
+    return caller.send(() -> caller.consistent(Call.read(Call.path("/stores/{storeId}/count-list", storeId)).with(query)), CountList::new);
+  }
+
   /** Report each item's opening balance, movements and closing balance: <code>GET /report/items</code>. */
   public AsyncPages<ItemMovements> itemReport(ItemReportQuery query) {
     return new AsyncPages<>(caller, caller.consistent(Call.read("/report/items").with(query)), "items", "after", 1000, ItemMovements::new);

@@ -109,6 +109,10 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
+  /** <code>TILL</code>, <code>STAFF</code> or <code>SYSTEM</code>, if the report of the goods named its reporter. Absent
+   * before model version 10. May be null. */
+  public String reporter() { return read("reporter", JsonNode::asText); }
+
   /** The row's reserved quantity after the movement. */
   public long reserved() { return at("reserved").asLong(); }
 

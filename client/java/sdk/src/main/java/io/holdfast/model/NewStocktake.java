@@ -17,6 +17,9 @@ public final class NewStocktake extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static NewStocktake fromPlain(Map<String, Object> fields) { return new NewStocktake(Json.tree(fields)); }
 
+  /** Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10. */
+  public boolean blind() { return at("blind").asBoolean(false); }
+
   /** Covers only the items of this category, up to 10,000. Needs model version 9. May be null. */
   public String category() { return read("category", JsonNode::asText); }
 
@@ -39,6 +42,9 @@ public final class NewStocktake extends JsonModel {
 
   public static final class Builder extends JsonBuilder {
     private Builder() { }
+
+    /** Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10. */
+    public Builder blind(boolean value) { set("blind", value, false); return this; }
 
     /** Covers only the items of this category, up to 10,000. Needs model version 9. */
     public Builder category(String value) { set("category", value, true); return this; }

@@ -15,6 +15,9 @@ public final class Stocktake extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static Stocktake fromPlain(Map<String, Object> fields) { return new Stocktake(Json.tree(fields)); }
 
+  /** True if pages hide the book figures from those who count. */
+  public boolean blind() { return at("blind").asBoolean(false); }
+
   /** The number of counts in the ledger, those of zeroed rows included. */
   public long bookedItems() { return at("bookedItems").asLong(); }
 
