@@ -106,7 +106,7 @@ impl LedgerSummary {
 fn row_of(ranked: Ranked, now: UtcMillis) -> CountListRow {
     let mut row = CountListRow::new(ranked.item, ranked.on_hand, ranked.likely_error_qty);
     row.last_counted_at = ranked.last_counted_at.map(rfc3339);
-    row.uncounted_days = ranked.last_counted_at.map_or(0, |at| ((now.0 - at.0) / DAY_MS).max(0) as u64);
+    row.uncounted_days = ((now.0 - ranked.uncounted_since.0) / DAY_MS).max(0) as u64;
     row.reasons = ranked.reasons.iter().map(reason_of).collect();
     row
 }

@@ -227,7 +227,13 @@ impl State {
         if let Some(open) = self.open.take() {
             return Ok(open);
         }
-        let open_store = || SummaryStore::open(dir, &ledger.epoch().unwrap_or_default()).map(Arc::new);
+        let open_store = || {
+            let epoch = ledger.epoch().unwrap_or_default();
+            if *ledger.seqs().start() > Seq(1) {
+                SummaryStore::adopt_previous(dir, &epoch)?;
+            }
+            SummaryStore::open(dir, &epoch).map(Arc::new)
+        };
         let store = self.store.take().map_or_else(open_store, Ok).map_err(SummaryError::Storage)?;
         OpenSummary::resume(self.store.insert(store).clone(), ledger)
     }

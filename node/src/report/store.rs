@@ -91,6 +91,12 @@ fn order_key(order: OrderId) -> Vec<u8> {
 }
 
 impl SummaryStore {
+    /// Keeps the summaries of release 0.5, which lack only the count lists' evidence. A trimmed ledger could not rebuild their days.
+    pub fn adopt_previous(root: &Path, epoch: &str) -> io::Result<()> {
+        let (previous, current) = (root.join(format!("{epoch}-2")), root.join(format!("{epoch}-{FORMAT}")));
+        if previous.is_dir() && !current.exists() { fs::rename(previous, current) } else { Ok(()) }
+    }
+
     /// Opens the summaries of the cluster with this `epoch`, and deletes all others.
     pub fn open(root: &Path, epoch: &str) -> io::Result<Self> {
         let dir = derived_dir::open(root, &format!("{epoch}-{FORMAT}"))?;

@@ -19,6 +19,7 @@ struct Chain {
     /// How much of the ledger is applied.
     applied: Cell<usize>,
     reads: Cell<usize>,
+    trimmed: u64,
 }
 
 impl LedgerSource for Chain {
@@ -27,7 +28,7 @@ impl LedgerSource for Chain {
     }
 
     fn seqs(&self) -> RangeInclusive<Seq> {
-        Seq(1)..=Seq(self.applied.get() as u64)
+        Seq(self.trimmed + 1)..=Seq(self.applied.get() as u64)
     }
 
     fn records(&self, after: Seq, limit: usize) -> Result<Vec<Record>, LedgerError> {
@@ -281,4 +282,23 @@ fn the_files_stop_growing_and_days_beyond_a_year_are_deleted() {
     let store = summary.state.lock().store.clone().unwrap();
     store.visit_days(None, Day(0)..=Day(i64::MAX), |_, _, _| days += 1).unwrap();
     assert!((3650..=10 * (MAX_AGE_DAYS + LEAD_DAYS + 2)).contains(&days), "{days}");
+}
+
+#[test]
+fn an_upgrade_keeps_the_days_that_a_trimmed_ledger_cannot_rebuild() {
+    let (mut chain, dir) = (Chain::new(1), tempfile::tempdir().unwrap());
+    (0..3).for_each(|_| chain.trade(1));
+    let days = Day::of(UtcMillis(FIRST_MIDNIGHT))..=Day::of(chain.now());
+    let query = ReportQuery { zone: Zone::UTC, days, stores: None, shows_costs: false };
+    let counts = |chain: &Chain| {
+        let summary = LedgerSummary::new(dir.path());
+        let report = summary.report(chain, &query, (*chain.seqs().end(), Instant::now())).unwrap();
+        summary.save(chain).unwrap();
+        report.total.counts
+    };
+    assert_eq!(counts(&chain), 3);
+    let summaries = dir.path().join(SUMMARIES_DIR);
+    std::fs::rename(summaries.join("one-3"), summaries.join("one-2")).unwrap();
+    chain.trimmed = chain.ledger.len() as u64 - 1;
+    assert_eq!(counts(&chain), 3);
 }

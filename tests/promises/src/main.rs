@@ -99,7 +99,7 @@ fn main() -> io::Result<()> {
         }
     }
     fs::write(cli.out.join("promises.md"), page)?;
-    if cli.only.is_empty() {
+    if cli.only.is_empty() || cli.only.iter().any(|it| it == "summary") {
         fs::write(cli.out.join("images/promises.svg"), plot::svg(&mut study))?;
     }
     println!("written to {}", cli.out.display());

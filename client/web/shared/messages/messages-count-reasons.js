@@ -49,7 +49,7 @@ export const text = messages({
     es: "El stock registrado está muy por encima de lo habitual ({usual}).",
     pt: "O estoque registrado está muito acima do normal ({usual}).",
   },
-  salesStopped: { en: "It has stopped selling.", es: "Dejó de venderse.", pt: "Parou de vender." },
+  salesStopped: { en: "It has stopped selling.", es: "Lleva días sin ventas.", pt: "Parou de vender." },
   shortPick: {
     en: "A picker did not find it ({day}).",
     es: "No se encontró al preparar un pedido ({day}).",

@@ -38,6 +38,8 @@ pub struct Ranked {
     pub likely_error_qty: u64,
     /// The time of its last count, if that is recent enough to be known.
     pub last_counted_at: Option<UtcMillis>,
+    /// The time from which nobody has counted it: its last count, or the start of its evidence.
+    pub uncounted_since: UtcMillis,
     /// At least one reason, the strongest first.
     pub reasons: Vec<Reason>,
 }
@@ -58,7 +60,7 @@ impl Evidence {
             let row = self.rows.get(&state.item).unwrap_or(&blank);
             (
                 estimate(&Case::new(state, row, &clock), signs, self.order_share, &mut proposals),
-                row.counted_at(),
+                (row.counted_at(), row.since.unwrap_or(clock.start)),
             )
         };
         let mut scored = Vec::from_iter(
@@ -69,11 +71,12 @@ impl Evidence {
         scored.sort_by(|((one, _), of_one), ((other, _), of_other)| {
             (other.worth * of_other.weight).total_cmp(&(one.worth * of_one.weight))
         });
-        let ranked = scored.into_iter().take(limit).map(|((estimate, counted_at), state)| Ranked {
+        let ranked = scored.into_iter().take(limit).map(|((estimate, (counted_at, since)), state)| Ranked {
             item: state.item,
             on_hand: state.on_hand,
             likely_error_qty: estimate.error.ceil() as u64,
             last_counted_at: counted_at.map(time_of),
+            uncounted_since: time_of(counted_at.unwrap_or(since)),
             reasons: estimate.reasons.into_iter().flatten().collect(),
         });
         ranked.collect()

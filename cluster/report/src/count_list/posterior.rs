@@ -28,6 +28,8 @@ const FULL_WEIGHT_PIECES: f64 = 24.0;
 const PROMISE_WEIGHT: f64 = 50.0;
 /// Losses keep adding up, so a count does more good the longer it has waited. At this age they have their face value.
 const PATIENCE_DAYS: f64 = 40.0;
+/// A past silence that is more likely than this is not worth weighing.
+const UNREMARKABLE_SILENCE: f64 = 0.7;
 /// A sign that is less likely than this adds to the rank, but is not shown as a reason.
 const MIN_REASON_CHANCE: f64 = 0.1;
 
@@ -173,11 +175,16 @@ pub fn estimate(case: &Case<'_>, signs: Signs, order_share: f64, proposals: &mut
         if stock <= 0.0 { 1.0 } else { (loss / lump * (-stock / lump).exp()).max(MISPLACED_CHANCE) }
     };
     // The likelihood of the row's sales if it has `error` from the booking `from` on, and the chance that its shelf is then empty.
-    let test = |error: f64, from: usize| {
+    let test = |&Proposal { error, from, reason, .. }: &Proposal| {
+        // Earlier sales say nothing about goods that a picker has missed since.
+        let is_testable = reason.sign != Sign::ShortPick;
         let (mut likelihood, mut empty, mut is_refuted) = (1.0, 0.0, false);
         for (position, period) in periods.iter().enumerate().take(last + 1).skip(case.first_unchecked) {
             let error = if position >= from.min(last) { error } else { 0.0 };
-            is_refuted |= period.low.is_some_and(|low| low - error < case.floor);
+            is_refuted |= is_testable && period.low.is_some_and(|low| low - error < case.floor);
+            if position < last && period.silence > UNREMARKABLE_SILENCE {
+                continue;
+            }
             empty = chance_of_empty(period.end - error);
             let factor = empty + (1.0 - empty) * period.silence;
             (likelihood, empty) = (likelihood * factor, empty / factor);
@@ -211,7 +218,7 @@ pub fn estimate(case: &Case<'_>, signs: Signs, order_share: f64, proposals: &mut
     let (mut total, mut error, mut worth) = (0.0, 0.0, 0.0);
     let mut by_sign = [Support { chance: 0.0, worth: 0.0, strongest: (0.0, uncounted) }; Sign::ALL.len()];
     for proposal in &*proposals {
-        let (likelihood, empty) = test(proposal.error, proposal.from);
+        let (likelihood, empty) = test(proposal);
         let weight = proposal.odds * likelihood;
         let if_stocked = if proposal.error == 0.0 { counted_loss } else { proposal.error + counted_loss };
         let if_empty = if on_hand > 0.0 { on_hand } else { proposal.error.min(on_hand) };

@@ -13,6 +13,7 @@ const WRONG_QTY_ODDS: f64 = 2.5e-4;
 const CASES_AS_PIECES_ODDS: f64 = 1.0;
 const STRAY_RECEIPT_ODDS: f64 = 0.018;
 const MISSING_RECEIPT_ODDS: f64 = 0.018;
+const SKIPPED_DELIVERY_ODDS: f64 = 0.4;
 const RECEIPT_AFTER_SURPLUS_ODDS: f64 = 3.0;
 const SAME_DAY_REPEAT_ODDS: f64 = 1.0;
 const EARLY_REPEAT_ODDS: f64 = 0.3;
@@ -166,6 +167,7 @@ pub fn propose(case: &Case<'_>, proposals: &mut Vec<Proposal>) {
     let from = case.row.bookings.len();
     let mut add = |reason, error, odds| proposals.push(Proposal { reason, error, odds, from });
     overdue_delivery(case, &mut add);
+    skipped_delivery(case, &mut add);
     level(case, &mut add);
 }
 
@@ -225,12 +227,15 @@ fn receipt(case: &Case<'_>, position: usize, add: &mut impl FnMut(Reason, f64, f
     }
     // The goods may be another item's or another store's, or may be on the books already.
     let fits = fit(case, position, qty);
-    let high = Reason::new(Sign::HighStock, None).usually(case.level_before(position));
-    add(
-        if known.is_some() && qty >= 2.0 * usual { unusual } else { high },
-        qty,
-        trust * STRAY_RECEIPT_ODDS * fits,
-    );
+    let level = case.level_before(position);
+    let stray = if qty >= 2.0 * usual {
+        unusual
+    } else if level > 0.0 && case.state.on_hand as f64 > 1.5 * level {
+        Reason::new(Sign::HighStock, None).usually(level)
+    } else {
+        Reason { usual_qty: None, ..unusual }
+    };
+    add(stray, qty, trust * STRAY_RECEIPT_ODDS * fits);
     let odds_of_repeat = earlier.iter().map(|it| repeat(case, it, booking)).fold(0.0, f64::max);
     if odds_of_repeat > 0.0 {
         add(Reason::about(Sign::PossibleRepeat, booking), qty, odds_of_repeat * fits);
@@ -317,6 +322,20 @@ fn overdue_delivery(case: &Case<'_>, add: &mut impl FnMut(Reason, f64, f64)) {
         let reason =
             Reason { qty: Some(qty as i64), ..Reason::new(Sign::OverdueDelivery, Some(minute_of(due))) };
         add(reason, -(qty as f64), (DAY_OVERDUE_ODDS * late_days * late_days).min(LONG_OVERDUE_ODDS));
+    }
+}
+
+/// A row with regular deliveries has gone without one for longer than ever, and its books are lower than before any of them.
+fn skipped_delivery(case: &Case<'_>, add: &mut impl FnMut(Reason, f64, f64)) {
+    let receipts = || case.row.bookings.iter().filter(|it| is_receipt(it));
+    let Some(last) = receipts().next_back().filter(|_| receipts().count() >= 3) else { return };
+    let longest = receipts().zip(receipts().skip(1)).map(|(one, next)| next.at - one.at).max();
+    let due = last.at + longest.unwrap_or(0);
+    let is_low = receipts().skip(1).all(|it| case.state.on_hand < it.balance.saturating_sub(it.qty));
+    // A truck may be a day or two late.
+    if is_low && case.clock.now > due + 2 * DAY && case.row.counted_at().is_none_or(|at| at < due) {
+        let reason = Reason::new(Sign::MissingReceipt, Some(due)).usually(case.usual_receipt);
+        add(reason, -case.usual_receipt, SKIPPED_DELIVERY_ODDS);
     }
 }
 

@@ -96,3 +96,14 @@ fn a_reversal_or_later_sales_clear_a_large_receipt() {
     (382..392).for_each(|hour| send(&mut shop, hour, "SALE", 24));
     assert!(mugs_on_the_list(&shop).unwrap().likely_error_qty < 24);
 }
+
+#[test]
+fn a_regular_delivery_that_nobody_booked_is_missed_before_the_books_reach_zero() {
+    let mut shop = trading_shop();
+    for day in 16..22 {
+        (10..13).for_each(|hour| send(&mut shop, day * 24 + hour, "SALE", 1));
+    }
+    assert_eq!((shop.row().on_hand, first_reason(&shop)), (2, Some(Sign::NotCounted)));
+    send(&mut shop, 22 * 24, "SALE", 1);
+    assert_eq!(first_reason(&shop), Some(Sign::MissingReceipt));
+}

@@ -103,7 +103,7 @@ async fn doctor_names_a_store_in_trouble_a_second_epoch_and_a_node_that_is_down(
 
 #[tokio::test]
 async fn notices_are_counted_apart_from_failures_and_a_dropped_one_is_a_warning() {
-    let cluster = Cluster::start(1).await;
+    let mut cluster = Cluster::start(1).await;
     let (node, dir) = (cluster.leader_http().await, TempDir::new().unwrap());
     let cli = Cli::new(&current_bin(), &cluster, dir.path());
     put(&node, "/config", json!({"maxDeadLetters": 1})).await.expect(200);
