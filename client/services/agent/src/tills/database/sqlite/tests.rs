@@ -97,3 +97,9 @@ async fn a_plan_shows_a_missing_index() {
         assert_eq!(connection.explain(&sql).await.unwrap().iter().any(|step| is_full_scan(step)), scans);
     }
 }
+
+/// Write-back opens the till's live file, where the WAL-reset bug of earlier versions can corrupt a checkpoint.
+#[test]
+fn the_bundled_sqlite_is_at_least_3_51_3() {
+    assert!(rusqlite::version_number() >= 3_051_003, "{}", rusqlite::version());
+}
