@@ -140,6 +140,8 @@ class Scenario:
 
     @step
     def shadow_store_agrees_and_becomes_ready(self):
+        self.configure(shadow="true")
+        self.holdfast.run_agent("--try-write")
         self.restart_agent("SHADOW")
         self.shop.sell({"MUG": 2, "EGG": 1, "CHEESE": Decimal("0.35"), UNCODED: 1, "WRAPPING": 1})
         self.shop.sell({"TEA": 3})
@@ -244,6 +246,30 @@ class Scenario:
         self.check()
         self.shop.cancel(sale, {"MUG": 4, "TEA": 1})
         self.shop.undo_delivery(delivery, {"POT": 12, "TEA": 6})
+        self.check()
+
+    @step
+    def cancelled_moves_that_tryton_deletes_are_taken_back(self):
+        shop = self.shop
+        delivery = shop.deliver({"POT": 24})
+        self.check()
+        # The agent is stopped, so it never sees the moves as cancelled.
+        self.holdfast.agent.stop()
+        shop.undo_delivery(delivery, {"POT": 24})
+        delivery.click("draft")
+        # Tryton would put the cancelled line into stock again.
+        delivery.incoming_moves.remove(delivery.incoming_moves[0])
+        shop.fill_move(delivery.incoming_moves.new(), "POT", 12, delivery.supplier_location, delivery.warehouse_input)
+        delivery.save()
+        shop.receive(delivery, {"POT": 12})
+        self.restart_agent("LIVE")
+        deliveries = [shop.deliver({"TEA": 5}) for _ in range(3)]
+        self.check()
+        self.holdfast.agent.stop()
+        for delivery in deliveries:
+            shop.undo_delivery(delivery, {"TEA": 5})
+            delivery.delete()
+        self.restart_agent("LIVE")
         self.check()
 
     @step
@@ -353,6 +379,18 @@ class Scenario:
         self.shop.unposted["MUG"] -= 2
         self.excess.update({"MUG": 2, "POT": -12})
         self.check(2 * ["till_restored"])
+
+    @step
+    def restore_that_loses_only_a_delivery_is_no_deletion(self):
+        self.discard("till_restored")
+        backup = self.directory / "backup"
+        self.postgres.dump(backup)
+        self.shop.deliver({"TEA": 7})
+        self.check()
+        self.shop.disconnect()
+        self.postgres.restore(backup)
+        self.excess["TEA"] -= 7
+        self.check(["till_restored"])
 
     def print_diagnosis(self):
         print(*(letter["reason"] for letter in self.cli("dead-letter", "list")), self.store(), sep="\n")

@@ -34,6 +34,7 @@ export const causes = messages({
   row_returned: { en: "A till restored a sale", es: "Una caja restauró una venta", pt: "Um caixa restaurou uma venda" },
   rows_purged: { en: "A till purged its old sales", es: "Una caja depuró sus ventas antiguas", pt: "Um caixa limpou suas vendas antigas" },
   keys_reused: { en: "A till started its numbers again", es: "Una caja reinició su numeración", pt: "Um caixa reiniciou a numeração" },
+  possible_restore: { en: "A till may have been restored", es: "Puede que se restaurara una caja", pt: "Um caixa pode ter sido restaurado" },
   outbox_lost: { en: "A store lost unsent events", es: "Una tienda perdió eventos sin enviar", pt: "Uma loja perdeu eventos não enviados" },
   cluster_restored: { en: "The cluster was restored", es: "Se restauró el clúster", pt: "O cluster foi restaurado" },
   rows_misdated: {
@@ -294,6 +295,11 @@ export const remedies = messages({
     en: "The sales are still booked. That is right unless they were cancelled.",
     es: "Las ventas siguen registradas. Es correcto, salvo que se hayan cancelado.",
     pt: "As vendas continuam registradas. Está certo, a menos que tenham sido canceladas.",
+  },
+  possible_restore: {
+    en: "The till's change was booked. Ask the store whether the till was restored from a backup, and if so, count the item.",
+    es: "El cambio de la caja se registró. Pregunte a la tienda si se restauró una copia de seguridad y, en ese caso, cuente el artículo.",
+    pt: "A alteração do caixa foi registrada. Pergunte à loja se um backup foi restaurado e, nesse caso, conte o item.",
   },
   keys_reused: {
     en: "The sales were booked as new ones. Ask the store whether the till was emptied.",

@@ -66,6 +66,8 @@ pub struct Database {
     pub max_voids: usize,
     /// Whether the query never loses a row in ordinary trade, so that a missing one is no void.
     pub keeps_cancelled_rows: bool,
+    /// A query whose result changes whenever the database may have been restored.
+    pub restore_marker: Option<String>,
     /// A hash of the connection, which is equal for the sources of one database.
     pub address: u64,
     pub is_preset: bool,
@@ -106,6 +108,7 @@ pub(super) struct Table {
     follow_changes: Option<bool>,
     max_voids: Option<usize>,
     keeps_cancelled_rows: Option<bool>,
+    restore_marker: Option<String>,
 
     since: Option<toml::Value>,
     time_zone: Option<String>,
@@ -212,6 +215,7 @@ impl Table {
             ("follow_changes", self.follow_changes.is_some()),
             ("max_voids", self.max_voids.is_some()),
             ("keeps_cancelled_rows", self.keeps_cancelled_rows.is_some()),
+            ("restore_marker", self.restore_marker.is_some()),
         ];
         check_unset(&of_database, "a database")?;
         let defaults = || [".csv", ".tsv", ".jsonl", ".ndjson"].map(str::to_owned).to_vec();
@@ -263,6 +267,10 @@ impl Table {
             follow_changes: self.follow_changes.unwrap_or(false),
             max_voids: self.max_voids.unwrap_or(50),
             keeps_cancelled_rows: self.keeps_cancelled_rows.unwrap_or(false),
+            restore_marker: self
+                .restore_marker
+                .as_deref()
+                .map(|sql| sql.trim().trim_end_matches(';').to_owned()),
             address: xxh3_64(
                 format!("{:?}", (&self.sqlite, &self.postgres, &self.mysql, &self.command)).as_bytes(),
             ),

@@ -118,6 +118,24 @@ impl TillEvent {
         event
     }
 
+    /// The void of another event, with this one's id, time, reason and reference.
+    pub fn as_void_of(&self, voided: &str) -> Self {
+        let mut members = json!({"type": "VOID", "voidsEventId": voided});
+        for name in ["occurredAt", "reason", "reference"] {
+            if let Some(value) = self.members.get(name) {
+                members[name] = value.clone();
+            }
+        }
+        Self {
+            members,
+            quantity: None,
+            order_reference: None,
+            qty_counts: None,
+            to_supplier: false,
+            ..self.clone()
+        }
+    }
+
     /// The hash of everything but the id.
     pub fn content_hash(&self) -> u64 {
         content_hash(&self.members)

@@ -120,6 +120,32 @@ async fn an_edit_and_a_deletion_are_notices_or_are_followed() {
 }
 
 #[tokio::test]
+async fn a_restore_marker_tells_deleted_rows_from_a_restore() {
+    let settings = "start_after = 0\nfollow_changes = true\nkeeps_cancelled_rows = true\n\
+                    restore_marker = 'SELECT restores FROM marker'";
+    let mut shop = Shop::prepare(Engine::Sqlite, BY_ID, settings).await.unwrap();
+    shop.till.execute("CREATE TABLE marker AS SELECT 0 AS restores").await;
+    for id in 1..=4 {
+        shop.sell(id, i64::from(9 - id) * MINUTE_MS, 1 << (id - 1)).await;
+    }
+    shop.store.start().await;
+    shop.expect(15, &[]).await;
+    until(&shop.store.agent.http(), "/status", |status| status["sources"]["till"]["current"] == true).await;
+    shop.store.agent.kill().await;
+    shop.till.execute("DELETE FROM sale WHERE id != 2").await;
+    shop.sell(5, MINUTE_MS, 3).await;
+    shop.store.start().await;
+    shop.expect(5, &[]).await;
+    shop.till
+        .execute(&format!(
+            "BEGIN; UPDATE marker SET restores = 1; UPDATE sale SET qty = 1, at_ms = {} WHERE id = 5; COMMIT",
+            now_ms()
+        ))
+        .await;
+    shop.expect(6, &["till_restored"]).await;
+}
+
+#[tokio::test]
 async fn the_source_goes_on_when_the_newest_receipt_is_closed_again() {
     for (key, start_after, gone, cause) in
         [(BY_ID, 0, 3, "row_changed"), (BY_TIME, 0, 3, "row_changed"), (BY_ID, 2, 0, "row_before_start")]

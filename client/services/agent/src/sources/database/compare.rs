@@ -6,9 +6,10 @@ use rusqlite::Result;
 use serde_json::{Value, json};
 
 use super::bookings::{self, booked_id, event_id};
-use super::losses::is_sparing_purge;
+use super::losses::{is_sparing_purge, may_be_reused_key};
 use super::notice::{Cause, Notice};
 use super::query::TillRow;
+use super::reversal;
 use super::upgrade::Unproven;
 use crate::storage::{RecordedRow, SourceRecord, Standing};
 use crate::tills::row::Row;
@@ -28,6 +29,7 @@ pub struct Rules {
     pub window_from_ms: i64,
     pub follow_changes: bool,
     pub max_voids: usize,
+    pub is_preset: bool,
     pub keeps_cancelled_rows: bool,
     /// An invalid row from this time on is booked if the settings have been corrected. An operator may have booked an older one.
     pub retry_from_ms: i64,
@@ -38,6 +40,8 @@ pub struct Rules {
     pub unproven: Option<Unproven>,
     /// A restore has undone some edits and deletions of the rows that were read before this time, so their changes prove nothing.
     pub restored_ms: Option<i64>,
+    /// False if the source's restore marker rules out a restore that has gone unnoticed.
+    pub may_be_restored: bool,
 }
 
 #[derive(Default)]
@@ -174,7 +178,8 @@ impl<'a> Comparison<'a> {
         let has_same_order = known.order_reference == current.order_reference || known.ordinal.is_none();
         let is_same = known.hash == row.hash
             || (has_same_order && is_same_event(&known.content, &current.content))
-            || is_remapped(&known, &current);
+            || is_remapped(&known, &current)
+            || (self.rules.is_preset && is_retyped(&known, &current));
         if !is_same && let Some(before_ms) = self.emptied_before(&known, &current)? {
             self.record.supersede_before(before_ms)?;
             self.notify(Cause::KeysReused, &known, &current.content);
@@ -191,7 +196,19 @@ impl<'a> Comparison<'a> {
                 self.notify(Cause::Returned, &known, &current.content);
                 self.record.put(&RecordedRow { standing: Standing::Reported, ..current })
             }
-            Standing::Voided => self.book(row, known.revision + 1),
+            Standing::Voided => {
+                // A restore that has lost only the cancellation brings the row back exactly as it was.
+                if self.rules.may_be_restored && known.hash == row.hash {
+                    let id = event_id(&row.key, known.revision + 1);
+                    self.outcome.notices.push(Notice::of_row(
+                        Cause::VoidUndone,
+                        &id,
+                        &Value::Null,
+                        &current.content,
+                    ));
+                }
+                self.book(row, known.revision + 1)
+            }
             Standing::Gone if is_another_sale(&known, &current) => self.book(row, known.revision + 1),
             Standing::Invalid if known.content == current.content => self.record.put(&current),
             Standing::Invalid | Standing::BeforeStart => self.book(row, known.revision),
@@ -203,8 +220,17 @@ impl<'a> Comparison<'a> {
                 self.record.put(&current)
             }
             Standing::Booked | Standing::Gone => {
-                let follows =
-                    self.follows(&known) && !row.is_before_start && matches!(row.mapped, Row::Event(_));
+                let follows = self.follows(&known)
+                    && !row.is_before_start
+                    && matches!(row.mapped, Row::Event(_))
+                    && !reversal::is_reversed(self.record, &known)?;
+                if follows
+                    && !is_same
+                    && self.rules.may_be_restored
+                    && may_be_reused_key(self.record, &known, &current, self.oldest.first())?
+                {
+                    self.notify(Cause::EditOrNewRow, &known, &current.content);
+                }
                 // The goods of a receipt that is closed again left the first time. A new booking could pass a count.
                 let is_closed_again =
                     row.occurred_ms > known.occurred_ms && goods(&known.content) == goods(&current.content);
@@ -263,8 +289,8 @@ impl<'a> Comparison<'a> {
         Ok((is_emptied && was_booked).then_some(oldest_ms))
     }
 
-    /// Judges the booked rows that one pass has found to be missing from the till. It still has those with `cancelled` keys, as rows
-    /// that are skipped.
+    /// Judges the booked rows that one pass has found to be missing from the till. Those with `cancelled` keys are known to be
+    /// cancelled, usually because the till still has them as rows that are skipped.
     pub fn vanished(mut self, rows: Vec<RecordedRow>, cancelled: &BTreeSet<String>) -> Result<Outcome> {
         let mut remaining = Vec::new();
         for row in self.oldest.iter().filter(|row| row.occurred_ms.is_some()) {
@@ -360,6 +386,7 @@ impl<'a> Comparison<'a> {
             ));
             return self.record.put(&RecordedRow { standing: Standing::BeforeStart, ..entry });
         }
+        reversal::make_void(self.record, self.rules, &mut row)?;
         if let Some(voided) = voided_id(&mut row.mapped)
             && let Some(target) = self.record.get(voided)?
         {
@@ -446,6 +473,14 @@ fn is_remapped(known: &RecordedRow, current: &RecordedRow) -> bool {
         && ["itemId", "code"]
             .into_iter()
             .all(|name| old.get(name).zip(new.get(name)).is_none_or(|(old, new)| old == new))
+}
+
+/// Whether a newer preset takes a row for a count that an older one booked as an adjustment. Staff may have corrected that since.
+fn is_retyped(known: &RecordedRow, current: &RecordedRow) -> bool {
+    let (old, new) = (&known.content, &current.content);
+    known.ordinal.is_none()
+        && old.get("delta").is_some_and(|delta| *delta == new["counted"])
+        && ["itemId", "code"].into_iter().all(|name| old[name] == new[name])
 }
 
 /// Whether the key of a vanished row has gone to a later sale, as SQLite's highest rowid does.

@@ -46,6 +46,9 @@ pub struct Progress {
     /// The same, but it stays, so that the other sources of the database learn of it.
     #[serde(default)]
     pub last_restore_ms: Option<i64>,
+    /// The restore marker under which the recent rows were last compared.
+    #[serde(default)]
+    pub restore_marker: Option<u64>,
 }
 
 impl Progress {

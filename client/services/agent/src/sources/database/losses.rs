@@ -31,7 +31,9 @@ pub struct Tail {
     pub survivor: Option<RecordedRow>,
     /// Those of `rows` that are missing, or whose keys have another item or receipt.
     replaced: Vec<RecordedRow>,
-    has_other_quantity: bool,
+    pub has_other_quantity: bool,
+    /// Whether the key of one of `rows` has another item or receipt.
+    pub has_reused_key: bool,
     /// Whether one of `rows` is missing, or its key has another item.
     pub has_missing_row: bool,
 }
@@ -58,11 +60,16 @@ impl Tail {
             let is_equal = |name: &str| known.content[name] == current[name];
             if !["type", "itemId", "code", "reference"].into_iter().all(is_equal) {
                 self.replaced.push(known.clone());
+                self.has_reused_key |= row.is_some();
             }
             self.has_missing_row |= !["itemId", "code"].into_iter().all(is_equal);
             self.has_other_quantity |= !["qty", "counted", "delta"].into_iter().all(is_equal);
             self.rows.push(known);
         }
+    }
+
+    pub fn forget_losses(&mut self) {
+        *self = Self { survivor: self.survivor.take(), ..Self::default() };
     }
 
     pub fn lost_receipts(&self) -> usize {
@@ -92,6 +99,35 @@ impl Tail {
             && (self.lost_receipts() >= MIN_RESTORED_RECEIPTS
                 || (may_be_reused && receipts(&self.rows) >= MIN_RESTORED_RECEIPTS))
     }
+}
+
+/// Whether the edit from `known` to `current` may as well be a new row, after a restore that has lost only the receipt of `known`.
+///
+/// Such a row differs in two of its time, its goods and its reference, and no later receipt is older than it.
+pub fn may_be_reused_key(
+    record: &SourceRecord,
+    known: &RecordedRow,
+    current: &RecordedRow,
+    oldest: Option<&TillRow>,
+) -> rusqlite::Result<bool> {
+    let (old, new) = (&known.content, &current.content);
+    let (Some(known_ms), Some(current_ms)) = (known.occurred_ms, current.occurred_ms) else {
+        return Ok(false);
+    };
+    let is_later = current_ms > known_ms;
+    let is_renumbered = old.get("reference").zip(new.get("reference")).is_some_and(|(old, new)| old != new);
+    let has_other_goods =
+        ["type", "itemId", "code", "qty", "counted", "delta"].into_iter().any(|name| old[name] != new[name]);
+    // As for a tail, equal goods are a sign only if the till has an older row to go back to.
+    let has_older_row = oldest.is_some_and(|row| row.ordinal < known.ordinal);
+    let looks_new =
+        if has_other_goods { is_later || is_renumbered } else { is_later && is_renumbered && has_older_row };
+    let is_uuid = known.key.rsplit('-').map(str::len).take(4).eq([12, 4, 4, 4]);
+    if !looks_new || is_uuid || known.ordinal.is_none() {
+        return Ok(false);
+    }
+    let newest = record.newest_booked(i64::MIN..=known_ms.max(current_ms - 1), 0, 1)?.pop();
+    Ok(newest.is_none_or(|row| row.ordinal <= known.ordinal || receipts(&[row, known.clone()]) == 1))
 }
 
 /// Whether several old or neighbouring receipts have vanished, among them one for which the till has an older row. `rows` are in order.

@@ -13,6 +13,7 @@ mod probe;
 mod query;
 mod reader;
 mod restore;
+mod reversal;
 mod start;
 mod sweep;
 #[cfg(test)]
@@ -38,18 +39,22 @@ pub async fn preview(
     let dir = tempfile::tempdir().map_err(|error| format!("cannot create a temporary directory: {error}"))?;
     let (mut query, mut warnings) = (Query::new(source, database, dir.path()), Vec::new());
     query.check_schema().await?;
+    query.restore_marker().await?;
     warnings.extend(query.modification_time_warning());
     if query.choose_cursor().await? {
         warnings.extend(query.column_warning.take());
         let (now_ms, mut offset_ms) = (jiff::Timestamp::now().as_millisecond(), None);
         let mut after = query.start().map(Value::from);
+        let mut reversible = reversal::Reversible::default();
         loop {
             let page = query.page(Direction::Forward, after.as_ref(), PAGE_ROWS).await?;
             after = page.rows.last().map(|row| row.position.clone()).or(after);
             let offsets =
                 page.rows.iter().filter_map(|row| zone::offset_ms(row.occurred_ms? - now_ms, i64::MAX));
             offset_ms = offset_ms.max(offsets.max());
-            page.rows.into_iter().filter(|row| !row.is_before_start).for_each(|row| visit(row.mapped));
+            for row in page.rows.into_iter().filter(|row| !row.is_before_start) {
+                visit(reversible.booking(row));
+            }
             if page.next.is_none() {
                 break;
             }

@@ -25,6 +25,8 @@ pub enum Cause {
     Restored,
     Redated,
     NeighboursVanished,
+    EditOrNewRow,
+    VoidUndone,
 }
 
 impl Cause {
@@ -54,6 +56,15 @@ impl Cause {
                 "till_restored",
                 "the newest rows are gone, as after a restore, and stay booked: do not key them in again. Count the items whose stock \
                  staff have keyed in since, then discard the unexplained_stock notices",
+            ),
+            Self::EditOrNewRow => (
+                "possible_restore",
+                "the newest receipt has changed, and was booked as an edit; if the till was restored instead, the earlier receipt is \
+                 missing from the stock, so count the items of both",
+            ),
+            Self::VoidUndone => (
+                "possible_restore",
+                "a voided row is back as it was, and was booked again; void this event if a restore of the till has undone its cancellation",
             ),
             Self::Redated => (
                 "row_redated",

@@ -42,6 +42,8 @@ pub struct TillRow {
     pub key: String,
     /// The key that the row would have without an `eventId`, if it has one.
     pub key_by_id: Option<String>,
+    /// The key of the row that its column `reverses_id` names.
+    pub reverses: Option<String>,
     /// Whether the row is from before `since`, and is recorded so that a later time does not make it look new. Old sales are not,
     /// because they are many and hardly ever change.
     pub may_be_redated: bool,
@@ -182,6 +184,20 @@ impl<'a> Query<'a> {
         xxh3_64(json!([self.database.query, self.cursor, self.database.start_after]).to_string().as_bytes())
     }
 
+    /// The hash of the result of `restore_marker`, if that is set. It is storage format.
+    pub async fn restore_marker(&mut self) -> Result<Option<u64>, String> {
+        let Some(sql) = &self.database.restore_marker else { return Ok(None) };
+        let rows = self.connection.select(sql).await.map_err(|error| format!("restore_marker: {error}"))?;
+        let [row] = rows.as_slice() else {
+            return Err(format!("restore_marker must return one row, but returns {}", rows.len()));
+        };
+        Ok(Some(hash_of(row)))
+    }
+
+    pub const fn keeps_cancelled_rows(&self) -> bool {
+        self.database.keeps_cancelled_rows
+    }
+
     /// `start_after`, if it is a position.
     pub fn start(&self) -> Option<i64> {
         self.database.start_after.filter(|_| self.has_whole_ids && is_same_name(&self.cursor, "id"))
@@ -305,6 +321,7 @@ impl<'a> Query<'a> {
                 || !matches!(mapping.kind(fields).as_str(), "SALE" | "RETURN"));
         TillRow {
             key_by_id,
+            reverses: field(fields, "reverses_id").map(|id| event_id(name, id)),
             may_be_redated,
             key: key.unwrap_or_else(|| format!("{hash:016x}")),
             id,

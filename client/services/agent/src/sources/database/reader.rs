@@ -11,7 +11,7 @@ use super::compare::{Comparison, Outcome, Rules, retain_differences};
 use super::error::Error;
 use super::journal::{Journal, Progress};
 use super::query::{Direction, PAGE_ROWS, Query, TillRow};
-use super::restore::{Journals, Siblings, read_tail};
+use super::restore::{Journals, Siblings, has_marker_changed, read_tail};
 use super::start::Start;
 use super::sweep::{KeySet, NEWEST_ROWS, Pass, Sweep};
 use super::upgrade::list_unproven;
@@ -116,6 +116,7 @@ impl<'a> Reader<'a> {
         } else {
             self.save(progress).await?;
         }
+        let restore_marker = self.query.restore_marker().await?;
         if self.siblings.last_restore_ms().await? > self.progress.last_restore_ms {
             self.check_restore().await?;
         }
@@ -123,13 +124,14 @@ impl<'a> Reader<'a> {
         if self.progress.unproven.is_some() {
             self.finish_upgrade().await?;
         }
-        if self.sweep_requests != sweep_requests {
+        if self.sweep_requests != sweep_requests || self.progress.restore_marker != restore_marker {
             let mut pass = Pass::of_recent_rows();
             self.sweep_page(&mut pass, true).await?;
             while pass.after.is_some() {
                 self.sweep_page(&mut pass, true).await?;
             }
             self.sweep_requests = sweep_requests;
+            self.save(Progress { restore_marker, ..self.progress.clone() }).await?;
         }
         let now = Instant::now();
         for index in 0..self.sweeps.len() {
@@ -264,6 +266,7 @@ impl<'a> Reader<'a> {
             rows.retain(|row| !keys.contains(&row.key));
             rows.extend(again);
             oldest = self.query.first_rows().await?;
+            rules.may_be_restored = has_marker_changed(&mut self.query, &self.journal).await? != Some(false);
             rules.window_from_ms = self.current_rules().await.window_from_ms;
         }
         self.journal.write(move |record| Ok(Comparison::new(record, rules, &oldest).present(rows)?)).await
@@ -277,7 +280,9 @@ impl<'a> Reader<'a> {
         let mut is_restore = false;
         if !tail.rows.is_empty() {
             let oldest = self.query.page(Direction::Forward, None, 1).await?.rows;
+            let has_new_marker = has_marker_changed(&mut self.query, &self.journal).await? == Some(true);
             is_restore = (self.database.keeps_cancelled_rows && tail.has_missing_row)
+                || (has_new_marker && (tail.has_missing_row || tail.has_other_quantity))
                 || tail.is_restore(oldest.first(), 0)
                 || tail.is_restore(oldest.first(), self.siblings.lost_receipts(&period).await?);
         }
@@ -334,6 +339,11 @@ impl<'a> Reader<'a> {
         self.check_restore().await?;
         if self.restored_at != restored_at {
             return Ok(());
+        }
+        if self.database.keeps_cancelled_rows
+            && has_marker_changed(&mut self.query, &self.journal).await? == Some(false)
+        {
+            cancelled.extend(missing.iter().map(|row| row.key.clone()));
         }
         // This is read last, so it shows any purge that took the missing rows.
         let (oldest, rules) = (self.query.first_rows().await?, self.current_rules().await);
@@ -404,12 +414,14 @@ impl<'a> Reader<'a> {
             window_from_ms: now_ms - window_ms,
             follow_changes: database.follow_changes,
             max_voids: database.max_voids,
+            is_preset: database.is_preset,
             keeps_cancelled_rows: database.keeps_cancelled_rows,
             retry_from_ms: now_ms - database.overlap.as_secs().cast_signed() * 1000,
             forgotten_through_ms: progress.forgotten_through_ms,
             start_ms: progress.start.latest_ms.unwrap_or(0).max(progress.started_ms),
             unproven: progress.unproven,
             restored_ms: progress.restored_ms,
+            may_be_restored: true,
         }
     }
 }

@@ -72,6 +72,13 @@ impl<'a> Siblings<'a> {
     }
 }
 
+/// Whether the source's restore marker has changed since its recent rows were compared, if it has one. The result holds for the rows
+/// that were read before this call.
+pub async fn has_marker_changed(query: &mut Query<'_>, journal: &Journal) -> Result<Option<bool>, Error> {
+    let Some(marker) = query.restore_marker().await? else { return Ok(None) };
+    Ok(journal.read(Progress::load).await?.and_then(|it| it.restore_marker).map(|known| known != marker))
+}
+
 /// The newest booked rows of a period that the till no longer has as they were. In ordinary trade this takes one look-up.
 pub async fn read_tail(
     query: &mut Query<'_>,
@@ -84,6 +91,13 @@ pub async fn read_tail(
         let newest = query.page(Direction::Backward, None, NEWEST_ROWS).await?.rows;
         tail = Tail::default();
         while extend(&mut tail, query, journal, (period, PAGE_ROWS), &newest).await? {}
+        if query.keeps_cancelled_rows()
+            && !tail.has_reused_key
+            && has_marker_changed(query, journal).await? == Some(false)
+        {
+            // The till has cancelled and then deleted the missing rows.
+            tail.forget_losses();
+        }
     }
     Ok(tail)
 }

@@ -39,7 +39,9 @@ impl Till {
             forgotten_through_ms: None,
             start_ms: 0,
             unproven: None,
+            is_preset: false,
             restored_ms: None,
+            may_be_restored: true,
         };
         let mut till = Self { record: SourceRecord::open(dir.path(), "t").unwrap(), dir, source, rules };
         till.run(&format!(
@@ -363,4 +365,37 @@ async fn two_old_receipts_are_a_purge_and_so_is_any_row_of_a_till_that_keeps_can
         till.run("DELETE FROM sale WHERE id = 2; UPDATE sale SET type = 'SKIP' WHERE id = 4").await,
         "void t-4, Vanished"
     );
+}
+
+#[tokio::test]
+async fn an_edit_that_may_be_a_new_sale_after_a_restore_is_a_notice() {
+    let more = "INSERT INTO sale (id, minute, qty, reference) VALUES (5, 1, 1, 5)";
+    for (change, expected) in [
+        ("minute = 0, qty = 1 WHERE id = 4", "void t-4, t-4~1=1, EditOrNewRow"),
+        ("minute = 0, qty = 5 WHERE id = 4", "t-4+1=2, EditOrNewRow"),
+        ("minute = 0, reference = 9 WHERE id = 4", "void t-4, t-4~1=3, EditOrNewRow"),
+        ("qty = 1, reference = 9 WHERE id = 4", "void t-4, t-4~1=1, EditOrNewRow"),
+        (&format!("minute = 0, qty = 1 WHERE id = 4; {more}"), "void t-4, t-4~1=1, t-5=1, EditOrNewRow"),
+        ("qty = 1 WHERE id = 4", "void t-4, t-4~1=1"),
+        ("minute = 0, qty = 2 WHERE id = 3", "t-3+1=1"),
+    ] {
+        let mut till = busy_till(3).await;
+        till.run("INSERT INTO sale (id, minute, qty, reference) VALUES (4, -9, 3, 4)").await;
+        assert_eq!(till.run(&format!("UPDATE sale SET {change}")).await, expected, "{change}");
+    }
+    let mut till = Till::with("('0b0e7c1e-6f0a-4c56-9d1b-2f6f3c1a7e55', -9, 3)").await;
+    assert!(!till.run("UPDATE sale SET minute = 0, qty = 1").await.contains("EditOrNewRow"));
+}
+
+#[tokio::test]
+async fn a_voided_row_that_is_back_unchanged_is_a_notice() {
+    for (cancel, undo, expected) in [
+        ("type = 'SKIP'", "type = NULL", "t-2~1=2, VoidUndone"),
+        ("qty = 0", "qty = 2", "t-2~1=2, VoidUndone"),
+        ("type = 'SKIP'", "type = NULL, note = 'reopened'", "t-2~1=2"),
+    ] {
+        let mut till = Till::with(THREE_SALES).await;
+        assert_eq!(till.run(&format!("UPDATE sale SET {cancel} WHERE id = 2")).await, "void t-2");
+        assert_eq!(till.run(&format!("UPDATE sale SET {undo} WHERE id = 2")).await, expected);
+    }
 }
