@@ -10,7 +10,7 @@ export const byteLength = (text) => new TextEncoder().encode(text).length;
  * Whether text can be an id in a path. A browser resolves "." and ".." even when they are percent-encoded.
  * @param {string} text
  */
-export const canBeId = (text) => !["", ".", ".."].includes(text) && byteLength(text) <= MAX_ID_BYTES;
+export const canBeId = (text) => !["", ".", ".."].includes(text) && !/\p{Cc}/u.test(text) && byteLength(text) <= MAX_ID_BYTES;
 
 /** @type {(id: string) => string} The end of a generated id. Its start is a time, which hardly differs between records. */
 export const tail = (id) => `…${[...id].slice(-8).join("")}`;

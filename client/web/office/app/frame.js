@@ -8,6 +8,7 @@ import { language } from "../../shared/locale.js";
 import { text as sessionText } from "../../shared/messages/messages-session.js";
 import { text as viewText } from "../../shared/messages/messages-view.js";
 import { url } from "../../shared/navigation.js";
+import { translateScannerKeys } from "../../shared/scanner-keys.js";
 import { toast } from "../../shared/store-toast.js";
 import { signOut } from "../data/credential.js";
 import { may, seesChain, viewer } from "../data/viewer.js";
@@ -47,6 +48,7 @@ export function showFrame() {
     searchBox(),
     viewerMenu(),
   );
+  translateScannerKeys();
   document.body.replaceChildren(header, navigation(), main, toast);
   return main;
 }

@@ -2,6 +2,7 @@
 // The names and units of the items on the current screen, and searching for an item.
 
 import { amountIn } from "../../shared/amounts.js";
+import { hasUncertainQuantity, withSeparators } from "../../shared/gs1-separators.js";
 import { canBeId } from "../../shared/ids.js";
 import { isMeasure } from "../../shared/store-measures.js";
 import { RequestError } from "../../shared/transport.js";
@@ -67,15 +68,16 @@ export const categoryNames = async () =>
 
 /**
  * The item that a barcode or an id names, and the units of one scan. An item with rows is found even if it has no entry.
- * @type {(typed: string) => Promise<{ entry: CatalogItem, qty: number } | null>}
+ * The units must not be used if they are uncertain.
+ * @type {(typed: string) => Promise<{ entry: CatalogItem, qty: number, isUncertain?: boolean } | null>}
  */
 export async function identify(typed) {
   for (const code of new Set([typed, typed.toUpperCase()])) {
-    const page = await find("/catalog", { code });
+    const page = await find("/catalog", { code: withSeparators(code) });
     const entry = page?.items[0] ?? (canBeId(code) ? await find(at`/catalog/${code}`) : null);
     if (!entry) continue;
     rememberItems([entry]);
-    return { entry, qty: page?.codeQty ?? 1 };
+    return { entry, qty: page?.codeQty ?? 1, isUncertain: hasUncertainQuantity(code, entry.unit) };
   }
   return null;
 }

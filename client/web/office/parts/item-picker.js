@@ -3,6 +3,7 @@
 
 import { userText } from "../../shared/components.js";
 import { h } from "../../shared/elements.js";
+import { text as viewText } from "../../shared/messages/messages-view.js";
 import { identify, nameOf, searchItems } from "../data/catalog.js";
 import { failureText } from "../data/failures.js";
 import { text } from "../messages/messages-office.js";
@@ -65,6 +66,10 @@ export function itemPicker(onPick) {
     if (takesMatch && onPick) control.value = "";
     const exact = takesMatch ? await identify(typed) : null;
     const found = exact ? [exact.entry] : await searchItems(typed, SUGGESTIONS);
+    if (onPick && exact?.isUncertain) {
+      status.textContent = viewText.uncertainQuantity();
+      return suggest(found);
+    }
     if (takesMatch && found.length === 1) return onPick ? onPick(found[0], exact?.qty ?? 1) : pick(found[0], 1);
     if (takesMatch) control.value ||= typed;
     else if (control.value.trim() !== typed) return;

@@ -19,6 +19,11 @@ export const text = messages({
     pt: "Tradução escrita por um modelo de IA.",
   },
   clusterView: { en: "Cluster view", es: "Vista del clúster (en inglés)", pt: "Visão do cluster (em inglês)" },
+  uncertainQuantity: {
+    en: "This label's quantity was not read, because the scan has no GS1 separator. Find the item and enter the quantity. Check the scanner's set-up.",
+    es: "No se leyó la cantidad de esta etiqueta porque el escaneo no tiene separador GS1. Busque el artículo e ingrese la cantidad. Revise la configuración del escáner.",
+    pt: "A quantidade desta etiqueta não foi lida porque a leitura não tem separador GS1. Busque o item e digite a quantidade. Verifique a configuração do leitor.",
+  },
   anotherStore: { en: "Another store", es: "Otra tienda", pt: "Outra loja" },
   deviceChanges: { en: "Changes on this device", es: "Cambios en este dispositivo", pt: "Alterações neste dispositivo" },
   licences: { en: "Licences", es: "Licencias", pt: "Licenças" },

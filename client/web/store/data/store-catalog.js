@@ -1,7 +1,8 @@
 // @ts-check
 // Items' names and codes: from the copy where possible, and otherwise from the cluster.
 
-import { codeKey } from "../scan/store-barcode.js";
+import { withSeparators } from "../../shared/gs1-separators.js";
+import { codeKey } from "../../shared/store-barcode.js";
 import { identify } from "../scan/store-labels.js";
 import { times, unitOf } from "./store-amounts.js";
 import { findCatalogItem, findRow, recover } from "./store-api.js";
@@ -56,12 +57,12 @@ export function matchInCopy(code) {
   const isItem = (/** @type {string} */ id) => copy.rows.has(id);
   if (isItem(code)) return { itemId: code, qty: 1 };
   if (copy.stopped.has(code)) return { itemId: copy.stopped.get(code)?.mergedInto ?? code, qty: 1 };
-  return identify(code, { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
+  return identify(withSeparators(code), { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
 }
 
 /** @type {(code: string) => Promise<Match | null>} */
 export async function matchInCluster(code) {
-  const byCode = request(`/catalog?${new URLSearchParams({ code })}`).catch(recover([400, 404], { items: [] }));
+  const byCode = request(`/catalog?${new URLSearchParams({ code: withSeparators(code) })}`).catch(recover([400, 404], { items: [] }));
   const [row, { items, codeQty }] = await Promise.all([findRow(copy.store, code), byCode]);
   if (row) {
     putRows([row]);

@@ -2,9 +2,9 @@
 // Scans with the device's camera. The decoder is zxing-wasm, in ../../vendor, and is loaded when the camera is first used.
 
 import { h } from "../../shared/elements.js";
+import { codeKey } from "../../shared/store-barcode.js";
 import { text } from "../messages/messages-device.js";
 import { button, icon } from "../store-dom.js";
-import { codeKey } from "./store-barcode.js";
 
 /** @typedef {{ readBarcodes: (image: ImageData, options: object) => Promise<{ text: string }[]> }} Decoder */
 

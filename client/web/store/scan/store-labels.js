@@ -2,8 +2,8 @@
 // Finds the item and the quantity in a scan, as cluster/model/src/types/scans does. tests/data/barcodes.json holds both to the
 // same results.
 
+import { GROUP_SEPARATOR, codeKey, hasCheckDigit, inElements, inLink, withoutSymbology } from "../../shared/store-barcode.js";
 import { convert, isMeasure } from "../../shared/store-measures.js";
-import { GROUP_SEPARATOR, codeKey, hasCheckDigit, inElements, inLink, withoutSymbology } from "./store-barcode.js";
 
 /**
  * @typedef {import("../../shared/store-measures.js").Unit} Unit

@@ -1,6 +1,8 @@
 // @ts-check
 // Decides what a code stands for, and passes it to the screen on which it was scanned or opens its own.
 
+import { hasUncertainQuantity } from "../../shared/gs1-separators.js";
+import { text as viewText } from "../../shared/messages/messages-view.js";
 import { beep, rejectScan } from "../../shared/store-toast.js";
 import { unitOf } from "../data/store-amounts.js";
 import { isKit, matchInCluster, matchInCopy } from "../data/store-catalog.js";
@@ -107,6 +109,12 @@ export class Scans {
     const { screen, context } = this.host.current();
     if (scanIntoSheet(code)) return;
     if (document.querySelector("dialog[open]")) return rejectScan(text.scanIgnored());
+    if ((found || !recordWith(code)) && hasUncertainQuantity(code, found && unitOf(found.itemId))) {
+      if (screen.scan) screen.deselect?.();
+      else if (found) navigate(address({ store: copy.store, item: found.itemId }));
+      else this.host.showMatches(code);
+      return rejectScan(viewText.uncertainQuantity());
+    }
     // The plain code of a weighed item does not mean one gram.
     const match = found?.qty === 1 && unitOf(found.itemId) ? { ...found, qty: 0 } : found;
     if (match && screen.scan) return scanInto(screen, context, { ...match, at });

@@ -3,9 +3,10 @@
 
 import { h } from "../../shared/elements.js";
 import { text } from "../../shared/messages/messages-view.js";
+import { translateScannerKeys } from "../../shared/scanner-keys.js";
+import { Burst, isCharacter } from "../../shared/store-scanner.js";
 import { matchInCopy } from "../data/store-catalog.js";
 import { icon } from "../store-dom.js";
-import { Burst, isCharacter } from "./store-scanner.js";
 
 /** Longer than the gap between a scanner's keys, so that a scan does not search for each of its prefixes. */
 const DEBOUNCE_MS = 180;
@@ -44,6 +45,7 @@ export function searchForm({ onCode, onText, onInterrupted }) {
     if (document.activeElement === field) field.select();
   }
 
+  translateScannerKeys();
   field.addEventListener("input", () => {
     clearTimeout(timer);
     // The screen must not change under a dialog that was opened in the meantime.

@@ -3,15 +3,18 @@
 
 import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
+import { hasUncertainQuantity } from "../../shared/gs1-separators.js";
+import { text as viewText } from "../../shared/messages/messages-view.js";
 import { showModal } from "../../shared/modal.js";
+import { Burst, SCANNER_KEY_MS, isCharacter } from "../../shared/store-scanner.js";
 import { beep, hideToast, notify } from "../../shared/store-toast.js";
+import { unitOf } from "../data/store-amounts.js";
 import { matchInCopy } from "../data/store-catalog.js";
 import { connectionChange, isOnline, isTransient } from "../data/store-connection.js";
 import { copy, redraw } from "../data/store-copy.js";
 import { discard, enqueue, waiting } from "../data/store-outbox.js";
 import { CHANGED } from "../data/store-write.js";
 import { text } from "../messages/messages-sheet.js";
-import { Burst, SCANNER_KEY_MS, isCharacter } from "../scan/store-scanner.js";
 import { button, userText } from "../store-dom.js";
 import { claimArea } from "../store-taps.js";
 import { InvalidInput, quantityInputs } from "./store-fields.js";
@@ -190,7 +193,10 @@ class SheetDialog {
     this.#ask(null);
     const match = matchInCopy(code);
     const input = match && this.#visibleInputs().find((field) => quantityInputs.get(field)?.item === match.itemId);
-    if (input) {
+    if (hasUncertainQuantity(code, match && unitOf(match.itemId))) {
+      this.say(viewText.uncertainQuantity(), "bad");
+      beep("bad");
+    } else if (input) {
       const isAdded = this.#validate(() => quantityInputs.get(input)?.scan(match.qty));
       // The number that is typed next replaces the count.
       if (input.value === "" || document.activeElement instanceof HTMLInputElement) {

@@ -3,4 +3,5 @@
 mod compatibility;
 mod dashboard;
 mod office;
+mod scanner;
 mod security;

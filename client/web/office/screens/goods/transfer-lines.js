@@ -5,6 +5,7 @@ import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { canBeId, newUuid } from "../../../shared/ids.js";
 import { parseNumber } from "../../../shared/locale.js";
+import { text as viewText } from "../../../shared/messages/messages-view.js";
 import { amount, decimalsOf, entryOf, identify, loadItems, nameOf } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
@@ -144,6 +145,7 @@ export function lineEditor(readSource, { showsOnHand = false, booked = [] } = {}
       try {
         const entry = entryOf(typed);
         const found = entry ? { entry, qty: 1 } : typed ? await identify(typed) : null;
+        if (found?.isUncertain) throw new InputError(viewText.uncertainQuantity());
         const qty = found && parseNumber(count, found.qty > 1 ? 0 : decimalsOf(found.entry.itemId));
         if (found && !qty && /^\d+[.,]\d{3}$/.test(count)) throw new InputError(common.ambiguousNumber({ text: count }));
         if (!found || !qty) throw new InputError(found || !typed ? text.badLine({ line }) : common.noItemFound({ text: typed }));

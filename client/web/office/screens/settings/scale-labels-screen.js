@@ -2,6 +2,8 @@
 // The rules by which the labels of in-store scales are read.
 
 import { h } from "../../../shared/elements.js";
+import { hasUncertainQuantity, withSeparators } from "../../../shared/gs1-separators.js";
+import { text as viewText } from "../../../shared/messages/messages-view.js";
 import { amount, nameOf, rememberItems } from "../../data/catalog.js";
 import { find, request, write } from "../../data/client.js";
 import { failureText, staleError } from "../../data/failures.js";
@@ -71,10 +73,11 @@ function labelTester() {
   const code = input("label", { inputmode: "numeric", required: true });
   const result = h("p", { role: "status" });
   async function lookUp() {
-    const found = await find("/catalog", { code: code.value.trim() });
+    const found = await find("/catalog", { code: withSeparators(code.value.trim()) });
     if (!found?.items.length) return text.labelUnknown();
     rememberItems(found.items);
-    const [{ itemId }] = found.items;
+    const [{ itemId, unit }] = found.items;
+    if (hasUncertainQuantity(code.value.trim(), unit)) return viewText.uncertainQuantity();
     return `${nameOf(itemId)}: ${found.weightRequired ? text.noWeight() : amount(found.codeQty ?? 1, itemId)}`;
   }
   /** @param {Event} event */

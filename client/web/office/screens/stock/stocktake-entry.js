@@ -4,6 +4,7 @@
 import { h } from "../../../shared/elements.js";
 import { canBeId } from "../../../shared/ids.js";
 import { parseNumber } from "../../../shared/locale.js";
+import { text as viewText } from "../../../shared/messages/messages-view.js";
 import { RequestError } from "../../../shared/transport.js";
 import { decimalsOf, entryOf, identify, loadItems, nameOf } from "../../data/catalog.js";
 import { at, write } from "../../data/client.js";
@@ -68,6 +69,7 @@ async function resolveLine({ line, code, count }) {
   const entry = entryOf(code);
   const found = entry ? { entry, qty: 1 } : await identify(code);
   if (!found) return common.noItemFound({ text: code });
+  if (found.isUncertain) return `${code}: ${viewText.uncertainQuantity()}`;
   const itemId = found.entry.mergedInto ?? found.entry.itemId;
   if (found.entry.mergedInto) await loadItems([itemId]);
   const qty = parseNumber(count, found.qty > 1 ? 0 : decimalsOf(itemId));
@@ -83,7 +85,7 @@ async function readPasted(control) {
     .filter(Boolean)
     .map(splitLine);
   if (lines.length > MAX_TALLIES) throw new InputError(text.tooManyCounts({ most: MAX_TALLIES }), control);
-  await loadItems(lines.map(({ code }) => code).filter((code) => canBeId(code) && !code.includes("\t")));
+  await loadItems(lines.map(({ code }) => code).filter(canBeId));
   const counts = [];
   const problems = [];
   for (const line of lines) {

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::desk::{Desk, ENTER, visible};
 use super::sample::Sample;
+use crate::scanner::{Separator, scan_label};
 
 const CLERK: &str = "Head office clerk";
 const CASSEROLE: &str = "Cast iron casserole";
@@ -154,7 +155,10 @@ async fn create_a_transfer_and_a_delivery(desk: &Desk, chain: &Sample) {
     desk.choose("to", "York").await;
     desk.fill("[name=reference]", "TR-200").await;
     desk.click("[name=leaves][value=now]", "").await;
-    desk.fill("[name=item]", &format!("9521234020066{ENTER}9521234020066{ENTER}K-2007{ENTER}")).await;
+    desk.fill("[name=item]", &format!("9521234020066{ENTER}K-2007{ENTER}")).await;
+    scan_label(&desk.browser, "02095212340200663711047", Separator::Key("F8")).await;
+    desk.sees(".o-picker", "no GS1 separator").await;
+    scan_label(&desk.browser, "0209521234020066371|1047", Separator::Ctrl("+")).await;
     let quantities =
         "[...document.querySelectorAll('[name=qty]')].map((it) => it.value).sort().join() === '1,2'";
     desk.browser.until("three scans make two lines", quantities).await;

@@ -7,8 +7,11 @@ use holdfast_kit::compat::json::assert_contains;
 use serde_json::{Value, json};
 
 use crate::dashboard::store_phone::{Phone, STORE, apply, stock};
+use crate::scanner::{Separator, scan_label};
 
 const CHEESE_350_G: &str = "2100123003501";
+const CARTON_OF_24_PENS: &str = "]C102000360002914523724|1047";
+const SIX_PENS: &str = "0100036000291452104711|306";
 
 #[tokio::test]
 async fn labels_reach_the_phone_and_weights_are_in_the_items_unit() {
@@ -49,6 +52,10 @@ async fn labels_reach_the_phone_and_weights_are_in_the_items_unit() {
     phone.in_sync().await;
     assert_eq!(admin.get(&format!("/inventory/{STORE}/items/CHEESE")).await.body["onHand"], 5850);
 
+    read_separators(&phone).await;
+    phone.scan(CHEESE_350_G).await;
+    phone.shows("#store-item h2", "CHEESE").await;
+
     // Labels add up, and a number replaces the weight of the last one.
     phone.act("count").await;
     for code in [CHEESE_350_G; 3] {
@@ -68,4 +75,36 @@ async fn labels_reach_the_phone_and_weights_are_in_the_items_unit() {
     }
     phone.shows("#store-tally output", "0.350 + 0.350 + 1.500 = 2.200 kg").await;
     phone.audit("weighed-tally").await;
+
+    scan_label(&phone.browser, SIX_PENS, Separator::Key("F8")).await;
+    scan_label(&phone.browser, CARTON_OF_24_PENS, Separator::Ctrl("+")).await;
+    phone.shows("#store-tally output", "= 30").await;
+    scan_label(&phone.browser, &SIX_PENS.replace('|', ""), Separator::Key("F8")).await;
+    phone.shows("#store-toast", "no GS1 separator").await;
+    phone.shows("#store-screen", "Scan an item").await;
+}
+
+/// Scans with the focus on the page, in the search field and in a sheet's field.
+async fn read_separators(phone: &Phone) {
+    use Separator::{AltCode, Ctrl, Key};
+    let browser = &phone.browser;
+    for (focus, label, separator, units) in [
+        ("blur", CARTON_OF_24_PENS, Ctrl("]"), 24),
+        ("focus", SIX_PENS, AltCode("029"), 6),
+        ("blur", CARTON_OF_24_PENS, Key("\u{1d}"), 24),
+    ] {
+        browser.run(&format!("document.querySelector('#store-search').{focus}();")).await;
+        scan_label(browser, label, separator).await;
+        browser.until("the scan has its units", &format!("history.state?.scannedUnits === {units}")).await;
+    }
+    phone.act("count").await;
+    browser.until("the sheet has loaded", "document.querySelector('[name=counted]')").await;
+    for separator in [Key("F8"), Ctrl("+"), Ctrl("Dead"), AltCode("0029")] {
+        scan_label(browser, SIX_PENS, separator).await;
+    }
+    scan_label(browser, &CARTON_OF_24_PENS.replace('|', ""), Key("F8")).await;
+    phone.shows("dialog .said", "no GS1 separator").await;
+    phone.shows("dialog output", "4 × 6 = 24").await;
+    phone.tap(".s-sheet-end .s-secondary").await;
+    browser.until("the sheet has closed", "!document.querySelector('dialog')").await;
 }

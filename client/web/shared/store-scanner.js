@@ -14,18 +14,20 @@ export function isCharacter(event) {
   return [...(event.key ?? "")].length === 1 && !isShortcut;
 }
 
+/** @typedef {Pick<KeyboardEvent, "key" | "timeStamp">} Key */
+
 /** The characters typed since the last pause. */
 export class Burst {
   text = "";
   #startedAt = 0;
   #lastAt = -Infinity;
 
-  /** @param {KeyboardEvent} event */
+  /** @param {Key} event */
   isActive(event) {
     return event.timeStamp - this.#lastAt < PAUSE_MS;
   }
 
-  /** @param {KeyboardEvent} event */
+  /** @param {Key} event */
   add(event) {
     if (!this.isActive(event)) [this.text, this.#startedAt] = ["", event.timeStamp];
     this.text += event.key;
