@@ -106,7 +106,7 @@ export const countedText = ({ stocktakeId, countedItems }) =>
 export const stocktakesScreen = {
   refresh: () => Promise.all([pollList("stocktakes"), readVersion(BLIND_VERSION)]),
   render({ caller, route: { store, shown }, route }) {
-    const today = actions(todayButton());
+    const today = hasRole(caller, "floor") && actions(todayButton());
     if (!hasShopFloorFeatures()) return [today, heading(text.stocktakes()), emptyState(text.unavailable(), text.unavailableHint())];
     const mayCount = hasRole(caller, "floor");
     /** @param {Stocktake} stocktake */

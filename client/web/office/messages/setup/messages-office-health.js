@@ -176,11 +176,6 @@ export const checks = messages({
     es: "Un reembolso espera una decisión, en Requiere atención.",
     pt: "Um reembolso aguarda uma decisão, em Requer atenção.",
   },
-  notices_dropped: {
-    en: "Too many cases were open, so new notices may have been lost. Settle the open ones under Needs attention.",
-    es: "Había demasiados casos abiertos y pueden haberse perdido avisos nuevos. Resuelva los abiertos en Requiere atención.",
-    pt: "Havia casos abertos demais, e novos avisos podem ter sido perdidos. Resolva os abertos em Requer atenção.",
-  },
   backup_overdue: {
     en: "No backup is known from the last 26 hours. Take one, and schedule them.",
     es: "No consta ninguna copia de seguridad de las últimas 26 horas. Haga una y prográmelas.",
@@ -260,5 +255,10 @@ export const checks = messages({
     en: "An even number of servers tolerates no more failures than one fewer. Add or remove one.",
     es: "Un número par de servidores no tolera más fallos que uno menos. Añada o retire uno.",
     pt: "Um número par de servidores não tolera mais falhas do que um a menos. Adicione ou remova um.",
+  },
+  notices_dropped: {
+    en: "Too many cases were open, so new notices may have been lost. Settle the open ones under Needs attention.",
+    es: "Había demasiados casos abiertos y pueden haberse perdido avisos nuevos. Resuelva los abiertos en Requiere atención.",
+    pt: "Havia casos abertos demais, e novos avisos podem ter sido perdidos. Resolva os abertos em Requer atenção.",
   },
 });
