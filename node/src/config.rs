@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use clap::Args;
 use holdfast_http::{Cors, MAX_CONNECTIONS};
+use holdfast_jwt::proxy::ProviderProxy;
 use holdfast_process::settings::{ConfigError, in_range, listen_address, wrong};
 use holdfast_process::{Process, settings};
 use holdfast_replica::{AddressOverrides, LIBRARY_LOG_DIRECTIVES, Member, Options, Timing};
@@ -72,6 +73,12 @@ settings! {
     [value_name = "URL"] jwks_url: String = "HOLDFAST_JWKS_URL";
     /// File containing the CA certificates of the server at --jwks-url [default: those that this machine trusts]
     [value_name = "FILE"] jwks_ca: PathBuf = "HOLDFAST_JWKS_CA";
+    /// Outbound proxy for --jwks-url only, such as `http://USER:PASSWORD@HOST:PORT`. Keep a URL that contains a password off the
+    /// command line
+    [value_name = "URL", hide_env_values = true] jwks_proxy: String = "HOLDFAST_JWKS_PROXY";
+    /// Destinations that bypass --jwks-proxy besides loopback, separated by commas: addresses, networks, and host names with their
+    /// subdomains [default: the variable `NO_PROXY`]
+    [value_name = "HOSTS", value_delimiter = ','] jwks_no_proxy: Vec<String> = "HOLDFAST_JWKS_NO_PROXY";
     /// Interval between downloads of --jwks-url, in seconds. A token with an unknown key also triggers one [default: 300]
     [value_name = "SECONDS"] jwks_refresh_seconds: u64 = "HOLDFAST_JWKS_REFRESH_SECONDS";
     /// Required issuer of a JWT (the iss claim)
@@ -354,6 +361,9 @@ fn key_source(settings: &Settings) -> Result<Option<KeySource>, ConfigError> {
                 "jwks_ca and jwks_refresh_seconds apply only to jwks_url, which is not set".to_owned(),
             );
         }
+        if settings.jwks_proxy.as_ref().is_some_and(|proxy| !proxy.is_empty()) {
+            return wrong("jwks_proxy applies only to jwks_url, which is not set".to_owned());
+        }
         return Ok(settings.jwks_file.clone().map(KeySource::File));
     };
     if settings.jwks_file.is_some() {
@@ -361,7 +371,14 @@ fn key_source(settings: &Settings) -> Result<Option<KeySource>, ConfigError> {
     }
     let url = jwks_url(url).map_err(|reason| ConfigError(format!("jwks_url {reason}")))?;
     let seconds = in_range("jwks_refresh_seconds", settings.jwks_refresh_seconds.unwrap_or(300), 1, 86_400)?;
-    Ok(Some(KeySource::Url { url, ca: settings.jwks_ca.clone(), refresh: Duration::from_secs(seconds) }))
+    let proxy = ProviderProxy::new(settings.jwks_proxy.as_deref(), settings.jwks_no_proxy.as_deref())
+        .map_err(|reason| ConfigError(format!("jwks_proxy {reason}")))?;
+    Ok(Some(KeySource::Url {
+        url,
+        ca: settings.jwks_ca.clone(),
+        proxy,
+        refresh: Duration::from_secs(seconds),
+    }))
 }
 
 /// Returns where tokens carry roles and stores, or `None` if the settings leave all of that at its default.

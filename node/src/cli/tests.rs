@@ -64,6 +64,11 @@ fn a_wrong_value_names_the_setting_and_what_was_expected() {
         (&["--id", "1", "--jwks-url", "http://id.example/keys"], &["jwks_url", "https", "loopback"]),
         (&["--id", "1", "--jwks-url", "https://id.example/keys", "--jwks-file", "k"], &["not both"]),
         (&["--id", "1", "--jwks-ca", "ca.crt"], &["jwks_ca", "jwks_url"]),
+        (&["--id", "1", "--jwks-proxy", "http://proxy:3128"], &["jwks_proxy", "jwks_url"]),
+        (
+            &["--id", "1", "--jwks-url", "https://a/k", "--jwks-proxy", "proxy:3128"],
+            &["jwks_proxy", "http://"],
+        ),
         (&["--id", "1", "--jwt-require-stores"], &["jwks_url", "jwt_issuer"]),
         (&["--id", "1", "--jwt-roles-claim", ","], &["jwt_roles_claim", "realm_access.roles"]),
         (&["--id", "1", "--jwt-stores-claim", "a,b"], &["jwt_stores_claim", "one claim"]),

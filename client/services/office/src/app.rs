@@ -44,7 +44,10 @@ pub struct Shared {
 impl Shared {
     /// A client that acts with the credentials and the name of the request's sender.
     pub fn viewer(&self, headers: &HeaderMap) -> Result<Client, Problem> {
-        let client = self.client.on_behalf(headers.get(AUTHORIZATION));
+        let authorization = headers.get(AUTHORIZATION);
+        let credential = authorization.map(HeaderValue::as_bytes).unwrap_or_default();
+        oidc::check_size(credential.strip_prefix(b"Bearer ").unwrap_or(credential))?;
+        let client = self.client.on_behalf(authorization);
         Ok(staff_name(headers)?.map_or_else(|| client.clone(), |name| client.with_staff(&name)))
     }
 
@@ -85,6 +88,7 @@ pub fn router(app: App) -> Router {
         .route("/office/sign-in/finish", post(oidc::finish))
         .route("/office/sign-in/refresh", post(oidc::refresh))
         .route("/office/sign-in/revoke", post(oidc::revoke))
+        .route(oidc::FORM_PATH, get(oidc::sign_out_form))
         .route("/office/jobs/{kind}", post(jobs::start))
         .route("/office/spreadsheet", post(spreadsheet::create))
         .layer(map_response(as_private_data))

@@ -87,6 +87,22 @@ pub struct OidcSettings {
     /// File containing the provider's CA certificates [default: those that this machine trusts]
     #[arg(long, env = "HOLDFAST_OFFICE_OIDC_CA", value_name = "FILE", requires = "oidc_issuer")]
     pub oidc_ca: Option<PathBuf>,
+    /// Outbound proxy for the provider only, such as `http://USER:PASSWORD@HOST:PORT`. Keep a URL that contains a password off the
+    /// command line
+    #[arg(long, env = "HOLDFAST_OFFICE_OIDC_PROXY", value_name = "URL", hide_env_values = true)]
+    pub oidc_proxy: Option<String>,
+    /// Destinations that bypass --oidc-proxy besides loopback, separated by commas: addresses, networks, and host names with their
+    /// subdomains [default: the variable `NO_PROXY`]
+    #[arg(long, env = "HOLDFAST_OFFICE_OIDC_NO_PROXY", value_name = "HOSTS", value_delimiter = ',')]
+    pub oidc_no_proxy: Option<Vec<String>>,
+    /// Maximum length of a sign-out URL that carries the ID token. A longer token is sent with POST, and left out at Entra ID
+    #[arg(
+        long,
+        env = "HOLDFAST_OFFICE_OIDC_MAX_SIGN_OUT_URL_BYTES",
+        default_value_t = 2000,
+        value_name = "BYTES"
+    )]
+    pub oidc_max_sign_out_url_bytes: usize,
     /// URL under which browsers reach the back office. The provider must allow URL/signed-in as a redirect URI
     #[arg(long, env = "HOLDFAST_OFFICE_PUBLIC_URL", value_name = "URL", value_parser = origin)]
     pub public_url: Option<Url>,

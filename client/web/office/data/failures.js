@@ -68,6 +68,8 @@ export function problemText(problem) {
 export function failureText(error) {
   // Holdfast's own refusals have a code.
   if (error instanceof RequestError && error.status === 413 && !error.problem.code) return text.proxyLimit();
+  // nginx refuses a long header with 400.
+  if (error instanceof RequestError && [400, 431].includes(error.status) && !error.problem.code) return text.headerLimit();
   if (error instanceof RequestError) return problemText({ ...error.problem, code: error.code, detail: error.message });
   return error instanceof Error ? error.message : String(error);
 }

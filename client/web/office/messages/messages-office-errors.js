@@ -14,6 +14,11 @@ export const text = messages({
     es: "Un proxy situado delante del servidor rechazó la solicitud por su tamaño (413), así que no se cambió nada. Pida a su administrador que suba el límite: en nginx es client_max_body_size, de 1 MB por defecto. Un archivo puede caber si lo comprime con gzip.",
     pt: "Um proxy à frente do servidor recusou a solicitação pelo tamanho (413), então nada foi alterado. Peça ao administrador para aumentar o limite: no nginx é client_max_body_size, de 1 MB por padrão. Um arquivo pode caber se for compactado com gzip.",
   },
+  headerLimit: {
+    en: "The request was refused, probably because your sign-in token lists too many groups. Ask your administrator to raise the proxy's header limit (in nginx, large_client_header_buffers), or to put fewer groups in the token. Holdfast accepts 32 KB of headers.",
+    es: "La solicitud se rechazó, probablemente porque su token de sesión incluye demasiados grupos. Pida a su administrador que suba el límite de cabeceras del proxy (en nginx, large_client_header_buffers) o que incluya menos grupos en el token. Holdfast acepta 32 KB de cabeceras.",
+    pt: "A solicitação foi recusada, provavelmente porque seu token de sessão lista grupos demais. Peça ao administrador para aumentar o limite de cabeçalhos do proxy (no nginx, large_client_header_buffers) ou incluir menos grupos no token. O Holdfast aceita 32 KB de cabeçalhos.",
+  },
   clusterDown: {
     en: "The cluster is not responding at the moment.",
     es: "El clúster no responde en este momento.",

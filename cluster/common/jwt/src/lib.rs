@@ -1,9 +1,10 @@
-//! JSON Web Keys, and the verification of JWT signatures with them.
+//! JSON Web Keys, the verification of JWT signatures with them, and the proxy for reaching their issuer.
 //!
 //! The node uses this crate for access tokens, and the back office for ID tokens. Each validates the claims by its own rules.
 
 pub mod jwk;
 pub mod jwks;
+pub mod proxy;
 pub mod signature;
 
 pub use jsonwebtoken::{Algorithm, AlgorithmFamily, DecodingKey};

@@ -8,6 +8,7 @@ use std::time::Duration;
 use axum::http::Uri;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_jwt::jwks::{self, Key, Origin};
+use holdfast_jwt::proxy::ProviderProxy;
 use holdfast_tls::watch_for_changes;
 use parking_lot::RwLock;
 use tokio::sync::Mutex;
@@ -35,6 +36,8 @@ pub enum KeySource {
         url: Uri,
         /// The file with the CA certificates of the endpoint, or `None` for the system trust store.
         ca: Option<PathBuf>,
+        /// The route to the endpoint.
+        proxy: ProviderProxy,
         /// The interval between downloads.
         refresh: Duration,
     },
@@ -80,9 +83,9 @@ impl KeyStore {
     pub fn open(source: KeySource) -> Result<Self, String> {
         let loader = match source {
             KeySource::File(path) => Loader::File(path),
-            KeySource::Url { url, ca, refresh } => {
+            KeySource::Url { url, ca, proxy, refresh } => {
                 let provider =
-                    Provider::new(url, ca.as_deref()).map_err(|error| format!("jwks_ca: {error}"))?;
+                    Provider::new(url, ca.as_deref(), &proxy).map_err(|error| format!("jwks_ca: {error}"))?;
                 let downloader = Downloader { provider, refetched_at: None, failure: None };
                 Loader::Url { downloader: Arc::new(Mutex::new(downloader)), refresh }
             }

@@ -5,22 +5,16 @@ use std::net::IpAddr;
 use std::path::Path;
 use std::time::Duration;
 
-use axum::body::{Body, Bytes, to_bytes};
 use axum::http::header::{ACCEPT, USER_AGENT};
 use axum::http::uri::Authority;
-use axum::http::{Request, StatusCode, Uri};
+use axum::http::{StatusCode, Uri};
+use holdfast_jwt::proxy::ProviderProxy;
 use holdfast_tls::external_client_config;
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::TokioExecutor;
+use reqwest::Client;
 use tokio::time::timeout;
 
 /// The time limit for one download. A request whose token has an unknown key waits for it.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// The time limit for connecting, which is divided among the host's addresses so that a dead one does not use it all.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The size limit of a JWK set, in bytes. A key with its certificate takes about 2 KiB.
 const MAX_JWKS_BYTES: usize = 1 << 20;
@@ -58,7 +52,7 @@ pub fn jwks_url(text: &str) -> Result<Uri, &'static str> {
 /// The HTTP client for one provider's JWK set.
 pub struct Provider {
     url: Uri,
-    client: Client<HttpsConnector<HttpConnector>, Body>,
+    client: Client,
 }
 
 impl Provider {
@@ -66,18 +60,17 @@ impl Provider {
     ///
     /// # Errors
     /// Returns a message if the CA file is unusable.
-    pub fn new(url: Uri, ca: Option<&Path>) -> Result<Self, String> {
+    pub fn new(url: Uri, ca: Option<&Path>, proxy: &ProviderProxy) -> Result<Self, String> {
         let tls = external_client_config(ca).map_err(|error| error.to_string())?;
-        let mut tcp = HttpConnector::new();
-        tcp.enforce_http(false);
-        tcp.set_connect_timeout(Some(CONNECT_TIMEOUT));
-        let connector = HttpsConnectorBuilder::new()
-            .with_tls_config(tls)
-            .https_or_http()
-            .enable_http1()
-            .wrap_connector(tcp);
-        // Downloads are minutes apart, so an idle connection would only go stale.
-        let client = Client::builder(TokioExecutor::new()).pool_max_idle_per_host(0).build(connector);
+        let client = proxy
+            .client_builder()
+            .use_preconfigured_tls(tls)
+            // This limit is divided among the host's addresses, so that a dead one does not use it all.
+            .connect_timeout(FETCH_TIMEOUT)
+            // Downloads are minutes apart, so an idle connection would only go stale.
+            .pool_max_idle_per_host(0)
+            .build()
+            .map_err(|error| with_causes(&error))?;
         Ok(Self { url, client })
     }
 
@@ -90,18 +83,18 @@ impl Provider {
     ///
     /// # Errors
     /// Returns the reason if the provider does not respond with 200 and a body within the limits.
-    pub async fn fetch(&self) -> Result<Bytes, String> {
+    pub async fn fetch(&self) -> Result<Vec<u8>, String> {
         let fetched = timeout(FETCH_TIMEOUT, self.get()).await;
         fetched.map_err(|_| format!("no response within {} s", FETCH_TIMEOUT.as_secs()))?
     }
 
-    async fn get(&self) -> Result<Bytes, String> {
-        let request = Request::get(self.url.clone())
+    async fn get(&self) -> Result<Vec<u8>, String> {
+        let request = self
+            .client
+            .get(self.url.to_string())
             .header(ACCEPT, "application/jwk-set+json, application/json")
-            .header(USER_AGENT, concat!("holdfast/", env!("CARGO_PKG_VERSION")))
-            .body(Body::empty())
-            .map_err(|error| error.to_string())?;
-        let response = self.client.request(request).await.map_err(|error| with_causes(&error))?;
+            .header(USER_AGENT, concat!("holdfast/", env!("CARGO_PKG_VERSION")));
+        let mut response = request.send().await.map_err(|error| with_causes(&error.without_url()))?;
         let status = response.status();
         if status.is_redirection() {
             return Err(format!(
@@ -111,8 +104,15 @@ impl Provider {
         if status != StatusCode::OK {
             return Err(format!("the provider responded with {status}"));
         }
-        let body = to_bytes(Body::new(response.into_body()), MAX_JWKS_BYTES).await;
-        body.map_err(|_| format!("the response is incomplete or exceeds {MAX_JWKS_BYTES} bytes"))
+        let unusable = || format!("the response is incomplete or exceeds {MAX_JWKS_BYTES} bytes");
+        let mut body = Vec::new();
+        while let Some(chunk) = response.chunk().await.map_err(|_| unusable())? {
+            body.extend_from_slice(&chunk);
+            if body.len() > MAX_JWKS_BYTES {
+                return Err(unusable());
+            }
+        }
+        Ok(body)
     }
 }
 
@@ -126,7 +126,45 @@ fn with_causes(error: &dyn Error) -> String {
 
 #[cfg(test)]
 mod tests {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpListener;
+
     use super::*;
+
+    /// Downloads `url` with a proxy that demands other credentials, and returns the error and the first request. The proxy's port
+    /// replaces `PORT`, so a direct request arrives there too.
+    async fn first_request(url: &str, no_proxy: &str) -> (String, String) {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let port = listener.local_addr().unwrap().port().to_string();
+        let address = format!("http://holdfast:p%40ss@127.0.0.1:{port}");
+        let proxy = ProviderProxy::new(Some(&address), Some(&[no_proxy.to_owned()])).unwrap();
+        let provider = Provider::new(url.replace("PORT", &port).parse().unwrap(), None, &proxy).unwrap();
+        let refusing = async {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            let mut head = Vec::new();
+            while !head.ends_with(b"\r\n\r\n") {
+                head.push(stream.read_u8().await.unwrap());
+            }
+            stream.write_all(b"HTTP/1.1 407 No\r\ncontent-length: 0\r\n\r\n").await.unwrap();
+            String::from_utf8(head).unwrap()
+        };
+        let (fetched, head) = tokio::join!(provider.fetch(), timeout(FETCH_TIMEOUT, refusing));
+        (fetched.unwrap_err(), head.unwrap())
+    }
+
+    #[tokio::test]
+    async fn downloads_use_the_proxy_with_its_credentials_except_on_loopback() {
+        let (error, head) = first_request("https://id.example/keys?p=secret", "d.example,10.0.0.0/8").await;
+        assert!(
+            head.starts_with("CONNECT id.example:443 ") && head.contains("Basic aG9sZGZhc3Q6cEBzcw=="),
+            "{head}"
+        );
+        assert!(error.contains("proxy authorization required") && !error.contains("secret"), "{error}");
+        for url in ["http://127.0.0.1:PORT/keys", "http://localhost:PORT/keys"] {
+            let (_, head) = first_request(url, "").await;
+            assert!(head.starts_with("GET /keys ") && !head.contains("Basic"), "{head}");
+        }
+    }
 
     #[test]
     fn plain_http_is_accepted_only_on_loopback() {

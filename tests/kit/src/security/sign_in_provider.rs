@@ -24,6 +24,8 @@ type Parameters = HashMap<String, String>;
 
 /// Entra ID sends a link in place of more groups than this.
 const MAX_ENTRA_GROUPS: usize = 200;
+/// The mock refuses a longer query at sign-out, as Entra ID does with AADSTS90015.
+const MAX_QUERY_BYTES: usize = 2048;
 
 struct Realm {
     profile: ProviderProfile,
@@ -43,6 +45,7 @@ struct Records {
     sessions: HashMap<String, Session>,
     spent_tokens: Vec<String>,
     replays: usize,
+    sign_outs: usize,
 }
 
 struct Session {
@@ -85,7 +88,7 @@ impl SignInProvider {
             .route(paths.token, post(token));
         for (member, path, handler) in [
             ("revocation_endpoint", paths.revoke, post(revoke)),
-            ("end_session_endpoint", paths.logout, get(logout)),
+            ("end_session_endpoint", paths.logout, get(logout).post(logout)),
         ] {
             let Some(path) = path else { continue };
             metadata[member] = json!(url(path));
@@ -146,6 +149,12 @@ impl SignInProvider {
     #[must_use]
     pub fn replays(&self) -> usize {
         self.realm.records().replays
+    }
+
+    /// How often a browser has signed out.
+    #[must_use]
+    pub fn sign_outs(&self) -> usize {
+        self.realm.records().sign_outs
     }
 
     /// The flags of a node that trusts this provider's tokens.
@@ -296,6 +305,13 @@ async fn revoke(State(realm): State<Arc<Realm>>, form: String) -> StatusCode {
     StatusCode::OK
 }
 
-async fn logout(Query(request): Query<Parameters>) -> Redirect {
-    Redirect::to(&request["post_logout_redirect_uri"])
+async fn logout(State(realm): State<Arc<Realm>>, uri: Uri, form: String) -> Response {
+    let query = uri.query().unwrap_or_default();
+    let request = parameters(&format!("{query}&{form}"));
+    let has_token = request.get("id_token_hint").is_some_and(|token| token.split('.').count() == 3);
+    if query.len() > MAX_QUERY_BYTES || (!has_token && realm.profile != ProviderProfile::EntraId) {
+        return failure(StatusCode::BAD_REQUEST, "invalid_request");
+    }
+    realm.records().sign_outs += 1;
+    Redirect::to(&request["post_logout_redirect_uri"]).into_response()
 }

@@ -1,4 +1,4 @@
-//! nginx as a reverse proxy with its default limits, such as 1 MiB for the body of a request.
+//! nginx as a reverse proxy, with its default limits or as the manual configures it.
 
 use std::process::{Child, Command};
 
@@ -13,8 +13,19 @@ pub struct Nginx {
 }
 
 impl Nginx {
-    /// Reports a skip and returns `None` if nginx is not installed.
+    /// Starts nginx with its default limits, such as 1 MiB for the body of a request.
     pub async fn start(upstream_port: u16) -> Option<Self> {
+        Self::start_with(&format!("location / {{ proxy_pass http://127.0.0.1:{upstream_port}; }}")).await
+    }
+
+    pub async fn start_as_documented(upstream: &str) -> Option<Self> {
+        let manual = include_str!("../../../../../docs/operating/back-office.md");
+        let (directives, _) = manual.split_once("```nginx").unwrap().1.split_once("```").unwrap();
+        Self::start_with(&directives.replace("127.0.0.1:8086", upstream)).await
+    }
+
+    /// Reports a skip and returns `None` if nginx is not installed.
+    async fn start_with(directives: &str) -> Option<Self> {
         let dir = TempDir::with_prefix("holdfast-nginx-").unwrap();
         let port = free_base_port();
         let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
@@ -24,7 +35,7 @@ impl Nginx {
             "daemon off; master_process off; pid nginx.pid; events {{}}
             http {{
                 access_log off; {temporary}
-                server {{ listen 127.0.0.1:{port}; location / {{ proxy_pass http://127.0.0.1:{upstream_port}; }} }}
+                server {{ listen 127.0.0.1:{port}; {directives} }}
             }}"
         );
         std::fs::write(dir.path().join("nginx.conf"), configuration).unwrap();

@@ -1,10 +1,11 @@
 //! Signing in, and what each viewer is offered.
 
 use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, paid_order, row};
-use holdfast_kit::{ADMIN_KEY, Cluster, Office, SignInProvider, eventually};
+use holdfast_kit::{ADMIN_KEY, Cluster, Office, ProviderProfile, SignInProvider, eventually};
 use serde_json::json;
 
 use super::desk::{Desk, ENTER};
+use super::nginx::Nginx;
 
 fn arguments<'a>(flags: &'a [(&str, String)]) -> Vec<&'a str> {
     flags.iter().flat_map(|(flag, value)| [*flag, value]).collect()
@@ -118,6 +119,34 @@ async fn a_tab_that_was_at_another_site_replays_no_token_and_stays_signed_out() 
         desk.open("/items").await;
         desk.sees("[data-action=provider]", "").await;
         browser.switch_to_other_tab().await;
+    }
+}
+
+#[tokio::test]
+async fn a_token_with_200_groups_passes_the_documented_nginx_and_signs_out_at_the_provider() {
+    let groups = Vec::from_iter((0..200).map(|number| format!("{number:036}")));
+    for profile in [ProviderProfile::EntraId, ProviderProfile::Okta] {
+        let claims = json!({"sub": "ana", "roles": ["admin"], "groups": groups});
+        let provider = SignInProvider::start_as(profile, claims).await;
+        let cluster = Cluster::start_with_auth(1, &arguments(&provider.node_flags())).await;
+        let office = Office::start(&cluster, &arguments(&provider.office_flags())).await;
+        let Some(nginx) = Nginx::start_as_documented(&office.address).await else { return };
+        let Some(desk) = Desk::start(&office.url("")).await else { return };
+        desk.open("/items").await;
+        desk.act("provider").await;
+        desk.sees("h1", "Items").await;
+
+        let token =
+            desk.browser.run("return JSON.parse(sessionStorage['holdfast-office-credential']).token;").await;
+        let proxied = holdfast_kit::Http::new(&nginx.origin.replace("http://localhost", "127.0.0.1"));
+        proxied.with_key(token.as_str()).get("/api/whoami").await.expect(200);
+        let refused = proxied.with_key(Some(&"x".repeat(31 * 1024 + 1))).get("/api/whoami").await.expect(401);
+        assert!(refused.text.contains("fewer groups"), "{refused:?}");
+
+        desk.click(".o-viewer", "").await;
+        desk.act("sign-out").await;
+        desk.sees("[data-action=provider]", "").await;
+        assert_eq!(provider.sign_outs(), 1, "{profile:?}");
     }
 }
 

@@ -3,11 +3,15 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use base64::Engine;
+use holdfast_http::MAX_HEAD_BYTES;
 use holdfast_sdk::api::{ErrorCode, Problem};
 use serde_json::{Map, Value};
 
 use super::id_token::BASE64;
 use super::transport::CAUSE;
+
+/// It leaves room for the request line and the other headers of a request to a node.
+const MAX_TOKEN_BYTES: usize = MAX_HEAD_BYTES - 1024;
 
 fn claims(token: &str) -> Option<Map<String, Value>> {
     let [_, payload, _] = Vec::from_iter(token.split('.'))[..] else { return None };
@@ -23,6 +27,18 @@ pub fn check_is_jwt(token: &str) -> Result<(), Problem> {
                   set --oidc-audience; for Google, sign in through a provider that issues JWTs, such as Keycloak";
     tracing::warn!("{detail}");
     Err(Problem::new(ErrorCode::Unauthenticated, detail).with(CAUSE, "OPAQUE_ACCESS_TOKEN"))
+}
+
+/// Refuses a token that a node would refuse with an empty 431, which the SDK reports as an outage.
+pub fn check_size(token: &[u8]) -> Result<(), Problem> {
+    if token.len() <= MAX_TOKEN_BYTES {
+        return Ok(());
+    }
+    let detail = format!(
+        "the access token has {} bytes, and the limit is {MAX_TOKEN_BYTES}: make the identity provider put fewer groups in it",
+        token.len()
+    );
+    Err(Problem::new(ErrorCode::Unauthenticated, detail))
 }
 
 /// The time until a JWT expires, by this machine's clock.

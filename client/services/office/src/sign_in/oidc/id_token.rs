@@ -17,7 +17,7 @@ use sha2::{Digest, Sha256};
 pub const BASE64: GeneralPurpose =
     GeneralPurpose::new(&URL_SAFE, NO_PAD.with_decode_allow_trailing_bits(true));
 
-/// A well-formed ID token. Only [`IdToken::verify`] gives access to its claims.
+/// A well-formed ID token. Only [`IdToken::verify`] makes its claims trustworthy.
 pub struct IdToken {
     text: String,
     header: Header,
@@ -93,6 +93,11 @@ impl TryFrom<String> for IdToken {
 impl IdToken {
     pub fn as_str(&self) -> &str {
         &self.text
+    }
+
+    /// An optional claim, which is trustworthy only once the token is verified.
+    pub fn text_claim(&self, name: &str) -> Option<&str> {
+        self.claims.profile.get(name)?.as_str()
     }
 
     /// Returns the claims, or the reason why the token is invalid.

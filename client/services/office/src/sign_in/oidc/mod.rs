@@ -10,6 +10,7 @@ mod grant;
 mod id_token;
 mod provider;
 mod sessions;
+mod sign_out;
 mod transport;
 
 use std::sync::Arc;
@@ -21,11 +22,12 @@ use reqwest::Url;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-pub use self::access_token::remaining_lifetime;
+pub use self::access_token::{check_size, remaining_lifetime};
 use self::grant::Tokens;
 pub use self::provider::Provider;
 use self::provider::{Attempt, SignIn};
 pub use self::sessions::{Session, Sessions};
+pub use self::sign_out::FORM_PATH;
 use crate::app::App;
 
 fn provider(app: &App) -> Result<&Arc<Provider>, Problem> {
@@ -57,6 +59,7 @@ pub async fn finish(State(app): State<App>, request: Request) -> HandlerResult {
     let Callback { code, nonce, verifier } = app.read_small(request).await?;
     let SignIn { tokens, name, sign_out_url } = provider.finish(&code, &nonce, &verifier).await?;
     access_token::check_is_jwt(&tokens.access_token)?;
+    check_size(tokens.access_token.as_bytes())?;
     let mut session = session_of(&tokens);
     if let Some(token) = &tokens.refresh_token {
         session["session"] = json!(app.sessions.begin(token).await);
@@ -99,6 +102,10 @@ pub async fn revoke(State(app): State<App>, request: Request) -> HandlerResult {
     let Revocation { session, refresh_token } = app.read_small(request).await?;
     let is_revoked = app.sessions.open(provider, &session, refresh_token.as_deref()).await?.end().await?;
     Ok(json(200, &json!({"revoked": is_revoked})))
+}
+
+pub async fn sign_out_form(State(app): State<App>) -> HandlerResult {
+    Ok(provider(&app)?.sign_out_form().await?)
 }
 
 fn session_of(tokens: &Tokens) -> Value {

@@ -5,6 +5,7 @@ use std::time::{Duration, SystemTime};
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use holdfast_jwt::proxy::ProviderProxy;
 use holdfast_process::SecretFile;
 use holdfast_sdk::api::{ErrorCode, Problem};
 use holdfast_sdk::model::Description;
@@ -17,6 +18,7 @@ use tokio::time::Instant;
 use super::discovery::{Endpoint, Metadata, discover};
 use super::grant::{self, Tokens};
 use super::id_token::{Claims, Expected, IdToken};
+use super::sign_out::SignOut;
 use super::transport::{Response, unavailable};
 use crate::config::OidcSettings;
 
@@ -54,6 +56,7 @@ pub struct Provider {
     scope: String,
     pub secret: Option<SecretFile>,
     public_url: Url,
+    max_sign_out_url_bytes: usize,
     http: reqwest::Client,
     discovered: Mutex<Option<(Instant, Arc<Metadata>)>>,
 }
@@ -74,10 +77,10 @@ impl Provider {
             Err(error) => Err(format!("--oidc-client-secret-file: cannot read {}: {error}", path.display())),
         });
         let tls = holdfast_tls::external_client_config(settings.oidc_ca.as_deref());
-        let http = reqwest::Client::builder()
+        let http = ProviderProxy::new(settings.oidc_proxy.as_deref(), settings.oidc_no_proxy.as_deref())
+            .map_err(|reason| format!("--oidc-proxy {reason}"))?
+            .client_builder()
             .use_preconfigured_tls(tls.map_err(|error| format!("--oidc-ca: {error}"))?)
-            .redirect(reqwest::redirect::Policy::none())
-            .no_proxy()
             .timeout(PROVIDER_TIMEOUT)
             .build();
         let scopes = settings.oidc_scopes.iter().map(String::as_str).filter(|&scope| scope != "openid");
@@ -87,6 +90,7 @@ impl Provider {
             scope: Vec::from_iter(std::iter::once("openid").chain(scopes)).join(" "),
             secret: secret.transpose()?,
             public_url: public_url.clone(),
+            max_sign_out_url_bytes: settings.oidc_max_sign_out_url_bytes,
             http: http.map_err(|error| format!("cannot create the HTTP client: {error}"))?,
             discovered: Mutex::default(),
         }))
@@ -132,7 +136,8 @@ impl Provider {
                 self.verified_name(&metadata, id_token, nonce).map_err(invalid)?
             }
         };
-        let sign_out_url = self.sign_out_url(&metadata, id_token);
+        let sign_out_url =
+            self.sign_out(&metadata).map(|request| request.url(id_token, self.max_sign_out_url_bytes));
         Ok(SignIn { tokens, name, sign_out_url })
     }
 
@@ -156,6 +161,14 @@ impl Provider {
         let form = [("token", refresh_token), ("token_type_hint", "refresh_token")];
         grant::check_success(&self.post(endpoint, &form).await?)?;
         Ok(true)
+    }
+
+    pub(super) async fn sign_out_form(&self) -> Result<axum::response::Response, Problem> {
+        // Metadata of any age is used, because the browser may reach the provider while this server cannot.
+        let metadata = self.metadata(Duration::MAX).await?;
+        let request =
+            self.sign_out(&metadata).ok_or_else(|| unavailable("it has no end_session_endpoint"))?;
+        Ok(request.form_page())
     }
 
     async fn metadata(&self, max_age: Duration) -> Result<Arc<Metadata>, Problem> {
@@ -206,12 +219,9 @@ impl Provider {
         self.public_url.join("signed-in").expect("the URL is an origin")
     }
 
-    fn sign_out_url(&self, metadata: &Metadata, id_token: &IdToken) -> Option<Url> {
-        let mut url = metadata.end_session_endpoint.as_ref()?.url();
-        url.query_pairs_mut()
-            .append_pair("id_token_hint", id_token.as_str())
-            .append_pair("post_logout_redirect_uri", self.public_url.as_str());
-        Some(url)
+    fn sign_out(&self, metadata: &Metadata) -> Option<SignOut<'_>> {
+        let endpoint = metadata.end_session_endpoint.as_ref()?.url();
+        Some(SignOut { endpoint, client_id: &self.client_id, public_url: &self.public_url })
     }
 }
 

@@ -69,16 +69,22 @@ impl Mock {
     }
 
     fn provider(&self, secret: Option<&NamedTempFile>) -> Provider {
-        let settings = OidcSettings {
+        Provider::new(&self.settings(secret)).unwrap().unwrap()
+    }
+
+    fn settings(&self, secret: Option<&NamedTempFile>) -> OidcSettings {
+        OidcSettings {
             oidc_issuer: Some(self.issuer.clone()),
             oidc_client_id: Some(CLIENT.to_owned()),
             oidc_client_secret_file: secret.map(|file| file.path().to_owned()),
             oidc_scopes: vec!["profile".to_owned()],
             oidc_audience: None,
             oidc_ca: None,
+            oidc_proxy: None,
+            oidc_no_proxy: None,
+            oidc_max_sign_out_url_bytes: 2000,
             public_url: "https://office.example".parse().ok(),
-        };
-        Provider::new(&settings).unwrap().unwrap()
+        }
     }
 }
 
@@ -123,6 +129,38 @@ async fn a_public_client_exchanges_a_code_for_a_session() {
     assert_eq!(form, format!("{grant}&redirect_uri={ENCODED_ORIGIN}signed-in&client_id=back%3Aoffice"));
     let logout = format!("id_token_hint={id_token}&post_logout_redirect_uri={ENCODED_ORIGIN}");
     assert_eq!(session.sign_out_url.unwrap().as_str(), format!("{}logout?{logout}", mock.issuer));
+}
+
+#[tokio::test]
+async fn a_long_id_token_is_left_out_at_entra_id_and_posted_elsewhere() {
+    let mock = Mock::start().await;
+    let claims =
+        json!({"iss": mock.issuer, "tid": "t", "login_hint": "O.a+b", "groups": vec!["g".repeat(36); 200]});
+    let id_token = token(1, &json!({}), &claims);
+    mock.set("/token", 200, JSON, json!({"access_token": "a", "token_type": "Bearer", "id_token": id_token}));
+    let entra = "https://id.example/t/oauth2/v2.0/logout";
+    let query =
+        format!("client_id=back%3Aoffice&post_logout_redirect_uri={ENCODED_ORIGIN}&logout_hint=O.a%2Bb");
+    for (endpoint, expected) in [
+        (entra, format!("{entra}?{query}")),
+        ("https://id.example/v1/logout", format!("https://office.example/office/sign-out#{id_token}")),
+    ] {
+        mock.set_metadata(&json!({"end_session_endpoint": endpoint}));
+        let session = mock.provider(None).finish("c", NONCE, "v").await.unwrap();
+        assert_eq!(session.sign_out_url.unwrap().as_str(), expected);
+    }
+}
+
+#[tokio::test]
+async fn only_requests_that_leave_the_machine_use_the_proxy() {
+    let (mock, proxy) = (Mock::start().await, Mock::start().await);
+    mock.set_metadata(&json!({"token_endpoint": "http://id.example/token"}));
+    let oidc_proxy = Some(proxy.issuer.replace("//", "//u:p%40ss@"));
+    let settings = OidcSettings { oidc_proxy, oidc_no_proxy: Some(Vec::new()), ..mock.settings(None) };
+    Provider::new(&settings).unwrap().unwrap().refresh("r").await.unwrap();
+    let requests = proxy.requests.lock();
+    assert_eq!((mock.requests.lock().len(), requests.len()), (2, 1));
+    assert_eq!(requests[0].0["proxy-authorization"], format!("Basic {}", STANDARD.encode("u:p@ss")));
 }
 
 #[tokio::test]
