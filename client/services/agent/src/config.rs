@@ -45,6 +45,10 @@ struct Cli {
     /// quantities are read in the units of the catalog
     #[arg(long, conflicts_with = "repair")]
     preview: bool,
+    /// Try write-back's statement on the till's database without changing its stock, and exit. Until this has passed with the
+    /// agent's --dir, a store in shadow mode is not ready to cut over. The agent may keep running
+    #[arg(long, conflicts_with_all = ["preview", "repair", "roll_back", "enrol", "print_preset"])]
+    try_write: bool,
     /// Rebuild a corrupt outbox from what can be read of it and from the view's copies, and exit. The corrupt files are kept
     #[arg(long)]
     repair: bool,
@@ -116,6 +120,7 @@ pub(crate) enum Task {
     Preview {
         reads_catalog: bool,
     },
+    TryWrite,
     Repair,
     RollBack {
         since_ms: i64,
@@ -175,7 +180,7 @@ impl Invocation {
         if let Some(name) = &cli.print_preset {
             return Ok(Self::Setup(Setup::PrintPreset(preset::built_in(name).map_err(ConfigError)?)));
         }
-        if !cli.preview && !cli.repair && cli.roll_back.is_none() && cli.enrol.is_none() {
+        if !cli.preview && !cli.try_write && !cli.repair && cli.roll_back.is_none() && cli.enrol.is_none() {
             survive_hangups();
         }
         let settings = cli.settings.with_file(&matches)?;
@@ -198,6 +203,7 @@ impl Invocation {
             }
             (None, true, _) => Task::Preview { reads_catalog: settings.endpoints.is_some() },
             (None, _, true) => Task::Repair,
+            _ if cli.try_write => Task::TryWrite,
             _ => Task::Serve,
         };
         Ok(Self::Agent(Box::new(Config::new(task, &settings, dir)?)))

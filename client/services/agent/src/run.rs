@@ -51,12 +51,15 @@ pub fn run_setup(setup: &Setup) -> Outcome {
     })
 }
 
-/// Runs `--preview`, `--repair` or `--roll-back`, if one was given. None writes a log.
+/// Runs `--preview`, `--try-write`, `--repair` or `--roll-back`, if one was given. None writes a log.
 #[must_use]
 pub fn run_command(config: &Config) -> Option<Outcome> {
     Some(print(match config.task {
         Task::Serve => return None,
         Task::Preview { reads_catalog } => block_on(preview(config, reads_catalog)),
+        Task::TryWrite => {
+            block_on(write_back::try_write(config.write_back.as_ref(), &config.sources, &config.dir))
+        }
         Task::Repair => storage::repair(&config.dir, &config.store),
         Task::RollBack { since_ms, is_preview } => block_on(roll_back(config, since_ms, is_preview)),
     }))
@@ -88,7 +91,7 @@ async fn preview(config: &Config, reads_catalog: bool) -> Result<String, String>
     let client = reads_catalog.then(|| client(config)).transpose()?;
     sources::preview(&config.store, &config.sources, client.as_ref()).await?;
     match &config.write_back {
-        Some(settings) => write_back::preview(settings).await,
+        Some(settings) => write_back::preview(settings, &config.dir).await,
         None => Ok(String::new()),
     }
 }

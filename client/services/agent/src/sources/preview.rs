@@ -16,6 +16,7 @@ use crate::storage::{Copy, FileRows, View};
 use crate::tills::config::{Folder, Origin, Source};
 use crate::tills::file::for_each_row;
 use crate::tills::row::{Row, Skip};
+use crate::tills::signs::Signs;
 use crate::tills::survey::ColumnSurvey;
 
 /// The number of events, of invalid rows and of warnings that are shown for each source.
@@ -54,6 +55,7 @@ pub async fn preview(store: &StoreId, sources: &[Source], client: Option<&Client
             }
         };
         preview.report.warnings.splice(..0, preview.report.survey.warnings(store.as_str()));
+        preview.report.warnings.splice(..0, preview.report.signs.warnings());
         let result = read.and_then(|()| preview.report.print(&source.name));
         failures.extend(result.err().map(|error| format!("source {}: {error}", source.name)));
     }
@@ -130,6 +132,7 @@ impl Preview<'_> {
     fn add(&mut self, row: &Row) -> bool {
         let report = &mut self.report;
         report.survey.add(&self.converter.source.mapping, row);
+        report.signs.add(&self.converter.source.mapping, row);
         let input = self.converter.input(row).unwrap_or_else(|error| {
             report.errors.push(view_error(error));
             None
@@ -178,6 +181,7 @@ struct Report {
     repeated_id: Option<String>,
     lacks_units: bool,
     survey: ColumnSurvey,
+    signs: Signs,
     warnings: Vec<String>,
     errors: Vec<String>,
 }

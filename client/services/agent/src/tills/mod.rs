@@ -7,6 +7,7 @@ pub mod file;
 pub mod mapping;
 pub mod preset;
 pub mod row;
+pub mod signs;
 pub mod sources_file;
 pub mod survey;
 pub mod values;

@@ -12,12 +12,16 @@ mod rollback;
 mod round;
 mod stock_table;
 mod summary;
+mod trial;
+
+use std::path::Path;
 
 use tokio::task::JoinSet;
 
 pub use self::rollback::roll_back;
 use self::round::Writer;
 use self::stock_table::TillStock;
+pub use self::trial::try_write;
 use crate::app::App;
 use crate::tills::write_back::{BalanceKind, WriteBack};
 
@@ -28,16 +32,18 @@ pub fn spawn(app: &App, tasks: &mut JoinSet<()>) {
 }
 
 /// Checks the query and the statement, and writes nothing.
-pub async fn preview(settings: &WriteBack) -> Result<String, String> {
+pub async fn preview(settings: &WriteBack, dir: &Path) -> Result<String, String> {
     let mut text = String::from("write_back:\n");
     if let Some(table) = &settings.stock_table {
-        let dir =
+        let copies =
             tempfile::tempdir().map_err(|error| format!("cannot create a temporary directory: {error}"))?;
-        let rows = TillStock::new(table, dir.path())
+        let rows = TillStock::new(table, copies.path())
             .check()
             .await
             .map_err(|error| format!("write_back: {error}"))?;
-        text += &format!("  the till's stock has {rows} rows\n");
+        text += &format!("  the till's stock has {} rows\n", rows.len());
+        let trial = trial::untested(table, dir);
+        text += &format!("  {}\n", trial.as_deref().unwrap_or("the write has passed --try-write"));
         if settings.balance == BalanceKind::Available {
             text += "  with balance = \"available\", a count must reach Holdfast as a COUNT row: a difference lacks the reserved units\n";
         }
@@ -50,6 +56,14 @@ pub async fn preview(settings: &WriteBack) -> Result<String, String> {
 async fn run(app: App, settings: WriteBack) {
     let mut writer = Writer::new(&app, &settings);
     loop {
+        // The cluster calls no store with a warning ready to cut over, so this precedes the first comparison.
+        if settings.is_shadow {
+            let untested = |app: &App| {
+                trial::untested(app.config.write_back.as_ref()?.stock_table.as_ref()?, &app.config.dir)
+            };
+            let warning = app.blocking(untested).await.map(|text| format!("write-back: {text}"));
+            app.set_warning("write_back/untested", warning);
+        }
         let error = writer.run_round().await.err();
         app.set_warning("write_back", error.as_ref().map(|error| format!("write-back: {error}")));
         writer.status.error = error;

@@ -96,10 +96,10 @@ async fn roll_back_row(
     })
 }
 
-fn millionths(text: &str) -> Option<i64> {
+pub fn millionths(text: &str) -> Option<i64> {
     text.parse::<f64>().ok().filter(|number| number.abs() < 1e12).map(|number| (number * 1e6).round() as i64)
 }
 
-fn decimal(millionths: i64) -> String {
+pub fn decimal(millionths: i64) -> String {
     to_decimal(millionths, DECIMALS).trim_end_matches('0').trim_end_matches('.').to_owned()
 }

@@ -28,7 +28,7 @@ async fn until_differences(store: &Store, expected: &str) {
 
 #[tokio::test]
 async fn a_store_runs_in_shadow_is_cut_over_and_is_rolled_back() {
-    let [_enrol, _redeem, import, preview, _start, status, compare, book, pause, unmonitor] =
+    let [_enrol, _redeem, import, preview, _start, status, compare, try_write, book, pause, unmonitor] =
         blocks("sh")[..]
     else {
         panic!("the guide has other commands")
@@ -64,7 +64,10 @@ async fn a_store_runs_in_shadow_is_cut_over_and_is_rolled_back() {
     let output =
         agent.args(preview.split_whitespace().skip(1)).current_dir(dir.path("")).output().await.unwrap();
     assert!(
-        output.status.success() && String::from_utf8_lossy(&output.stdout).contains("pos-48211"),
+        output.status.success()
+            && ["pos-48211", "untested"]
+                .iter()
+                .all(|it| String::from_utf8_lossy(&output.stdout).contains(it)),
         "{output:?}"
     );
     store.start().await;
@@ -76,6 +79,13 @@ async fn a_store_runs_in_shadow_is_cut_over_and_is_rolled_back() {
     assert!(cli.text(&status).await.contains(blocks("text")[0].trim()));
     run(&cli, compare).await;
     until_differences(&store, NO_DIFFERENCES).await;
+    let agreeing = until(&store.centre, "/stores/S1", |status| status["agreesSince"].is_string()).await;
+    assert!(agreeing["readyToCutOver"] != true && cli.text(&status).await.contains("the write is untested"));
+    let try_write = try_write.replace("/var/lib/holdfast-agent", store.agent.dir.to_str().unwrap());
+    let mut agent = Command::new(binary("holdfast-agent"));
+    let output =
+        agent.args(try_write.split_whitespace().skip(1)).current_dir(dir.path("")).output().await.unwrap();
+    assert!(output.status.success(), "{output:?}");
     until(&store.centre, "/stores/S1", |status| status["readyToCutOver"] == true).await;
     assert!(cli.text(&status).await.contains("ready to cut over"));
 

@@ -12,6 +12,7 @@ pub mod password;
 pub mod postgres;
 mod sql;
 mod sqlite;
+mod storage_engines;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -139,6 +140,21 @@ impl Connection {
             Driver::Mysql(connection) => in_time(connection.explain(&sql)).await,
         };
         self.disconnect_on_error(result).map(drop)
+    }
+
+    /// Names a table without transactions that a statement may write to, given the SQL that the agent `reads` with. Only MySQL has such
+    /// tables. It fails if the statement may reach one through a trigger.
+    pub async fn without_rollback(&mut self, statement: &str, reads: &str) -> Result<Option<String>, String> {
+        if self.server.dialect() != Dialect::Mysql {
+            return Ok(None);
+        }
+        let tables = self.select(storage_engines::TABLES).await?;
+        storage_engines::without_rollback(
+            &tables,
+            &self.select(storage_engines::TRIGGERS).await?,
+            statement,
+            reads,
+        )
     }
 
     /// The steps of a query's plan that read a whole table. A command has no plan that the agent can see.
