@@ -340,6 +340,7 @@ export const skipLabels = messages({
     es: "parte de una suma con otra línea rechazada",
     pt: "parte de uma soma com outra linha rejeitada",
   },
+  "repeats an earlier line": { en: "repeats an earlier line", es: "repite una línea anterior", pt: "repete uma linha anterior" },
   "another line of the item was rejected": {
     en: "another line of the item was rejected",
     es: "se rechazó otra línea del artículo",

@@ -44,6 +44,11 @@ export const warnings = messages({
     es: "Línea {line}: “{value}” perdió sus ceros iniciales tras la exportación y se leyó como “{id}”. También se restauraron los ID similares.",
     pt: "Linha {line}: “{value}” perdeu os zeros à esquerda após a exportação e foi lido como “{id}”. Os IDs semelhantes também foram restaurados.",
   },
+  id_restored: {
+    en: "Line {line}: a spreadsheet has changed “{id}” to “{value}”. It was read as it was exported, as were all ids like it.",
+    es: "Línea {line}: una hoja de cálculo cambió “{id}” a “{value}”. Se leyó tal como se exportó, igual que los ID similares.",
+    pt: "Linha {line}: uma planilha alterou “{id}” para “{value}”. Foi lido como foi exportado, assim como os IDs semelhantes.",
+  },
   similar_stores: {
     en: "Line {line}: “{first}” and “{second}” differ only in capitals or punctuation, but count as two stores. Check their spelling.",
     es: "Línea {line}: “{first}” y “{second}” solo difieren en mayúsculas o puntuación, pero cuentan como dos tiendas. Revise cómo están escritas.",
@@ -321,18 +326,19 @@ export const warnings = messages({
   },
   items_held_back: {
     en: {
-      one: "{count} item has a rejected line, and stays as it is in every store: “{item}”. Correct the file and upload it again.",
+      one: "{count} item has a rejected line, so its other lines for that store were left out: “{item}”. Correct the file and upload it again.",
       other:
-        "{count} items have rejected lines, and stay as they are in every store, such as “{item}”. Correct the file and upload it again.",
+        "{count} items have rejected lines, so their other lines for those stores were left out, such as “{item}”. Correct the file and upload it again.",
     },
     es: {
-      one: "{count} artículo tiene una línea rechazada y no cambia en ninguna tienda: “{item}”. Corrija el archivo y cárguelo de nuevo.",
+      one: "{count} artículo tiene una línea rechazada y se omitieron sus otras líneas de esa tienda: “{item}”. Corrija el archivo y cárguelo de nuevo.",
       other:
-        "{count} artículos tienen líneas rechazadas y no cambian en ninguna tienda; por ejemplo, “{item}”. Corrija el archivo y cárguelo de nuevo.",
+        "{count} artículos tienen líneas rechazadas y se omitieron sus otras líneas de esas tiendas; por ejemplo, “{item}”. Corrija el archivo y cárguelo de nuevo.",
     },
     pt: {
-      one: "{count} item tem uma linha rejeitada e não muda em nenhuma loja: “{item}”. Corrija o arquivo e envie-o de novo.",
-      other: "{count} itens têm linhas rejeitadas e não mudam em nenhuma loja; por exemplo, “{item}”. Corrija o arquivo e envie-o de novo.",
+      one: "{count} item tem uma linha rejeitada, e as outras linhas dessa loja foram omitidas: “{item}”. Corrija o arquivo e envie-o de novo.",
+      other:
+        "{count} itens têm linhas rejeitadas, e as outras linhas dessas lojas foram omitidas; por exemplo, “{item}”. Corrija o arquivo e envie-o de novo.",
     },
   },
   units_adopted: {

@@ -41,6 +41,12 @@ use crate::output::tables::one_row;
 /// The permissions of a newly created file, before the umask is applied.
 const NEW_FILE_MODE: u32 = 0o666;
 
+/// The extensions of formats that an export cannot write. A file with any other unknown extension, such as `.tmp`, gets CSV.
+const OTHER_FORMATS: [&str; 16] = [
+    "xlsx", "xlsm", "xlsb", "xls", "ods", "numbers", "json", "tsv", "xml", "html", "pdf", "gz", "zst", "zip",
+    "bz2", "xz",
+];
+
 /// The data type of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
@@ -278,6 +284,15 @@ impl ExportOptions {
             return Err(Failure::Usage(
                 "an export of stores has no items; select a store with --store".to_owned(),
             ));
+        }
+
+        if let Some(path) = self.to.as_deref().filter(|_| self.form.is_none())
+            && path
+                .extension()
+                .is_some_and(|it| OTHER_FORMATS.iter().any(|other| it.eq_ignore_ascii_case(other)))
+        {
+            let advice = "an export cannot write this format; end the name in .csv, which spreadsheets open, .jsonl or .parquet, or pass --form";
+            return Err(Failure::file(path, &advice));
         }
 
         let pipe = PipeMonitor::default();

@@ -11,6 +11,7 @@ mod current;
 mod edits;
 mod lists;
 mod modes;
+mod originals;
 mod read;
 mod rejections;
 mod report;

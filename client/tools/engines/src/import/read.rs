@@ -13,7 +13,7 @@ use super::catalog::{self, CatalogTable, Conversion};
 use super::modes::as_of;
 use super::rejections::Rejections;
 use super::table::StockTable;
-use super::{ImportOptions, Mode};
+use super::{ImportOptions, Mode, originals};
 use crate::clock;
 use crate::cluster::{known_items, known_stores, members};
 use crate::files::rejects::Rejects;
@@ -62,16 +62,19 @@ impl ImportFile {
         let has_quantities = reader.has_quantities();
         let mut applies_edits = if has_quantities { assumed_time.is_some() } else { !options.correction };
         let mut restores_catalog = false;
-        if reader.baselines().are_present() {
+        *reader.known_items() = if reader.baselines().are_present() {
+            let known = originals::provide(client, &mut reader).await?;
             let epoch = members::epoch(client).await?;
             restores_catalog = reader.is_unedited_catalog(&epoch)?;
             applies_edits &= !restores_catalog;
             reader.baselines().compare_with(&epoch, applies_edits);
-        }
+            known
+        } else {
+            known_items::fetch(client, None).await?
+        };
         let file = if options.dry_run { None } else { Some(Rejects::create(reject_path, args.raw)?) };
         let mut rejections = Rejections::new(file, options.max_listed);
         let mut entries = CatalogTable::default();
-        *reader.known_items() = known_items::fetch(client, None).await?;
         let adopt_at = args.import.adopt_units.then(|| as_of.unwrap_or_else(clock::now));
         let (conversions, mut found) =
             catalog::introduce_units(client, &mut reader, &mut entries, adopt_at).await?;
@@ -103,10 +106,14 @@ impl ImportFile {
         }
         found.extend_from_slice(reader.warnings());
         found.extend(restores_catalog.then(codes::catalog_restored));
-        found.extend(
-            (edits_only && !baselines.has_edits && !options.zero_absent && rejections.count() == 0)
-                .then(codes::nothing_edited),
-        );
+        if edits_only && !baselines.has_edits && !options.zero_absent && rejections.count() == 0 {
+            let mut warning = codes::nothing_edited();
+            if has_quantities {
+                // At the file's own time, every later sale and count would still stand.
+                warning.text += " --as-of now";
+            }
+            found.push(warning);
+        }
         found.extend(
             (baselines.is_own && has_quantities && options.as_of.is_some()).then(codes::baseline_overridden),
         );

@@ -98,7 +98,7 @@ impl Tally {
 
     /// Records a row's state before and after the import. `before` is `None` for a new row.
     pub fn record(&mut self, row: &FileRow, before: Option<RowState>, after: RowState) {
-        let file = row.over(after);
+        let file = row.shown_over(after);
         let is_changed = before.is_some_and(|before| before != after);
         self.created += u64::from(before.is_none());
         self.existed += u64::from(before.is_some());
@@ -121,6 +121,22 @@ impl Tally {
             self.differences.push(listed());
         }
         self.bar.inc(1);
+    }
+
+    /// Records that an unedited line's row has been removed since the export, and stays so.
+    pub fn record_removed(&mut self, row: &FileRow) {
+        self.differ += 1;
+        if self.differences.len() < self.max_listed {
+            let (store_id, item_id, after) = (row.store.clone(), row.item.clone(), RowState::default());
+            self.differences.push(ListedRow {
+                line: row.line,
+                store_id,
+                item_id,
+                file: row.shown_over(after),
+                before: None,
+                after,
+            });
+        }
     }
 
     /// Records that the cluster refused the row at `position`.
@@ -202,6 +218,7 @@ impl Report<'_> {
         };
         print_rows(out, changes, verb, &tally.changes)?;
         let why = match &self.as_of {
+            _ if self.edits_only => "differ from the file, because they have changed since the export; to restore the file's values, pass --mode set --ignore-column baseline --as-of now".to_owned(),
             Some(as_of) => format!("differ from the file because of movements or counts after {as_of}"),
             None => "differ from the file after the import; --mode set applies the file to them".to_owned(),
         };

@@ -17,6 +17,18 @@ pub struct RowState {
     pub settings: Settings,
 }
 
+impl RowState {
+    fn with(self, on_hand: Option<i64>, stated: StatedSettings) -> Self {
+        let settings = Settings {
+            safety_stock: stated.safety_stock.unwrap_or(self.settings.safety_stock),
+            backorder_limit: stated.backorder_limit.unwrap_or(self.settings.backorder_limit),
+            low_stock_at: stated.low_stock_at.unwrap_or(self.settings.low_stock_at),
+            retired: stated.retired.unwrap_or(self.settings.retired),
+        };
+        Self { on_hand: on_hand.unwrap_or(self.on_hand), settings }
+    }
+}
+
 impl From<&RowView> for RowState {
     fn from(view: &RowView) -> Self {
         let settings = Settings {
@@ -94,14 +106,15 @@ impl FileRow {
 
     /// Returns the state that the file states, taking what it does not state from `base`.
     pub fn over(&self, base: RowState) -> RowState {
-        let (stated, old) = (self.settings(), base.settings);
-        let settings = Settings {
-            safety_stock: stated.safety_stock.unwrap_or(old.safety_stock),
-            backorder_limit: stated.backorder_limit.unwrap_or(old.backorder_limit),
-            low_stock_at: stated.low_stock_at.unwrap_or(old.low_stock_at),
-            retired: stated.retired.unwrap_or(old.retired),
-        };
-        RowState { on_hand: if self.has_quantity { self.on_hand } else { base.on_hand }, settings }
+        base.with(self.has_quantity.then_some(self.on_hand), self.settings())
+    }
+
+    /// The same with an export's unedited cells, which do not apply.
+    pub fn shown_over(&self, base: RowState) -> RowState {
+        match self.exported() {
+            Some(Exported::At { on_hand, settings, .. }) => self.over(base.with(on_hand, settings)),
+            Some(Exported::OtherItem) | None => self.over(base),
+        }
     }
 
     pub fn settings(&self) -> StatedSettings {

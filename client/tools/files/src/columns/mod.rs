@@ -28,8 +28,8 @@ use clap::Args;
 use holdfast_model::{Currency, ItemId, StoreId};
 
 pub use self::baseline::{
-    BASELINE, Baseline, BaselineSummary, Baselines, ExportPoint, NOT_EDITED, entry_baseline, row_baseline,
-    store_baseline,
+    BASELINE, Baseline, BaselineSummary, Baselines, ExportPoint, NOT_EDITED, Originals, entry_baseline,
+    row_baseline, store_baseline,
 };
 pub use self::catalog::{CatalogLine, Emptied, StatedDetails};
 pub use self::counts::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
@@ -40,11 +40,12 @@ pub use self::known::KnownItems;
 pub use self::lists::{List, ListArgs, ListLine};
 pub use self::meaning::review::Intent;
 pub use self::number::{DecimalMark, NumberError, scaled};
+pub use self::sales::order_lines::OrderLines;
 pub use self::sales::past_sales::{PastSale, PastSaleOutcome, PastSaleReader, PastSalesArgs};
 pub use self::sales::sale_times::SaleTime;
 pub use self::sales::till::TillField;
 pub use self::sales::{SaleOutcome, SaleReader};
-pub use self::source::HELD_BACK;
+pub use self::source::{HELD_BACK, REPEATED_LINE};
 pub use self::stock::StockReader;
 pub use self::store_list::{StoreLine, read_stores};
 pub use self::transfer_list::{TransferArgs, TransferKind, TransferLine, read_transfers};
@@ -104,6 +105,9 @@ pub struct ImportArgs {
     /// item has already is taken to be in that unit
     #[arg(long, conflicts_with_all = ["no_catalog", "whole_numbers"])]
     pub adopt_units: bool,
+    /// Leave out a line that repeats an earlier one, instead of rejecting its row. The two may differ in the catalog's columns
+    #[arg(long)]
+    pub drop_duplicates: bool,
     /// What the import does with the lines.
     #[arg(skip)]
     pub intent: Intent,
@@ -156,6 +160,10 @@ pub enum Exported {
         point: ExportPoint,
         /// The sum of the row's corrections from counts until then.
         counted: i64,
+        /// The exported units on hand, if the file has quantities.
+        on_hand: Option<i64>,
+        /// The settings that the line shows where it was not edited.
+        settings: StatedSettings,
     },
     /// The baseline is that of another item: the line is a copy, or its cells have been mixed up.
     OtherItem,
@@ -163,6 +171,7 @@ pub enum Exported {
 
 /// The result of parsing one record of a stock file.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(clippy::large_enum_variant, reason = "nearly every outcome is a row, and none is stored")]
 pub enum StockOutcome {
     /// The record states a row's stock.
     Row(StockRow),

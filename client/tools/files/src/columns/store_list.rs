@@ -1,7 +1,9 @@
 //! Reads a list of stores, with their names, states and pauses, for `store import`.
 
 use std::path::Path;
+use std::sync::Arc;
 
+use holdfast_api::StoreEntry;
 use holdfast_model::{ItemName, StoreId, TradingState, UtcMillis};
 
 use super::baseline::{NOT_EDITED, keep_edited_store};
@@ -34,12 +36,12 @@ const STATE: Names = Names {
 const PAUSED_FROM: Names = Names {
     field: Field::PausedFrom,
     exact: "",
-    tiers: &[&["pausedfrom pausadadesde pausadesde iniciopausa"]],
+    tiers: &[&["pausedfrom pausadadesde enpausadesde pausadaapartirde pausadesde iniciopausa"]],
 };
 const PAUSED_UNTIL: Names = Names {
     field: Field::PausedUntil,
     exact: "",
-    tiers: &[&["pauseduntil pausadahasta pausahasta pausadaate finpausa fimpausa"]],
+    tiers: &[&["pauseduntil pausadahasta enpausahasta pausahasta pausadaate finpausa fimpausa"]],
 };
 
 const STATES: [(TradingState, &str); 3] = [
@@ -71,13 +73,21 @@ struct Columns {
     paused_until: Option<usize>,
 }
 
-/// Reads a list of stores for the cluster with this `epoch`. Of that cluster's own export, it keeps the edited cells.
+/// Reads a list of stores for the cluster with this `epoch` and `directory`. Of that cluster's own export, it keeps the edited cells.
 ///
 /// # Errors
 /// Fails if the file cannot be read to its end, has no column for the store, or has several that compete for a field.
-pub fn read_stores(path: &Path, args: &ListArgs, epoch: &str) -> Result<List<StoreLine>, FileError> {
+pub fn read_stores(
+    path: &Path,
+    args: &ListArgs,
+    epoch: &str,
+    directory: &[StoreEntry],
+) -> Result<List<StoreLine>, FileError> {
     let mut source = args.open(path, None, |header: &Header| header.offers(&STORE))?;
     source.baselines.compare_with(epoch, true);
+    for store in directory {
+        Arc::make_mut(&mut source.baselines.originals).add_store(store);
+    }
     let find = |source: &mut Source| match_columns(source).map_err(|choice| vec![choice]);
     read_all(&mut source, None, find, |source, columns, _| {
         let mut line = parse(source, columns, args)?;

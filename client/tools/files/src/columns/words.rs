@@ -176,6 +176,8 @@ pub const SAFETY_STOCK_ES_PT: &str =
 
 // Sales
 
+/// The columns that mark Shopify's export of orders.
+pub const LINE_ITEM: &str = "lineitemsku lineitemquantity";
 pub const RECEIPT_ID: &str = "basket basketno basketnumber cartid orderid orderno ordernumber transactionid \
     transactionno transactionnumber receiptid receiptno receiptnumber invoiceid invoiceno invoicenumber";
 pub const RECEIPT: &str = "cart order transaction receipt invoice";

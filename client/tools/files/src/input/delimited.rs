@@ -21,6 +21,8 @@ const SNIFFED_BYTES: usize = 512;
 pub struct DelimitedReader {
     window: Window,
     charset: Charset,
+    /// Whether the file is an export of Holdfast. If Excel has saved it, its exported UTF-8 stands beside typed Windows-1252.
+    is_export: bool,
     splitter: Splitter,
     /// The number of columns up to the last that has a name.
     named_width: usize,
@@ -72,6 +74,7 @@ impl DelimitedReader {
         detected.title = found.as_ref().map(|candidate| candidate.title.clone()).unwrap_or_default();
         // A header that qualifies may have been joined from two rows.
         let names = found.filter(|_| qualifies).map_or_else(|| record.names(), |candidate| candidate.names);
+        reader.is_export = names.iter().any(|name| name == crate::columns::BASELINE);
         reader.named_width = names.len();
         reader.header_width = record.width().max(names.len());
         // A stray separator shifts the last column's value out of the table. If that value is required, an empty surplus field
@@ -116,6 +119,7 @@ impl DelimitedReader {
         Self {
             window,
             charset,
+            is_export: false,
             splitter: Splitter::new(separator),
             named_width: 0,
             header_width: 0,
@@ -161,15 +165,18 @@ impl DelimitedReader {
         if !source.is_ascii() {
             self.charset.observe(bytes, self.window.is_last());
         }
-        record.start(line, &self.charset.decode(source));
+        let is_mixed =
+            self.is_export && self.charset.name() == "UTF-8" && std::str::from_utf8(source).is_err();
+        let charset = if is_mixed { Charset::Windows1252 } else { self.charset };
+        record.start(line, &charset.decode(source));
         if is_open {
             record.reject("a quote is not closed".to_owned());
             return Ok(length);
         }
         for (index, field) in self.splitter.fields().enumerate() {
-            record.set(index, self.charset.decode(field).trim(), CellKind::Text);
+            record.set(index, charset.decode(field).trim(), CellKind::Text);
         }
-        self.charset.check(source, record);
+        charset.check(source, record);
         Ok(length)
     }
 

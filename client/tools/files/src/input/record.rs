@@ -108,7 +108,7 @@ impl Record {
     }
 
     /// Sets the cell in column `index`, replacing any earlier value.
-    pub(super) fn set(&mut self, index: usize, text: &str, kind: CellKind) {
+    pub(crate) fn set(&mut self, index: usize, text: &str, kind: CellKind) {
         let start = self.values.len();
         self.values.push_str(text);
         self.finish_cell(index, start, kind);
@@ -134,7 +134,7 @@ impl Record {
     }
 
     /// Marks the record as rejected. The first reason is kept.
-    pub(super) fn reject(&mut self, reason: String) {
+    pub(crate) fn reject(&mut self, reason: String) {
         self.problem.get_or_insert(reason);
     }
 
@@ -144,7 +144,7 @@ impl Record {
     }
 
     /// Returns the number of columns up to the last cell that is present.
-    pub(super) fn width(&self) -> usize {
+    pub(crate) fn width(&self) -> usize {
         self.cells.last().map_or(0, |(index, _)| index + 1)
     }
 

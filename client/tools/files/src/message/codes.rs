@@ -140,6 +140,7 @@ messages! {
     id_like_date(line, column, value) = "line {line}: {column} {value} looks like an ID that a spreadsheet turned into a date, but was taken as written";
     id_invisible(line, column, value) = "line {line}: {column} {value} contains a no-break space or an invisible character, which is part of the ID";
     id_zeros_restored(line, value, id) = "line {line}: {value} has lost its leading zeros since the export, and was read as {id}, as were all IDs like it";
+    id_restored(line, value, id) = "line {line}: a spreadsheet has changed {id} to {value}; it was read as it was exported, as were all IDs like it";
     similar_stores(line, first, second) = "line {line}: {first} and {second} differ only in case or punctuation, but are different stores";
     decimal_mark(mark, line, value) = "numbers such as 1,200 and 1.200 were read with a decimal {mark}, because line {line} has {value}; --decimal-mark overrides this";
     read_in_unit(line, item, unit) = "line {line}: the quantity of {item} was read in {unit}, as every item's is in its unit; pass --whole-numbers if the file has the API's whole numbers, such as grams";
@@ -188,7 +189,7 @@ messages! {
     export_without_baseline() = "this export has no baseline column, so every quantity is applied, which undoes the trade since the export; export again, or pass its time as --as-of";
     unselected_rows_stay(item) = "rows without a selected line keep their stock and stay on sale, such as {item}; if the file is complete, pass --zero-absent";
     blocked_rows_selected(item) = "the selected lines are taken as all that is on hand, and this cluster blocks some of it, as of {item}; if --only has left out those units, they are subtracted twice";
-    items_held_back(count, item) = "items that stay as they are in every store, because one of their lines was rejected: {count}, such as {item}";
+    items_held_back(count, item) = "items that have a rejected line, so that their other lines for its store were left out: {count}, such as {item}";
     units_adopted(count, items, unit, item, scale) = "{items} the file's unit; 1 {unit} of {item} is {scale} in the API and in this report";
     units_converted(count, item, unit) = "items whose stock was converted to the file's unit: {count}, such as {item} to {unit}. An undo keeps that. Their earlier movements stay whole numbers, and programs must now send fractions of the unit";
     unit_not_adopted(item, detail) = "{item} keeps its whole numbers, because {detail}";

@@ -4,9 +4,9 @@ use std::collections::HashMap;
 
 use holdfast_files::columns::{ListArgs, StoreLine, read_stores, similarity_key};
 use holdfast_files::message::{codes, quoted};
-use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::api::time::{self, rfc3339};
 use holdfast_sdk::api::{StoreChange, StoreEntry};
-use holdfast_sdk::model::{StoreId, TradingState, VERSION_9};
+use holdfast_sdk::model::{ItemName, StoreId, TradingState, VERSION_9};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
@@ -33,14 +33,15 @@ impl StoreImport {
     }
 
     async fn execute(self, client: &Client, out: &Output) -> CliResult {
-        let list = read_stores(&self.list.file, &self.reading, &members::epoch(client).await?)?;
         if !model_version::is_reached(client, VERSION_9).await? {
             return Err(Failure::Check(model_version::needed_by("a store's record", VERSION_9)));
         }
         let directory = client.store_directory().await?;
+        let list = read_stores(&self.list.file, &self.reading, &members::epoch(client).await?, &directory)?;
         let current: HashMap<&StoreId, &StoreEntry> = directory.iter().map(|it| (&it.store_id, it)).collect();
         let by_key: HashMap<String, &StoreId> =
             current.keys().map(|&id| (similarity_key(id.as_str()), id)).collect();
+        let is_export = list.baselines.is_own && !self.reading.raw;
         let (mut report, lines) = ListReport::start(&self.list, out, list, self.reading.raw)?;
         let mut first_lines = HashMap::new();
         for line in &lines {
@@ -51,7 +52,7 @@ impl StoreImport {
                 continue;
             }
             let before = current.get(store).copied();
-            let change = change_of(&line.stated, before);
+            let change = change_of(&line.stated, before, is_export);
             if before.is_some() && change == StoreChange::new() {
                 report.record_unchanged();
                 continue;
@@ -80,10 +81,17 @@ impl StoreImport {
 }
 
 /// Returns what `stated` changes. Its state and its pause go together, because a new state removes the times of a pause.
-fn change_of(stated: &StoreLine, before: Option<&StoreEntry>) -> StoreChange {
+/// Only an export keeps the spaces around a name, and a workbook's times have no milliseconds.
+fn change_of(stated: &StoreLine, before: Option<&StoreEntry>, is_export: bool) -> StoreChange {
     let blank = StoreEntry::new(stated.store.clone(), None);
     let (before, mut change) = (before.unwrap_or(&blank), StoreChange::new());
-    change.name = stated.name.clone().filter(|name| before.name.as_ref() != Some(name)).map(Some);
+    let is_known = |name: &ItemName| {
+        before
+            .name
+            .as_ref()
+            .is_some_and(|known| known == name || (!is_export && known.as_str().trim() == name.as_str()))
+    };
+    change.name = stated.name.clone().filter(|name| !is_known(name)).map(Some);
     let is_over =
         stated.paused_until.is_some_and(|until| until <= clock::now() && stated.paused_from < Some(until));
     let (state, from, until) = match stated.state {
@@ -93,7 +101,9 @@ fn change_of(stated: &StoreLine, before: Option<&StoreEntry>) -> StoreChange {
     };
     let has_times = from.is_some() || until.is_some();
     let differs = if has_times {
-        (&from, &until) != (&before.paused_from, &before.paused_until) || state == Some(TradingState::Closed)
+        let second = |at: &Option<String>| at.as_deref().and_then(time::parse).map(|at| at.0 / 1000);
+        [&from, &until].map(second) != [&before.paused_from, &before.paused_until].map(second)
+            || state == Some(TradingState::Closed)
     } else {
         state.is_some_and(|state| state != before.trading_state)
     };

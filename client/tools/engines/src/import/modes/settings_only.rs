@@ -23,6 +23,7 @@ pub async fn apply(
         let before = current.get(position).map(|existing| existing.state);
         let after = row.over(before.unwrap_or_default());
         match before {
+            None if after == RowState::default() && row.export_point().is_some() => tally.record_removed(row),
             None if after == RowState::default() => {}
             _ if label.is_none() || before == Some(after) => tally.record(row, before, after),
             _ => differing.push((position, before)),

@@ -3,15 +3,18 @@
 use holdfast_api::{CatalogItem, StoreEntry, time};
 use holdfast_model::{Amount, Quantity, Reason, Seq, UtcMillis};
 use serde::Serialize;
+use serde_json::json;
 
+use super::restore::Recorded;
 use super::{Baseline, Comparison, ExportPoint, as_saved, compare, digest};
 use crate::columns::header::Field;
 use crate::columns::source::Source;
 use crate::columns::{CatalogLine, StatedDetails, StoreLine};
 use crate::message::{Message, codes};
+use crate::money;
 
 /// These lists have no history, so two exports of the same state are equal.
-const NO_POINT: ExportPoint = ExportPoint { at: UtcMillis(0), seq: Seq(0) };
+pub(super) const NO_POINT: ExportPoint = ExportPoint { at: UtcMillis(0), seq: Seq(0) };
 
 /// The fields of an entry in the order of their values, which is a file format.
 const ENTRY_FIELDS: [Field; 10] = [
@@ -31,16 +34,49 @@ fn hash(value: Option<impl Serialize>) -> i64 {
     value.map_or(0, |value| digest(&serde_json::to_string(&value).expect("it has string keys")).max(1))
 }
 
+pub(super) fn label_hash(text: &str) -> i64 {
+    hash(Some(as_saved(text)))
+}
+
+/// How the baseline of an entry or of a store, whose name comes first too, records the cell of `field`.
+pub(super) fn recorded(baseline: &Baseline, field: Field) -> Option<Recorded> {
+    let hash_of: Option<fn(&str) -> i64> = match field {
+        Field::Name | Field::Category | Field::Supplier => Some(label_hash),
+        Field::StopSale => Some(|reason| hash(Some(reason))),
+        _ => None,
+    };
+    let index = ENTRY_FIELDS.iter().position(|it| *it == field && field != Field::Tracked)?;
+    Some(Recorded { owner: baseline.item, hash: baseline.value(index), hash_of })
+}
+
+/// The exported cells of an entry, each with its value in the baseline.
+pub(super) fn entry_cells(entry: &CatalogItem) -> impl Iterator<Item = (i64, String)> {
+    let cells = [
+        entry.name.as_ref().map(ToString::to_string),
+        Some(json!(entry.codes).to_string()),
+        None,
+        entry.category.as_ref().map(ToString::to_string),
+        entry.supplier.as_ref().map(ToString::to_string),
+        entry.cost.as_ref().map(|cost| money::decimal(cost.amount_minor.cast_signed(), cost.currency)),
+        entry.unit.as_ref().map(|unit| unit.name().to_owned()),
+        Some(json!(entry.attributes).to_string()),
+        Some(json!(entry.components).to_string()),
+        entry.stop_sale.as_ref().map(|stop| stop.reason.clone()),
+    ];
+    let values = entry_baseline("", entry).values.into_iter();
+    values.zip(cells).filter_map(|(value, cell)| Some((value, cell.filter(|_| value != 0)?)))
+}
+
 fn entry_values(line: &CatalogLine) -> Vec<i64> {
     let none = StatedDetails::default();
     let details = line.details.as_deref().unwrap_or(&none);
     let codes = Vec::from_iter(line.codes.iter().map(|(code, qty)| (code, qty.unwrap_or(Quantity::ONE))));
     vec![
-        hash(line.name.as_ref().map(|it| as_saved(it.as_str()))),
+        line.name.as_ref().map_or(0, |it| label_hash(it.as_str())),
         hash(Some(codes).filter(|codes| !codes.is_empty())),
         hash(line.tracked.filter(|tracked| !tracked)),
-        hash(details.category.as_ref().map(|it| as_saved(it.as_str()))),
-        hash(details.supplier.as_ref().map(|it| as_saved(it.as_str()))),
+        details.category.as_ref().map_or(0, |it| label_hash(it.as_str())),
+        details.supplier.as_ref().map_or(0, |it| label_hash(it.as_str())),
         hash(details.cost),
         hash(line.unit.as_ref()),
         hash(details.attributes.as_ref().filter(|pairs| !pairs.is_empty())),
@@ -125,7 +161,7 @@ pub fn keep_edited_entry(source: &mut Source, line: &mut CatalogLine) -> Result<
 
 fn store_values(line: &StoreLine) -> Vec<i64> {
     let state = line.state.map(|state| (state.name(), line.paused_from, line.paused_until));
-    vec![hash(line.name.as_ref().map(|it| as_saved(it.as_str()))), hash(state)]
+    vec![line.name.as_ref().map_or(0, |it| label_hash(it.as_str())), hash(state)]
 }
 
 /// Builds the baseline of a store, for an export of the cluster with this epoch.

@@ -4,16 +4,22 @@
 //! The cell is a word such as `hf_1x9k2p_m5f0a1b2_3f_8ke1qz_p02m7c_c_c_c_4h2kq9x`, which a spreadsheet leaves as it is. Its numbers are
 //! in base 36: the cluster, the time, the sequence number, the store, the item, the line's values, and a checksum.
 
+mod conversion;
 mod lists;
+mod misreading;
+mod restore;
 mod rows;
 
 use std::fmt::{self, Display, Write};
+use std::sync::Arc;
 
 use holdfast_model::{Seq, UtcMillis};
 use xxhash_rust::xxh3::xxh3_64;
 
 pub use self::lists::{entry_baseline, store_baseline};
 pub(super) use self::lists::{keep_edited_entry, keep_edited_store};
+pub use self::restore::Originals;
+pub(super) use self::restore::restore_line;
 pub use self::rows::row_baseline;
 pub(super) use self::rows::{RowColumns, keep_edited_name, keep_edited_row};
 use super::source::Source;
@@ -26,8 +32,6 @@ pub const NOT_EDITED: &str = "not edited";
 const PREFIX: &str = "hf";
 /// A spreadsheet that fills cells counts up a number at their end, so a letter follows the checksum.
 const SUFFIX: char = 'x';
-/// The most leading zeros that are restored, which is more than any barcode has.
-const MAX_LOST_ZEROS: usize = 18;
 
 /// The point of a cluster's history at which a file was exported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -130,6 +134,12 @@ pub struct BaselineSummary {
 #[derive(Default)]
 pub struct Baselines {
     pub(super) column: Option<usize>,
+    /// Whether `--ignore-column` names the column. Every cell then applies, and the baseline only restores its text.
+    pub(super) is_ignored: bool,
+    /// The texts by which the changes of a spreadsheet are recognised.
+    pub originals: Arc<Originals>,
+    /// Whether the current line has the item that its baseline records.
+    pub(super) has_exported_item: bool,
     /// The cluster that is imported into.
     cluster: Option<i64>,
     /// Whether only the edited cells apply.
@@ -155,27 +165,22 @@ impl Baselines {
 
     /// Names the cluster by its epoch. Unless `applies` is set, baselines are only noticed.
     pub fn compare_with(&mut self, epoch: &str, applies: bool) {
-        (self.cluster, self.applies) = (Some(digest(epoch)), applies);
+        (self.cluster, self.applies) = (Some(digest(epoch)), applies && !self.is_ignored);
     }
 
     /// Takes note of the next line's cell.
     pub(super) fn start_line(&mut self, cell: &str) {
         let is_baseline = cell.get(..3).is_some_and(|start| start.eq_ignore_ascii_case("hf_"));
         self.current = is_baseline.then(|| Baseline::parse(cell).ok_or(()));
-        if let Some(Ok(baseline)) = &self.current {
+        if let Some(Ok(baseline)) = self.current.as_ref().filter(|_| !self.is_ignored) {
             self.summary.is_own |= Some(baseline.cluster) == self.cluster;
             self.summary.is_foreign |= Some(baseline.cluster) != self.cluster;
         }
     }
 
-    /// Returns the exported form of an ID whose leading zeros a spreadsheet has dropped.
-    pub(super) fn with_lost_zeros(&self, text: &str, is_store: bool) -> Option<String> {
-        let baseline = self.current.as_ref()?.as_ref().ok()?;
-        let wanted = if is_store { baseline.store } else { baseline.item };
-        if !super::number::is_digits(text) || digest(text) == wanted {
-            return None;
-        }
-        (1..=MAX_LOST_ZEROS).map(|zeros| "0".repeat(zeros) + text).find(|padded| digest(padded) == wanted)
+    /// Whether the current line's baseline records this ID, which is then genuine however damaged it looks.
+    pub(super) fn records(&self, id: &str) -> bool {
+        matches!(&self.current, Some(Ok(it)) if [it.store, it.item].contains(&digest(id)))
     }
 }
 

@@ -3,11 +3,12 @@
 use holdfast_api::Row;
 use holdfast_model::{ItemName, Unit};
 
+use super::restore::Recorded;
 use super::{Baseline, Comparison, ExportPoint, compare, digest};
 use crate::columns::header::{Field, Header};
 use crate::columns::number::scaled;
 use crate::columns::source::Source;
-use crate::columns::{CatalogLine, DecimalMark, Exported, StockRow, units};
+use crate::columns::{CatalogLine, DecimalMark, Exported, StatedSettings, StockRow, units};
 use crate::message::{Message, codes, quoted};
 
 // The positions of the values. They are a file format, so new ones go last.
@@ -63,7 +64,7 @@ pub fn row_baseline(
         row.adjusted,
         signed(row.received),
         signed(row.sold),
-        name.map_or(0, name_digest),
+        name.map_or(0, |name| name_digest(name.as_str())),
         unit.map_or(0, Unit::decimals).into(),
     ];
     Baseline::new(epoch, point, [&row.store_id, &row.item_id], values)
@@ -157,6 +158,11 @@ pub fn keep_edited_row(
     };
     settings.safety_stock = settings.safety_stock.or(has(&[Field::SafetyStock]).then_some(0));
     settings.backorder_limit = settings.backorder_limit.or(has(&[Field::BackorderLimit]).then_some(0));
+    let exported = StatedSettings {
+        safety_stock: settings.safety_stock.and(Some(minimum.max(0).cast_unsigned())),
+        low_stock_at: columns.has_level.then(|| baseline.value(LOW_STOCK_AT).cast_unsigned().checked_sub(1)),
+        ..*settings
+    };
     settings.safety_stock.take_if(|units| {
         if has_plan { units.cast_signed() == minimum } else { !differs(SAFETY_STOCK, *units) }
     });
@@ -171,13 +177,22 @@ pub fn keep_edited_row(
     if !row.is_blank() && (row.alias.is_some() || differs(DECIMALS, decimals.into())) {
         return Err(codes::outdated_export(named));
     }
-    row.exported = Some(Exported::At { point: baseline.point, counted: baseline.value(COUNTED) });
+    row.exported = Some(Exported::At {
+        point: baseline.point,
+        counted: baseline.value(COUNTED),
+        on_hand: quantity.map(|_| baseline.value(ON_HAND)),
+        settings: exported,
+    });
     source.baselines.summary.has_edits |= !row.is_blank();
     Ok(())
 }
 
-fn name_digest(name: &ItemName) -> i64 {
-    digest(&super::as_saved(name.as_str().trim()))
+pub(super) fn name_digest(name: &str) -> i64 {
+    digest(&super::as_saved(name.trim()))
+}
+
+pub(super) fn recorded_name(baseline: &Baseline) -> Recorded {
+    Recorded { owner: baseline.item, hash: baseline.value(NAME), hash_of: Some(name_digest) }
 }
 
 /// Removes the name from the catalog's part of a row's line, if it is as it was exported. Returns what is left.
@@ -188,7 +203,7 @@ pub fn keep_edited_name(source: &mut Source, mut line: CatalogLine) -> Option<Ca
         && Some(baseline.cluster) == baselines.cluster
         && baseline.item == digest(line.item.as_str())
     {
-        line.name.take_if(|name| name_digest(name) == baseline.value(NAME));
+        line.name.take_if(|name| name_digest(name.as_str()) == baseline.value(NAME));
         if line == CatalogLine::new(line.item.clone()) {
             return None;
         }

@@ -1,5 +1,6 @@
 //! Reads the lines of a basket file for `replay`.
 
+pub mod order_lines;
 pub mod past_sales;
 pub mod sale_times;
 pub mod till;
@@ -11,8 +12,11 @@ use holdfast_model::{Quantity, StoreId};
 use indicatif::ProgressBar;
 use serde_json::Value;
 
+use self::order_lines::{OrderLines, line_items_order};
 use super::StockArgs;
 use super::header::{Field, Header, Names, STORE_NAMES};
+use super::meaning::review::Review;
+use super::meaning::{FileKind, LineState};
 use super::source::{Mapping, Source};
 use super::stock::layout::Layout;
 use super::stock::plan::StoreSource;
@@ -33,11 +37,12 @@ pub const ITEM: Names = Names {
     exact: "product_id",
     tiers: &[
         &["productid"],
-        &[SKU, "itemid"],
+        &[SKU, "itemid lineitemsku"],
         &[PRODUCT, BARCODE],
         &[SKU_ES_PT],
         &[BARCODE_ES_PT],
         &[PRODUCT_ES_PT],
+        &["linesku"],
     ],
 };
 pub const QUANTITY: Names = Names {
@@ -50,6 +55,7 @@ pub const QUANTITY: Names = Names {
         &[QUANTITY_ES_PT, SOLD_ES_PT],
         &[PIECES_ES_PT],
         &[OTHER_SOLD],
+        &["lineitemquantity linequantity cantidadproducto quantidadecomprada"],
     ],
 };
 
@@ -63,7 +69,7 @@ pub enum SaleOutcome {
         /// The units that were sold.
         body: LineBody,
     },
-    /// A total row or a copy of the header.
+    /// A total row, a copy of the header or a cancelled line.
     Skipped,
     /// The record cannot be used.
     Rejected {
@@ -77,6 +83,7 @@ pub enum SaleOutcome {
 /// Streams the lines of a basket file in any supported format.
 pub struct SaleReader {
     source: Source,
+    review: Review,
     basket: usize,
     store: StoreSource,
     item: usize,
@@ -90,6 +97,7 @@ impl SaleReader {
     /// Fails if the file cannot be read, if a required column is missing, or if several columns compete for a field.
     pub fn open(path: &Path, args: &StockArgs, bar: &ProgressBar) -> Result<Self, FileError> {
         let mut source = Source::open(path, args, is_header, bar)?;
+        OrderLines::attach(&mut source);
         let found = find_columns(&source.header, args.store.as_ref());
         let ([basket, item, quantity], store, replaced) = found.map_err(|reason| source.failure(reason))?;
         if let Some(column) = replaced {
@@ -102,7 +110,7 @@ impl SaleReader {
         columns.extend([(Field::Item, item, None), (Field::Quantity, quantity, store.fixed())]);
         source.mapping = Mapping { layout: Layout::Plain.name(), columns };
         source.id_rules.strips_point_zero = !args.raw;
-        Ok(Self { source, basket, store, item, quantity })
+        Ok(Self { review: Review::new(&source, FileKind::Sales), source, basket, store, item, quantity })
     }
 
     /// Returns the line number and the outcome of the next record, or `None` at the end of the file.
@@ -119,7 +127,9 @@ impl SaleReader {
         }
         let outcome = if let Some(problem) = self.source.record.problem() {
             SaleOutcome::Rejected { basket: None, reason: codes::malformed_line(problem) }
-        } else if self.source.has_only_total_labels() {
+        } else if self.source.has_only_total_labels()
+            || self.review.states(&self.source.record).any(|state| state == LineState::Void)
+        {
             SaleOutcome::Skipped
         } else {
             self.read()?
@@ -178,7 +188,9 @@ impl SaleReader {
 
 /// The store is not required, because `--store` can supply it.
 fn is_header(header: &Header) -> bool {
-    header.offers(&BASKET) && header.offers(&ITEM) && header.offers(&QUANTITY)
+    (header.offers(&BASKET) || line_items_order(header).is_some())
+        && header.offers(&ITEM)
+        && header.offers(&QUANTITY)
 }
 
 /// Returns the columns of the basket, the item and the quantity, the source of the store, and the column that `--store` replaces.
@@ -187,7 +199,8 @@ fn find_columns(
     store: Option<&StoreId>,
 ) -> Result<([usize; 3], StoreSource, Option<usize>), Message> {
     header.check_choices(&[Field::Basket, Field::Store, Field::Item, Field::Quantity])?;
-    let basket = header.require(&BASKET, "basket_id")?;
+    let order = line_items_order(header).filter(|_| !header.is_chosen(Field::Basket));
+    let basket = order.map_or_else(|| header.require(&BASKET, "basket_id"), Ok)?;
     let (store, replaced) = StoreSource::choose(header, store, header.find(&STORE_NAMES)?, "store_id")?;
     let columns = [basket, header.require(&ITEM, "product_id")?, header.require(&QUANTITY, "quantity")?];
     Ok((columns, store, replaced))

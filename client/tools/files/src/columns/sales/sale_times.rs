@@ -25,6 +25,11 @@ const NOON: &str = "12:00";
 /// What is tried after ISO 8601, once the date is in that form.
 const FORMATS: [&str; 5] = ["%F %H:%M", "%F %H:%M:%S%.f", "%F %I:%M %p", "%F %I:%M:%S %p", "%F %T %z"];
 
+/// Returns the columns that date a sale if no other does. They are not in [`DATE`], because in a stock file they date the item.
+pub fn created_at(header: &Header) -> Vec<usize> {
+    header.unclaimed(&["createdat createdon datecreated createddate creationdate fechacreacion datacriacao"])
+}
+
 /// When something was sold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SaleTime {
@@ -44,7 +49,10 @@ pub struct TimeColumns {
 impl TimeColumns {
     pub fn find(header: &Header) -> Result<Self, Message> {
         match (header.find(&DATE)?, header.find(&TIME)?) {
-            (None, None) => Err(header.missing(Field::Date, "date")),
+            (None, None) => match header.pick(Field::Date, created_at(header))? {
+                None => Err(header.missing(Field::Date, "date")),
+                date => Ok(Self { date, time: None }),
+            },
             (date, time) => Ok(Self { date, time }),
         }
     }

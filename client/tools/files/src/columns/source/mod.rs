@@ -12,7 +12,7 @@ use indicatif::ProgressBar;
 use serde_json::{Value, json};
 
 use super::StockArgs;
-use super::baseline::{BASELINE, Baselines};
+use super::baseline::{BASELINE, Baselines, restore_line};
 use super::content::{Content, SAMPLE_RECORDS};
 use super::header::{ColumnChoice, Field, Header, key_chars};
 use super::ids::{
@@ -22,6 +22,7 @@ use super::ids::{
 use super::known::KnownItems;
 use super::meaning::{FileKind, Filter, Role};
 use super::number::DecimalMark;
+use super::sales::order_lines::OrderLines;
 use super::stock::layout::Layout;
 use super::stock::plan::StoreSource;
 use super::warnings::Warnings;
@@ -38,6 +39,8 @@ pub const REPEATED_HEADER: &str = "repeated header";
 
 /// The label of usable lines that are left out, because they may state only a part of their item's goods.
 pub const HELD_BACK: &str = "another line of the item was rejected";
+/// The label of the lines that `--drop-duplicates` leaves out.
+pub const REPEATED_LINE: &str = "repeats an earlier line";
 /// The label of the lines that `--only` does not select.
 pub const NOT_SELECTED: &str = "not selected";
 
@@ -95,6 +98,7 @@ pub struct Source {
     /// Whether a message about an item without a unit may suggest `--adopt-units`.
     pub suggests_units: bool,
     pub filter: Filter,
+    pub order_lines: OrderLines,
     /// The columns that `--split-variants` adds to an item's ID.
     pub split_variants: Vec<usize>,
     /// The file's own store column, if `--store` replaces it.
@@ -123,7 +127,9 @@ impl Source {
             }
         }
         let mut baselines = Baselines::default();
-        baselines.column = header.position(BASELINE);
+        let named = header.position(BASELINE);
+        baselines.column = named.or_else(|| table.header().iter().position(|name| name == BASELINE));
+        baselines.is_ignored = named.is_none();
         Ok(Self {
             path: path.to_owned(),
             format: args.format.clone(),
@@ -132,6 +138,7 @@ impl Source {
             filter: Filter::new(&args.selection, &header).map_err(refuse)?,
             split_variants,
             replaced_store: None,
+            order_lines: OrderLines::default(),
             baselines,
             is_header,
             raw: args.raw,
@@ -182,10 +189,12 @@ impl Source {
     pub fn advance(&mut self) -> Result<bool, FileError> {
         std::mem::swap(&mut self.record, &mut self.previous);
         while self.table.next(&mut self.record)? {
+            self.order_lines.complete(&mut self.record);
+            if let Some(column) = self.baselines.column {
+                self.baselines.start_line(text_of(&self.record, column));
+                restore_line(self);
+            }
             if self.filter.admit(&self.record) {
-                if let Some(column) = self.baselines.column {
-                    self.baselines.start_line(text_of(&self.record, column));
-                }
                 return Ok(true);
             }
         }
@@ -211,6 +220,17 @@ impl Source {
         unprotected(self.text(column), self.unescapes)
     }
 
+    /// Hashes the record's cells, apart from those of the `excepted` fields and of `--ignore-column`.
+    pub fn digest(&self, excepted: impl Fn(Field) -> bool) -> u64 {
+        let counts = |column: &usize| {
+            let mut fields = self.mapping.columns.iter().filter(|(_, used, _)| used == column).peekable();
+            !self.header.is_ignored(*column)
+                && (fields.peek().is_none() || fields.any(|(field, ..)| !excepted(*field)))
+        };
+        let cells = (0..self.header.width()).filter(counts).map(|column| self.text(column));
+        cells.fold(0, |hash, text| xxhash_rust::xxh3::xxh3_64_with_seed(text.as_bytes(), hash))
+    }
+
     /// Runs `read` without adding warnings, for cells whose values are not imported.
     pub fn quietly<T>(&mut self, read: impl FnOnce(&mut Self) -> T) -> T {
         let saved = (std::mem::take(&mut self.warnings), std::mem::take(&mut self.stores));
@@ -225,12 +245,13 @@ impl Source {
             StoreSource::Column(column) => {
                 let (name, line) = (self.header.name(*column), self.record.line());
                 let (text, kind) = id_text(&self.record, *column, name, self.unescapes)?;
-                let text = self.id_rules.check(Cell { text: &text, kind }, name, line, &mut self.warnings)?;
-                let restored = self.baselines.with_lost_zeros(text, true);
-                if let Some(id) = &restored {
-                    self.warnings.once("lost zeros", || codes::id_zeros_restored(line, text, id));
-                }
-                self.stores.get(restored.as_deref().unwrap_or(text), line, &mut self.warnings)
+                let text = self.rules_for(&text).check(
+                    Cell { text: &text, kind },
+                    name,
+                    line,
+                    &mut self.warnings,
+                )?;
+                self.stores.get(text, line, &mut self.warnings)
             }
         }
     }
@@ -239,11 +260,6 @@ impl Source {
         let has_codes = !self.raw && matches!(self.header.key(column), "product" | "productid");
         let build = |text: &str| ItemId::new(text).map_err(|error| codes::invalid_id(error.to_string()));
         let item = self.id(column, |text| build(product_code(text).filter(|_| has_codes).unwrap_or(text)))?;
-        if let Some(id) = self.baselines.with_lost_zeros(item.as_str(), false) {
-            let line = self.record.line();
-            self.warnings.once("lost zeros", || codes::id_zeros_restored(line, &item, &id));
-            return build(&id);
-        }
         if self.split_variants.is_empty()
             || [BARCODE, BARCODE_ES_PT].iter().any(|keys| self.header.is_named(column, keys))
         {
@@ -261,7 +277,11 @@ impl Source {
     ) -> Result<T, Message> {
         let (name, line) = (self.header.name(column), self.record.line());
         let (text, kind) = id_text(&self.record, column, name, self.unescapes)?;
-        build(self.id_rules.check(Cell { text: &text, kind }, name, line, &mut self.warnings)?)
+        build(self.rules_for(&text).check(Cell { text: &text, kind }, name, line, &mut self.warnings)?)
+    }
+
+    fn rules_for(&self, id: &str) -> IdRules {
+        IdRules { trusts_text: self.id_rules.trusts_text || self.baselines.records(id), ..self.id_rules }
     }
 
     /// Returns the unit to which the file's quantities of `item` refer.
@@ -282,6 +302,9 @@ impl Source {
                     "1",
                     "1.0",
                     "wahr",
+                    "vrai",
+                    "vero",
+                    "waar",
                     "sí",
                     "si",
                     "sim",
@@ -295,7 +318,7 @@ impl Source {
                 Ok(true)
             }
             text if is_one_of(
-                &["false", "no", "n", "f", "0", "0.0", "falsch", "não", "nao", "falso"],
+                &["false", "no", "n", "f", "0", "0.0", "falsch", "faux", "onwaar", "não", "nao", "falso"],
                 text,
             ) =>
             {
@@ -365,6 +388,7 @@ impl Source {
     /// Holdfast's own exports have neither totals nor placeholders.
     pub fn doubts_labels(&self) -> bool {
         !self.id_rules.trusts_text
+            && !self.baselines.has_exported_item
             && ![Layout::Holdfast, Layout::HoldfastCatalog].map(Layout::name).contains(&self.mapping.layout)
     }
 
@@ -495,7 +519,7 @@ impl Source {
             self.mapping.columns.iter().any(|(_, used, _)| *used == column)
                 || self.filter.has(column)
                 || self.split_variants.contains(&column)
-                || self.baselines.column == Some(column)
+                || (self.baselines.column == Some(column) && !self.baselines.is_ignored)
         };
         (0..self.header.width()).filter(|at| !is_used(*at) && !self.header.name(*at).is_empty()).collect()
     }
@@ -523,7 +547,9 @@ impl Source {
         let mut table =
             open_table(&self.path, &self.format, &self.choices, self.is_header, &ProgressBar::hidden())?;
         let mut record = Record::default();
+        let mut order_lines = self.order_lines.restarted();
         while table.next(&mut record)? {
+            order_lines.complete(&mut record);
             if record.problem().is_none()
                 && self.filter.failed_column(&record).is_none()
                 && visit(&record).is_break()

@@ -11,7 +11,7 @@ pub mod sales_log;
 mod settings;
 mod subtotals;
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::path::Path;
 
 use holdfast_model::{ItemId, StoreId, Unit};
@@ -126,7 +126,7 @@ impl StockReader {
         if !self.is_catalog_only() || !self.source.can_reread() {
             return Ok(false);
         }
-        let mut reader = Self::open(self.source.path(), &self.args, &ProgressBar::hidden())?;
+        let mut reader = self.reopen()?;
         reader.baselines().compare_with(epoch, true);
         while let Some(line) = reader.next()? {
             let is_alias =
@@ -136,6 +136,31 @@ impl StockReader {
             }
         }
         Ok(reader.baseline_summary().is_own)
+    }
+
+    /// Returns the stores of the lines that do not have the item of their baseline, or `None` for a pipe, which cannot be read ahead.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read.
+    pub fn stores_with_changed_items(&self) -> Result<Option<BTreeSet<StoreId>>, FileError> {
+        let mut stores = BTreeSet::new();
+        let Some(slot) = self.plan.slots.first() else { return Ok(Some(stores)) };
+        if !self.source.can_reread() {
+            return Ok(slot.store.fixed().map(|store| BTreeSet::from([store])));
+        }
+        let mut source = self.reopen()?.source;
+        while source.advance()? {
+            if !source.baselines.has_exported_item {
+                stores.extend(source.store(&slot.store).ok());
+            }
+        }
+        Ok(Some(stores))
+    }
+
+    fn reopen(&self) -> Result<Self, FileError> {
+        let mut reader = Self::open(self.source.path(), &self.args, &ProgressBar::hidden())?;
+        reader.baselines().originals.clone_from(&self.source.baselines.originals);
+        Ok(reader)
     }
 
     /// Returns what the baselines of the lines so far have shown.
@@ -176,8 +201,7 @@ impl StockReader {
         {
             return Ok(found);
         }
-        let Self { mut source, plan, .. } =
-            Self::open(self.source.path(), &self.args, &ProgressBar::hidden())?;
+        let Self { mut source, plan, .. } = self.reopen()?;
         while source.advance()? {
             let unit = units::stated(&source, first).and_then(units::measure);
             let is_readable = source.record.problem().is_none();
@@ -280,6 +304,31 @@ impl StockReader {
         } else {
             self.source.quietly(read)
         }
+    }
+
+    /// Returns the store that the last result is about, if that is certain.
+    pub fn named_store(&mut self) -> Option<StoreId> {
+        let is_malformed = self.source.record.problem().is_some();
+        let slot = match &self.plan.slots[..] {
+            [only] => only,
+            slots => slots.get(self.next_slot.checked_sub(1)?)?,
+        };
+        if let StoreSource::Column(column) = slot.store {
+            // A stray separator shifts the cells after it. If the item can be read, none stands before the cell next to it.
+            let may_be_shifted = is_malformed && column > self.plan.item + 1;
+            self.source.check_names_something(column).ok().filter(|()| !may_be_shifted)?;
+        }
+        self.source.quietly(|source| source.store(&slot.store)).ok()
+    }
+
+    /// Hashes the last result's line. Lines that differ only in the catalog's columns state the same stock, and have the same hash.
+    pub fn line_digest(&self) -> u64 {
+        self.source.digest(|field| field != super::Field::Unit && super::Field::CATALOG.contains(&field))
+    }
+
+    /// The value of `--drop-duplicates`.
+    pub fn drops_duplicates(&self) -> bool {
+        self.args.import.drop_duplicates
     }
 
     /// Returns the rows that the last result is about, even if it was skipped or rejected. Those whose IDs cannot be read are missing.

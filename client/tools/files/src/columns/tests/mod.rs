@@ -8,6 +8,7 @@ mod languages;
 mod meaning;
 mod past_sales;
 mod sales_log;
+mod spreadsheets;
 mod units;
 mod vendors;
 

@@ -138,3 +138,59 @@ async fn an_emptied_cell_is_an_edit_and_a_lost_zero_is_none() {
     assert_eq!((&row["safetyStock"], row.get("lowStockAt")), (&json!(0), None));
     assert_fields(&shop.get("/catalog/A").await, json!({"name": "Apple", "category": "010"}));
 }
+
+#[tokio::test]
+async fn the_changes_of_a_spreadsheet_are_no_edits() {
+    let shop = Fixture::start().await;
+    let file = "Store,SKU,Name,Qty\nMálaga,3-4,,5\nMálaga,SEPT1,,5\nÁvila,4006381333931,,5\nÁvila,C,Café,5\n";
+    shop.import(file, "", 0).await;
+    let (mut rows, mut catalog) = (Sheet::export(&shop, "rows").await, Sheet::export(&shop, "catalog").await);
+    let by_excel = |sheet: &Sheet| {
+        let changes = [
+            ("á", "Ã¡"),
+            ("é", "Ã©"),
+            ("Á", "Ã?"),
+            (";3-4;", ";04-mar;"),
+            ("SEPT1", "sep-01"),
+            ("4006381333931", "4,00638E+12"),
+        ];
+        changes.iter().fold(sheet.save(), |text, (from, to)| text.replace(from, to))
+    };
+    rows.set(&["Málaga", "3-4"], "onHand", 7);
+    rows.set(&["Ávila", "4006381333931"], "onHand", 8);
+    let added = format!("{}Ã?vila;NEW;1;;1\r\n", by_excel(&rows));
+    assert_fields(&shop.import(&added, SET, 0).await, json!({"created": 1, "changed": 2, "differ": 0}));
+    let stock = Vec::from_iter(shop.rows().await.iter().map(|row| json!(row[..3])));
+    for row in [json!(["Málaga", "3-4", 7]), json!(["Ávila", "4006381333931", 8]), json!(["Ávila", "NEW", 1])]
+    {
+        assert!(stock.len() == 5 && stock.contains(&row), "{stock:?}");
+    }
+    let every_cell = shop.import(&by_excel(&rows), " --mode set --ignore-column baseline", 0).await;
+    assert_fields(&every_cell, json!({"created": 0, "changed": 0}));
+
+    // Saved as Windows-1252, the line has its exported UTF-8 beside the typed letter.
+    catalog.set(&["C"], "name", "Café con az~car");
+    let bytes =
+        catalog.save().into_bytes().into_iter().skip(3).map(|byte| if byte == b'~' { 0xfa } else { byte });
+    std::fs::write(shop.dir.path().join("mixed.csv"), Vec::from_iter(bytes)).unwrap();
+    shop.run("import mixed.csv", 0).await;
+    assert_eq!(shop.get("/catalog/C").await["name"], "Café con azúcar");
+
+    assert!(shop.run("export rows --to rows.xlsx", 2).await.1.contains("cannot write this format"));
+    assert!(!shop.dir.path().join("rows.xlsx").exists());
+}
+
+#[tokio::test]
+async fn an_unedited_export_counts_the_rows_that_differ_and_names_the_flags_that_restore_them() {
+    let (shop, sheet) = exported_shop().await;
+    shop.import("Store,SKU,Safety stock\nS1,C,2\n", "", 0).await;
+    let report = shop.import(&sheet.save(), SET, 0).await;
+    assert_fields(&report, json!({"changed": 0, "differ": 3}));
+    assert_eq!(report["differences"][0]["file"]["onHand"], 20);
+    let flags = report["warnings"][0].as_str().unwrap().split_once("pass").unwrap().1;
+    assert_fields(
+        &shop.import(&sheet.save(), &format!("{SET}{flags}"), 0).await,
+        json!({"changed": 3, "differ": 0}),
+    );
+    assert_eq!(balances(&shop).await, [20, 10, 7]);
+}
