@@ -126,7 +126,7 @@ export function orderColumns() {
 export const transferColumns = () => [
   plain(text.reference(), "reference"),
   ...itemColumns(),
-  plain(goods.from(), "fromStoreId", "supplier"),
+  plain(goods.from(), "fromStoreId"),
   plain(goods.to(), "toStoreId"),
   quantity(text.quantity(), "qty"),
   quantity(goods.requested(), "requestedQty"),
@@ -141,4 +141,6 @@ export const transferColumns = () => [
     { text: goods.onTheWay() },
   ),
   plain(text.id(), "transferId"),
+  plain(text.supplier(), "supplier"),
+  quantity(goods.onTheWay(), "inTransit"),
 ];

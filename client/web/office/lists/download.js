@@ -24,8 +24,9 @@ const XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 /** @param {import("./list-criteria.js").Value} value */
 function cell(value) {
   if (!(value instanceof Date)) return value || value === 0 ? value : null;
-  // A workbook's calendar has no other years.
-  return value.getFullYear() >= 1900 && value.getFullYear() <= 9999 ? { local: localTime(value) } : value.toISOString();
+  // A workbook's calendar has no other years, and cannot say which hour is meant when the clocks go back.
+  const isRepeated = value.getTime() - Date.parse(localTime(value)) >= 1000;
+  return value.getFullYear() >= 1900 && value.getFullYear() <= 9999 && !isRepeated ? { local: localTime(value) } : value.toISOString();
 }
 
 /** @type {<T>(list: List<T>, selection: Selection<T>) => object | undefined} For a list that the job can read by itself. */

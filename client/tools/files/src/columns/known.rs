@@ -4,7 +4,11 @@ use std::collections::{HashMap, HashSet};
 use std::convert::Infallible;
 
 use holdfast_api::CatalogItem;
-use holdfast_model::{Code, CodeIndex, Identified, ItemId, ItemRef, Quantity, ScaleLabel, Unit, identify};
+use holdfast_model::{
+    Code, CodeIndex, Identified, ItemId, ItemName, ItemRef, Quantity, Reference, ScaleLabel, Unit, identify,
+};
+
+use super::header::Field;
 
 #[derive(Default)]
 struct KnownItem {
@@ -12,6 +16,8 @@ struct KnownItem {
     is_untracked: bool,
     merged_into: Option<ItemId>,
     components: Vec<(ItemId, Quantity)>,
+    /// The texts that a reader might trim or take for something else. Most items have none, so this costs little memory.
+    untidy: Vec<(Field, String)>,
 }
 
 /// The units, aliases and barcodes of the catalog's items.
@@ -29,13 +35,29 @@ impl KnownItems {
         for code in entry.codes {
             self.codes.insert(code.code.key().into_owned(), (entry.item_id.clone(), code.qty));
         }
+        let texts = [
+            (Field::Name, entry.name.as_ref().map(ItemName::as_str)),
+            (Field::Category, entry.category.as_ref().map(Reference::as_str)),
+            (Field::Supplier, entry.supplier.as_ref().map(Reference::as_str)),
+            (Field::StopSale, entry.stop_sale.as_ref().map(|it| it.reason.as_str())),
+        ];
+        let untidy = texts.into_iter().filter_map(|(field, text)| {
+            let is_untidy = |text: &&str| *text != text.trim() || text.starts_with(['\'', '=', '#']);
+            Some((field, text.filter(|text| field == Field::StopSale || is_untidy(text))?.to_owned()))
+        });
         let known = KnownItem {
+            untidy: untidy.collect(),
             unit: entry.unit,
             is_untracked: !entry.tracked,
             merged_into: entry.merged_into,
             components: entry.components.into_iter().map(|part| (part.item_id, part.qty)).collect(),
         };
         self.items.insert(entry.item_id, known);
+    }
+
+    pub(super) fn untidy_text(&self, item: &ItemId, field: Field) -> Option<&str> {
+        let (_, text) = self.items.get(item)?.untidy.iter().find(|(known, _)| *known == field)?;
+        Some(text)
     }
 
     /// Records the unit that an import is about to give an item.

@@ -34,6 +34,11 @@ pub fn stated(source: &Source, quantity: usize) -> Option<&str> {
         .or_else(|| Some(split_measure(source.header.name(quantity))?.1))
 }
 
+/// Returns whether `name`, as [`stated`] returns it, names `unit`, whose own name may end in a point.
+pub fn is_name_of(unit: &Unit, name: &str) -> bool {
+    unit.is_named(name) || unit.name().trim().trim_end_matches('.') == name
+}
+
 /// Explains that the cases in `column` cannot be converted to single units.
 pub fn unread_cases(header: &Header, column: usize) -> Message {
     codes::unread_cases(quoted(header.name(column)))
@@ -83,7 +88,7 @@ pub fn quantity(source: &mut Source, column: usize, item: &ItemId) -> Result<i64
     };
     let line = source.record.line();
     match stated(source, column) {
-        Some(name) if unit.is_named(name) || (is_each(name) && is_each(unit.name())) => {}
+        Some(name) if is_name_of(&unit, name) || (is_each(name) && is_each(unit.name())) => {}
         Some(name) => {
             let mismatch = codes::unit_mismatch(quoted(name), unit.name(), item);
             let from = Unit::new(name, MAX_UNIT_DECIMALS).map_err(|_| mismatch.clone())?;

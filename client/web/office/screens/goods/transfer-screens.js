@@ -58,7 +58,8 @@ export const transferList = () => ({
     ...itemColumns((/** @type {Transfer} */ { itemId }) => itemId),
     {
       title: text.from(),
-      value: ({ fromStoreId, supplier }) => fromStoreId || supplier,
+      value: ({ fromStoreId }) => fromStoreId,
+      sortBy: ({ fromStoreId, supplier }) => fromStoreId || supplier,
       show: senderCell,
     },
     storeColumn((/** @type {Transfer} */ { toStoreId }) => toStoreId, text.to()),
@@ -71,6 +72,8 @@ export const transferList = () => ({
     },
     { title: common.status(), value: (transfer) => statusOf([transfer])[0], show: (transfer) => badge(...statusOf([transfer])) },
     { title: common.id(), value: ({ transferId }) => transferId, isHidden: true },
+    { title: common.supplier(), value: ({ supplier }) => supplier, isHidden: true },
+    { ...quantityColumn(text.onTheWay(), (/** @type {Transfer} */ { inTransit }) => inTransit), isHidden: true },
   ],
 });
 

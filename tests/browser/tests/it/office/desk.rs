@@ -1,6 +1,7 @@
 //! Operates the back office as a person does: with real clicks and keys, on what is visible.
 
 use std::cell::Cell;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use calamine::{Reader, Xlsx, open_workbook};
@@ -132,17 +133,22 @@ impl Desk {
 
     /// Downloads a list, and returns its workbook's rows as texts, the titles first.
     pub async fn download(&self, list: &str) -> Vec<Vec<String>> {
-        let dir = tempfile::tempdir().unwrap();
-        let behaviour = json!({"behavior": "allow", "downloadPath": dir.path()});
+        self.download_into(list, tempfile::tempdir().unwrap().path()).await.1
+    }
+
+    /// Like [`Self::download`], and keeps the workbook in the empty directory `dir`.
+    pub async fn download_into(&self, list: &str, dir: &Path) -> (PathBuf, Vec<Vec<String>>) {
+        let behaviour = json!({"behavior": "allow", "downloadPath": dir});
         self.browser.command("Browser.setDownloadBehavior", behaviour).await;
         self.click(&format!("[data-list='{list}'] [data-action=download]"), "").await;
         let saved = eventually("the workbook is saved", || async {
-            let mut files = std::fs::read_dir(dir.path()).ok()?.flatten().map(|entry| entry.path());
+            let mut files = std::fs::read_dir(dir).ok()?.flatten().map(|entry| entry.path());
             let path = files.find(|path| path.extension().is_some_and(|extension| extension == "xlsx"))?;
-            open_workbook::<Xlsx<_>, _>(path).ok()
+            Some((open_workbook::<Xlsx<_>, _>(&path).ok()?, path))
         });
-        let sheet = saved.await.worksheet_range_at(0).unwrap().unwrap();
-        sheet.rows().map(|row| row.iter().map(ToString::to_string).collect()).collect()
+        let (mut workbook, path) = saved.await;
+        let sheet = workbook.worksheet_range_at(0).unwrap().unwrap();
+        (path, sheet.rows().map(|row| row.iter().map(ToString::to_string).collect()).collect())
     }
 
     /// The clicks since the last call.

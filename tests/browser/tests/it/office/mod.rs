@@ -2,6 +2,7 @@
 
 mod decisions;
 mod desk;
+mod downloads;
 mod files;
 mod goods;
 mod mistakes;

@@ -125,9 +125,9 @@ fn total(values: &[Value]) -> Option<Cell> {
 }
 
 fn time(text: &str, zone: &TimeZone) -> Option<Cell> {
-    match text.parse::<Timestamp>().map(|time| zone.to_datetime(time)) {
-        // A workbook's calendar starts in 1900.
-        Ok(local) if local.year() >= 1900 => {
+    match text.parse::<Timestamp>().map(|time| (time, zone.to_datetime(time))) {
+        // A workbook's calendar starts in 1900, and has no second occurrence of the hour in which the clocks go back.
+        Ok((time, local)) if local.year() >= 1900 && zone.to_timestamp(local).is_ok_and(|it| it == time) => {
             Some(Cell::Time(local.strftime("%Y-%m-%dT%H:%M:%S").to_string()))
         }
         _ => plain(&text.into()),

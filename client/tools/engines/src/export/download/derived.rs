@@ -1,8 +1,10 @@
 //! Adds the fields that summarise a record's arrays or compare its values, so that a column can name them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_files::columns::{CatalogLine, StatedDetails};
 use jiff::Timestamp;
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::source::ListRoute;
@@ -10,11 +12,10 @@ use super::source::ListRoute;
 pub fn add_fields(list: &ListRoute, record: &mut Value) {
     match list {
         ListRoute::Catalog => {
-            record["barcodes"] = joined(elements(record, "codes"), "code", " ");
-            let attributes = record["attributes"].as_object().into_iter().flatten();
-            let pairs =
-                attributes.map(|(name, value)| format!("{name}={}", value.as_str().unwrap_or_default()));
-            record["attributeList"] = json!(Vec::from_iter(pairs).join("; "));
+            let codes = Vec::from_iter(elements(record, "codes").filter_map(|it| it["code"].as_str()));
+            record["barcodes"] = json!(CatalogLine::barcode_list(&codes));
+            let attributes = BTreeMap::deserialize(&record["attributes"]).unwrap_or_default();
+            record["attributeList"] = json!(StatedDetails::attribute_list(&attributes));
         }
         ListRoute::Movements | ListRoute::History(..) => {
             record["sign"] = json!(record["qty"].as_i64().map(i64::signum));
@@ -41,9 +42,9 @@ fn summarise_order(order: &Value) -> Value {
     json!({
         "isOpen": !open.is_empty() && order["fulfillment"] != "IMMEDIATE",
         "isReady": open.iter().all(is_ready),
-        "stores": joined(lines.clone(), "storeId", ", "),
-        "items": joined(lines, "itemId", ", "),
-        "currency": joined(paid.clone(), "currency", ", "),
+        "stores": joined(lines.clone(), "storeId"),
+        "items": joined(lines, "itemId"),
+        "currency": joined(paid.clone(), "currency"),
         "paid": Vec::from_iter(paid),
         "refunded": Vec::from_iter(entries.clone().filter(|entry| entry["status"] == "REFUNDED")),
         "due": Vec::from_iter(entries.filter(|entry| entry["status"] == "REFUND_DUE")),
@@ -55,8 +56,8 @@ fn elements<'a>(record: &'a Value, member: &str) -> std::slice::Iter<'a, Value> 
 }
 
 /// The distinct values of a member, in their order.
-fn joined<'a>(elements: impl Iterator<Item = &'a Value>, member: &str, separator: &str) -> Value {
+fn joined<'a>(elements: impl Iterator<Item = &'a Value>, member: &str) -> Value {
     let mut seen = BTreeSet::new();
     let texts = elements.filter_map(|element| element[member].as_str()).filter(|text| seen.insert(*text));
-    json!(Vec::from_iter(texts).join(separator))
+    json!(Vec::from_iter(texts).join(", "))
 }

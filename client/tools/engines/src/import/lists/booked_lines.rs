@@ -53,8 +53,13 @@ pub async fn find(
 
 fn conflict(kind: TransferKind, line: &TransferLine, booked: &TransferDetails) -> Option<Message> {
     let suppliers = line.supplier.as_ref().zip(booked.supplier.as_ref());
-    let is_redated =
-        || line.expected_at.is_some_and(|at| booked.expected_at.as_deref().and_then(time::parse) != Some(at));
+    // A workbook's times have no milliseconds, and its midnight is read as a date, which means 23:59.
+    let is_redated = || {
+        let known = booked.expected_at.as_deref().and_then(time::parse).map(|at| at.0 / 1000);
+        let is_known =
+            |second: i64| known == Some(second) || (line.id.is_some() && known == Some(second - 86_340));
+        line.expected_at.is_some_and(|at| !is_known(at.0 / 1000))
+    };
     Some(match booked.status.as_str() {
         "CANCELLED" => codes::booked_and_cancelled(),
         "REQUESTED" if kind == TransferKind::Shipments => codes::booked_as_request(),

@@ -1,6 +1,9 @@
 //! Splits a cell into barcodes, and checks each for what a spreadsheet does to long numbers. A code is repaired only if the
 //! original is certain.
 
+use holdfast_model::MAX_CATALOG_CODE_BYTES;
+
+use super::CatalogLine;
 use crate::columns::ids::{SPREADSHEET_ERRORS, is_placeholder};
 use crate::columns::number::is_digits;
 
@@ -19,12 +22,31 @@ pub enum Barcode {
     ZeroRestored(String),
 }
 
-/// Splits a cell at the separators that people use between codes. A comma that belongs to a number does not separate.
-pub fn split(cell: &str) -> Vec<&str> {
+impl CatalogLine {
+    /// Joins codes for a cell that people read. They become a JSON list if the cell would be read as other codes.
+    pub fn barcode_list(codes: &[&str]) -> String {
+        let text = codes.join("; ");
+        if split(&text, |_| false) == codes && !text.starts_with(['[', '\'', '=']) {
+            return text;
+        }
+        serde_json::Value::from(codes).to_string()
+    }
+}
+
+/// Splits a cell at the separators that people use between codes. A comma that belongs to a number does not separate. A space
+/// separates only the item's own codes, or numbers of which one is a whole GTIN.
+pub fn split(cell: &str, is_own: impl Fn(&str) -> bool) -> Vec<&str> {
     let mut codes = Vec::new();
     for part in cell.split([';', '|', '\n', '\r']).map(str::trim) {
-        if part.split_whitespace().all(is_gtin) {
-            codes.extend(part.split_whitespace());
+        let words = || part.split_whitespace();
+        if let Some(own) = own_codes(part, &is_own) {
+            codes.extend(own);
+        } else if words().all(is_gtin)
+            || (words().all(is_digits)
+                && words().any(|word| is_gtin(word) && has_check_digit(word))
+                && !is_spaced_gtin(part))
+        {
+            codes.extend(words());
         } else if part.contains("://") || is_formatted_number(part) {
             codes.push(part);
         } else {
@@ -33,6 +55,26 @@ pub fn split(cell: &str) -> Vec<&str> {
     }
     codes.retain(|code| !is_placeholder(code) && !code.bytes().all(|byte| byte == b'0'));
     codes
+}
+
+/// Divides `text` at spaces into the item's own codes, if it has nothing else. A code may contain spaces itself.
+fn own_codes(mut text: &str, is_own: impl Fn(&str) -> bool) -> Option<Vec<&str>> {
+    let mut codes = Vec::new();
+    while !text.is_empty() {
+        let ends = text.match_indices(' ').map(|(at, _)| at).chain([text.len()]);
+        let end = ends
+            .take_while(|end| *end <= MAX_CATALOG_CODE_BYTES)
+            .filter(|end| is_own(&text[..*end]))
+            .last()?;
+        codes.push(&text[..end]);
+        text = text[end..].trim_start();
+    }
+    Some(codes)
+}
+
+fn is_spaced_gtin(text: &str) -> bool {
+    let digits = String::from_iter(text.split_whitespace());
+    is_gtin(&digits) && has_check_digit(&digits)
 }
 
 /// Checks one code. `must_be_gtin` is set if the column's name promises an EAN, a UPC or a GTIN.

@@ -77,7 +77,7 @@ impl CatalogColumns {
         let attributes = find(Field::Attributes, &[ATTRIBUTES])?;
         let cost = find(Field::Cost, &[COST, COST_ES_PT])?;
         let currency = if cost.is_some() { find(Field::Currency, &[CURRENCY])? } else { None };
-        let stop_sale = find(Field::StopSale, &[STOP_SALE])?;
+        let stop_sale = find(Field::StopSale, &[STOP_SALE, "salestopped"])?;
         let codes = if header.is_chosen(Field::Code) {
             Vec::from_iter(find(Field::Code, &[])?)
         } else {

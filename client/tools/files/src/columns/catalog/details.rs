@@ -6,7 +6,8 @@ use holdfast_api::ItemCost;
 use holdfast_model::{Amount, Currency, ItemId, Metadata, Reason, Reference};
 use serde_json::Value;
 
-use super::reader::{exact_name, tidy_name};
+use super::reader::{exact_name, stored_text, tidy_name};
+use crate::columns::header::Field;
 use crate::columns::ids::is_placeholder;
 use crate::columns::source::Source;
 use crate::columns::stock::layout::Layout;
@@ -39,13 +40,22 @@ pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<Me
     let [category, supplier, attributes, cost, stop_sale] =
         [columns.category, columns.supplier, columns.attributes, columns.cost, columns.stop_sale]
             .map(|column| column.filter(|column| !source.text(*column).is_empty()));
+    let mut label = |field: Field, column: Option<usize>| {
+        let stored =
+            stored_text(source, plan, item, field, column?).and_then(|text| Reference::new(text).ok());
+        stored.or_else(|| usable(read_label(source, column?, is_exact), faults))
+    };
     StatedDetails {
-        category: category.and_then(|column| usable(read_label(source, column, is_exact), faults)),
-        supplier: supplier.and_then(|column| usable(read_label(source, column, is_exact), faults)),
+        category: label(Field::Category, category),
+        supplier: label(Field::Supplier, supplier),
         attributes: attributes.and_then(|column| usable(read_attributes(source, column), faults)),
         cost: cost.and_then(|column| usable(read_cost(source, plan, column, item), faults)),
-        stop_sale: stop_sale
-            .and_then(|column| usable(read_stop_sale(source, column, is_exact).map(Some), faults)),
+        stop_sale: stop_sale.and_then(|column| {
+            match stored_text(source, plan, item, Field::StopSale, column) {
+                Some(reason) => Some(Reason::new(reason).ok()),
+                None => usable(read_stop_sale(source, column, is_exact).map(Some), faults),
+            }
+        }),
     }
 }
 
@@ -81,6 +91,17 @@ fn read_attributes(source: &Source, column: usize) -> Result<Option<Metadata>, M
         left_out(source, column, "expected pairs such as size=M; colour=red, each key once")
     })?;
     Metadata::try_from(pairs).map(Some).map_err(|error| left_out(source, column, error))
+}
+
+impl StatedDetails {
+    /// Joins attributes for a cell that people read. They become a JSON object if the list would be read as other pairs.
+    pub fn attribute_list(pairs: &BTreeMap<String, String>) -> String {
+        let text = Vec::from_iter(pairs.iter().map(|(key, value)| format!("{key}={value}"))).join("; ");
+        if listed_pairs(&text).as_ref() == Some(pairs) && !text.starts_with(['{', '\'']) {
+            return text;
+        }
+        serde_json::json!(pairs).to_string()
+    }
 }
 
 fn json_pairs(text: &str) -> Option<BTreeMap<String, String>> {
@@ -145,7 +166,7 @@ fn read_cost(
     if let Some((stated, unit)) =
         plan.unit.and_then(|column| units::stated(source, column)).zip(source.items.unit_of(item))
         && unit.is_measure()
-        && !unit.is_named(stated)
+        && !units::is_name_of(unit, stated)
     {
         let why = format!("the line is in {}, and the cost of {item} is per {}", quoted(stated), unit.name());
         return Err(left_out(source, column, why));

@@ -6,6 +6,7 @@ use serde_json::Value;
 use super::barcodes::{self, Barcode};
 use super::{CatalogColumns, CatalogLine, StatedDetails, details};
 use crate::cell_text::unquote_padded;
+use crate::columns::header::Field;
 use crate::columns::ids::{SPREADSHEET_ERRORS, is_one_of, is_placeholder, product_code};
 use crate::columns::number::{DecimalMark, is_digits, scaled};
 use crate::columns::source::Source;
@@ -40,7 +41,7 @@ impl CatalogReader {
             self.kit.clone()?
         } else {
             self.kit = None;
-            let id = source.check_names_something(item).and_then(|()| source.item(item)).ok()?;
+            let id = item_in(source, item).ok()?;
             // Loyverse counts the stock of an item that is produced, so that is no kit.
             let production = source.header.position("useproduction").map(|column| source.flag(column));
             self.kit = (production != Some(Ok(true))).then(|| id.clone());
@@ -58,7 +59,9 @@ impl CatalogReader {
             return Some(line);
         }
         if !is_continuation {
-            match name {
+            let stored = columns.name.filter(|_| columns.variants.is_empty());
+            let stored = stored.and_then(|column| stored_text(source, plan, &line.item, Field::Name, column));
+            match stored.map_or(name, |text| Ok(ItemName::new(text).ok())) {
                 Ok(name) => line.name = name,
                 Err(fault) => line.faults.push(fault),
             }
@@ -143,6 +146,15 @@ impl CatalogReader {
     }
 }
 
+/// Reads an item's ID. A download that is saved as CSV has no formula guards, so an apostrophe may be part of a known ID.
+pub fn item_in(source: &mut Source, column: usize) -> Result<ItemId, Message> {
+    source.check_names_something(column)?;
+    let item = source.item(column)?;
+    let written =
+        Some(source.text(column)).filter(|text| text.starts_with('\'') && !source.items.contains(&item));
+    Ok(written.and_then(|text| ItemId::new(text).ok()).filter(|id| source.items.contains(id)).unwrap_or(item))
+}
+
 /// Joins the sizes and colours that the name does not have already.
 fn variant(source: &Source, columns: &CatalogColumns, name: &ItemName) -> Option<Box<str>> {
     let is_in_name = |value: &str| {
@@ -167,6 +179,19 @@ fn usable_text(source: &Source, column: usize) -> Result<String, Message> {
         }
         Some(CellKind::Text | CellKind::Number) | None => Ok(source.unescaped(column).into_owned()),
     }
+}
+
+/// Returns the item's present text for `field` if the cell shows it, so that tidying the cell does not count as an edit. An export of
+/// the catalog needs no such help, unless it is raw or a stop-sale's reason is a word such as `no`.
+pub fn stored_text<'a>(
+    source: &'a Source,
+    plan: &Plan,
+    item: &ItemId,
+    field: Field,
+    column: usize,
+) -> Option<&'a str> {
+    let is_exact = plan.layout == Layout::HoldfastCatalog && !source.raw && field != Field::StopSale;
+    source.items.untidy_text(item, field).filter(|text| !is_exact && text.trim() == source.text(column))
 }
 
 /// Reads a text as Holdfast has exported it.
@@ -257,7 +282,8 @@ fn code_list(
     item: &ItemId,
 ) -> Result<Listed, Message> {
     let text = usable_text(source, column)?;
-    let codes = barcodes::split(&text);
+    let owner = |code: &str| Some(&source.items.owner(&Code::new(code).ok()?)?.0);
+    let codes = barcodes::split(&text, |code| owner(code) == Some(item));
     let qty = qty.filter(|qty| !codes.is_empty() && !source.text(*qty).is_empty());
     let qty = qty.map(|qty| quantity(source, qty, item)).transpose();
     let qty = qty.map_err(|fault| codes::value_left_out("the barcode", quoted(&text), fault.text))?;
@@ -278,9 +304,7 @@ pub fn read_code(source: &mut Source, column: usize) -> Result<Code, Message> {
 }
 
 fn code(source: &mut Source, column: usize, text: &str, is_trusted: bool) -> Result<Code, String> {
-    if let Some(known) =
-        Code::new(text).ok().filter(|code| is_digits(text) && source.items.owner(code).is_some())
-    {
+    if let Some(known) = Code::new(text).ok().filter(|code| source.items.owner(code).is_some()) {
         return Ok(known);
     }
     let key = source.header.key(column);

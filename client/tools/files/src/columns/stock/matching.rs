@@ -12,10 +12,11 @@ use crate::columns::meaning::review::Review;
 use crate::columns::source::{Mapping, Source};
 use crate::columns::words::{COUNTED, COUNTED_ES_PT, SAFETY_STOCK_ES_PT};
 use crate::columns::{BASELINE, StockArgs};
-use crate::message::{Message, codes, quoted};
+use crate::message::{Message, argument, codes, quoted};
 
 /// Plans how to read the file with its current header, and prepares `source` for that.
 pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, FileError> {
+    source.require(Vec::from_iter(other_download(source, args)))?;
     let plan = Plan::new(&source.header, args, &|columns| source.sample(columns));
     let has_store = args.store.is_some();
     source.replaced_store = match &plan {
@@ -60,6 +61,23 @@ pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, File
         || has_all(&["storeId", "itemId", "reserved", "onHand"])
         || (has_all(&["itemId", BASELINE]) && !plan.slots.is_empty());
     Ok(plan)
+}
+
+/// Refuses the back office's downloads that have a store, an item and a quantity that is no balance: movements, and suggested orders.
+fn other_download(source: &Source, args: &StockArgs) -> Option<Message> {
+    let (header, path) = (&source.header, source.path().to_string_lossy());
+    let is_download =
+        header.has("itemid iddelarticulo iddoitem") && header.has("quantity cantidad quantidade");
+    if !is_download || args.import.as_stock || args.import.catalog_only {
+        return None;
+    }
+    let evidence = |keys| Some(format!("the column {}", quoted(header.name(header.position(keys)?))));
+    if let Some(column) = evidence("ledgernumber numeroderegistro numerodoregistro") {
+        return Some(codes::sales_log(format!("it has {column}"), argument(&path)));
+    }
+    let column =
+        evidence("daysleft diasdestock diasdeestoque").filter(|_| header.has("from origen origem"))?;
+    Some(codes::goods_document(column, argument(&path), "requests"))
 }
 
 /// Warns of a count sheet whose book figure is read.

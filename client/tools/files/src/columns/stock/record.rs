@@ -8,6 +8,7 @@ use super::plan::{Plan, StoreSource, Uncarried};
 use super::subtotals::Subtotals;
 use crate::FileError;
 use crate::columns::baseline::{NOT_EDITED, keep_edited_row};
+use crate::columns::catalog::item_in;
 use crate::columns::header::{Field, key};
 use crate::columns::ids::{is_one_of, product_code};
 use crate::columns::lists::filled;
@@ -220,8 +221,7 @@ fn label_without_stock(source: &mut Source, plan: &Plan, column: usize) -> Optio
 
 pub(super) fn read_item(source: &mut Source, plan: &Plan) -> Result<ItemId, Message> {
     let column = item_column(source, plan);
-    source.check_names_something(column)?;
-    source.item(column)
+    item_in(source, column)
 }
 
 /// Returns the column that identifies the current record's item.

@@ -86,6 +86,12 @@ fn an_item_may_have_several_barcodes_and_a_case_code() {
 }
 
 #[test]
+fn a_space_separates_a_scale_code_from_an_ean() {
+    let found = entries("Item id,Barcodes,Barcode qty\nA,8412345000058 123,1\nB,DELI 2,1\n", &[]);
+    assert_eq!(found, ["A||8412345000058*1 123*1|", "B||DELI 2*1|"]);
+}
+
+#[test]
 fn a_barcode_that_a_spreadsheet_changed_is_repaired_or_rejected_and_keeps_its_stock() {
     let file = |code: &str| format!("Store,SKU,Qty,Barcode\nS1,A,3,\"{code}\"\n");
     for code in ["36000291452", "036000291452.0", "036000291452,00", "0 36000 29145 2", "36,000,291,452"] {
