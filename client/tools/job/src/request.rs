@@ -127,6 +127,8 @@ pub struct ImportRequest {
     pub physical_count: bool,
     /// Add up the lines of one row.
     pub sum_duplicates: bool,
+    /// Leave out a line that repeats an earlier one.
+    pub drop_duplicates: bool,
     /// Import only stock.
     pub no_catalog: bool,
     /// Import only the catalog.
@@ -186,6 +188,8 @@ pub struct TransferImportRequest {
     pub reference: Option<String>,
     /// Add up the lines of one item in a document.
     pub sum_duplicates: bool,
+    /// Leave out a line that repeats an earlier one.
+    pub drop_duplicates: bool,
     /// Which lines and columns count.
     #[serde(flatten)]
     pub selection: Selection,

@@ -84,6 +84,16 @@ export const text = messages({
     es: "Dar a los artículos pesados la unidad de sus líneas",
     pt: "Dar aos itens pesados a unidade das suas linhas",
   },
+  dropDuplicates: {
+    en: "Keep only one of identical lines",
+    es: "Conservar solo una de las líneas idénticas",
+    pt: "Manter apenas uma das linhas idênticas",
+  },
+  identicalLine: {
+    en: "Line {earlier} has the same store, item and quantity. Tick “{drop}”, or “{sum}” if each line is a part of the stock.",
+    es: "La línea {earlier} tiene la misma tienda, artículo y cantidad. Marque “{drop}”, o “{sum}” si cada línea es una parte del stock.",
+    pt: "A linha {earlier} tem a mesma loja, item e quantidade. Marque “{drop}”, ou “{sum}” se cada linha for uma parte do estoque.",
+  },
   sumDuplicates: {
     en: "Add up rows of the same store and item",
     es: "Sumar las filas de la misma tienda y artículo",

@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 
-use holdfast_files::columns::{is_total_label, key};
+use holdfast_files::columns::{OrderLines, is_total_label, key};
 use holdfast_files::{Record, Table};
 use holdfast_http::json::without_bom;
 use serde_json::Value;
@@ -67,18 +67,21 @@ pub fn for_each_row(
         format!("{}-{hash:032x}-{occurrence}", source.name)
     };
     let mut previous_ms = i64::MIN;
-    let mut visit_row = |mapping: &Mapping, record: Result<Fields, (String, String)>| {
-        let mut row = match &record {
-            Ok(fields) => mapping.row(fields, || id_of(&serde_json::to_string(fields).unwrap_or_default())),
-            Err((text, _)) if starts_with_total_label(text) => Row::Skipped(Skip::Total),
-            Err((text, reason)) => Row::invalid(&id_of(text), text.as_str(), reason.clone()),
+    let mut visit_row =
+        |mapping: &Mapping, record: Result<Fields, (String, String)>, written: Option<Fields>| {
+            let mut row = match &record {
+                Ok(fields) => mapping.row(fields, || {
+                    id_of(&serde_json::to_string(written.as_ref().unwrap_or(fields)).unwrap_or_default())
+                }),
+                Err((text, _)) if starts_with_total_label(text) => Row::Skipped(Skip::Total),
+                Err((text, reason)) => Row::invalid(&id_of(text), text.as_str(), reason.clone()),
+            };
+            if let Row::Event(event) = &mut row {
+                event.occurred_ms = time_after(previous_ms, event);
+                previous_ms = event.occurred_ms;
+            }
+            visit(Line { row, fields: &record.unwrap_or_default(), mapping })
         };
-        if let Row::Event(event) = &mut row {
-            event.occurred_ms = time_after(previous_ms, event);
-            previous_ms = event.occurred_ms;
-        }
-        visit(Line { row, fields: &record.unwrap_or_default(), mapping })
-    };
     let mut reader = BufReader::new(File::open(path).map_err(|error| error.to_string())?);
     let is_json = without_bom(reader.fill_buf().map_err(|error| error.to_string())?)
         .trim_ascii_start()
@@ -106,8 +109,10 @@ fn starts_with_total_label(line: &str) -> bool {
         .is_some_and(is_total_label)
 }
 
-/// Takes a row, or its text and the reason why it cannot be read.
-type VisitRow<'a> = &'a mut dyn FnMut(&Mapping, Result<Fields, (String, String)>) -> Result<(), String>;
+/// Takes a row, or its text and the reason why it cannot be read. A row that has taken cells from its order's first row also comes as
+/// it is written, so that its id stays the same when that order's status changes.
+type VisitRow<'a> =
+    &'a mut dyn FnMut(&Mapping, Result<Fields, (String, String)>, Option<Fields>) -> Result<(), String>;
 
 fn read_json_lines(mapping: &Mapping, mut reader: impl BufRead, visit: VisitRow<'_>) -> Result<(), String> {
     let mut line = Vec::new();
@@ -128,7 +133,7 @@ fn read_json_lines(mapping: &Mapping, mut reader: impl BufRead, visit: VisitRow<
             (String::from_utf8_lossy(text).into_owned(), format!("the line is no JSON object: {error}"))
         };
         if !text.is_empty() {
-            visit(mapping, serde_json::from_slice(text).map_err(invalid))?;
+            visit(mapping, serde_json::from_slice(text).map_err(invalid), None)?;
         }
     }
 }
@@ -139,6 +144,7 @@ fn read_table(source: &Source, folder: &Folder, path: &Path, visit: VisitRow<'_>
     let (mut table, mut record) = (table.map_err(|error| error.to_string())?, Record::default());
     let mut mapping = source.mapping.for_header(table.header())?;
     mapping.is_workbook = table.detected().format == "xlsx";
+    let mut orders = OrderLines::new(table.header(), |column| mapping.selects_by(&table.header()[column]));
     while table.next(&mut record).map_err(|error| error.to_string())? {
         // Some tills write the header again each time they append.
         let is_name =
@@ -146,13 +152,15 @@ fn read_table(source: &Source, folder: &Folder, path: &Path, visit: VisitRow<'_>
         if table.header().iter().enumerate().all(is_name) {
             continue;
         }
-        let cells = table.header().iter().enumerate().map(|(index, name)| {
-            (name.clone(), record.cell(index).map_or(Value::Null, |cell| cell.text.into()))
-        });
-        let row = record
-            .problem()
-            .map_or_else(|| Ok(cells.collect()), |problem| Err((record.text(), problem.to_owned())));
-        visit(&mapping, row)?;
+        let fields_of = |record: &Record| -> Fields {
+            let cell = |index| record.cell(index).map_or(Value::Null, |cell| cell.text.into());
+            table.header().iter().enumerate().map(|(index, name)| (name.clone(), cell(index))).collect()
+        };
+        let mut fields = fields_of(&record);
+        let written =
+            orders.complete(&mut record).then(|| std::mem::replace(&mut fields, fields_of(&record)));
+        let row = record.problem().map_or(Ok(fields), |problem| Err((record.text(), problem.to_owned())));
+        visit(&mapping, row, written)?;
     }
     Ok(())
 }

@@ -64,8 +64,8 @@ pub struct Import {
     /// The file's barcodes and kits correct mistakes, so they also apply to events that occurred earlier and arrive late
     #[arg(long, conflicts_with = "no_catalog")]
     correction: bool,
-    /// Add up lines with the same store and item, instead of rejecting that item. Lines of different lots or bins are always added up
-    #[arg(long)]
+    /// Add up lines with the same store and item, instead of rejecting that row. Lines of different lots or bins are always added up
+    #[arg(long, conflicts_with = "drop_duplicates")]
     sum_duplicates: bool,
     /// Print what would change, without changing the cluster or writing the reject file
     #[arg(long)]

@@ -85,9 +85,7 @@ impl AbsentRows {
         // A line whose cells have shifted names a row that does not exist, and may have been meant for any other.
         let doubtful = table.rejected.iter().find(|(_, named)| {
             named.as_ref().is_none_or(|row| {
-                !unlisted.contains_key(row)
-                    && !table.held_back.contains(&row.1)
-                    && table.position(row.0.as_str(), row.1.as_str()).is_none()
+                !unlisted.contains_key(row) && !table.held_back.contains(&row.1) && !table.has_item(&row.1)
             })
         });
         let doubtful_line = doubtful.map(|(line, _)| *line);
@@ -100,7 +98,7 @@ impl AbsentRows {
                 .continuation_cells
                 .contains(item_id.as_str())
                 .then_some("named inside a quoted cell that spans lines")
-                .or_else(|| table.incomplete.contains(&item_id).then_some(HELD_BACK)),
+                .or_else(|| table.is_incomplete(&store_id, &item_id).then_some(HELD_BACK)),
             store_id,
             item_id,
             on_hand: current.state.on_hand,

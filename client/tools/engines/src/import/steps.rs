@@ -127,7 +127,13 @@ impl Import<'_> {
         let mut unusable =
             edits::unusable(&self.file.table.rows, &current, &self.file.known, &self.file.entries);
         if !options.stock.raw {
-            unusable.extend(renames::by_lost_zeros(&self.file.table, &current, &self.file.known));
+            let lost = renames::by_lost_zeros(&self.file.table, &current, &self.file.known);
+            // An ID that has lost its zeros is wrong in every store.
+            for refused in &lost {
+                let item = self.file.table.rows[refused.position].item.clone();
+                self.file.table.incomplete.entry(item).or_default().insert(None);
+            }
+            unusable.extend(lost);
         }
         if !unusable.is_empty() {
             let positions = unusable.iter().map(|refused| refused.position).collect();

@@ -4,7 +4,9 @@
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use holdfast_files::columns::{HELD_BACK, StatedSettings, StockLine, StockOutcome, StockReader, StockRow};
+use holdfast_files::columns::{
+    HELD_BACK, REPEATED_LINE, StatedSettings, StockLine, StockOutcome, StockReader, StockRow,
+};
 use holdfast_files::message::{Message, codes};
 use holdfast_sdk::model::{ItemId, MAX_TOTAL, StoreId};
 
@@ -29,12 +31,15 @@ pub struct StockTable {
     pub rejected: Vec<(u64, Option<RowId>)>,
     /// The cells that the later lines of records would have as lines of their own. A stray quote hides rows there.
     pub continuation_cells: HashSet<String>,
-    /// The items that have a rejected line. Their other lines may state only a part of the goods, so nothing is written for them.
-    pub incomplete: BTreeSet<ItemId>,
-    /// Those of them that had a usable line too.
+    /// The items that have a rejected line, each with that line's store, or `None` if it may be meant for any. The other lines of such
+    /// a row may state only a part of its goods, so nothing is written for it.
+    pub incomplete: HashMap<ItemId, HashSet<Option<StoreId>>>,
+    /// The items of the incomplete rows that had a usable line too.
     pub held_back: BTreeSet<ItemId>,
     /// The lots that the lines have named, each with the position of its row.
     lots: HashSet<(usize, u64)>,
+    /// The digests of the usable lines, each plus the position of its row.
+    digests: HashSet<u64>,
     /// The ID in the file of each row that it names by an alias.
     aliases: HashMap<RowId, ItemId>,
     /// The rows that the file names by two IDs, whose quantities may or may not be the same goods.
@@ -78,7 +83,10 @@ impl StockTable {
                 catalog.add(line, stated);
             }
             let added = match outcome {
-                StockOutcome::Row(row) => table.add(line, row, sum_duplicates),
+                StockOutcome::Row(row) if sum_duplicates => table.add(line, row, true),
+                StockOutcome::Row(row) => {
+                    table.add_once(line, row, reader.line_digest(), reader.drops_duplicates())
+                }
                 StockOutcome::Skipped(reason) => {
                     *table.skipped.entry(reason).or_default() += 1;
                     table.without_stock.extend(reader.named_rows());
@@ -88,7 +96,9 @@ impl StockTable {
                 StockOutcome::CatalogOnly => Ok(()),
             };
             if let Err(reason) = added {
-                table.incomplete.extend(reader.named_item());
+                if let Some(item) = reader.named_item() {
+                    table.incomplete.entry(item).or_default().insert(reader.named_store());
+                }
                 table.rejected.push((line, reader.named_rows().pop()));
                 reject(line, &reason, &reader.record_text())?;
             }
@@ -101,7 +111,7 @@ impl StockTable {
         table.skip("named by both an alias and its target", |row| {
             !named_twice.is_empty() && named_twice.contains(&(row.store.clone(), row.item.clone()))
         });
-        table.lots = HashSet::new();
+        (table.lots, table.digests) = Default::default();
         table.skipped.extend(Some(reader.not_selected()).filter(|(_, lines)| *lines > 0));
         if sum_duplicates {
             let incomplete: HashSet<RowId> =
@@ -115,11 +125,11 @@ impl StockTable {
         Ok(table)
     }
 
-    /// Rejects the rows at `positions`, and holds their items back. All positions then change.
+    /// Rejects the rows at `positions`, which are then incomplete. All positions then change.
     pub fn reject(&mut self, positions: &HashSet<usize>, catalog: &mut CatalogTable) {
         for (position, row) in std::mem::take(&mut self.rows).into_iter().enumerate() {
             if positions.contains(&position) {
-                self.incomplete.insert(row.item.clone());
+                self.incomplete.entry(row.item.clone()).or_default().insert(Some(row.store.clone()));
                 self.rejected.push((row.line, Some((row.store, row.item))));
             } else {
                 self.rows.push(row);
@@ -129,18 +139,24 @@ impl StockTable {
         self.hold_back(catalog);
     }
 
-    /// Leaves out the rows and the catalog entries of the incomplete items.
+    /// Returns whether a rejected line is, or may be, about this row.
+    pub fn is_incomplete(&self, store: &StoreId, item: &ItemId) -> bool {
+        self.incomplete
+            .get(item)
+            .is_some_and(|stores| stores.contains(&None) || stores.contains(&Some(store.clone())))
+    }
+
+    /// Leaves out the incomplete rows, and the catalog entries of the items that then have no row.
     fn hold_back(&mut self, catalog: &mut CatalogTable) {
-        let incomplete = self.incomplete.clone();
-        if incomplete.is_empty() {
+        if self.incomplete.is_empty() {
             return;
         }
-        for row in self.rows.iter().filter(|row| incomplete.contains(&row.item)) {
-            self.held_back.insert(row.item.clone());
-            self.without_stock.push((row.store.clone(), row.item.clone()));
-        }
-        self.skip(HELD_BACK, |row| incomplete.contains(&row.item));
-        catalog.retain(|entry| !incomplete.contains(&entry.item));
+        let rows = self.rows.iter().filter(|row| self.is_incomplete(&row.store, &row.item));
+        let held: HashSet<RowId> = rows.map(|row| (row.store.clone(), row.item.clone())).collect();
+        self.skip(HELD_BACK, |row| held.contains(&(row.store.clone(), row.item.clone())));
+        self.held_back.extend(held.iter().map(|(_, item)| item.clone()));
+        self.without_stock.extend(held);
+        catalog.retain(|entry| !self.incomplete.contains_key(&entry.item) || self.has_item(&entry.item));
     }
 
     fn note_continuation(&mut self, record: &str) {
@@ -190,6 +206,21 @@ impl StockTable {
     /// Returns the position of a row in `rows`.
     pub fn position(&self, store: &str, item: &str) -> Option<usize> {
         self.positions.get(&StoreId::new(store).ok()?)?.get(&ItemId::new(item).ok()?).copied()
+    }
+
+    /// Adds a line, unless an earlier one of its row has the same `digest`. With `drops`, such a line is skipped and not rejected.
+    fn add_once(&mut self, line: u64, row: StockRow, digest: u64, drops: bool) -> Result<(), Message> {
+        let position = self.positions.get(&row.store).and_then(|items| items.get(&row.item)).copied();
+        let digest = digest.wrapping_add(position.unwrap_or(self.rows.len()) as u64);
+        match position.filter(|_| self.digests.contains(&digest)) {
+            Some(_) if drops => *self.skipped.entry(REPEATED_LINE).or_default() += 1,
+            Some(position) => return Err(Message::identical_row(self.rows[position].line)),
+            None => {
+                self.add(line, row, false)?;
+                self.digests.insert(digest);
+            }
+        }
+        Ok(())
     }
 
     fn add(&mut self, line: u64, row: StockRow, sum_duplicates: bool) -> Result<(), Message> {

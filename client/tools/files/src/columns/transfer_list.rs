@@ -1,18 +1,19 @@
 //! Reads a list of goods that move between stores and suppliers, for `transfer import`.
 
-use std::collections::HashSet;
+use std::cell::RefCell;
+use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use clap::{Args, ValueEnum};
 use holdfast_model::{Code, ItemId, Quantity, Reference, StoreId, TransferId, UtcMillis};
 
 use super::catalog::tidy_name;
-use super::header::{Choices, Field, Header, Names};
+use super::header::{Choices, Field, Header, Names, key};
 use super::lists::{List, ListArgs, Parsed, filled, read_all};
-use super::meaning::FileKind;
+use super::meaning::{FileKind, Role};
 use super::number::DecimalMark;
 use super::sales::sale_times::{TimeColumns, proven_order};
-use super::source::{HELD_BACK, Mapping, Source};
+use super::source::{HELD_BACK, Mapping, REPEATED_LINE, Source};
 use super::stock::layout::{Layout, UNTRACKED};
 use super::stock::plan::StoreSource;
 use super::words::{
@@ -122,6 +123,9 @@ pub struct TransferArgs {
     /// Add up the lines of one item in a document, and expect them at the latest of their dates
     #[arg(long)]
     pub sum_duplicates: bool,
+    /// Leave out a line that repeats an earlier one in every cell
+    #[arg(long, conflicts_with = "sum_duplicates")]
+    drop_duplicates: bool,
     /// The options that other lists have too.
     #[command(flatten)]
     pub list: ListArgs,
@@ -163,7 +167,7 @@ struct Columns {
     /// The unread columns that must equal the quantity, and those that must be 0.
     outstanding: Vec<usize>,
     settled: Vec<usize>,
-    /// Set for Holdfast's own export, which has transfers of every kind.
+    /// Set for Holdfast's own export or download, which has transfers of every kind.
     export: Option<ExportColumns>,
 }
 
@@ -196,20 +200,36 @@ pub fn read_transfers(
     let is_header = |header: &Header| header.offers(&ITEM) && header.offers(&QTY);
     let mut source = args.list.open(path, args.decimal_mark, is_header)?;
     (source.items, source.has_whole_numbers) = (std::mem::take(items), args.whole_numbers);
+    // The digests of the lines, and by line number the keys of their two stores.
+    let (digests, stores) = (RefCell::new(HashSet::new()), RefCell::new(HashMap::new()));
     let list = read_all(
         &mut source,
         Some(FileKind::Transfers),
         |source| match_columns(source, args),
-        |source, columns, lot| parse(source, columns, args, lot),
+        |source, columns, lot| {
+            if args.drop_duplicates && !digests.borrow_mut().insert(source.digest(|_| false)) {
+                return Ok(Parsed::Skipped(REPEATED_LINE));
+            }
+            let named = [columns.from, columns.to].map(|column| key(column.map_or("", |at| source.text(at))));
+            stores.borrow_mut().insert(source.record.line(), named);
+            parse(source, columns, args, lot)
+        },
     );
     *items = source.items;
     let mut list = list?;
     // The rest of an item's lots could not be added later, because its line of the document would be booked already.
+    // A rejected line that lacks a store may be meant for any.
+    let stores = stores.into_inner();
+    let stores_of = |line: u64| stores.get(&line).cloned().unwrap_or_default();
     let rejected = list.lines.iter().filter(|line| line.stated.is_err());
-    let incomplete = HashSet::<String>::from_iter(rejected.map(|line| line.item.clone()));
+    let incomplete: HashSet<(String, [String; 2])> =
+        rejected.map(|line| (line.item.clone(), stores_of(line.line))).collect();
     list.lines.retain(|line| {
-        let is_held_back = line.stated.as_ref().is_ok_and(|it| it.lot.is_some() || args.sum_duplicates)
-            && incomplete.contains(&line.item);
+        let is_held_back = line.stated.as_ref().is_ok_and(|it| it.lot.is_some() || args.sum_duplicates) && {
+            let [from, to] = stores_of(line.line);
+            let named = [[&*from, &*to], [&*from, ""], ["", &*to], ["", ""]];
+            named.iter().any(|it| incomplete.contains(&(line.item.clone(), it.map(str::to_owned))))
+        };
         if is_held_back {
             *list.skipped.entry(HELD_BACK).or_default() += 1;
         }
@@ -224,8 +244,12 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
     let fields = [From, To, Item, Quantity, Unit, Supplier, Reference, ExpectedAt];
     header.check_choices(&fields).map_err(|choice| vec![choice])?;
     let export = || {
-        let (id, status) = (header.position("transferid")?, header.position("status")?);
-        Some(ExportColumns { id, status, in_transit: header.position("intransit")? })
+        let with = |id: &str, in_transit: &str| {
+            let (id, status) = (header.position(id)?, header.position("status estado situacao")?);
+            Some(ExportColumns { id, status, in_transit: header.position(in_transit)? })
+        };
+        let is_download = header.has("itemid iddelarticulo iddoitem");
+        with("transferid", "intransit").or(with("id", "ontheway encamino acaminho").filter(|_| is_download))
     };
     let mut choices = Choices::default();
     let mut find = |names: &Names, is_needed: bool| {
@@ -243,7 +267,9 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
     let source_names = if kind.has_destination() { &FROM } else { &RETURNED_FROM };
     let from = find(source_names, kind.has_source() && args.from.is_none());
     let to = if kind.has_destination() { find(&TO, args.to.is_none()) } else { None };
-    let reference = find(&DOCUMENT, args.reference.is_none());
+    let is_open = !header.is_chosen(Reference) && !header.offers(&DOCUMENT) && args.reference.is_none();
+    let numbered = header.with_role(Role::Document, FileKind::Transfers).first().copied().filter(|_| is_open);
+    let reference = numbered.or_else(|| find(&DOCUMENT, args.reference.is_none()));
     let (supplier, expected_at) = (find(&SUPPLIER_NAMES, false), find(&EXPECTED_AT, false));
     let item = choices.take(header.require(&ITEM, "itemId"));
     let quantity = choices.take(header.require(&QTY, "qty"));
@@ -285,7 +311,8 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
     let columns = used.chain(status).filter_map(|(field, column)| Some((field, column?, None))).collect();
     let layout = if found.export.is_some() { Layout::Holdfast } else { Layout::Plain };
     // Holdfast's exports and plans have the API's whole numbers.
-    source.has_whole_numbers |= found.export.is_some() || header.has_spelling("daysOfCover");
+    source.has_whole_numbers |=
+        (found.export.is_some() && header.has("transferid")) || header.has_spelling("daysOfCover");
     source.mapping = Mapping { layout: layout.name(), columns };
     Ok(found)
 }
@@ -353,7 +380,13 @@ fn quantity_column(source: &Source, columns: &Columns, kind: TransferKind) -> Op
         let is_other = source.header.has_spelling("daysOfCover") && has_source != kind.has_source();
         return (!is_other).then_some(columns.quantity);
     };
-    match (kind, source.text(status), has_source) {
+    // The back office's download has labels in the viewer's language.
+    let status = match key(source.text(status)).as_str() {
+        "requested" | "solicitado" => "REQUESTED",
+        "ontheway" | "encamino" | "acaminho" | "overdue" | "atrasado" => "SHIPPED",
+        _ => source.text(status),
+    };
+    match (kind, status, has_source) {
         (TransferKind::Requests, "REQUESTED", true) => Some(columns.quantity),
         (TransferKind::Shipments, "SHIPPED", true) | (TransferKind::Deliveries, "SHIPPED", false) => {
             Some(in_transit)

@@ -25,6 +25,18 @@ pub struct Message {
     pub text: String,
 }
 
+impl Message {
+    /// Like [`codes::duplicate_row`], for a line that is the same as an earlier one. It keeps that code, on which scripts branch.
+    pub fn identical_row(earlier: u64) -> Self {
+        let mut message = codes::duplicate_row(earlier);
+        message.params.insert("identical".to_owned(), true.into());
+        message.text = format!(
+            "duplicate of the row on line {earlier}, with the same quantity; --drop-duplicates keeps one of such lines, and --sum-duplicates adds them up"
+        );
+        message
+    }
+}
+
 impl Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text)

@@ -32,6 +32,7 @@ function shown(name, value) {
 /** @param {FileMessage} message */
 export function sentence({ code, params, message, reason }) {
   const values = Object.fromEntries(Object.entries(params).map(([name, value]) => [name, shown(name, value)]));
+  if (params.identical) return text.identicalLine({ earlier: params.earlier, drop: text.dropDuplicates(), sum: text.sumDuplicates() });
   return WORDINGS.get(code)?.(values) ?? withFieldNames(message ?? reason ?? code);
 }
 

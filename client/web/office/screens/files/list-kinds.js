@@ -6,7 +6,7 @@ import { chainStores } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-files.js";
 import { checkbox, choice, field, input, optional, select, storeInput } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
-import { columnChoices, decimalMarkInput, selectionOptions, separatorInput } from "./upload-options.js";
+import { columnChoices, decimalMarkInput, duplicateOptions, selectionOptions, separatorInput } from "./upload-options.js";
 
 /**
  * @typedef {object} ListKind
@@ -88,10 +88,10 @@ async function transfers() {
     ["supplier-returns", text.asReturns()],
   ]);
   const [supplier, reference] = ["supplier", "reference"].map((name) => input(name, { placeholder: text.asInFile() }));
-  const [decimalMark, whole, sums] = [decimalMarkInput(), checkbox("whole-numbers"), checkbox("sum-duplicates")];
+  const [decimalMark, whole, duplicates] = [decimalMarkInput(), checkbox("whole-numbers"), duplicateOptions()];
   const reading = readingOptions(
     ["item", "quantity", "from", "to", "supplier", "reference", "expectedAt"],
-    [field(text.decimalMark(), decimalMark), choice(whole, text.wholeNumbers()), choice(sums, text.sumDuplicates())],
+    [field(text.decimalMark(), decimalMark), choice(whole, text.wholeNumbers()), ...duplicates.elements],
   );
   const [fromField, toField] = [field(text.field_from(), from.element), field(text.field_to(), to.element)];
   const supplierField = field(text.field_supplier(), supplier);
@@ -118,7 +118,7 @@ async function transfers() {
       reference: optional(reference),
       "decimal-mark": decimalMark.value,
       "whole-numbers": whole.checked,
-      "sum-duplicates": sums.checked,
+      ...duplicates.read(),
     }),
   };
 }

@@ -25,6 +25,7 @@ export const NAMED_COLUMNS = /** @type {const} */ ([
 /** @type {Record<string, () => string>} The command's messages name its flags, and the page has a field for each of these. */
 const FIELD_OF_FLAG = {
   store: text.storeOfAllRows,
+  "drop-duplicates": text.dropDuplicates,
   "sum-duplicates": text.sumDuplicates,
   "decimal-mark": text.decimalMark,
   separator: text.separator,
@@ -98,6 +99,17 @@ export function selectionOptions({ hasItems = true } = {}) {
   };
 }
 
+/** The two ways to read several lines of one item, which exclude each other. */
+export function duplicateOptions() {
+  const [drops, sums] = [checkbox("drop-duplicates"), checkbox("sum-duplicates")];
+  drops.addEventListener("input", () => (sums.checked = false));
+  sums.addEventListener("input", () => (drops.checked = false));
+  return {
+    elements: [choice(drops, text.dropDuplicates()), choice(sums, text.sumDuplicates())],
+    read: () => ({ "drop-duplicates": drops.checked, "sum-duplicates": sums.checked }),
+  };
+}
+
 export function uploadOptions() {
   const [set, create, asOf] = [radio("mode", "set", true), radio("mode", "create"), input("as-of", { type: "datetime-local", step: 1 })];
   const [locations, selection, asOfField] = [linesInput("location"), selectionOptions(), field(text.asOf(), asOf, text.asOfHint())];
@@ -107,10 +119,12 @@ export function uploadOptions() {
   const separator = separatorInput();
   const decimalMark = decimalMarkInput();
   const switches = Object.fromEntries(
-    ["physical-count", "zero-absent", "sum-duplicates", "no-catalog", "catalog-only", "whole-numbers", "as-stock", "adopt-units"].map(
-      (name) => [name, checkbox(name)],
-    ),
+    ["physical-count", "zero-absent", "no-catalog", "catalog-only", "whole-numbers", "as-stock", "adopt-units"].map((name) => [
+      name,
+      checkbox(name),
+    ]),
   );
+  const duplicates = duplicateOptions();
   const headers = h("datalist", { id: "file-headers" });
   const columns = NAMED_COLUMNS.map((name) => input(`column-${name}`, { list: headers.id, placeholder: text.detect() }));
 
@@ -155,7 +169,7 @@ export function uploadOptions() {
     ),
     selection.elements,
     hasVersion8() && may.editCatalog() && choice(switches["adopt-units"], text.adoptUnits()),
-    choice(switches["sum-duplicates"], text.sumDuplicates()),
+    duplicates.elements,
     may.editCatalog() && [choice(switches["no-catalog"], text.noCatalog()), choice(switches["catalog-only"], text.catalogOnly())],
     choice(switches["whole-numbers"], text.wholeNumbers()),
     choice(switches["as-stock"], text.asStock()),
@@ -171,6 +185,7 @@ export function uploadOptions() {
       [asOf.value === savedAt ? "saved-at" : "as-of"]: set.checked && new Date(asOf.value).toISOString(),
       location: linesOf(locations),
       ...selection.read(),
+      ...duplicates.read(),
       ...Object.fromEntries([store, sheet, encoding, currency].map((control) => [control.name, optional(control)])),
       ...Object.fromEntries([separator, decimalMark].map((control) => [control.name, control.value])),
       ...Object.fromEntries(Object.keys(switches).map((name) => [name, isOn(name)])),

@@ -20,12 +20,15 @@ async fn an_upload_is_explained_in_spanish_and_a_download_keeps_later_trade() {
 
     let file = dir.path().join("existencias.csv");
     let lines = "S1;MUG;Jarra;;10;3\nS1;TEE;Camiseta;S;1;\nS1;TEE;Camiseta;M;2;\nS1;POT;Olla;;muchos;\n";
+    let lines = format!("{lines}S1;MUG;Jarra;;10;3\n");
     std::fs::write(&file, format!("Tienda;SKU;Nombre;Talla;Cantidad;Punto de pedido\n{lines}")).unwrap();
     desk.open("/upload").await;
     desk.fill("[name=file]", file.to_str().unwrap()).await;
     desk.sees("[data-code=unused_variants]", "Crear un artículo por cada talla y color").await;
     desk.inspect("upload-choice").await;
     desk.click("[name=split-variants]", "").await;
+    desk.sees("[data-code=duplicate_row]", "Marque “Conservar solo una").await;
+    desk.click("[name=drop-duplicates]", "").await;
     desk.sees("[data-list=changes]", "Nivel de stock bajo: — → 3").await;
     desk.sees("[data-code=not_whole]", "muchos").await;
     assert_eq!(desk.count("#upload-result [lang=en]").await, 0);

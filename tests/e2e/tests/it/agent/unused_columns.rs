@@ -33,6 +33,13 @@ async fn a_preview_names_each_doubtful_column_until_a_setting_decides() {
             "columns.type = 'Status'\ntypes = { Completed = 'SALE', Cancelled = 'SKIP' }",
             "1 by SKIP",
         ),
+        (
+            "Order no,SKU,Qty,Status",
+            ["1,A,1,Paid", "1,B,9,"],
+            "",
+            "only = { Status = 'Paid' }\ncolumns.orderReference = []",
+            "2 valid",
+        ),
         ("SKU,Qty,Void?", ["A,1,FALSE", "A,9,TRUE"], "Void?", "only = { 'Void?' = 'FALSE' }", "1 valid"),
         ("SKU,Qty,Unidad", ["A,1,Pieza", "A,1,Caja"], "Caja", "ignore_columns = ['Unidad']", "2 valid"),
         ("Receipt,SKU", ["1,A", "1,A"], "one_unit_per_line", "one_unit_per_line = true", "2 valid"),

@@ -236,6 +236,11 @@ impl Mapping {
         self.is_ignored(column) || used.any(|name| is_same_name(name, column))
     }
 
+    /// Whether the value of a column decides whether and how a row is booked.
+    pub fn selects_by(&self, column: &str) -> bool {
+        self.columns["type"].iter().chain(self.only.keys()).any(|name| is_same_name(name, column))
+    }
+
     /// The groups of required members that have no column.
     fn lacking(&self, header: &[String]) -> Vec<&'static [&'static str]> {
         let exists = |column: &String| header.iter().any(|name| is_same_name(name, column));

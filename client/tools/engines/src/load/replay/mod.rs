@@ -129,7 +129,7 @@ fn read(
     bar.finish_and_clear();
     out.note(&format!("read {}: {}", file.display(), reader.describe()));
     if found.skipped > 0 {
-        out.note(&format!("{} total rows or repeated headers were skipped", found.skipped));
+        out.note(&format!("{} total rows, repeated headers or cancelled lines were skipped", found.skipped));
     }
     for warning in reader.warnings() {
         out.note(&format!("warning: {warning}"));

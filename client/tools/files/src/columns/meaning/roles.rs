@@ -43,8 +43,16 @@ const DATED_SUBJECTS: &str = "as of at on snapshot stock inventory count counted
     month corte inventario conteo recuento existencia estoque contagem saldo periodo semana mes hora";
 const PERIODS: &str = "asof asat period week month periodo semana mes countedat countedon";
 const DOCUMENTS: &str = "po purchaseorder deliverynote dispatchnote despatchnote packingslip packinglist asn grn albaran \
-    remision remito guiadespacho guiaremision ordencompra ordemcompra pedidocompra oc notaentrega";
-const ORDERS: &str = "order pedido shipment delivery";
+    remision remito guiadespacho guiaremision ordencompra ordemcompra pedidocompra oc notaentrega purchorder purchord \
+    purchaseord purorder purord porder purchasingdocument purchasingdoc purchdoc supplierpo vendorpo customerpo custpo \
+    supplierorder vendororder delnote delivnote ordenescompra ordcompra ordcomp ocompra odc pedcompra pedcomp \
+    pedidoproveedor pedidoaproveedor pedidofornecedor notapedido notaencomenda encomendafornecedor guiaremessa ordno ordnr ordnum ordnbr ordid";
+/// These name a document only beside a word for its number, because an `Order` may be a position or a quantity.
+const ORDERS: &str = "order pedido ped encomenda shipment delivery dn";
+/// Further words for the number of a document.
+const NUMBERING: &str = "nro numb reference referencia folio doc";
+/// No name of a document's number is longer, which bounds the search for its words.
+const MAX_DOCUMENT_LETTERS: usize = 40;
 const DUE_DATES: &str = "deliverydate expecteddate expecteddelivery expecteddeliverydate expectedat expectedarrival duedate \
     eta requireddate arrivaldate fechaentrega fechaprevista dataentrega dataprevista";
 const SOURCES: &str = "from fromstore fromlocation sourcestore tiendaorigen sucursalorigen lojaorigem";
@@ -144,13 +152,35 @@ impl Role {
             _ if is_listed(PERIODS, &whole) || (has(DATE_WORDS) && only(&[DATE_WORDS, DATED_SUBJECTS])) => {
                 Self::Date
             }
-            _ if is_listed(DOCUMENTS, &subject) || (subject != whole && is_listed(ORDERS, &subject)) => {
-                Self::Document
-            }
+            _ if is_document(name) => Self::Document,
             _ if is_listed(SOURCES, &subject) => Self::Source,
             _ => return None,
         })
     }
+}
+
+/// Returns whether a column has a document's number. It compares letters and not words, because `PONUMBER` and `P.O. No.` have no
+/// usable breaks.
+fn is_document(name: &str) -> bool {
+    fn after<'a>(text: &'a str, lists: &'static [&'static str]) -> impl Iterator<Item = &'a str> {
+        lists.iter().flat_map(|list| list.split(' ')).filter_map(move |word| text.strip_prefix(word))
+    }
+    fn is_numbering(text: &str) -> bool {
+        text.is_empty() || after(text, &[IDENTIFYING, NUMBERING]).any(is_numbering)
+    }
+    fn names(text: &str, is_numbered: bool) -> bool {
+        after(text, &[DOCUMENTS]).any(is_numbering)
+            || after(text, &[ORDERS]).any(|rest| is_numbering(rest) && (is_numbered || !rest.is_empty()))
+            || after(text, &[IDENTIFYING, NUMBERING]).any(|rest| names(rest, true))
+            || (is_numbered && after(text, &["de del do da"]).any(|rest| names(rest, true)))
+    }
+    let mut letters = words(name).concat();
+    for noun in "compra entrega encomenda despacho pedido remision remessa proveedor fornecedor".split(' ') {
+        for particle in ["de", "al", "ao"] {
+            letters = letters.replace(&format!("{particle}{noun}"), noun);
+        }
+    }
+    letters.len() <= MAX_DOCUMENT_LETTERS && names(&letters, name.contains(['#', '№']))
 }
 
 /// Returns whether the text above a table calls it an order or a delivery note.

@@ -32,7 +32,7 @@ const WORDS: [(LineState, &str); 9] = [
     (
         LineState::Ordinary,
         "ok normal valid completed complete done closed paid settled posted final finalized finalised approved success \
-         successful processed fulfilled active available sellable unrestricted good new instock lowstock outofstock counted \
+         successful processed fulfilled unfulfilled authorized authorised partiallypaid active available sellable unrestricted good new instock lowstock outofstock counted \
          completado completada completo pagado pagada cerrado cerrada finalizado finalizada vigente valido valida emitido \
          emitida aprobado activo activa disponible libre bueno concluido concluida pago paga fechado ativo disponivel",
     ),

@@ -8,7 +8,8 @@ use indicatif::ProgressBar;
 use jiff::tz::TimeZone;
 use serde_json::Value;
 
-use super::sale_times::{DATE, SaleTime, SaleTimes, TIME, TimeColumns};
+use super::order_lines::OrderLines;
+use super::sale_times::{DATE, SaleTime, SaleTimes, TIME, TimeColumns, created_at};
 use super::{ITEM, QUANTITY};
 use crate::columns::header::{Choices, ColumnChoice, Field, Header, STORE_NAMES};
 use crate::columns::meaning::review::{Intent, Review};
@@ -17,7 +18,7 @@ use crate::columns::number::DecimalMark;
 use crate::columns::source::{Mapping, NOT_SELECTED, Source, TOTAL_ROW};
 use crate::columns::stock::layout::{Layout, UNTRACKED};
 use crate::columns::stock::plan::StoreSource;
-use crate::columns::words::{BARCODE, BARCODE_ES_PT, REFERENCE, REFERENCE_ES_PT};
+use crate::columns::words::{BARCODE, BARCODE_ES_PT, LINE_ITEM, REFERENCE, REFERENCE_ES_PT};
 use crate::columns::{ImportArgs, KnownItems, StockArgs, units};
 use crate::input::FormatArgs;
 use crate::message::{Message, codes, quoted};
@@ -96,6 +97,8 @@ pub enum PastSaleOutcome {
 struct Columns {
     times: TimeColumns,
     store: StoreSource,
+    /// The store of the orders without a location, which in Shopify's export are those of the web shop.
+    web_store: Option<StoreId>,
     item: usize,
     /// Identifies the goods where the item's cell is empty.
     code: Option<usize>,
@@ -132,6 +135,7 @@ impl PastSaleReader {
             if args.one_unit_per_line { is_header_of_units } else { is_header };
         let mut source = Source::open(path, &reading, qualifies, bar)?;
         source.items = items;
+        OrderLines::attach(&mut source);
         let columns = match Columns::find(&source.header, store, args.one_unit_per_line) {
             Ok(columns) => columns,
             Err(mut choices) => {
@@ -214,7 +218,10 @@ impl PastSaleReader {
             return Ok(PastSaleOutcome::Skipped("cancelled"));
         }
         let time = self.times.read(&source.record).map_err(codes::invalid_value)?;
-        let store = source.store(&columns.store)?;
+        let store = match (&columns.store, &columns.web_store) {
+            (StoreSource::Column(column), Some(web)) if source.text(*column).is_empty() => web.clone(),
+            (store, _) => source.store(store)?,
+        };
         let column = columns.code.filter(|_| source.text(columns.item).is_empty()).unwrap_or(columns.item);
         let named = source.item(column)?;
         let found = source.items.identify(&ItemRef::Id(named.clone())).unwrap_or_else(|| named.into());
@@ -280,7 +287,8 @@ fn is_header(header: &Header) -> bool {
 }
 
 fn is_header_of_units(header: &Header) -> bool {
-    !item_candidates(header).is_empty() && (header.offers(&DATE) || header.offers(&TIME))
+    !item_candidates(header).is_empty()
+        && (header.offers(&DATE) || header.offers(&TIME) || !created_at(header).is_empty())
 }
 
 /// Beside a barcode, a column such as `Product` holds a name.
@@ -320,6 +328,7 @@ impl Columns {
             ))),
             _ => Ok(column),
         }));
+        let web_store = store.filter(|_| header.has(LINE_ITEM)).cloned();
         let store = choices.take(header.find(&STORE_NAMES).and_then(|column| {
             Ok(StoreSource::choose(header, store.filter(|_| column.is_none()), column, "store")?.0)
         }));
@@ -329,7 +338,15 @@ impl Columns {
         }
         let code = code.filter(|code| Some(*code) != item);
         let columns = || {
-            Some(Self { times: times?, store: store?, item: item?, code, quantity: quantity?, unit: unit? })
+            Some(Self {
+                times: times?,
+                store: store?,
+                web_store,
+                item: item?,
+                code,
+                quantity: quantity?,
+                unit: unit?,
+            })
         };
         choices.finish(columns())
     }

@@ -16,9 +16,9 @@ use crate::columns::sales::sale_times::{DATE, TIME, TimeColumns};
 use crate::columns::source::{Source, text_of};
 use crate::columns::vocabulary;
 use crate::columns::words::{
-    AVAILABLE, AVAILABLE_ES_PT, COUNTED, COUNTED_ES_PT, IN_STOCK_ES_PT, LOT_WORDS, ON_HAND, OTHER_SOLD,
-    PLACE, PLACE_ES_PT, RECEIPT, RECEIPT_ES_PT, RECEIPT_ID, SALE_DATE, SOLD, SOLD_ES_PT, STOCK, STOCK_ES_PT,
-    TILL_RECEIPT,
+    AVAILABLE, AVAILABLE_ES_PT, COUNTED, COUNTED_ES_PT, IN_STOCK_ES_PT, LINE_ITEM, LOT_WORDS, ON_HAND,
+    OTHER_SOLD, PLACE, PLACE_ES_PT, RECEIPT, RECEIPT_ES_PT, RECEIPT_ID, SALE_DATE, SOLD, SOLD_ES_PT, STOCK,
+    STOCK_ES_PT, TILL_RECEIPT,
 };
 use crate::input::Record;
 use crate::message::{argument, codes, quoted};
@@ -65,7 +65,7 @@ impl SalesLogCheck {
         let (times, store) = (TimeColumns { date: first(&DATE), time: first(&TIME) }, first(&STORE_NAMES));
         let is_dated = times.date.or(times.time).is_some();
         let may_be_log = is_dated && !has_lots(header, store);
-        let mut proofs = header.unclaimed(&[SALE_DATE, TILL_RECEIPT]);
+        let mut proofs = header.unclaimed(&[SALE_DATE, TILL_RECEIPT, LINE_ITEM]);
         if is_dated && is_any(quantity, &[SOLD, SOLD_ES_PT, OTHER_SOLD]) {
             proofs.push(quantity);
         }

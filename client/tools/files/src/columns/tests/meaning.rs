@@ -65,6 +65,23 @@ fn an_order_or_a_delivery_note_is_not_stock() {
 }
 
 #[test]
+fn a_purchase_order_is_refused_however_its_heading_is_joined_or_abbreviated() {
+    let file = |heading: &str| format!("{heading},SKU,Quantity\nX-7,A,48\n");
+    for heading in "PONumber|ponumber|PONUM|PO_NO|PO#|P.O. No.|P/O Nbr|POID|PORef|PurchOrdNo|Purch. Order|PURCHASEORDERNUMBER|\
+        Supplier PO|Order #|ORDERNO|OrdNo|DeliveryNoteNo|DN No|NºOC|Nro. O/C|NUMOC|ORDENDECOMPRA|N° de orden de compra|Ord. Compra|\
+        NUMPEDIDO|Número del pedido|NroAlbarán|Nº do pedido de compra|PedCompra|Nota de encomenda|Encomenda n.º|GuiaDeRemessa"
+        .split('|')
+    {
+        check_refused(&file(heading), &["--store=S1"], "transfer import");
+    }
+    for heading in
+        ["Order", "Pos", "Post code", "Poids", "DN", "Doc", "Last PO", "Sort order", "Reorder code"]
+    {
+        check(&file(heading), &["--store=S1"], &["S1|A|48"]);
+    }
+}
+
+#[test]
 fn the_back_office_words_every_message_with_its_own_parameters() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/office/messages/messages-office-file");
     let files = ["refusals", "rejections", "warnings"]

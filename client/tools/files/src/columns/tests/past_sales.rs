@@ -90,3 +90,71 @@ fn columns_can_be_named_and_other_files_are_refused() {
     check_sales("sku,qty\nMUG,2\n", &[], &["--column date=HEADER"]);
     check_sales("seq,at,kind,itemId,qty,onHand\n", &[], &["export of the ledger"]);
 }
+
+#[test]
+fn the_further_lines_of_a_shopify_order_take_its_status_and_location() {
+    let header = "Name,Financial Status,Paid at,Fulfillment Status,Total,Created at,Lineitem quantity,Lineitem name,\
+        Lineitem sku,Lineitem fulfillment status,Cancelled at,Refunded Amount,Location,Id,Receipt Number";
+    let at = "2026-07-20 11:00:00 +0100";
+    let first = |order, status, cancelled, location| {
+        format!(
+            "#{order},{status},{at},unfulfilled,9.00,{at},1,Mug,MUG,pending,{cancelled},0.00,{location},77,"
+        )
+    };
+    let further = |order| format!("#{order},,,,,{at},4,Teapot,POT,pending,,,,,");
+    let orders =
+        [(1, "paid", "", ""), (2, "paid", at, ""), (3, "refunded", "", ""), (4, "paid", "", "Leeds")];
+    let lines = orders
+        .map(|(order, status, cancelled, place)| [first(order, status, cancelled, place), further(order)]);
+    let text = format!("{header}\n{}\n", lines.concat().join("\n"));
+    let all = [
+        "T10:00 S MUG=1;",
+        "S POT=4;",
+        "cancelled",
+        "cancelled",
+        "refunded",
+        "refunded",
+        "Leeds MUG",
+        "Leeds POT",
+    ];
+    check_sales(&text, &[], &all);
+    check_sales(&text.replace("Cancelled at", "Canceled at").replace("sku", "SKU"), &[], &all);
+    check_sales(&text, &["--only=Financial Status=paid"], &[&all[..4], &all[6..]].concat());
+    let sorted = [further(2), further(1), first(1, "paid", "", ""), first(2, "voided", "", "")].join("\n");
+    check_sales(&format!("{header}\n{sorted}\n"), &[], &["cancelled", "POT=4;", "MUG=1;", "cancelled"]);
+    check_refused(&text, &["--store=S1"], "plan");
+}
+
+#[test]
+fn a_further_line_takes_only_the_cells_that_describe_its_whole_order() {
+    let [mug, pot, void] = ["2026-07-20T10:00 N MUG=1;", "2026-07-20T10:00 N POT=4;", "cancelled"];
+    for (header, lines, expected) in [
+        (
+            "Número de orden,Fecha,Tienda,Estado",
+            ["1,D,N,Cancelada", "1,,,", "2,D,N,Pagada", "2,,,"],
+            [void, void, mug, pot],
+        ),
+        (
+            "Order Reference,Order Date,Store,Status",
+            ["1,D,N,Cancelled", ",,,", "2,D,N,Paid", ",,,"],
+            [void, void, mug, pot],
+        ),
+        (
+            "Receipt,Date,Store,Status",
+            ["1,D,N,Void", "1,D,N,", "2,D,N,Paid", "2,D,N,"],
+            [void, void, mug, pot],
+        ),
+        ("Receipt,Date,Store,Status", ["1,D,N,Void", "1,D,N,", "2,D,N,", "2,D,N,"], [void, pot, mug, pot]),
+        ("Receipt,Date,Store,Void?", ["1,D,N,Y", "1,,,", "2,D,N,", "2,,,"], [void, pot, mug, pot]),
+        ("Order,Date,Store,Status", ["1,D,N,Void", "1,D,N,", "2,D,N,", "2,D,N,Void"], [void, pot, mug, void]),
+        ("Order,Date,Store,Line status", ["1,D,N,Void", "1,,,", "2,D,N,", "2,,,"], [void, pot, mug, pot]),
+    ] {
+        let goods = ["MUG,1", "POT,4"].iter().cycle();
+        let lines = Vec::from_iter(lines.iter().zip(goods).map(|(line, goods)| format!("{line},{goods}\n")));
+        check_sales(
+            &format!("{header},SKU,Qty\n{}", lines.concat().replace('D', "2026-07-20")),
+            &[],
+            &expected,
+        );
+    }
+}

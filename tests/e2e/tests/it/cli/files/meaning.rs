@@ -39,7 +39,7 @@ async fn a_negative_balance_is_a_book_entry_and_no_demand() {
 }
 
 #[tokio::test]
-async fn lots_are_added_up_and_an_item_with_a_rejected_line_writes_nothing() {
+async fn lots_are_added_up_and_a_row_with_a_rejected_line_writes_nothing() {
     let shop = Fixture::start().await;
     let lots = "Store,SKU,Lot,Expiry date,Qty\nS1,YOGURT,L1,2020-01-01,4\nS1,YOGURT,L2,2099-01-01,26\n";
     let report = shop.import(lots, NIGHTLY, 0).await;
@@ -69,6 +69,56 @@ async fn lots_are_added_up_and_an_item_with_a_rejected_line_writes_nothing() {
     shop.write("months.csv", "Date,SKU,Counted\n2025-11-30,MILK,10\n2025-12-31,MILK,8\n");
     let (_, error) = shop.run(&format!("stocktake tally {stocktake} --file months.csv"), 2).await;
     assert!(error.contains("--only 'Date=2025-12-31' --occurred-at"), "{error}");
+}
+
+#[tokio::test]
+async fn a_bad_line_of_one_store_holds_back_no_other_store() {
+    let shop = Fixture::start().await;
+    for (text, flags, expected) in [
+        ("store,sku,qty\nLeeds,MUG,0\nYork,MUG,n/a\n", "", [0, 5, 7]),
+        ("sku,store,qty\nMUG,Leeds,0\nMUG,York,1,200\n", "", [0, 5, 7]),
+        ("store,sku,lot,qty\nLeeds,MUG,A,0\nYork,MUG,A,1\nYork,MUG,B,x\n", "", [0, 5, 7]),
+        ("sku,Leeds,York\nMUG,0,x\n", " --location Leeds --location York", [0, 5, 7]),
+        ("store,sku,qty\nLeeds,MUG,0\nYork,MUG,n/a\n", " --zero-absent --yes", [0, 5, 0]),
+        ("store,sku,qty\nLeeds,MUG,0\n,MUG,3\n", "", [50, 5, 7]),
+    ] {
+        shop.import("store,sku,qty\nLeeds,MUG,50\nYork,MUG,5\nLeeds,CUP,7\n", NIGHTLY, 0).await;
+        shop.import(text, &format!("{NIGHTLY}{flags}"), 1).await;
+        for (row, units) in ["Leeds/items/MUG", "York/items/MUG", "Leeds/items/CUP"].iter().zip(expected) {
+            assert_eq!(shop.get(&format!("/inventory/{row}")).await["onHand"], units, "{text}{flags}");
+        }
+    }
+    shop.write(
+        "note.csv",
+        "PONUM,Store,SKU,Lot,Qty\n7,Leeds,MUG,A,2\n7,Leeds,MUG,A,2\n7,York,MUG,A,1\n7,York,MUG,B,x\n",
+    );
+    let report =
+        shop.json("transfer import note.csv --as deliveries --supplier Acme --drop-duplicates", 1).await;
+    assert_fields(&report, json!({"applied": 1, "rejected": 1, "skipped": 2}));
+    assert_eq!(shop.get("/inventory/Leeds/items/MUG").await["incoming"], 2);
+}
+
+#[tokio::test]
+async fn identical_lines_are_dropped_on_request_which_their_rejection_offers_first() {
+    let shop = Fixture::start().await;
+    let text = "sku,name,qty\nMUG,Mug,12\nMUG,Mug,12\nCUP,Cup,5\nMUG,Mug,12\nCUP,Cup,5\n";
+    let rejection = &shop.import(text, " --store S1", 1).await["rejections"][0];
+    assert_fields(rejection, json!({"code": "duplicate_row", "params": {"identical": true}}));
+    assert!(text_of(rejection, "reason").split("--").nth(1).unwrap().starts_with("drop-duplicates"));
+    assert_eq!(shop.import(text, " --store S1 --drop-duplicates", 0).await["skipped"], 3);
+    assert_eq!([shop.on_hand("MUG").await, shop.on_hand("CUP").await], [12, 5]);
+    shop.run("import file.csv --store S1 --drop-duplicates --sum-duplicates", 2).await;
+
+    for (column, lines, code, expected) in [
+        ("Supplier", ["Acme,3", "Bolt,3", "Acme,3"], 0, 3),
+        ("Lot", ["A,4", "B,4", "B,4"], 0, 8),
+        ("Note", ["a,1", "a,2", "a,1"], 1, 8),
+        ("Note", ["front,1", "back,1", "back,1"], 1, 8),
+    ] {
+        let text = format!("SKU,{column},Qty\nMUG,{}\n", lines.join("\nMUG,"));
+        let report = shop.import(&text, &format!("{NIGHTLY} --store S1 --drop-duplicates"), code).await;
+        assert!(shop.on_hand("MUG").await == expected && !report.to_string().contains("--drop"), "{report}");
+    }
 }
 
 #[tokio::test]
@@ -173,6 +223,14 @@ async fn a_plan_reads_month_names_states_and_lines_of_one_unit() {
     assert!(shop.run("plan replenishment --sales sales.csv", 2).await.1.contains("--one-unit-per-line"));
     let (_, notes) = shop.run("plan replenishment --sales sales.csv --one-unit-per-line", 0).await;
     assert!(notes.contains("learned from 2 lines") && notes.contains("1 line: cancelled"), "{notes}");
+
+    let orders = "Name,Financial Status,Created at,Lineitem quantity,Lineitem sku,Location\n#1,paid,D,1,COLA,\n#1,,D,2,COLA,\n\
+        #2,voided,D,1,COLA,\n#2,,D,30,COLA,\n";
+    shop.write("orders.csv", &orders.replace(",D,", ",2025-12-29 10:00:00 +0000,"));
+    let (_, notes) = shop.run("plan replenishment --store S1 --sales orders.csv", 0).await;
+    assert!(notes.contains("learned from 2 lines") && notes.contains("2 lines: cancelled"), "{notes}");
+    shop.run("replay orders.csv --store Web", 0).await;
+    assert_eq!(shop.get("/inventory/Web/items/COLA").await["sold"], 3);
 }
 
 #[tokio::test]
