@@ -159,7 +159,7 @@ pub fn propose(case: &Case<'_>, proposals: &mut Vec<Proposal>) {
             BookingKind::Count { .. } => count(case, from, &mut add),
             BookingKind::Import => import(case, from, &mut add),
             BookingKind::Shortfall => {
-                add(Reason::about(Sign::OverdueDelivery, booking), -qty, SHORTFALL_ODDS)
+                add(Reason::about(Sign::OverdueDelivery, booking), -qty, SHORTFALL_ODDS);
             }
             BookingKind::Opening => {}
         }
