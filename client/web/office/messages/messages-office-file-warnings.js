@@ -254,9 +254,9 @@ export const warnings = messages({
     pt: "Alguns itens têm unidades bloqueadas aqui, como “{item}”. Se as linhas selecionadas não as incluem, elas são subtraídas duas vezes.",
   },
   catalog_restored: {
-    en: "This export of the catalog has no edit, so its values are restored, also where they have been changed since.",
-    es: "Esta exportación del catálogo no se editó, así que se restauran sus valores, aunque se hayan modificado después.",
-    pt: "Esta exportação do catálogo não foi editada, então seus valores são restaurados, mesmo que tenham sido alterados depois.",
+    en: "This export of the catalog has no edit, so its values are restored, also where they have been changed since. Its empty cells remove nothing.",
+    es: "Esta exportación del catálogo no se editó, así que se restauran sus valores, aunque se hayan modificado después. Sus celdas vacías no borran nada.",
+    pt: "Esta exportação do catálogo não foi editada, então seus valores são restaurados, mesmo que tenham sido alterados depois. As células vazias não removem nada.",
   },
   edited_rows_moved: {
     en: {

@@ -93,7 +93,7 @@ messages! {
     unit_mismatch(stated, unit, item) = "the quantity is in {stated}, which does not convert to {unit}, the unit of {item}";
     duplicate_row(earlier) = "duplicate of the row on line {earlier}; --sum-duplicates adds such lines up";
     duplicate_store(earlier) = "duplicate of the store on line {earlier}";
-    duplicate_transfer(earlier) = "duplicate of line {earlier}; state an item once for each document and pair of stores, or pass --sum-duplicates";
+    duplicate_transfer(earlier) = "duplicate of line {earlier}; state an item once for each document and pair of stores, or pass --drop-duplicates for identical lines, or --sum-duplicates to add them up";
     alias_and_target(second, first, earlier, item) = "{second} and {first} on line {earlier} are one item since a merge, so neither was counted; remove the alias, and state all of the stock under {item}";
     conflicting_settings(earlier) = "the policy or the retired flag differs from that on line {earlier}";
     beyond_limit(limit) = "a quantity must not exceed {limit}";
@@ -180,7 +180,7 @@ messages! {
     sheet_modification_time(time) = "no --occurred-at was given, so new tallies occurred at the file's modification time, {time}; if the goods were counted earlier, load it again with that time and --redate to keep the sales in between";
     sheet_time_kept(count, lines) = "--occurred-at was not applied to {lines} loaded before with another time; add --redate if that time was wrong";
     nothing_edited() = "no cell was edited since the export, so nothing changes; to apply every cell, pass --ignore-column baseline";
-    catalog_restored() = "this export of the catalog has no edit, so its values are restored, also where they have been changed since";
+    catalog_restored() = "this export of the catalog has no edit, so its values are restored, also where they have been changed since; its empty cells remove nothing";
     edited_rows_moved(count, item, time) = "edited rows that have moved since the export: {count}, such as {item}. Their quantities were taken as of {time}, so those movements still apply. If you counted them later, export again";
     edited_rows_counted(count, item) = "edited quantities that were not applied, because their rows have been counted since the export: {count}, such as {item}. Export again to change them";
     earlier_edit_stays(count, item, run) = "unedited rows that an earlier import of this export has changed: {count}, such as {item}. They stay as they are; holdfast undo {run} takes that import back";
