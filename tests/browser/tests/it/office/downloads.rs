@@ -90,10 +90,11 @@ impl Chain {
         put(&chain.http, "/catalog/bag", json!({"tracked": false})).await.expect(200);
         create(&chain.http, chain.stores[0], "unlisted", 3).await;
         for (store, from) in chain.stores.into_iter().zip([None, Some(0), Some(1), Some(2)]) {
-            let mut record = json!({"name": text(rng), "tradingState": "CLOSED"});
+            // A store that is named just `#N/A` is rejected as a spreadsheet's error.
+            let name = format!("{}s{}", text(rng), text(rng));
+            let mut record = json!({"name": name, "tradingState": "CLOSED"});
             if let Some(from) = from {
-                record =
-                    json!({"name": text(rng), "pausedFrom": TIMES[from], "pausedUntil": TIMES.get(from + 1)});
+                record = json!({"name": name, "pausedFrom": TIMES[from], "pausedUntil": TIMES.get(from + 1)});
             }
             let store = if from.is_some() { store } else { "closed" };
             put(&chain.http, &format!("/stores/{}", path_segment(store)), record).await.expect(200);

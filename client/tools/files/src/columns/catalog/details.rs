@@ -50,10 +50,10 @@ pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<Me
         supplier: label(Field::Supplier, supplier),
         attributes: attributes.and_then(|column| usable(read_attributes(source, column), faults)),
         cost: cost.and_then(|column| usable(read_cost(source, plan, column, item), faults)),
-        stop_sale: stop_sale.and_then(|column| {
+        stop_sale: columns.stop_sale.and_then(|column| {
             match stored_text(source, plan, item, Field::StopSale, column) {
                 Some(reason) => Some(Reason::new(reason).ok()),
-                None => usable(read_stop_sale(source, column, is_exact).map(Some), faults),
+                None => usable(read_stop_sale(source, stop_sale?, is_exact).map(Some), faults),
             }
         }),
     }
