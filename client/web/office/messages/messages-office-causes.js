@@ -34,7 +34,11 @@ export const causes = messages({
   row_returned: { en: "A till restored a sale", es: "Una caja restauró una venta", pt: "Um caixa restaurou uma venda" },
   rows_purged: { en: "A till purged its old sales", es: "Una caja depuró sus ventas antiguas", pt: "Um caixa limpou suas vendas antigas" },
   keys_reused: { en: "A till started its numbers again", es: "Una caja reinició su numeración", pt: "Um caixa reiniciou a numeração" },
-  possible_restore: { en: "A till may have been restored", es: "Puede que se restaurara una caja", pt: "Um caixa pode ter sido restaurado" },
+  possible_restore: {
+    en: "A till may have been restored",
+    es: "Puede que se restaurara una caja",
+    pt: "Um caixa pode ter sido restaurado",
+  },
   outbox_lost: { en: "A store lost unsent events", es: "Una tienda perdió eventos sin enviar", pt: "Uma loja perdeu eventos não enviados" },
   cluster_restored: { en: "The cluster was restored", es: "Se restauró el clúster", pt: "O cluster foi restaurado" },
   rows_misdated: {
