@@ -264,6 +264,8 @@ impl AccessTable<'_> {
             (self.service, self.callers, format!("{} {}", access.method, access.path));
         let invalid_credentials =
             [None, Some(&callers.expired), Some(&callers.tampered), Some(&callers.revoked)];
+        // A node looks up at most 100 unknown keys a second, and each route is called with the revoked one.
+        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         let mut line = Vec::new();
         for credential in invalid_credentials {
             line.push(self.call(access, credential.map(String::as_str), 0).await);
