@@ -11,6 +11,7 @@ from holdfast import types
 EMPTY_LISTS: dict[object, tuple[str, ...]] = {
     types.ApiKey: ("limitedRoles",),
     types.Movement: ("signals",),
+    types.OffSale: ("upcoming",),
     types.Order: (
         "cancellations",
         "edits",
