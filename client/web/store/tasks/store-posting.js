@@ -48,14 +48,27 @@ function unfinishedText(stocktake) {
   return names.length > 0 ? text.unfinished({ count: names.length, names: names.join(", ") }) : null;
 }
 
+/** @type {(stocktakeId: string) => Promise<Stocktake>} */
+const readStocktake = (stocktakeId) => request(`${stocktakePath(stocktakeId)}?limit=1`);
+
+/**
+ * Names those who have not finished. The copy may be seconds behind, so it is used only if the cluster cannot tell, as when this phone
+ * is offline or has not yet sent the stocktake.
+ * @param {Stocktake} stocktake
+ */
+async function readUnfinishedNotice(stocktake) {
+  const current = isOnline() ? await readStocktake(stocktake.stocktakeId).catch(() => stocktake) : stocktake;
+  const unfinished = unfinishedText(current);
+  return unfinished && notice(unfinished);
+}
+
 /**
  * Reads what posting would change, and who has not finished, from the cluster: the copy may be seconds behind.
  * @param {Stocktake} stocktake
  */
 async function readReview({ stocktakeId, status }) {
   // A phone that has finished by now has all of its tallies in the lines that are read next.
-  /** @type {Stocktake} */
-  const current = await request(`${stocktakePath(stocktakeId)}?limit=1`);
+  const current = await readStocktake(stocktakeId);
   const { items } = await listStocktakeLines(stocktakeId, { filter: "variance" }, Infinity);
   const lines = items.filter((line) => line.tallies.length > 0 && difference(line).change !== 0 && (status === "OPEN" || line.held));
   const [unfinished, { countedItems }] = [unfinishedText(current), current];
@@ -241,16 +254,18 @@ export function postLateTallies(stocktake) {
 
 /** @param {Stocktake} stocktake */
 export function submitStocktake(stocktake) {
-  const unfinished = unfinishedText(stocktake);
-  const form = () => ({ body: [unfinished && notice(unfinished), h("p", {}, text.submitHint())], ...statusReport(stocktake, "SUBMITTED") });
+  const form = async () => ({
+    body: [await readUnfinishedNotice(stocktake), h("p", {}, text.submitHint())],
+    ...statusReport(stocktake, "SUBMITTED"),
+  });
   openSheet({ title: text.submitTitle(), subject: stocktakeName(stocktake), submit: text.submit(), form });
 }
 
 /** @param {Stocktake} stocktake */
 export function cancelStocktake(stocktake) {
-  const [name, unfinished] = [stocktakeName(stocktake), unfinishedText(stocktake)];
-  const form = () => ({
-    body: [unfinished && notice(unfinished), h("p", {}, text.discardHint())],
+  const name = stocktakeName(stocktake);
+  const form = async () => ({
+    body: [await readUnfinishedNotice(stocktake), h("p", {}, text.discardHint())],
     write: () => ({
       path: `${stocktakePath(stocktake.stocktakeId)}/cancel`,
       body: {},
