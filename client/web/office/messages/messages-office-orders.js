@@ -32,6 +32,7 @@ export const text = messages({
   returned: { en: "Returned", es: "Devuelto", pt: "Devolvido" },
   expires: { en: "Expires", es: "Vence", pt: "Expira" },
   cart: { en: "Basket", es: "Carrito", pt: "Carrinho" },
+  cartsOf: { en: "Baskets of the customer “{name}”", es: "Carritos del cliente “{name}”", pt: "Carrinhos do cliente “{name}”" },
   block: { en: "Blocked goods", es: "Mercadería bloqueada", pt: "Mercadoria bloqueada" },
   stillHeld: { en: "Still held", es: "Aún reservado", pt: "Ainda reservado" },
   writtenOff: { en: "Written off", es: "Dado de baja", pt: "Baixado" },

@@ -13,6 +13,7 @@ import { allStores, folded, storeName } from "../data/stores.js";
 import { hasVersion9 } from "../data/viewer.js";
 import { listCard } from "../lists/list-card.js";
 import { text as lists } from "../messages/messages-office-lists.js";
+import { text as orderText } from "../messages/messages-office-orders.js";
 import { text } from "../messages/messages-office.js";
 import { banner, hint, page } from "../parts/layout.js";
 import { itemUrl, link } from "../parts/links.js";
@@ -144,6 +145,7 @@ export async function searchScreen({ query, signal }) {
     ...(await Promise.all(cards)),
     hint(
       link(url("/movements", { reference: typed }), text.movementsWithReference({ text: typed })),
+      canBeId(typed) && [" · ", link(url("/holds", { owner: typed }), orderText.cartsOf({ name: typed }))],
       canBeId(typed) && [" · ", link(url("/activity", { who: typed }), text.whatTheyDid({ name: typed }))],
     ),
   );

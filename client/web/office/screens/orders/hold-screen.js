@@ -1,15 +1,18 @@
 // @ts-check
-// A cart or a block. An order's hold leads to its order.
+// A cart or a block, and the carts of one customer. An order's hold leads to its order.
 
 import { badge, userText } from "../../../shared/components.js";
 import { dateTime } from "../../../shared/locale.js";
 import { reasonText } from "../../../shared/store-reasons.js";
 import { go } from "../../app/router.js";
+import { nameOf } from "../../data/catalog.js";
 import { at, request } from "../../data/client.js";
+import { chained, listOf } from "../../data/sources.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
 import { card, facts, page } from "../../parts/layout.js";
+import { link } from "../../parts/links.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Hold} Hold */
@@ -55,4 +58,28 @@ export async function holdScreen({ ids: [holdId], signal }) {
     lines,
     card(common.details(), details),
   );
+}
+
+/** @type {import("../../app/router.js").Screen} The cluster scans its holds for an owner, so the search box only links here. */
+export async function holdsOfCustomerScreen({ query }) {
+  const owner = query.get("owner") ?? "";
+  /** @type {import("../../data/sources.js").Source<Hold>[]} */
+  const sources = ["HELD", "CONFIRMED", "RELEASED", "EXPIRED"].map((status) => listOf("/holds", "holds", { owner, status }));
+  const title = text.cartsOf({ name: owner });
+  const list = await listCard({
+    name: "holds",
+    title: text.cart(),
+    source: owner ? sources.reduce((first, second) => chained(first, second)) : [],
+    items: ({ lines }) => lines.map(({ itemId }) => itemId),
+    isPlain: true,
+    isDownloadable: false,
+    columns: [
+      {
+        title: common.items(),
+        show: (/** @type {Hold} */ { holdId, lines }) => link(at`/holds/${holdId}`, lines.map(({ itemId }) => nameOf(itemId)).join(", ")),
+      },
+      { title: common.status(), value: ({ status }) => (status === "HELD" ? text.open() : text.ended()) },
+    ],
+  });
+  return page(title, {}, list);
 }

@@ -83,7 +83,7 @@ export const orderList = ({ showsDue = false, showsHeld = false } = {}) => ({
 export async function ordersScreen({ query }) {
   const [storeId, reference] = [query.get("store") ?? "", query.get("reference")];
   /** @type {(keyof typeof orderStatuses)[]} */
-  const known = ["OPEN", "READY", "REFUND_DUE", "REFUND_HELD", "FULFILLED", "CANCELLED", "ALL"];
+  const known = ["OPEN", "PLACED", "READY", "REFUND_DUE", "REFUND_HELD", "FULFILLED", "CANCELLED", "ALL"];
   const views = known.filter((name) => name !== "REFUND_HELD" || hasVersion9());
   const view = views.find((name) => name === query.get("status")) ?? (reference ? "ALL" : "OPEN");
   const list = await listCard({

@@ -1,7 +1,7 @@
 // @ts-check
 // The screens of orders and holds, by the pattern of their URL.
 
-import { holdScreen } from "./hold-screen.js";
+import { holdScreen, holdsOfCustomerScreen } from "./hold-screen.js";
 import { newOrderScreen } from "./new-order-screen.js";
 import { ordersScreen } from "./order-list-screen.js";
 import { orderScreen } from "./order-screens.js";
@@ -11,5 +11,6 @@ export const ORDER_ROUTES = [
   ["/orders", ordersScreen],
   ["/orders/new", newOrderScreen],
   ["/orders/*", orderScreen],
+  ["/holds", holdsOfCustomerScreen],
   ["/holds/*", holdScreen],
 ];

@@ -12,3 +12,4 @@ mod repeats;
 mod sample;
 mod sign_in;
 mod twelve_jobs;
+mod unpaid;
