@@ -1,4 +1,4 @@
-// What the page can change, each after a question: who leads, a dead letter, the stock of a row.
+// What the page can change, each after a question: who leads, the stock of a row.
 
 import { ask, rowPath } from "./api.js";
 import { openDialog } from "./dialog.js";
@@ -31,21 +31,6 @@ export function leadButton(node, leader) {
     async act(_, name) {
       const status = await change("/cluster/leader", { to: node.id }, name);
       return status.leader ? `Node ${status.leader.id} leads now.` : "The members are about to agree on it.";
-    },
-  }));
-}
-
-/** Marks a dead letter as one to be tried again; null where nobody may say so here. */
-export function requeueButton(letter) {
-  if (letter.status !== "DEAD" || !mayAdminister()) return null;
-  const [id, store] = [letter.deadLetterId, letter.storeId];
-  return action(`requeue/${id}`, "Requeue", `Requeue the letter ${id}`, () => ({
-    title: "Requeue this letter?",
-    text: `${id}, ${letter.direction === "FROM_STORE" ? `which came from store ${store}` : `which is for store ${store}`}: ${letter.reason}. It is marked as one to be tried again, which the sync service does within seconds.`,
-    go: "Requeue",
-    async act(_, name) {
-      await change(`/dead-letters/${encodeURIComponent(id)}/requeue`, {}, name);
-      return "It is marked as requeued.";
     },
   }));
 }

@@ -3,7 +3,6 @@
 import { leadButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, bytes, count, failure, fill, h, note, number, s, short } from "./dom.js";
-import { openList } from "./operator/operator-attention.js";
 import { hasFailure, lacksQuorum, letterCounts } from "./operator/operator-health.js";
 
 /** Between two looks at the members, in milliseconds. */
@@ -112,10 +111,7 @@ function figures(status, seq) {
     figure("Last record", number(seq)),
     figure("Stock rows", short(status.rows)),
     figure("Open holds", short(status.holdsOpen)),
-    figure("Orders to be paid", short(status.ordersPlaced)),
-    figure("Refunds due", h("button", { type: "button", class: "link", "data-key": "refunds", "aria-label": `${short(status.refundsDue)}: list the refunds due`, onclick: () => openList("refunds") }, short(status.refundsDue)), worry(status.refundsDue)),
     figure("Dead letters", short(failures), worry(failures)),
-    letterCounts ? figure("Notices", short(letterCounts.notices), worry(letterCounts.notices - letterCounts.receiptNotices)) : figure("Notices", "–"),
   );
 }
 

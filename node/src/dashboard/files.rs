@@ -19,28 +19,19 @@ static SHELL: &[Asset] = assets!(".":
 );
 
 static PANELS: &[Asset] = assets!("operator":
-    "operator-attention.js",
-    "operator-bars.js",
     "operator-devices.js",
     "operator-enrolment.js",
     "operator-health.js",
     "operator-heartbeats.js",
-    "operator-lookup.js",
+    "operator-moved.js",
     "operator-movements.js",
-    "operator-names.js",
     "operator-off-sale.js",
     "operator-paging.js",
-    "operator-records.js",
-    "operator-report.js",
-    "operator-search.js",
     "operator-stores.js",
     "operator-table.js",
     "operator-time.js",
-    "operator-worklists.js",
 );
 
-static QR_ENCODER: &[Asset] = assets!("vendor": "uqr.js");
-
 pub fn all_files() -> impl Iterator<Item = &'static Asset> {
-    [BASE, SHELL, PANELS, QR_ENCODER, SHARED, STORE, VENDOR].into_iter().flatten()
+    [BASE, SHELL, PANELS, SHARED, STORE, VENDOR].into_iter().flatten()
 }

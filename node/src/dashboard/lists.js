@@ -1,11 +1,7 @@
-// Holds about to expire, what is refused most, how far the stores are, and dead letters.
+// Holds about to expire, what is refused most, and how far the stores are.
 
-import { requeueButton } from "./actions.js";
 import { poll } from "./api.js";
-import { byId, clock, count, failure, fill, h, note, number, rowButton, short, span, tail } from "./dom.js";
-import { startAttention } from "./operator/operator-attention.js";
-import { startStoreStates } from "./operator/operator-off-sale.js";
-import { startReport } from "./operator/operator-report.js";
+import { byId, count, failure, fill, h, note, number, rowButton, short, span, tail } from "./dom.js";
 import { startDevices } from "./operator/operator-devices.js";
 import { STORES_PATH, storeLink, withAllStores } from "./operator/operator-stores.js";
 
@@ -26,10 +22,6 @@ export function startLists() {
   poll(`/refusals?limit=${LINES}`, 3000, ...into("refused", refused));
   const storesFailed = (error) => fill(byId("stores"), noStores(error));
   poll(STORES_PATH, 3000, (body) => withAllStores(body).then((all) => stores(byId("stores"), all), storesFailed), storesFailed, BEAR_MS);
-  poll(`/dead-letters?limit=${LINES}&consistency=local`, 5000, ...into("letters", letters));
-  startStoreStates();
-  startAttention();
-  startReport();
   startDevices();
 }
 
@@ -83,11 +75,4 @@ function stores(place, { stores: all, lagMs }) {
   };
   const more = worst.length > MAX_STORES ? h("p", { class: "more" }, `And ${number(worst.length - MAX_STORES)} more. Those that fail or lag come first.`) : null;
   fill(place, h("ul", { class: "list" }, worst.slice(0, MAX_STORES).map(line)), more);
-}
-
-function letters(place, { deadLetters, next }) {
-  tag("letters-count", deadLetters.length > 0 ? `${deadLetters.length}${next === null ? "" : " or more"}` : "", "warn");
-  if (deadLetters.length === 0) return fill(place, note("No dead letters", "What a store sent and nobody could apply, or nobody would take, waits here for a person."));
-  const line = (letter) => h("li", {}, h("span", {}, letter.storeId, " ", h("small", {}, letter.kind === "NOTICE" ? "notice" : letter.direction === "FROM_STORE" ? "from the store" : "to the store")), h("small", {}, clock(letter.at)), h("small", { class: "wide" }, letter.reason), h("small", { class: "mono" }, letter.deadLetterId), letter.status === "DEAD" ? requeueButton(letter) : h("span", { class: "tag" }, "requeued"));
-  fill(place, h("ul", { class: "list" }, deadLetters.map(line)));
 }

@@ -1,8 +1,8 @@
 // @ts-check
 // Amounts of money, which the cluster keeps in a currency's minor unit.
 
-import { minorDigits } from "../../shared/currencies.js";
 import { number, parseNumber } from "../../shared/locale.js";
+import { minorDigits } from "../data/currencies.js";
 import { text } from "../messages/messages-office.js";
 import { InputError, input } from "./fields.js";
 

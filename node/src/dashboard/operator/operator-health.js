@@ -19,7 +19,7 @@ const REFRESH_MS = 3000;
 /** @type {Finding[]} */
 let findings = [];
 
-/** @typedef {{ failures: number, notices: number, receiptNotices: number }} LetterCounts */
+/** @typedef {{ failures: number }} LetterCounts */
 
 /** @type {LetterCounts | undefined} Unknown without a quorum. */
 export let letterCounts;

@@ -3,7 +3,6 @@
 
 import { poll } from "../api.js";
 import { byId, count, failure, fill, h, note, number } from "../dom.js";
-import { openList } from "./operator-attention.js";
 import { storeLink, withAllStores } from "./operator-stores.js";
 import { time } from "./operator-time.js";
 
@@ -63,16 +62,9 @@ function show(stores) {
 function summary(stores) {
   const silent = stores.filter((store) => store.silent).length;
   const duplicated = stores.filter((store) => store.duplicateAgents).length;
-  const button = {
-    type: "button",
-    class: "tag",
-    "data-state": silent > 0 ? "bad" : "good",
-    "data-key": "silent",
-    onclick: () => openList("silent"),
-  };
   return [
     duplicated > 0 ? tag("warn", `${number(duplicated)} with duplicate agents`) : null,
-    stores.length > 0 ? h("button", button, `${number(silent)} of ${number(stores.length)} silent`) : null,
+    stores.length > 0 ? tag(silent > 0 ? "bad" : "good", `${number(silent)} of ${number(stores.length)} silent`) : null,
   ];
 }
 

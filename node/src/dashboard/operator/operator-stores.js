@@ -23,7 +23,7 @@ export async function withAllStores(first, path = STORES_PATH) {
 }
 
 /**
- * @param {string} store A subscription to the whole chain, and its dead letters, have `*`.
+ * @param {string} store A subscription to the whole chain has `*`.
  * @returns {HTMLElement}
  */
 export function storeLink(store) {

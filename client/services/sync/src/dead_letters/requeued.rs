@@ -1,4 +1,4 @@
-//! The task that replays dead letters that have been requeued in the cluster, for example from the dashboard. `run` spawns it.
+//! The task that replays dead letters that have been requeued in the cluster, for example from the back office. `run` spawns it.
 
 use futures_util::StreamExt;
 use holdfast_api::{DeadLetterDetails, ErrorCode};

@@ -3,7 +3,10 @@
 
 use holdfast_browser_tests::axe_findings as findings;
 use holdfast_kit::{Behaviour, Browser, Cluster, Http, Receiver, Sync};
+use reqwest::Method;
 use serde_json::{Value, json};
+
+use super::shows;
 
 const ENTER: &str = "\u{e007}";
 const TAB: &str = "\u{e004}";
@@ -80,10 +83,7 @@ async fn wait_for_all_panels(browser: &Browser) {
             "stores are shown",
             "document.querySelector('#stores').innerText.includes('does not take messages')",
         ),
-        (
-            "the dead letter is shown",
-            "document.querySelector('#letters').innerText.includes('HAMBURG-HAFEN')",
-        ),
+        ("the dead letter is counted", "document.querySelector('#figures [data-state=warn]')"),
     ] {
         browser.until(what, script).await;
     }
@@ -108,6 +108,15 @@ async fn the_cluster_view_is_live_accessible_and_reports_node_failures() {
         "(line) => line.innerText.includes('77') && line.innerText.includes('FILTER-PAPER-100')";
     let lines = "[...document.querySelectorAll('#feed tbody tr')]";
     browser.until("the sale is shown", &format!("{lines}.some({is_the_sale})")).await;
+
+    // The row that is looked up says why it is off sale.
+    let stop = Some(json!({"reason": "Recall"}));
+    let closure = Some(json!({"tradingState": "CLOSED"}));
+    http.send(Method::PUT, "/catalog/FILTER-PAPER-100/stop-sale", &[], stop).await.expect(200);
+    http.send(Method::PUT, "/stores/MUENCHEN-OST", &[], closure).await.expect(200);
+    browser.run("location.hash = 'store=MUENCHEN-OST&item=FILTER-PAPER-100';").await;
+    shows(&browser, "#row .found", "sale stopped").await;
+    shows(&browser, "#row .found", "store closed").await;
 
     browser.screenshot("dashboard-light").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new(), "light");
@@ -187,13 +196,13 @@ async fn an_empty_cluster_shows_a_placeholder_in_every_panel() {
         ("#due", "No hold is about to expire"),
         ("#refused", "Nothing was refused"),
         ("#stores", "No sync service is known here"),
-        ("#letters", "No dead letters"),
         ("#row", "No row is chosen"),
     ] {
-        browser
-            .until(text, &format!("document.querySelector('{selector}').innerText.includes('{text}')"))
-            .await;
+        shows(&browser, selector, text).await;
     }
+    // A bookmark of a former panel leads to the note that says where it is.
+    browser.run("location.hash = 'report';").await;
+    shows(&browser, "#moved[open]", "Reports").await;
     browser.screenshot("dashboard-empty").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new());
     let http = cluster.http(0);

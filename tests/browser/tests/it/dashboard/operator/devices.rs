@@ -5,7 +5,7 @@ use holdfast_kit::scenario::requests::create;
 use holdfast_kit::{ADMIN_KEY, Browser, Cluster, Http};
 use serde_json::{Value, json};
 
-use super::lists::{activate, shows};
+use super::shows;
 
 const ENTER: &str = "\u{e007}";
 const TAB: &str = "\u{e004}";
@@ -28,6 +28,14 @@ const DECODE_QR: &str = "
             .then(([code]) => done(code?.text), (error) => done(String(error)));
     };
     document.head.append(script);";
+
+/// Activates a button with the keyboard.
+async fn activate(browser: &Browser, selector: &str) {
+    let button = format!("document.querySelector({})", json!(selector));
+    browser.until(selector, &button).await;
+    browser.run(&format!("{button}.focus();")).await;
+    browser.press(ENTER).await;
+}
 
 async fn sign_in(browser: &Browser, key: &str) {
     browser.until("the key field has the focus", "document.activeElement.name === 'key'").await;

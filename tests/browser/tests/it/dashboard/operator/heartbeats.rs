@@ -5,12 +5,9 @@ use holdfast_kit::scenario::requests::{report, silence};
 use holdfast_kit::{Browser, Cluster};
 use serde_json::{Value, json};
 
-const MARKUP: &str = "<img src=x><b>Köln";
+use super::shows;
 
-async fn wait_for(browser: &Browser, selector: &str, text: &str) {
-    let script = format!("document.querySelector('{selector}').innerText.includes({})", json!(text));
-    browser.until(text, &script).await;
-}
+const MARKUP: &str = "<img src=x><b>Köln";
 
 #[tokio::test]
 async fn silent_stores_and_duplicate_agents_are_listed_first_and_ids_stay_text() {
@@ -19,12 +16,12 @@ async fn silent_stores_and_duplicate_agents_are_listed_first_and_ids_stay_text()
     let node = cluster.http(0);
     browser.resize(1440, 1000, false).await;
     browser.open(&format!("http://{}/", cluster.nodes[0].http_address)).await;
-    wait_for(&browser, "#heartbeats", "No store sends heartbeats").await;
+    shows(&browser, "#heartbeats", "No store sends heartbeats").await;
 
     report(&node, "1-LIVE", &["a"]).await;
     report(&node, MARKUP, &["<i>till</i>", "office", "<i>till</i>"]).await;
     silence(&node, "ZWICKAU").await;
-    wait_for(&browser, "#heartbeats-summary", "1 of 3 silent").await;
+    shows(&browser, "#heartbeats-summary", "1 of 3 silent").await;
     assert!(browser.text("#heartbeats-summary").await.contains("1 with duplicate agents"));
     for (position, parts) in [
         (1, ["ZWICKAU", "Silent since", "backlog of 42 events"]),
@@ -48,7 +45,7 @@ async fn silent_stores_and_duplicate_agents_are_listed_first_and_ids_stay_text()
         .until("the page has no horizontal overflow", "document.documentElement.scrollWidth <= innerWidth")
         .await;
     report(&node, "ZWICKAU", &["a"]).await;
-    wait_for(&browser, "#heartbeats-summary", "0 of 3 silent").await;
+    shows(&browser, "#heartbeats-summary", "0 of 3 silent").await;
 }
 
 #[tokio::test]
@@ -66,7 +63,7 @@ async fn a_silent_store_is_listed_however_many_live_stores_sort_before_it() {
     }
     silence(&node, "ZWICKAU").await;
     browser.open(&format!("http://{}/", cluster.nodes[0].http_address)).await;
-    wait_for(&browser, "#heartbeats-summary", "1 of 10,001 silent").await;
+    shows(&browser, "#heartbeats-summary", "1 of 10,001 silent").await;
     assert!(browser.text("#heartbeats li").await.contains("ZWICKAU"));
     assert!(browser.text("#heartbeats .more").await.contains("9,801 more"));
 }

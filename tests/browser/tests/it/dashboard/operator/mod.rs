@@ -3,9 +3,15 @@
 mod cluster_view;
 mod devices;
 mod heartbeats;
-mod lists;
-mod lookup;
+mod long_lists;
 mod redraw;
-mod report;
 mod session;
 mod unicode_ids;
+
+use holdfast_kit::Browser;
+use serde_json::json;
+
+async fn shows(browser: &Browser, selector: &str, text: &str) {
+    let script = format!("document.querySelector({})?.innerText.includes({})", json!(selector), json!(text));
+    browser.until(&format!("{selector} shows {text:?}"), &script).await;
+}

@@ -5,6 +5,8 @@ use holdfast_browser_tests::axe_findings;
 use holdfast_kit::{ADMIN_KEY, Browser, Cluster, Http, eventually};
 use serde_json::{Value, json};
 
+use super::shows;
+
 const ENTER: &str = "\u{e007}";
 const TAB: &str = "\u{e004}";
 const ESCAPE: &str = "\u{e00c}";
@@ -13,24 +15,14 @@ const ESCAPE: &str = "\u{e00c}";
 const MARKUP: &str = "<img src=x onerror=\"window.hasRun=true\"><script>window.hasRun=true</script>";
 
 const ROW: &str = "/inventory/S1/items/TEA";
-const LETTER: &str = "D-01981c50-0000-7000-8000-00000000000b";
 
-/// Creates a row, a hold, an adjustment and a dead letter. The last two have markup in their reasons, which are free text.
+/// Creates a row, a hold, and an adjustment with markup in its reason, which is free text.
 async fn fill(admin: &Http) {
     let row = json!({"storeId": "S1", "itemId": "TEA", "available": 20});
     admin.post("/admin/newSKU", row).await.expect(201);
     let hold = json!({"qty": 1, "ttlSeconds": 3600, "owner": "web-1"});
     admin.post(&format!("{ROW}/reserve"), hold).await.expect(201);
     admin.post(&format!("{ROW}/adjust"), json!({"delta": 1, "reason": MARKUP})).await.expect(200);
-    let letter = json!({
-        "deadLetterId": LETTER, "storeId": "S1", "direction": "FROM_STORE", "reason": MARKUP, "bodyBase64": "e29vcHM=",
-    });
-    admin.post("/dead-letters", letter).await.expect(201);
-}
-
-async fn shows(browser: &Browser, selector: &str, text: &str) {
-    let script = format!("document.querySelector({})?.innerText.includes({})", json!(selector), json!(text));
-    browser.until(&format!("{selector} shows {text:?}"), &script).await;
 }
 
 /// Submits an API key in the sign-in dialog.
@@ -89,7 +81,6 @@ async fn a_reader_can_view_the_cluster_and_only_an_admin_can_change_it() {
     revoke_and_sign_in(&browser, &admin).await;
     markup_in_records_is_not_executed(&browser).await;
     adjust(&browser, &admin).await;
-    requeue(&browser, &admin).await;
     transfer_leadership(&browser, &mut cluster).await;
     sign_out(&browser).await;
 }
@@ -123,7 +114,6 @@ async fn a_reader_changes_nothing(browser: &Browser, key: &str) {
     shows(browser, "#health", "All 3 nodes are well").await;
     shows(browser, "#feed-state", "live").await;
     shows(browser, "#row", "Last movements").await;
-    shows(browser, "#letters", "Not for this key").await;
     let buttons = "return document.querySelectorAll('[aria-haspopup=dialog]').length;";
     assert_eq!(browser.run(buttons).await, 0, "a reader gets no action buttons");
     let link = "return document.querySelector('#audit').hidden;";
@@ -144,7 +134,6 @@ async fn revoke_and_sign_in(browser: &Browser, admin: &Http) {
 
 async fn markup_in_records_is_not_executed(browser: &Browser) {
     shows(browser, "#feed", MARKUP).await;
-    shows(browser, "#letters", MARKUP).await;
     assert_eq!(browser.run("return document.querySelectorAll('main img, main script').length;").await, 0);
     assert_eq!(browser.run("return window.hasRun === undefined;").await, true);
     // The Content Security Policy blocks the script even when the markup is inserted as HTML.
@@ -197,19 +186,6 @@ async fn adjust(browser: &Browser, admin: &Http) {
     browser.until("the delta field has the focus", "document.activeElement.name === 'delta'").await;
     browser.press(ESCAPE).await;
     browser.until("the dialog closes", "!document.querySelector('dialog')").await;
-}
-
-async fn requeue(browser: &Browser, admin: &Http) {
-    let key = format!("requeue/{LETTER}");
-    open_dialog(browser, &key).await;
-    shows(browser, "dialog", MARKUP).await;
-    assert_eq!(axe_findings(browser).await, Vec::<Value>::new());
-    browser.press(&format!("{TAB}{ENTER}")).await;
-    shows(browser, "dialog .said", "It is marked as requeued").await;
-    close_dialog(browser, &key).await;
-    shows(browser, "#letters", "requeued").await;
-    let letter = admin.get(&format!("/dead-letters/{LETTER}")).await.expect(200);
-    assert_eq!(letter.body["status"], "REQUEUED");
 }
 
 async fn transfer_leadership(browser: &Browser, cluster: &mut Cluster) {
