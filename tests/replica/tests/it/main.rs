@@ -3,4 +3,5 @@
 mod durability;
 mod log;
 mod memory_disk;
+mod memory_host;
 mod raft_thread;

@@ -17,37 +17,11 @@ mod snapshots;
 mod transfer;
 mod wired;
 
-use std::io;
-use std::time::Duration;
-
-use bytes::Bytes;
 use holdfast_model::{Command, Entry, Inventory, ItemId, Request, StoreId};
-use holdfast_replica::host::Host;
 use holdfast_replica::host::disk::Disk;
-use holdfast_replica::host::network::{Channel, Network};
-use openraft_rt_tokio::TokioRuntime;
 
 use crate::memory_disk::{Crash, MemoryDisk};
-
-/// A [`Host`] (a member's disk and network) for a single member on a [`MemoryDisk`], which can inject errors and lose unsynced data.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct InMemory;
-
-impl Host for InMemory {
-    type Runtime = TokioRuntime;
-    type Disk = MemoryDisk;
-    type Network = NoNetwork;
-}
-
-/// A network stub that fails every call. A single-member cluster has no peers.
-#[derive(Clone)]
-struct NoNetwork;
-
-impl Network for NoNetwork {
-    async fn call(&self, address: &str, _: Channel, _: Bytes, _: Duration) -> io::Result<Bytes> {
-        Err(io::Error::new(io::ErrorKind::Unsupported, format!("{address} cannot be called")))
-    }
-}
+use crate::memory_host::{InMemory, NoNetwork};
 
 /// Crashes that lose all, some or none of the unsynced data.
 const CRASHES: [Crash; 4] = [

@@ -2,22 +2,28 @@
 //! faults.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 use std::ops::RangeFrom;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
+use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use holdfast_model::{Command, ItemId, Request, StoreId, UtcMillis, codec};
+use holdfast_replica::host::Host;
+use holdfast_replica::host::network::{Channel, Network};
 use holdfast_replica::storage::archive::LsmIndex;
 use holdfast_replica::storage::block_log::DirLocation;
 use holdfast_replica::storage::log::Limits;
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::{Member, Options, Parts, Replica, Timing};
+use openraft_rt_tokio::TokioRuntime;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use super::{Bytes, Channel, Duration, Host, MemoryDisk, Network, TokioRuntime, io};
+use super::MemoryDisk;
 
 /// Timing with short election timeouts.
 pub const TIMING: Timing = Timing { heartbeat_ms: 50, election_min_ms: 200, election_max_ms: 400 };

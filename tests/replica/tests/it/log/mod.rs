@@ -11,13 +11,11 @@ mod torn;
 mod votes;
 
 use std::io;
-use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_replica::host::Host;
 use holdfast_replica::host::disk::Disk;
 use holdfast_replica::host::file_disk::FileDisk;
-use holdfast_replica::host::network::{Channel, Network};
 use holdfast_replica::storage::log::{Limits, Log};
 use holdfast_replica::types::{LogIdRecord, Proposal, Types, VoteRecord};
 use openraft::alias::{EntryOf, LogIdOf, OneshotReceiverOf};
@@ -28,6 +26,7 @@ use openraft::{EntryPayload, RaftLogReader};
 use openraft_rt_tokio::TokioRuntime;
 
 use crate::memory_disk::MemoryDisk;
+use crate::memory_host::{InMemory, NoNetwork};
 
 /// A [`Host`] whose disk stores the log in real files.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,26 +36,6 @@ impl Host for OnFiles {
     type Runtime = TokioRuntime;
     type Disk = FileDisk;
     type Network = NoNetwork;
-}
-
-/// A [`Host`] that stores the log on a [`MemoryDisk`], which can inject errors and lose unsynced data.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct InMemory;
-
-impl Host for InMemory {
-    type Runtime = TokioRuntime;
-    type Disk = MemoryDisk;
-    type Network = NoNetwork;
-}
-
-/// A network stub that fails every call. The log never uses the network.
-#[derive(Clone)]
-struct NoNetwork;
-
-impl Network for NoNetwork {
-    async fn call(&self, address: &str, _: Channel, _: Bytes, _: Duration) -> io::Result<Bytes> {
-        Err(io::Error::new(io::ErrorKind::Unsupported, format!("{address} cannot be called")))
-    }
 }
 
 /// Limits under which a few entries fill a segment and no entry is cached.
