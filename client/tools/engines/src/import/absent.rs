@@ -14,6 +14,7 @@ use super::row::FileRow;
 use super::run::RunLabel;
 use super::table::StockTable;
 use super::unlisted::Unlisted;
+use crate::cluster::known_items::Units;
 use crate::output::Output;
 use crate::output::confirm::{Loss, Zeroing};
 use crate::output::failure::CliResult;
@@ -38,8 +39,6 @@ struct AbsentRow {
     /// Why the cluster refuses the count.
     #[serde(skip_serializing_if = "Option::is_none")]
     refusal: Option<String>,
-    #[serde(skip)]
-    decimals: u8,
     #[serde(skip)]
     current: CurrentRow,
     /// A count that changes nothing is booked too, because it absorbs earlier changes that are reported later.
@@ -80,7 +79,7 @@ pub struct AbsentReport {
 
 impl AbsentRows {
     /// Takes the absent rows out of `current`.
-    pub fn take(current: &mut CurrentRows, table: &StockTable, decimals_of: impl Fn(&ItemId) -> u8) -> Self {
+    pub fn take(current: &mut CurrentRows, table: &StockTable) -> Self {
         let Unlisted { rows: mut unlisted, dropped, .. } = current.take_unlisted();
         // A line whose cells have shifted names a row that does not exist, and may have been meant for any other.
         let doubtful = table.rejected.iter().find(|(_, named)| {
@@ -93,7 +92,6 @@ impl AbsentRows {
             unlisted.remove(row);
         }
         let rows = unlisted.into_iter().map(|((store_id, item_id), current)| AbsentRow {
-            decimals: decimals_of(&item_id),
             kept: table
                 .continuation_cells
                 .contains(item_id.as_str())
@@ -148,14 +146,12 @@ impl AbsentRows {
         Ok(zeroing.loss("that the file lacks"))
     }
 
-    /// Adds the planned counts to `change`.
-    pub fn added_to(&self, mut change: StockChange) -> StockChange {
+    /// Adds the planned counts to the change of `tally`.
+    pub fn added_to(&self, tally: &Tally) -> StockChange {
+        let mut change = tally.stock_change.clone();
         for row in self.rows.iter().filter(|row| row.is_counted) {
-            change.add_in_unit(
-                row.on_hand,
-                row.on_hand.saturating_add(row.correction.unwrap_or(0)),
-                row.decimals,
-            );
+            let after = row.on_hand.saturating_add(row.correction.unwrap_or(0));
+            change.add_imported(row.on_hand, after, tally.units.of(row.item_id.as_str()));
         }
         change
     }
@@ -178,7 +174,7 @@ impl AbsentRows {
             return Ok(());
         }
         let (zeros, current) = as_file(planned.iter().map(|row| &**row));
-        let mut tally = Tally::new(false, 0, out.progress(zeros.len() as u64, "zero"));
+        let mut tally = Tally::new(false, 0, Units::default(), out.progress(zeros.len() as u64, "zero"));
         let applied = set_mode::apply(client, &zeros, &current, as_of, label, &mut tally).await;
         for refused in tally.finish() {
             let row = &mut planned[refused.position];
@@ -209,7 +205,7 @@ fn as_file<'a>(rows: impl Iterator<Item = &'a AbsentRow>) -> (Vec<FileRow>, Curr
 
 impl AbsentReport {
     /// Prints the totals and the list, in table format.
-    pub fn print(&self, out: &Output, dry_run: bool) -> CliResult {
+    pub fn print(&self, out: &Output, dry_run: bool, units: &Units) -> CliResult {
         if self.total == 0 {
             return Ok(());
         }
@@ -225,8 +221,13 @@ impl AbsentReport {
         ))?;
         if !self.rows.is_empty() {
             let line = |row: &AbsentRow| {
-                let ids = [row.store_id.to_string(), row.item_id.to_string(), row.on_hand.to_string()];
-                let results = [or_blank(row.correction), or_blank(row.kept), or_blank(row.refusal.as_ref())];
+                let amount = |qty: i64| units.amount(qty, row.item_id.as_str());
+                let ids = [row.store_id.to_string(), row.item_id.to_string(), amount(row.on_hand)];
+                let results = [
+                    or_blank(row.correction.map(amount)),
+                    or_blank(row.kept),
+                    or_blank(row.refusal.as_ref()),
+                ];
                 [ids, results].concat()
             };
             let lines = self.rows.iter().map(line).collect();

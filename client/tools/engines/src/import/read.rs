@@ -6,7 +6,7 @@ use holdfast_files::columns::{Intent, KnownItems, StockReader};
 use holdfast_files::message::{WarningList, codes};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::model::{StoreId, Unit, UtcMillis};
+use holdfast_sdk::model::{StoreId, UtcMillis};
 use serde_json::Value;
 
 use super::catalog::{self, CatalogTable, Conversion};
@@ -125,9 +125,6 @@ impl ImportFile {
         let known = std::mem::take(reader.known_items());
         // An item for which the file has an entry may stop being a kit, so that is decided with the catalog.
         table.skip_kits(|item| !known.components(item).is_empty() && !entries.contains(item));
-        for row in &mut table.rows {
-            row.decimals = known.unit_of(&row.item).map_or(0, Unit::decimals);
-        }
         Ok(Self {
             table,
             entries,

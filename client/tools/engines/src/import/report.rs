@@ -15,6 +15,7 @@ use super::absent::AbsentReport;
 use super::catalog::CatalogReport;
 use super::checks::new_stores::NewStores;
 use super::row::{FileRow, RowState};
+use crate::cluster::known_items::Units;
 use crate::output::failure::{CliResult, refusal_message};
 use crate::output::tables::{numbers, one_row, table};
 use crate::output::{Output, quantity};
@@ -70,6 +71,8 @@ pub struct Tally {
     #[serde(skip)]
     pub stock_change: StockChange,
     #[serde(skip)]
+    pub units: Units,
+    #[serde(skip)]
     refused: Vec<Refused>,
     #[serde(skip)]
     max_listed: usize,
@@ -79,7 +82,7 @@ pub struct Tally {
 
 impl Tally {
     /// Starts a tally that advances `bar` by one for each row.
-    pub fn new(dry_run: bool, max_listed: usize, bar: ProgressBar) -> Self {
+    pub fn new(dry_run: bool, max_listed: usize, units: Units, bar: ProgressBar) -> Self {
         Self {
             dry_run,
             created: 0,
@@ -90,6 +93,7 @@ impl Tally {
             changes: Vec::new(),
             differences: Vec::new(),
             stock_change: StockChange::default(),
+            units,
             refused: Vec::new(),
             max_listed,
             bar,
@@ -105,7 +109,8 @@ impl Tally {
         self.changed += u64::from(is_changed);
         self.settings_changed += u64::from(before.unwrap_or_default().settings != after.settings);
         self.differ += u64::from(file != after);
-        self.stock_change.add_in_unit(before.map_or(0, |before| before.on_hand), after.on_hand, row.decimals);
+        let unit = self.units.of(row.item.as_str());
+        self.stock_change.add_imported(before.map_or(0, |before| before.on_hand), after.on_hand, unit);
         let listed = || ListedRow {
             line: row.line,
             store_id: row.store.clone(),
@@ -216,18 +221,18 @@ impl Report<'_> {
         } else {
             ("changed", tally.changed)
         };
-        print_rows(out, changes, verb, &tally.changes)?;
+        print_rows(out, changes, verb, &tally.changes, &tally.units)?;
         let why = match &self.as_of {
             _ if self.edits_only => "differ from the file, because they have changed since the export; to restore the file's values, pass --mode set --ignore-column baseline --as-of now".to_owned(),
             Some(as_of) => format!("differ from the file because of movements or counts after {as_of}"),
             None => "differ from the file after the import; --mode set applies the file to them".to_owned(),
         };
-        print_rows(out, tally.differ, &why, &tally.differences)?;
+        print_rows(out, tally.differ, &why, &tally.differences, &tally.units)?;
         if let Some(catalog) = &self.catalog {
             catalog.print(out)?;
         }
         if let Some(absent) = &self.absent {
-            absent.print(out, tally.dry_run)?;
+            absent.print(out, tally.dry_run, &tally.units)?;
         }
         if tally.dry_run {
             for Rejection { line, cause: Cause(reason) } in self.rejections {
@@ -257,7 +262,7 @@ impl Report<'_> {
     }
 }
 
-fn print_rows(out: &Output, count: u64, what: &str, rows: &[ListedRow]) -> CliResult {
+fn print_rows(out: &Output, count: u64, what: &str, rows: &[ListedRow], units: &Units) -> CliResult {
     if count == 0 {
         return Ok(());
     }
@@ -265,6 +270,7 @@ fn print_rows(out: &Output, count: u64, what: &str, rows: &[ListedRow]) -> CliRe
     if !rows.is_empty() {
         let mut list = table(&["store", "item", "line", "in the file", "before", "after"]);
         for row in rows {
+            let describe = |state| describe(state, units, row.item_id.as_str());
             list.add_row(vec![
                 row.store_id.to_string(),
                 row.item_id.to_string(),
@@ -284,15 +290,15 @@ fn print_rows(out: &Output, count: u64, what: &str, rows: &[ListedRow]) -> CliRe
 }
 
 /// Formats the quantity on hand, followed by every setting that is not the default.
-fn describe(RowState { on_hand, settings: state }: RowState) -> String {
-    let mut parts = vec![on_hand.to_string()];
+fn describe(RowState { on_hand, settings: state }: RowState, units: &Units, item: &str) -> String {
+    let mut parts = vec![units.amount(on_hand, item)];
     if state.safety_stock > 0 {
-        parts.push(format!("safety stock {}", state.safety_stock));
+        parts.push(format!("safety stock {}", units.amount(state.safety_stock, item)));
     }
     if state.backorder_limit > 0 {
-        parts.push(format!("backorder limit {}", state.backorder_limit));
+        parts.push(format!("backorder limit {}", units.amount(state.backorder_limit, item)));
     }
-    parts.extend(state.low_stock_at.map(|level| format!("low stock at {level}")));
+    parts.extend(state.low_stock_at.map(|level| format!("low stock at {}", units.amount(level, item))));
     if state.retired {
         parts.push("retired".to_owned());
     }

@@ -65,8 +65,6 @@ pub struct FileRow {
     pub has_quantity: bool,
     /// Whether its lines name lots, which are added up.
     pub has_lots: bool,
-    /// The decimals of the item's unit.
-    pub decimals: u8,
     /// Boxed because most files have none, and every row is held in memory.
     extras: Option<Box<Extras>>,
 }
@@ -92,16 +90,7 @@ impl FileRow {
 
     /// A quantity of 0 for a row that no line names.
     pub fn implied_zero(store: StoreId, item: ItemId) -> Self {
-        Self {
-            store,
-            item,
-            line: 0,
-            on_hand: 0,
-            has_quantity: true,
-            has_lots: false,
-            decimals: 0,
-            extras: None,
-        }
+        Self { store, item, line: 0, on_hand: 0, has_quantity: true, has_lots: false, extras: None }
     }
 
     /// Returns the state that the file states, taking what it does not state from `base`.

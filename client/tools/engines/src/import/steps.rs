@@ -7,7 +7,7 @@ use holdfast_files::FileError;
 use holdfast_files::message::{Message, codes};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::model::{MAX_RUN_CHANGES, Unit, VERSION_8, VERSION_9};
+use holdfast_sdk::model::{MAX_RUN_CHANGES, VERSION_8, VERSION_9};
 
 use super::absent::AbsentRows;
 use super::catalog::{self, CatalogReport};
@@ -38,8 +38,7 @@ impl Import<'_> {
         let mut current = self.read_rows().await?;
         let new_stores = self.check_stores(&current).await?;
         let ImportFile { table, entries, known, .. } = &self.file;
-        let mut absent =
-            AbsentRows::take(&mut current, table, |item| known.unit_of(item).map_or(0, Unit::decimals));
+        let mut absent = AbsentRows::take(&mut current, table);
         let mut renamed = Vec::from_iter(renames::by_barcode(entries, known).take(options.max_listed.max(1)));
         if renamed.is_empty() {
             renamed.extend(renames::by_absence(table, &current, &absent));
@@ -63,7 +62,7 @@ impl Import<'_> {
             current = CurrentRows::fetch(client, &self.file.table, &self.file.known, None).await?;
         }
         let bar = out.progress(self.file.table.rows.len() as u64, "import");
-        let mut tally = Tally::new(options.dry_run, options.max_listed, bar);
+        let mut tally = Tally::new(options.dry_run, options.max_listed, (&self.file.known).into(), bar);
         let written = self.write_rows(&current, has_runs, label, &mut tally).await;
         self.reject(tally.finish())?;
         written?;
@@ -83,7 +82,7 @@ impl Import<'_> {
         let report = Report {
             tally: &tally,
             run_id: label.id,
-            stock_change: absent.added_to(tally.stock_change),
+            stock_change: absent.added_to(&tally),
             rejected: file.rejections.count(),
             reject_file: (!options.dry_run).then(|| reject_path.display().to_string()),
             rejections: file.rejections.listed(),
@@ -208,11 +207,16 @@ impl Import<'_> {
             return Ok(());
         }
         if options.max_change.is_some() || (can_ask(out) && !options.yes) {
-            let mut tally = Tally::new(true, 0, out.progress(file.table.rows.len() as u64, "check"));
+            let mut tally = Tally::new(
+                true,
+                0,
+                (&file.known).into(),
+                out.progress(file.table.rows.len() as u64, "check"),
+            );
             settings_only::apply(client, &file.table.rows, current, None, &mut tally).await?;
             set_mode::preview(client, &file.table.rows, current, as_of, &mut tally).await?;
             tally.finish();
-            let change = absent.added_to(tally.stock_change);
+            let change = absent.added_to(&tally);
             match options.max_change {
                 Some(limit) => limit.check(&change)?,
                 None if max_change::is_large(&change) => loss.sentences.push(max_change::describe(&change)),

@@ -4,6 +4,8 @@ use holdfast_files::money;
 use holdfast_sdk::api::{Money, UnitTotal};
 use holdfast_sdk::model::{Unit, to_decimal};
 
+use super::quantity;
+
 /// Writes a value, as in `12.99 EUR`.
 pub fn value(value: &Money) -> String {
     money::format(value.amount_minor, value.currency)
@@ -28,4 +30,16 @@ pub fn by_unit(totals: &[UnitTotal]) -> String {
         return "0".to_owned();
     }
     Vec::from_iter(totals.iter().map(|total| in_unit(total.qty, total.unit.as_ref()))).join(" + ")
+}
+
+/// Like [`by_unit`], for a sentence, as in `3 units + 1.500 kg`.
+pub fn in_words(totals: &[UnitTotal]) -> String {
+    if totals.is_empty() {
+        return "0 units".to_owned();
+    }
+    let words = |total: &UnitTotal| match &total.unit {
+        None => quantity(total.qty, "unit", "units"),
+        unit => in_unit(total.qty, unit.as_ref()),
+    };
+    Vec::from_iter(totals.iter().map(words)).join(" + ")
 }

@@ -13,6 +13,8 @@ use holdfast_sdk::api::{
 use holdfast_sdk::model::{ItemId, SignalBasis, TradingState};
 use serde_json::{Value, json};
 
+use crate::cluster::known_items::Units;
+use crate::output::amounts::by_unit;
 use crate::output::row_name::row_name;
 
 /// The longest duration that a latency histogram records. Longer ones are clamped to it, to bound the histogram's size.
@@ -169,7 +171,7 @@ pub fn merge_preview(stores: &[MergePreviewStore]) -> Table {
 }
 
 /// Formats holds, one per line.
-pub fn holds(holds: &[Hold]) -> Table {
+pub fn holds(holds: &[Hold], units: &Units) -> Table {
     let line = |hold: &Hold| {
         vec![
             hold.hold_id.clone(),
@@ -177,7 +179,7 @@ pub fn holds(holds: &[Hold]) -> Table {
             hold.kind.as_deref().unwrap_or("RESERVATION").to_owned(),
             or_blank(hold.lines.first().map(|line| row_name(&line.store_id, &line.item_id))),
             hold.lines.len().to_string(),
-            hold.lines.iter().map(|line| u128::from(line.reserved)).sum::<u128>().to_string(),
+            by_unit(&units.total(hold.lines.iter().map(|line| (&line.item_id, line.reserved))).to_vec()),
             or_blank(hold.expires_at.as_ref()),
             or_blank(hold.owner.as_ref()),
             or_blank(hold.order_id.as_ref()),

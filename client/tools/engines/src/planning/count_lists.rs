@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use super::counts::Plan;
 use super::input::Input;
 use super::left_out::LeftOut;
+use crate::cluster::known_items::Units;
 use crate::output::Output;
 use crate::output::failure::Failure;
 
@@ -40,6 +41,7 @@ pub async fn read(
         return Err(Failure::Check(format!("the store {store} has no rows")));
     }
     stores.retain(|store| !left_out.is_closed(store.store_id.as_str()));
+    let units = Units::fetch(client, input.store.as_ref()).await?;
     let (mut query, mut has_waited) = (CountListQuery::default(), false);
     // The lists include items whose sale is stopped, which a plan leaves out.
     let stopped = HashSet::<_>::from_iter(&off_sale.item_ids);
@@ -58,7 +60,7 @@ pub async fn read(
             }
         };
         let planned = list.rows.iter().filter(|row| !stopped.contains(&row.item_id)).take(rows);
-        plan.add(store.as_str(), planned.map(|row| line(store, row)))?;
+        plan.add(store.as_str(), planned.map(|row| line(store, row, &units)))?;
     }
     for item in &off_sale.item_ids {
         let rows = match &input.store {
@@ -74,14 +76,17 @@ pub async fn read(
             }
         }
     }
+    plan.units = units;
     Ok(Some((plan, left_out)))
 }
 
-fn line(store: &StoreId, row: &CountListRow) -> Value {
+fn line(store: &StoreId, row: &CountListRow, units: &Units) -> Value {
+    let why =
+        row.reasons.first().map(|reason| sentence(reason, |qty| units.amount(qty, row.item_id.as_str())));
     let reason = row.reasons.iter().map(released_reason).min().unwrap_or(CountReason::LongUncounted);
     json!({
         "storeId": store, "itemId": row.item_id, "onHand": row.on_hand, "reason": reason, "uncountedDays": row.uncounted_days,
-        "likelyErrorQty": row.likely_error_qty, "why": row.reasons.first().map(sentence), "reasons": row.reasons,
+        "likelyErrorQty": row.likely_error_qty, "why": why, "reasons": row.reasons,
     })
 }
 
@@ -95,9 +100,10 @@ fn released_reason(reason: &CountListReason) -> CountReason {
     }
 }
 
-fn sentence(reason: &CountListReason) -> String {
-    let qty = reason.qty.unwrap_or_default();
-    let usual = |words: &str| reason.usual_qty.map(|qty| format!("{words} {qty}")).unwrap_or_default();
+fn sentence(reason: &CountListReason, amount: impl Fn(i64) -> String) -> String {
+    let qty = amount(reason.qty.unwrap_or_default());
+    let usual =
+        |words: &str| reason.usual_qty.map(|qty| format!("{words} {}", amount(qty))).unwrap_or_default();
     let day = |word: &str| {
         reason.at.as_ref().and_then(|at| at.get(..10)).map(|day| format!(" {word} {day}")).unwrap_or_default()
     };

@@ -14,6 +14,7 @@ use super::left_out::LeftOut;
 use super::listing::Listing;
 use super::past_sales::SalesReport;
 use super::spool::Spool;
+use crate::cluster::known_items::Units;
 use crate::export::Column;
 use crate::export::Kind::{Number, Text};
 use crate::output::Output;
@@ -57,11 +58,12 @@ pub(super) struct Plan {
     stores: Vec<(String, Vec<ItemId>)>,
     /// Each line as JSON text, because the spool's encoding cannot leave out fields.
     lines: Spool<String, ()>,
+    pub units: Units,
 }
 
 impl Plan {
     pub fn new() -> Self {
-        Self { stores: Vec::new(), lines: Spool::new(|_| ()) }
+        Self { stores: Vec::new(), lines: Spool::new(|_| ()), units: Units::default() }
     }
 
     /// Adds a store's lines, in the shape of `-o json`.
@@ -126,12 +128,13 @@ impl CountsOptions {
                 plan.add(counts[0].store_id, counts.iter().map(|count| json!(count)))?;
             }
         }
+        plan.units = reader.units;
         Ok((plan, reader.left_out, reader.sales_report))
     }
 
     async fn execute(self, client: &Client, out: &Output) -> CliResult {
         let (mut plan, left_out, sales) = self.plan(client, out).await?;
-        let stores = std::mem::take(&mut plan.stores);
+        let (stores, units) = (std::mem::take(&mut plan.stores), std::mem::take(&mut plan.units));
         let total = stores.iter().map(|(_, items)| items.len()).sum();
         self.listing.save(COLUMNS, plan.lines().map(|line| line.map(flattened)))?;
         let (mut opened, mut still_open, mut refusals) = (Vec::new(), Vec::new(), Vec::new());
@@ -155,6 +158,7 @@ impl CountsOptions {
             out,
             (COLUMNS, TITLES, OPTIONAL_TITLES),
             (plan.lines(), total),
+            &units,
             json!({"opened": opened, "stillOpen": still_open}),
             (&left_out, sales.as_ref()),
         )?;

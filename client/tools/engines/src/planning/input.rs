@@ -87,6 +87,7 @@ pub struct Reader<'a> {
     pub paused_stores: BTreeSet<String>,
     /// The items' suppliers and costs, for a plan of replenishment.
     pub terms: Terms,
+    pub units: known_items::Units,
     /// The orders of the day's earlier plans, for a plan of replenishment.
     pub ordered: Ordered,
     purpose: Purpose,
@@ -154,10 +155,12 @@ impl Input {
             let paused = off_sale.stores.iter().filter(|store| store.trading_state == TradingState::Paused);
             paused_stores.extend(paused.map(|store| store.store_id.to_string()));
         }
-        let (mut unplanned, mut terms) = (HashSet::new(), Terms::default());
+        let (mut unplanned, mut terms, mut units) =
+            (HashSet::new(), Terms::default(), known_items::Units::default());
         if purpose != Purpose::ClearBuffers {
             known_items::for_each(client, self.store.as_ref(), |entry| {
                 unplanned.extend((!entry.tracked).then(|| entry.item_id.to_string()));
+                units.add(&entry);
                 if replenishes {
                     terms.add(entry);
                 }
@@ -183,6 +186,7 @@ impl Input {
             left_out,
             paused_stores,
             terms,
+            units,
             ordered: Ordered::new(reference_prefix(now)),
             purpose,
         })

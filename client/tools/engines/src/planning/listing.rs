@@ -7,11 +7,24 @@ use serde_json::{Value, json};
 
 use super::left_out::LeftOut;
 use super::past_sales::SalesReport;
+use crate::cluster::known_items::Units;
 use crate::export::{self, Column};
 use crate::files::paths::check_outputs;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::tables::sparse_table;
+
+/// The columns of the plans that are quantities of a line's item.
+const QUANTITIES: [&str; 8] = [
+    "soldPerDay",
+    "onHand",
+    "likelyErrorQty",
+    "qty",
+    "lowStockAt",
+    "current",
+    "safetyStock",
+    "rankingBuffer",
+];
 
 /// How a plan is shown and saved.
 #[derive(Debug)]
@@ -49,6 +62,7 @@ impl Listing {
         out: &Output,
         (columns, titles, optional): (&[Column], &[&str], &[&str]),
         (lines, total): (impl Iterator<Item = Result<T, Failure>>, usize),
+        units: &Units,
         mut summary: Value,
         (left_out, sales): (&LeftOut, Option<&SalesReport>),
     ) -> CliResult {
@@ -63,13 +77,9 @@ impl Listing {
             return out.json(&summary);
         }
         left_out.notes().for_each(|note| out.note(&note));
-        let cell = |value: &Value| match value {
-            Value::Null => String::new(),
-            Value::String(text) => text.clone(),
-            other => other.to_string(),
-        };
         if !listed.is_empty() {
-            let cells = listed.iter().map(|line| columns.iter().map(|(name, _)| cell(&line[name])).collect());
+            let cells =
+                listed.iter().map(|line| columns.iter().map(|(name, _)| cell(line, name, units)).collect());
             out.line(&sparse_table(titles, optional, cells.collect()).trim_fmt())?;
         }
         if total > listed.len() && self.limit > 0 {
@@ -79,5 +89,15 @@ impl Listing {
             ));
         }
         Ok(())
+    }
+}
+
+fn cell(line: &Value, column: &str, units: &Units) -> String {
+    let (value, item) = (&line[column], line["itemId"].as_str().unwrap_or_default());
+    match (value, value.as_f64().zip(units.of(item))) {
+        (Value::Null, _) => String::new(),
+        (Value::String(text), _) => text.clone(),
+        (_, Some((qty, _))) if QUANTITIES.contains(&column) => units.amount(qty.round() as i64, item),
+        (other, _) => other.to_string(),
     }
 }

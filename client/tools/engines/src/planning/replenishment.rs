@@ -147,6 +147,7 @@ impl ReplenishmentOptions {
             out,
             (COLUMNS, TITLES, OPTIONAL_TITLES),
             (lines.sorted().map(describe), transfers + deliveries),
+            &reader.units,
             summary,
             reader.findings(),
         )?;

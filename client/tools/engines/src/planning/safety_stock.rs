@@ -5,8 +5,8 @@ use std::collections::BinaryHeap;
 use std::time::Duration;
 
 use holdfast_planner::{Buffer, DEFAULT_MAX_WITHHELD, DEFAULT_RISK, Planner, RiskPolicy, Withheld};
-use holdfast_sdk::api::{BatchCommand, Problem, RowPolicy};
-use holdfast_sdk::model::{Refusal, VERSION_8};
+use holdfast_sdk::api::{BatchCommand, Problem, RowPolicy, UnitTotal, UnitTotals};
+use holdfast_sdk::model::{Refusal, Unit, VERSION_8};
 use holdfast_sdk::{Client, Error};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -17,6 +17,7 @@ use super::spool::Spool;
 use crate::cluster::model_version;
 use crate::export::Column;
 use crate::export::Kind::{Number, Text};
+use crate::output::amounts::in_unit;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::progress::Progress;
 use crate::output::{Output, quantity};
@@ -116,14 +117,20 @@ struct Totals {
     /// The rows of which only the ranking buffer changes.
     reranked: usize,
     withheld: Withheld,
+    withheld_by_unit: UnitTotals,
+    available_by_unit: UnitTotals,
 }
 
 impl Totals {
-    fn add(&mut self, row: &Buffer<'_>) {
+    fn add(&mut self, row: &Buffer<'_>, unit: Option<&Unit>) {
         self.raised += usize::from(row.safety_stock > row.current);
         self.lowered += usize::from(row.safety_stock < row.current);
         self.reranked += usize::from(row.safety_stock == row.current && row.is_changed());
         self.withheld.add(row);
+        let mut own = Withheld::default();
+        own.add(row);
+        self.withheld_by_unit.add(own.units.try_into().unwrap_or(i64::MAX), unit);
+        self.available_by_unit.add(own.of_units.try_into().unwrap_or(i64::MAX), unit);
     }
 }
 
@@ -172,7 +179,7 @@ impl SafetyStockOptions {
             // The ranks of the best rows so far. Without a file, no row below them is listed.
             let mut best = BinaryHeap::new();
             for buffer in planner.safety_stock(policy).filter(|buffer| self.input.selects(buffer.store_id)) {
-                totals.add(&buffer);
+                totals.add(&buffer, reader.units.of(buffer.item_id));
                 let place = (Reverse(buffer.rank()), buffer.store_id, buffer.item_id);
                 best.push(place);
                 let is_listed = best.len() <= self.listing.limit || best.pop() != Some(place);
@@ -181,8 +188,8 @@ impl SafetyStockOptions {
                 }
             }
         }
-        let Totals { raised, lowered, reranked, withheld } = totals;
-        let (shares, rows) = (Shares::of(&withheld), withheld.of_rows);
+        let Totals { raised, lowered, reranked, withheld, withheld_by_unit, available_by_unit } = totals;
+        let (shares, rows) = (Shares::of(&withheld, &withheld_by_unit, &available_by_unit), withheld.of_rows);
         out.line(&shares.describe())?;
         warnings.extend(shares.warning());
         warnings.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
@@ -200,6 +207,7 @@ impl SafetyStockOptions {
             out,
             (COLUMNS, TITLES, &[]),
             (plan.sorted().map(line), rows),
+            &reader.units,
             summary,
             reader.findings(),
         )?;
@@ -219,26 +227,38 @@ struct Shares<'a> {
     unit_share: f64,
     row_share: f64,
     emptied_row_share: f64,
+    by_unit: Vec<UnitTotal>,
+    available_by_unit: Vec<UnitTotal>,
     #[serde(flatten)]
     totals: &'a Withheld,
 }
 
 impl<'a> Shares<'a> {
-    fn of(totals: &'a Withheld) -> Self {
+    fn of(totals: &'a Withheld, withheld: &UnitTotals, available: &UnitTotals) -> Self {
         let of_rows = totals.of_rows.max(1) as f64;
         Self {
             unit_share: totals.units as f64 / totals.of_units.max(1) as f64,
             row_share: totals.rows as f64 / of_rows,
             emptied_row_share: totals.emptied_rows as f64 / of_rows,
+            by_unit: withheld.to_vec(),
+            available_by_unit: available.to_vec(),
             totals,
         }
     }
 
     fn describe(&self) -> String {
-        let Withheld { units, of_units, rows, emptied_rows, of_rows } = self.totals;
+        let Withheld { rows, emptied_rows, of_rows, .. } = self.totals;
+        let share = |UnitTotal { unit, qty: available, .. }: &UnitTotal| {
+            let key = |unit: &Option<Unit>| unit.as_ref().map(|it| (it.name().to_lowercase(), it.decimals()));
+            let qty = self.by_unit.iter().find(|it| key(&it.unit) == key(unit)).map_or(0, |it| it.qty);
+            let (percent, unit) = (100.0 * qty as f64 / *available as f64, unit.as_ref());
+            let name = unit.map_or("units", Unit::name);
+            format!("{percent:.1}% of {name} ({} of {})", in_unit(qty, unit), in_unit(*available, unit))
+        };
+        let shares = self.available_by_unit.iter().map(share).reduce(|all, next| format!("{all} and {next}"));
         format!(
-            "this plan withholds {:.1}% of units ({units} of {of_units}) in {:.1}% of rows ({rows} of {of_rows}), and leaves {} with nothing to sell",
-            100.0 * self.unit_share,
+            "this plan withholds {} in {:.1}% of rows ({rows} of {of_rows}), and leaves {} with nothing to sell",
+            shares.as_deref().unwrap_or("0.0% of units (0 of 0)"),
             100.0 * self.row_share,
             quantity(emptied_rows, "row", "rows")
         )
@@ -289,11 +309,14 @@ mod tests {
 
     #[test]
     fn many_withheld_units_or_emptied_rows_get_a_warning() {
+        let none = UnitTotals::default();
         for (units, emptied_rows, warns) in [(100, 0, false), (101, 0, true), (5, 5, true)] {
             let totals = Withheld { units, of_units: 1000, rows: 5, emptied_rows, of_rows: 20 };
-            assert_eq!(Shares::of(&totals).warning().is_some(), warns, "{units}");
+            assert_eq!(Shares::of(&totals, &none, &none).warning().is_some(), warns, "{units}");
         }
         let empty = Withheld { units: 0, of_units: 0, rows: 0, emptied_rows: 0, of_rows: 0 };
-        assert!(Shares::of(&empty).describe().contains("0.0% of units (0 of 0) in 0.0% of rows"));
+        assert!(
+            Shares::of(&empty, &none, &none).describe().contains("0.0% of units (0 of 0) in 0.0% of rows")
+        );
     }
 }

@@ -22,6 +22,7 @@ use self::restore::Restoration;
 use self::scan::RunScan;
 use self::send::Sender;
 pub(crate) use self::send::undone_by;
+use crate::cluster::known_items::Units;
 use crate::cluster::{model_version, transfers};
 use crate::output::failure::{CliResult, Failure};
 use crate::output::progress::Progress;
@@ -62,7 +63,8 @@ impl UndoOptions {
             )));
         }
         let stores = scope.as_ref().map_or_else(|| vec![None], |stores| stores.iter().map(Some).collect());
-        let mut report = Report::new(run, self.dry_run, scope.clone(), self.max_listed);
+        let units = Units::fetch(client, None).await?;
+        let mut report = Report::new(run, self.dry_run, scope.clone(), units, self.max_listed);
         // A request uses the row of its destination without a movement there.
         let requests = transfers::requests(client, TransferQuery::default()).await?;
         let awaited: HashSet<(&str, &str)> =

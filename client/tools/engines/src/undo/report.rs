@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use super::fields::FieldUndo;
 use super::plan::{RowOutcome, RowUndo};
+use crate::cluster::known_items::Units;
 use crate::output::failure::CliResult;
 use crate::output::tables::{numbers, one_row, or_blank, sparse_table};
 use crate::output::{Output, quantity};
@@ -76,11 +77,19 @@ pub struct Report {
     merged_rows: Vec<ListedRow>,
     pub fields: FieldReport,
     #[serde(skip)]
+    units: Units,
+    #[serde(skip)]
     max_listed: usize,
 }
 
 impl Report {
-    pub fn new(run_id: RunId, dry_run: bool, only_stores: Option<Vec<StoreId>>, max_listed: usize) -> Self {
+    pub fn new(
+        run_id: RunId,
+        dry_run: bool,
+        only_stores: Option<Vec<StoreId>>,
+        units: Units,
+        max_listed: usize,
+    ) -> Self {
         Self {
             run_id,
             dry_run,
@@ -99,6 +108,7 @@ impl Report {
             refused_rows: Vec::new(),
             merged_rows: Vec::new(),
             fields: FieldReport::default(),
+            units,
             max_listed,
         }
     }
@@ -134,7 +144,7 @@ impl Report {
         if after.unwrap_or(0) != before {
             list(&mut self.changes, None);
         }
-        self.stock_change.add(before, after.unwrap_or(0));
+        self.stock_change.add_undone(before, after.unwrap_or(0), self.units.of(undo.row.1.as_str()));
         self.created_removed += u64::from(undo.is_created && after.is_none());
         self.created_kept += u64::from(undo.is_created && after.is_some());
         self.policies_kept += u64::from(undo.has_policy && after.is_some());
@@ -181,11 +191,35 @@ impl Report {
                 out.line(&format!("{verb} {} {which}", rows(count)))?;
             }
         }
-        print_rows(out, &format!("{changed} {}", self.stock_change), self.stock_change.rows, &self.changes)?;
-        print_rows(out, &format!("{skipped} {}", rows(self.skipped)), self.skipped, &self.skipped_rows)?;
-        print_rows(out, &format!("could not undo {}", rows(self.refused)), self.refused, &self.refused_rows)?;
+        print_rows(
+            out,
+            &self.units,
+            &format!("{changed} {}", self.stock_change),
+            self.stock_change.rows,
+            &self.changes,
+        )?;
+        print_rows(
+            out,
+            &self.units,
+            &format!("{skipped} {}", rows(self.skipped)),
+            self.skipped,
+            &self.skipped_rows,
+        )?;
+        print_rows(
+            out,
+            &self.units,
+            &format!("could not undo {}", rows(self.refused)),
+            self.refused,
+            &self.refused_rows,
+        )?;
         let advice = "after a merge, late reports and voids from before the run may be missed";
-        print_rows(out, &format!("count {}: {advice}", rows(self.merged)), self.merged, &self.merged_rows)?;
+        print_rows(
+            out,
+            &self.units,
+            &format!("count {}: {advice}", rows(self.merged)),
+            self.merged,
+            &self.merged_rows,
+        )?;
         let restored = if self.dry_run { "would restore" } else { "restored" };
         print_fields(out, restored, self.fields.restored, &self.fields.restored_values)?;
         print_fields(out, kept, self.fields.kept, &self.fields.kept_values)?;
@@ -207,18 +241,19 @@ impl Report {
     }
 }
 
-fn print_rows(out: &Output, heading: &str, count: u64, rows: &[ListedRow]) -> CliResult {
+fn print_rows(out: &Output, units: &Units, heading: &str, count: u64, rows: &[ListedRow]) -> CliResult {
     if count == 0 {
         return Ok(());
     }
     out.line(&format!("\n{heading}"))?;
     if !rows.is_empty() {
         let line = |row: &ListedRow| {
-            let after = row.after.map_or_else(|| "no row".to_owned(), |units| units.to_string());
+            let amount = |qty: i64| units.amount(qty, row.item_id.as_str());
+            let after = row.after.map_or_else(|| "no row".to_owned(), amount);
             vec![
                 row.store_id.to_string(),
                 row.item_id.to_string(),
-                row.before.to_string(),
+                amount(row.before),
                 after,
                 or_blank(row.reason.as_ref()),
             ]

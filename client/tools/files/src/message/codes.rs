@@ -190,7 +190,7 @@ messages! {
     unselected_rows_stay(item) = "rows without a selected line keep their stock and stay on sale, such as {item}; if the file is complete, pass --zero-absent";
     blocked_rows_selected(item) = "the selected lines are taken as all that is on hand, and this cluster blocks some of it, as of {item}; if --only has left out those units, they are subtracted twice";
     items_held_back(count, item) = "items that have a rejected line, so that their other lines for its store were left out: {count}, such as {item}";
-    units_adopted(count, items, unit, item, scale) = "{items} the file's unit; 1 {unit} of {item} is {scale} in the API and in this report";
+    units_adopted(count, items, unit, item, scale) = "{items} the file's unit; 1 {unit} of {item} is {scale} in the API and in -o json";
     units_converted(count, item, unit) = "items whose stock was converted to the file's unit: {count}, such as {item} to {unit}. An undo keeps that. Their earlier movements stay whole numbers, and programs must now send fractions of the unit";
     unit_not_adopted(item, detail) = "{item} keeps its whole numbers, because {detail}";
     similar_new_store(store, existing) = "the new store {store} and the existing store {existing} differ only in case or punctuation";

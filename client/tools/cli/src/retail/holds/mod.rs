@@ -3,6 +3,7 @@
 pub mod blocks;
 
 use clap::{Args, Subcommand, ValueEnum};
+use holdfast_engines::cluster::known_items::Units;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::{self, RowId};
 use holdfast_engines::output::{Output, tables};
@@ -247,6 +248,9 @@ impl ListArgs {
             (query.after, query.limit) = (after, Some(size));
             client.find_holds(&query).await.map(|page| (page.holds, page.next))
         });
-        paging::print(out, &found.await?, self.limit, tables::holds)
+        let found = found.await?;
+        let items = found.iter().flat_map(|hold| &hold.lines).map(|line| line.item_id.as_str()).collect();
+        let units = Units::for_table(client, out, items).await?;
+        paging::print(out, &found, self.limit, |holds| tables::holds(holds, &units))
     }
 }

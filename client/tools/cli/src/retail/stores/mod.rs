@@ -11,12 +11,14 @@ use std::collections::BTreeSet;
 
 use clap::Subcommand;
 use futures_util::TryStreamExt;
+use holdfast_engines::cluster::known_items::Units;
 use holdfast_engines::output::Output;
+use holdfast_engines::output::amounts::{by_unit, in_words};
 use holdfast_engines::output::confirm::Loss;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::row_name::row_name;
 use holdfast_engines::output::tables::one_row;
-use holdfast_sdk::api::{BatchCommand, ErrorCode, Group, Problem, Row};
+use holdfast_sdk::api::{BatchCommand, ErrorCode, Group, Problem, Row, UnitTotal};
 use holdfast_sdk::model::{Command, ItemId, Reason, StoreId, SubscriptionId};
 use holdfast_sdk::{Client, Error, HoldQuery, TransferQuery};
 use serde_json::{Value, json};
@@ -179,7 +181,11 @@ impl StoreCommand {
             )));
         }
         let keys = keys_of(client, store).await?;
-        if !confirmation.ask(out, &removal.loss())? {
+        let on_hand = Units::fetch(client, Some(store))
+            .await?
+            .total(removal.rows.iter().map(|row| (&row.item_id, row.on_hand)))
+            .to_vec();
+        if !confirmation.ask(out, &removal.loss(&on_hand))? {
             return Ok(());
         }
         removal.apply(client, out, reason).await?;
@@ -188,11 +194,11 @@ impl StoreCommand {
         let groups: Vec<_> = removal.groups.iter().map(|group| &group.group_id).collect();
         let report = json!({
             "storeId": store, "rows": rows, "units": units, "groups": groups, "subscriptions": subscriptions, "apiKeys": keys,
-            "unmonitored": removal.is_monitored
+            "unmonitored": removal.is_monitored, "onHand": on_hand
         });
         out.print(&report, |_| {
             let counts =
-                [rows.to_string(), units.to_string(), groups.len().to_string(), subscriptions.to_string()];
+                [rows.to_string(), by_unit(&on_hand), groups.len().to_string(), subscriptions.to_string()];
             let cells = [store.to_string()].into_iter().chain(counts).collect();
             one_row(&["removed store", "rows", "units", "groups", "subscriptions"], cells)
         })?;
@@ -250,10 +256,10 @@ impl Removal {
         self.rows.iter().fold(0, |sum, row| row.on_hand.saturating_add(sum))
     }
 
-    fn loss(&self) -> Loss {
-        let (store, rows, units) = (&self.store, self.rows.len(), self.units());
+    fn loss(&self, on_hand: &[UnitTotal]) -> Loss {
+        let (store, rows, units) = (&self.store, self.rows.len(), in_words(on_hand));
         let mut sentences = vec![format!(
-            "This removes the store {store}: {rows} rows with their policies, and {units} units on hand, which are counted as 0."
+            "This removes the store {store}: {rows} rows with their policies, and {units} on hand, which are counted as 0."
         )];
         sentences.extend(self.groups.iter().map(|group| match group.store_ids.len() {
             1 => format!("The group {} has no other store, and is deleted.", group.group_id),

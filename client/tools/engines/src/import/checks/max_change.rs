@@ -3,6 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use crate::output::amounts::by_unit;
 use crate::output::failure::{CliResult, Failure};
 use crate::runs::stock_change::StockChange;
 
@@ -76,7 +77,7 @@ pub fn is_large(change: &StockChange) -> bool {
 pub fn describe(change: &StockChange) -> String {
     format!(
         "This import would change {change}. The rows that it counts have {} on hand now.",
-        change.units_before
+        by_unit(&change.before_by_unit.to_vec())
     )
 }
 
@@ -86,7 +87,7 @@ mod tests {
 
     fn change(rows: &[(i64, i64)]) -> StockChange {
         let mut change = StockChange::default();
-        rows.iter().for_each(|&(before, after)| change.add(before, after));
+        rows.iter().for_each(|&(before, after)| change.add_imported(before, after, None));
         change
     }
 
@@ -101,11 +102,16 @@ mod tests {
     }
 
     #[test]
-    fn a_weight_counts_in_started_kilograms() {
+    fn a_weight_counts_in_started_kilograms_and_is_shown_apart_from_pieces() {
         let mut change = change(&[(1000, 959)]);
-        change.add_in_unit(8000, 600, 3);
+        change.add_imported(8000, 600, holdfast_sdk::model::Unit::new("kg", 3).ok().as_ref());
         assert_eq!((change.units_removed, change.units_before), (41 + 8, 1008));
         assert!(!is_large(&change));
+        assert_eq!(
+            describe(&change),
+            "This import would change 41 units + 7.400 kg in 2 rows (41 + 7.400 kg removed, 0 added). \
+             The rows that it counts have 1000 + 8.000 kg on hand now."
+        );
     }
 
     #[test]
