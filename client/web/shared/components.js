@@ -90,7 +90,7 @@ export function patch(parent, children) {
     else reusable.set(keyOf(node), [node]);
   }
   const wanted = children.flatMap((child) => {
-    if (child === null || child === false) return [];
+    if (!child && child !== "") return [];
     const fresh = typeof child === "string" ? new Text(child) : child;
     const old = reusable.get(keyOf(fresh))?.shift();
     if (old) update(old, fresh);

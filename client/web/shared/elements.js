@@ -3,12 +3,16 @@
 
 const SVG = "http://www.w3.org/2000/svg";
 
-/** @param {unknown} value */
+/** @typedef {Node | string | null | undefined | false} Content */
+
+/** @type {<T>(value: T) => value is Exclude<T, null | undefined | false>} */
 const isPresent = (value) => value !== null && value !== undefined && value !== false;
 
 /**
  * An HTML element. A property named `on…` is a listener, and any other an attribute. Text is never read as markup.
- * @type {(name: string, properties?: Record<string, any>, ...children: any[]) => any}
+ * Its result must not be `any`, which would hide the `undefined` of `part?.element` from the type checker.
+ * @type {<Name extends keyof HTMLElementTagNameMap>(name: Name, properties?: Record<string, any>, ...children: (Content | Content[])[]) =>
+ *   HTMLElementTagNameMap[Name]}
  */
 export function h(name, properties = {}, ...children) {
   const element = document.createElement(name);

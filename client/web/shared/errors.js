@@ -28,6 +28,12 @@ const WORDINGS = [
   [text.tooOld, "event_too_old"],
   [text.irreversible, "not_reversible"],
   [text.outOfRange, "quantity_out_of_range"],
+  [text.invalid, "malformed", "invalid_catalog_item", "invalid_tally", "invalid_scale_label", "ttl_out_of_range", "setting_out_of_range"],
+  [text.tooMany, "too_large", "too_many_lines", "too_many_stores", "too_many_payments", "too_many_pairs", "group_size", "stocktake_limit"],
+  [text.exists, "sku_exists", "order_exists", "payment_exists", "refund_exists", "transfer_exists", "stocktake_exists", "api_key_exists"],
+  [text.ended, "hold_expired", "hold_released", "hold_confirmed", "stocktake_closed", "already_reversed"],
+  [text.exceeds, "exceeds_hold", "exceeds_order", "over_receipt", "over_return"],
+  [text.needsUpgrade, "model_version", "unknown_route"],
 ];
 
 /** @type {Record<string, () => string>} A problem's `cause` tells what its code does not. */
@@ -43,6 +49,9 @@ const CAUSES = {
   TOO_MANY_OWNERS: text.tooManyOwners,
 };
 
+/** @param {string} english A text of the cluster or of a command. Model versions mean nothing to a shopkeeper. */
+export const isReadable = (english) => language === "en" && !/model.version/.test(english);
+
 /** @type {(cause: unknown) => string | null} */
 export const causeText = (cause) => (typeof cause === "string" && Object.hasOwn(CAUSES, cause) ? CAUSES[cause]() : null);
 
@@ -51,6 +60,6 @@ export const causeText = (cause) => (typeof cause === "string" && Object.hasOwn(
  *   or a problem from a response. An error without a code is the page's own, and is already in its language.
  */
 export function errorText({ code, message, detail = message ?? "", problem, cause = problem?.cause }) {
-  if (language === "en" || typeof code !== "string") return detail;
-  return causeText(cause) ?? WORDINGS.find((wording) => wording.includes(code))?.[0]() ?? text.other({ detail });
+  if (isReadable(detail) || typeof code !== "string") return detail;
+  return causeText(cause) ?? WORDINGS.find((wording) => wording.includes(code))?.[0]() ?? text.other({ code });
 }

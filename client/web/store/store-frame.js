@@ -1,11 +1,12 @@
 // @ts-check
 // The store view's header and menu, which replace the operator's page, and the screen on which an operator chooses a store.
 
-import { languageSwitch } from "../shared/components.js";
+import { languageSwitch, patch } from "../shared/components.js";
 import { byId, h } from "../shared/elements.js";
 import { language } from "../shared/locale.js";
 import { text } from "../shared/messages/messages-view.js";
 import { list } from "./data/store-api.js";
+import { storeName } from "./data/store-directory.js";
 import { emptyState, heading, icon, userText } from "./store-dom.js";
 import { address, currentRoute, navigate } from "./store-route.js";
 
@@ -49,17 +50,21 @@ export function mount(caller, store, status, ...content) {
     { type: "button", class: "s-menu-button", popovertarget: "store-menu", "aria-label": text.menu() },
     icon("menu"),
   );
-  const title = h("div", { class: "s-title" }, storeTitle(caller, store), h("small", { class: "s-as-of", id: "store-as-of" }));
+  const title = h("div", { class: "s-title" }, h("h1", { id: "store-title" }), h("small", { class: "s-as-of", id: "store-as-of" }));
   replacePage([title, ...status, menuButton, menu], ...content);
+  drawTitle(caller, store);
 }
 
-/** @type {(caller: Caller, store: string) => HTMLElement} */
-function storeTitle({ stores }, store) {
-  if (stores === null || stores.length < 2) return h("h1", { title: store }, userText(store || "Holdfast"));
-  const options = stores.map((id) => h("option", { value: id, selected: id === store }, id));
+/** @type {(caller: Caller, store: string) => void} The names arrive after the page has opened, and can change. */
+export function drawTitle({ stores }, store) {
+  const title = store ? `${storeName(store)} · Holdfast` : "Holdfast";
+  if (document.title !== title) document.title = title;
+  const element = /** @type {HTMLElement} */ (byId("store-title"));
+  if (stores === null || stores.length < 2) return patch(element, [userText(storeName(store) || "Holdfast")]);
+  const options = stores.map((id) => h("option", { value: id, selected: id === store }, storeName(id)));
   const select = h("select", { id: "store-switch", "aria-label": text.store() }, options);
   select.addEventListener("change", () => navigate(address({ store: select.value, tab: currentRoute().tab })));
-  return h("h1", {}, select);
+  patch(element, [select]);
 }
 
 /** @param {Caller} caller */
@@ -84,20 +89,23 @@ export function askForStore(caller) {
 }
 
 /**
- * Lists the stores whose ids contain what has been typed.
+ * Lists the stores whose ids or names contain what has been typed.
  * @type {(element: HTMLElement, field: HTMLInputElement) => Promise<void>}
  */
 async function offerStores(element, field) {
   /** @type {import("../shared/api-types.d.ts").StockedStore[]} */
   const stores = (await list("/inventory", "stores", {}, Infinity)).items;
+  const { items } = await list("/store-directory", "stores", {}, Infinity).catch(() => ({ items: [] }));
+  /** @type {Map<string, string>} */
+  const names = new Map(items.map(({ storeId, name }) => [storeId, name]));
   function show() {
     const typed = field.value.trim().toLowerCase();
-    const matching = stores.filter(({ storeId }) => storeId.toLowerCase().includes(typed));
+    const matching = stores.filter(({ storeId }) => [storeId, names.get(storeId)].some((it) => it?.toLowerCase().includes(typed)));
     const link = (/** @type {(typeof stores)[number]} */ { storeId, rows }) =>
       h(
         "a",
         { class: "s-row", href: address({ store: storeId }) },
-        h("span", { class: "s-label" }, userText(storeId)),
+        h("span", { class: "s-label" }, userText(names.get(storeId) || storeId)),
         h("small", {}, text.storeItems({ count: rows })),
       );
     element.replaceChildren(...matching.map((store) => h("li", {}, link(store))));

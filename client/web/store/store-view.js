@@ -12,6 +12,7 @@ import { hasNewVersion, install } from "./app/store-install.js";
 import { now } from "./data/store-clock.js";
 import { Backoff, isOnline, isOutage, isTransient } from "./data/store-connection.js";
 import { copy, openCopy } from "./data/store-copy.js";
+import { storeName } from "./data/store-directory.js";
 import { foreign, openOutbox, refused, waiting } from "./data/store-outbox.js";
 import { syncState } from "./data/store-status.js";
 import { startSync } from "./data/store-sync.js";
@@ -31,7 +32,7 @@ import { requestScreen, requestsScreen } from "./screens/store-sending.js";
 import { reviewScreen, stocktakesScreen } from "./screens/store-stocktakes.js";
 import { todayScreen } from "./screens/store-today.js";
 import { button, emptyState, icon, itemName, linkButton, loading, patch, userText } from "./store-dom.js";
-import { askForStore, mount } from "./store-frame.js";
+import { askForStore, drawTitle, mount } from "./store-frame.js";
 import { address, currentRoute, isStoreView, navigate } from "./store-route.js";
 import { guardTaps, trackShifts } from "./store-taps.js";
 import { tradingBanner } from "./store-warnings.js";
@@ -96,13 +97,12 @@ export async function startStoreView(caller) {
   const store = isAllowed ? asked.store : (caller.stores?.[0] ?? "");
   history.replaceState(history.state, "", address(isAllowed || !asked.store ? { ...asked, store } : { store }));
   history.scrollRestoration = "manual";
-  document.title = store ? `${store} · Holdfast` : "Holdfast";
   if (!store) return askForStore(caller);
   await openCopy(caller, store);
   await openOutbox(caller);
   new StoreView(caller, store);
   install(caller);
-  if (asked.store && !isAllowed) notify(text.wrongStore({ asked: asked.store, store }), "bad");
+  if (asked.store && !isAllowed) notify(text.wrongStore({ asked: storeName(asked.store), store: storeName(store) }), "bad");
 }
 
 class StoreView {
@@ -315,6 +315,7 @@ class StoreView {
   }
 
   #drawStatus() {
+    drawTitle(this.caller, this.store);
     const [unsent, failed] = [waiting().length, refused().length];
     const [status, state] = !isOnline() ? [text.offline(), "warn"] : syncState.isLive ? [text.live(), "good"] : [text.connecting(), ""];
     patch(this.#live, [

@@ -40,6 +40,7 @@ async function ask() {
     status,
     h("div", { class: "o-actions" }, actions),
   );
+  /** @type {HTMLDialogElement} */
   const dialog = h("dialog", { id: "sign-in-again", class: "o-dialog", "aria-labelledby": heading.id }, heading, content);
   const shown = new AbortController();
   onNewCredential(() => credential()?.token === refused?.token || dialog.close(), shown.signal);

@@ -9,6 +9,7 @@ import { RequestError, send } from "../../shared/transport.js";
 import { failureText } from "../data/failures.js";
 import { settings } from "../data/viewer.js";
 import { text } from "../messages/messages-office.js";
+import { inEnglish } from "../parts/english.js";
 import { InputError, field } from "../parts/fields.js";
 import { brand } from "./frame.js";
 
@@ -16,17 +17,17 @@ import { brand } from "./frame.js";
 export const actorOf = async (token) => (await send("/api/whoami", { headers: { authorization: `Bearer ${token}` } })).name;
 
 /** @param {unknown} error */
-export function signInFailureText(error) {
-  if (!(error instanceof RequestError)) return failureText(error);
-  const detail = error.message;
-  if (error.problem.signInCause === "PROVIDER_UNAVAILABLE") return text.providerUnavailable({ detail });
-  if (error.problem.signInCause === "OPAQUE_ACCESS_TOKEN") return text.opaqueToken();
-  if (error.status === 401) return text.providerRefused({ detail });
-  if (error.status === 403) return `${text.noReadRole()} (${detail})`;
-  return failureText(error);
+export function signInFailure(error) {
+  if (!(error instanceof RequestError)) return [failureText(error)];
+  const detail = [" ", inEnglish(error.message)];
+  if (error.problem.signInCause === "PROVIDER_UNAVAILABLE") return [text.providerUnavailable(), ...detail];
+  if (error.problem.signInCause === "OPAQUE_ACCESS_TOKEN") return [text.opaqueToken()];
+  if (error.status === 401) return [text.providerRefused(), ...detail];
+  if (error.status === 403) return [text.noReadRole(), ...detail];
+  return [failureText(error)];
 }
 
-/** @type {(problem: string | null) => HTMLElement} */
+/** @type {(problem: string | (string | Node)[] | null) => HTMLElement} */
 export const problemLine = (problem) => h("p", { class: "o-status", role: "alert", "data-state": "bad" }, problem);
 
 /** @type {(onClick: () => unknown) => HTMLElement | false} */

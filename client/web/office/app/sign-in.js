@@ -24,7 +24,7 @@ import { text } from "../messages/messages-office.js";
 import { InputError } from "../parts/fields.js";
 import { action } from "../parts/layout.js";
 import { AGAIN_PATH, signInAgain } from "./sign-in-again.js";
-import { actorOf, keyForm, problemLine, providerButton, showSignInCard, signInFailureText } from "./sign-in-parts.js";
+import { actorOf, keyForm, problemLine, providerButton, showSignInCard, signInFailure } from "./sign-in-parts.js";
 
 /** @typedef {import("../data/credential.js").Tokens} Tokens */
 
@@ -164,16 +164,16 @@ function otherAccount({ secret, refreshToken, signOutUrl }) {
 
 /** @type {(error: unknown, wayOut: HTMLElement | null) => void} */
 function showFailure(error, wayOut) {
-  const problem = signInFailureText(error);
+  const problem = signInFailure(error);
   const retry = button(text.tryAgain(), () => location.reload());
   if (isOutage(error) || location.pathname === AGAIN_PATH) showSignInCard(problemLine(problem), retry, wayOut, languageSwitch());
   else showSignIn(problem, error instanceof SessionError ? retry : null, wayOut);
 }
 
-/** @type {(problem: string | null, retry?: HTMLElement | null, wayOut?: HTMLElement | null) => void} */
+/** @type {(problem: Parameters<typeof problemLine>[0], retry?: HTMLElement | null, wayOut?: HTMLElement | null) => void} */
 function showSignIn(problem, retry = null, wayOut = null) {
   const status = problemLine(problem);
-  const provider = providerButton(() => startWithProvider().catch((error) => (status.textContent = signInFailureText(error))));
+  const provider = providerButton(() => startWithProvider().catch((error) => status.replaceChildren(...signInFailure(error))));
   const form = keyForm(status, (token, actor) => startSession({ token }, actor));
   const refused = credential();
   // Two tabs whose renewed tokens are refused too must not reload each other forever.

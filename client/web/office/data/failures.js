@@ -1,12 +1,13 @@
 // @ts-check
 // Words a failure for head office: in the viewer's language, and with items' names.
 
-import { causeText, errorText } from "../../shared/errors.js";
+import { causeText, errorText, isReadable } from "../../shared/errors.js";
 import { dateTime } from "../../shared/locale.js";
 import { text as common } from "../../shared/messages/messages-errors.js";
 import { RequestError } from "../../shared/transport.js";
 import { text } from "../messages/messages-office-errors.js";
 import { amount, nameOf } from "./catalog.js";
+import { storeName } from "./stores.js";
 
 /** The codes that say that the record is no longer as the page shows it. */
 const STALE = [
@@ -25,20 +26,20 @@ const WORDINGS = {
   no_leader: text.clusterDown,
   outcome_unknown: text.clusterDown,
   // The detail names the missing role or store.
-  forbidden: ({ detail }) => `${common.forbidden()}${detail && !detail.startsWith("HTTP ") ? ` (${detail})` : ""}`,
+  forbidden: ({ detail }) => `${common.forbidden()}${detail && isReadable(detail) && !detail.startsWith("HTTP ") ? ` (${detail})` : ""}`,
   overloaded: ({ maxJobs, stillRunning }) => (stillRunning ? text.stillRunning() : maxJobs ? text.tooManyJobs({ count: maxJobs }) : null),
   code_in_use: ({ itemId }) => text.codeInUse({ item: itemId ? nameOf(itemId) : "" }),
   unit_conflict: text.unitConflict,
   refund_exceeds_payment: text.refundExceedsPayment,
   insufficient_stock: ({ lines }) => lines?.map(shortLine).join(" ") ?? null,
   unknown_item: ({ rows }) =>
-    rows?.map((/** @type {any} */ row) => text.notStocked({ store: row.storeId, item: nameOf(row.itemId) })).join(" ") ?? null,
+    rows?.map((/** @type {any} */ row) => text.notStocked({ store: storeName(row.storeId), item: nameOf(row.itemId) })).join(" ") ?? null,
   batch_aborted: ({ failures }) => [text.nothingSaved(), ...failures.slice(0, 5).map(problemText)].join(" "),
 };
 
 /** @param {{ storeId: string, itemId: string, available: number }} line */
 const shortLine = ({ storeId, itemId, available }) =>
-  text.tooFew({ store: storeId, item: nameOf(itemId), amount: amount(Math.max(available, 0), itemId) });
+  text.tooFew({ store: storeName(storeId), item: nameOf(itemId), amount: amount(Math.max(available, 0), itemId) });
 
 const LAUNCH_CAUSES = ["NOT_STARTED", "OWNER_LIMIT", "OWNER_REQUIRED", "TOO_MANY_OWNERS"];
 

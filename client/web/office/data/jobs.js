@@ -1,6 +1,7 @@
 // @ts-check
 // Runs a job on the back office's server, and follows its progress.
 
+import { isReadable } from "../../shared/errors.js";
 import { newUuid } from "../../shared/ids.js";
 import { url } from "../../shared/navigation.js";
 import { RequestError, unreachable } from "../../shared/transport.js";
@@ -42,10 +43,12 @@ export async function runJob(kind, options, { onProgress, onRun, file, signal } 
   }
 }
 
-/** A job that has failed for a reason that the command words in English. */
+/** A job that has failed. Its message is in the viewer's language. */
 export class JobError extends Error {
   /** @type {FileMessage[]} Why its file was refused, which the page can word itself. */
   causes = [];
+  /** The command's own words, in English. */
+  detail = "";
 }
 
 /** @param {JobFailure} failure */
@@ -54,6 +57,7 @@ function errorOf({ error, detail, problem, causes = [] }) {
   if (error === "memoryLimit") return new JobError(text.jobMemoryLimit());
   if (problem?.code === "unauthenticated") return new JobError(text.jobOutlivedToken());
   if (error === "refused" && problem) return new RequestError(problem.status, problem);
-  if (error === "usage" || error === "check") return Object.assign(new JobError(detail), { causes });
+  if (error === "usage" || error === "check")
+    return Object.assign(new JobError(isReadable(detail) ? detail : text.jobRefused()), { causes, detail });
   return new RequestError(503, { code: error === "unavailable" ? "no_leader" : "outcome_unknown", detail });
 }

@@ -112,7 +112,7 @@ export const text = messages({
   notice: { en: "Notice", es: "Aviso", pt: "Aviso" },
   notBooked: { en: "Not booked", es: "Sin registrar", pt: "Não registrado" },
   notDelivered: { en: "Not delivered", es: "Sin entregar", pt: "Não entregue" },
-  clusterSays: { en: "Details", es: "Detalles (en inglés)", pt: "Detalhes (em inglês)" },
+  clusterSays: { en: "Details", es: "Detalles", pt: "Detalhes" },
   settled: { en: "All settled", es: "Todo resuelto", pt: "Tudo resolvido" },
   settledHint: {
     en: "No dead letter with this cause is left.",

@@ -4,6 +4,12 @@
 import { messages } from "../../shared/locale.js";
 
 export const text = messages({
+  forOperator: {
+    en: "Details for your operator",
+    es: "Detalles para el equipo técnico (en inglés)",
+    pt: "Detalhes para a equipe técnica (em inglês)",
+  },
+  jobRefused: { en: "This could not be done.", es: "No se pudo completar la operación.", pt: "Não foi possível concluir a operação." },
   unreachable: {
     en: "The back office did not respond. Check your connection.",
     es: "El servidor no respondió. Revise su conexión.",

@@ -138,9 +138,9 @@ export const text = messages({
     pt: "Este arquivo não mudaria nada.",
   },
   acceptLarge: {
-    en: "I have checked this large change: {units} units, of {before} in stock",
-    es: "Revisé este cambio grande: {units} unidades, de {before} en stock",
-    pt: "Conferi esta alteração grande: {units} unidades, de {before} em estoque",
+    en: "I have checked this large change: {units}, of {before} in stock",
+    es: "Revisé este cambio grande: {units}, de {before} en stock",
+    pt: "Conferi esta alteração grande: {units}, de {before} em estoque",
   },
   apply: { en: "Apply", es: "Aplicar", pt: "Aplicar" },
   keepsRunning: {

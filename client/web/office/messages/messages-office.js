@@ -79,9 +79,9 @@ export const text = messages({
     pt: "O serviço de login da sua empresa não responde. Sua sessão continua aberta. Tente de novo em instantes.",
   },
   providerUnavailable: {
-    en: "Your company's sign-in service is unavailable. Try again in a moment. ({detail})",
-    es: "El servicio de acceso de su empresa no está disponible. Inténtelo de nuevo en un momento. ({detail})",
-    pt: "O serviço de login da sua empresa está indisponível. Tente de novo em instantes. ({detail})",
+    en: "Your company's sign-in service is unavailable. Try again in a moment.",
+    es: "El servicio de acceso de su empresa no está disponible. Inténtelo de nuevo en un momento.",
+    pt: "O serviço de login da sua empresa está indisponível. Tente de novo em instantes.",
   },
   opaqueToken: {
     en: "The sign-in service issued an opaque access token, and Holdfast can verify only a JWT. Tell your administrator: Auth0 needs --oidc-audience, and Google needs a provider in between, such as Keycloak.",
@@ -104,9 +104,9 @@ export const text = messages({
     pt: "O login foi cancelado, ou sua conta não tem acesso a este aplicativo.",
   },
   providerRefused: {
-    en: "The sign-in failed: {detail}",
-    es: "No se pudo iniciar sesión: {detail}",
-    pt: "Não foi possível entrar: {detail}",
+    en: "The sign-in failed.",
+    es: "No se pudo iniciar sesión.",
+    pt: "Não foi possível entrar.",
   },
   search: { en: "Search", es: "Buscar", pt: "Buscar" },
   searchHint: {

@@ -10,6 +10,7 @@ import { go, refresh } from "../app/router.js";
 import { SessionError } from "../data/credential.js";
 import { failureText, isStale } from "../data/failures.js";
 import { text } from "../messages/messages-office.js";
+import { failureDetails } from "./english.js";
 import { InputError, newId } from "./fields.js";
 import { action } from "./layout.js";
 
@@ -65,6 +66,7 @@ export function writeForm({ content, submit, isDangerous, act }, cancel = null) 
     // A session can end between two writes of one submission, and the first must not be applied again.
     else if (!(error instanceof SessionError)) attempt = newAttempt();
     [status.textContent, status.dataset.state] = [[failureText(error), mayBeApplied ? text.outcomeUnknown() : ""].join(" ").trim(), "bad"];
+    status.append(...failureDetails(error));
     // A retry must send the same request, so the fields stay locked.
     [fields.disabled, confirm.textContent] = [mayBeApplied, mayBeApplied ? text.tryAgain() : submit];
     [confirm.hidden, reload.hidden] = [isStale(error), !isStale(error)];

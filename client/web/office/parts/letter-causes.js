@@ -1,9 +1,9 @@
 // @ts-check
 // Words a dead letter or a notice by its `cause`. Its English `reason` is only displayed.
 
-import { userText } from "../../shared/components.js";
-import { h } from "../../shared/elements.js";
+import { isReadable } from "../../shared/errors.js";
 import { causes, receiptNotices, remedies } from "../messages/messages-office-causes.js";
+import { inEnglish } from "./english.js";
 
 /** The notices that the setting `receiptNotices` turns off. A count of the item closes them. */
 export const RECEIPT_NOTICES = new Set([
@@ -36,4 +36,7 @@ export function remedyOf(cause) {
 }
 
 /** @type {(reason: string, cause?: string | null) => HTMLElement} */
-export const detailsOf = (reason, cause) => h("span", { lang: "en" }, userText(reason.replace(`${cause}: `, "")));
+export const detailsOf = (reason, cause) => inEnglish(reason.replace(`${cause}: `, ""));
+
+/** @param {string} reason Why an event has failed again. It starts with its cause. */
+export const reasonLabel = (reason) => (isReadable(reason) ? reason : causeLabel(/^\w+(?=: )/.exec(reason)?.[0] ?? "malformed"));

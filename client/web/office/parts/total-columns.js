@@ -16,9 +16,14 @@ const stacked = (lines) => (lines.length === 0 ? "–" : lines.map((line) => h("
 /** @param {Money[]} values */
 export const moneyLines = (values = []) => stacked(values.map(money));
 
+/** @param {UnitTotal} total */
+const inUnit = ({ unit, qty }) => (unit ? amountIn(qty, unit) : text.pieces({ count: qty }));
+
 /** @param {UnitTotal[]} totals */
-export const unitLines = (totals = []) =>
-  stacked(totals.map(({ unit, qty }) => (unit ? amountIn(qty, unit) : text.pieces({ count: qty }))));
+export const unitLines = (totals = []) => stacked(totals.map(inUnit));
+
+/** @param {UnitTotal[]} totals For a sentence. */
+export const unitText = (totals) => totals.map(inUnit).join(" + ") || text.pieces({ count: 0 });
 
 /**
  * The value of one item's line. A download has its currency in a column of its own.

@@ -5,9 +5,35 @@ import { messages } from "../locale.js";
 
 export const text = messages({
   other: {
-    en: "The request failed: {detail}",
-    es: "El servidor rechazó la operación. Muestre esto a un supervisor: {detail}",
-    pt: "O servidor recusou a operação. Mostre isto a um supervisor: {detail}",
+    en: "The request failed. Show this code to a supervisor: {code}",
+    es: "El servidor rechazó la operación. Muestre este código a un supervisor: {code}",
+    pt: "O servidor recusou a operação. Mostre este código a um supervisor: {code}",
+  },
+  invalid: {
+    en: "One of the values is not valid. Check what you entered.",
+    es: "Uno de los datos no es válido. Revise lo que escribió.",
+    pt: "Um dos dados não é válido. Confira o que você digitou.",
+  },
+  tooMany: {
+    en: "That is more than can be saved at once.",
+    es: "Es más de lo que se puede guardar de una vez.",
+    pt: "É mais do que se pode salvar de uma vez.",
+  },
+  exists: { en: "This already exists.", es: "Esto ya existe.", pt: "Isto já existe." },
+  ended: {
+    en: "This has already ended, and cannot be changed.",
+    es: "Esto ya terminó y no se puede modificar.",
+    pt: "Isto já foi encerrado e não pode ser alterado.",
+  },
+  exceeds: {
+    en: "That is more than the document has left.",
+    es: "Es más de lo que queda en el documento.",
+    pt: "É mais do que resta no documento.",
+  },
+  needsUpgrade: {
+    en: "This needs an upgrade of Holdfast to be finished. Ask your operator.",
+    es: "Para esto hay que terminar de actualizar Holdfast. Avise al equipo técnico.",
+    pt: "Para isso é preciso concluir a atualização do Holdfast. Avise a equipe técnica.",
   },
   unreachable: { en: "This node does not answer.", es: "El servidor no responde.", pt: "O servidor não responde." },
   busy: {

@@ -4,6 +4,7 @@
 import { messages } from "../locale.js";
 
 export const text = messages({
+  plannedCounts: { en: "Planned counts", es: "Conteo planificado", pt: "Contagem planejada" },
   stockTab: { en: "Stock", es: "Stock", pt: "Estoque" },
   pickTab: { en: "Pick", es: "Preparar", pt: "Separar" },
   receiveTab: { en: "Receive", es: "Recibir", pt: "Receber" },

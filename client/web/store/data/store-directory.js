@@ -20,7 +20,7 @@ export async function readDirectory() {
 export const findStore = (id) => copy.directory.stores?.find(({ storeId }) => storeId === id);
 
 /** @param {string} id */
-export const storeName = (id) => findStore(id)?.name || id;
+export const storeName = (id) => (id === copy.store && copy.status.record?.name) || findStore(id)?.name || id;
 
 /**
  * A text that is equal for names that differ only in case or accents.

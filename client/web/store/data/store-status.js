@@ -41,9 +41,9 @@ export async function readVersion(wanted = PAIRING_VERSION) {
 /** @returns {Promise<{ catalogDigest: string }>} */
 export async function readStatus() {
   const sentAt = Date.now();
-  const sample = request(`/stores/${encodeURIComponent(copy.store)}`).then(({ cluster, tradingState, pausedFrom, pausedUntil }) => {
+  const sample = request(`/stores/${encodeURIComponent(copy.store)}`).then(({ cluster, name, tradingState, pausedFrom, pausedUntil }) => {
     sampleClock(cluster.now, sentAt, Date.now());
-    copy.status.record = { tradingState, pausedFrom, pausedUntil };
+    copy.status.record = { name, tradingState, pausedFrom, pausedUntil };
     return cluster;
   });
   const [cluster] = await Promise.all([sample, readVersion()]);

@@ -9,6 +9,7 @@ import { hasRole, listHistory, stockElsewhere } from "../data/store-api.js";
 import { isKit, nameOf, readItem } from "../data/store-catalog.js";
 import { isOnline } from "../data/store-connection.js";
 import { copy, entryOf, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
+import { storeName } from "../data/store-directory.js";
 import { waiting } from "../data/store-outbox.js";
 import { pollList } from "../data/store-poll.js";
 import { blocks, transfers } from "../data/store-records.js";
@@ -210,7 +211,7 @@ function otherStores(stores, item) {
     h(
       "li",
       { class: "s-row", "data-key": storeId },
-      h("span", { class: "s-label" }, userText(storeId)),
+      h("span", { class: "s-label" }, userText(storeName(storeId))),
       h(
         "div",
         { class: "s-figure" },

@@ -3,6 +3,7 @@
 
 import { h } from "../../shared/elements.js";
 import { dateTime } from "../../shared/locale.js";
+import { storeName } from "../data/store-directory.js";
 import { isOnline } from "../data/store-connection.js";
 import { adopt, conflicts, delayReason, discard, foreign, refused, waiting } from "../data/store-outbox.js";
 import { text } from "../messages/messages-outbox.js";
@@ -51,7 +52,7 @@ export const pendingScreen = {
           dateTime(entry.createdAt),
           entry.staff,
           entry.isUndone && text.toBeUndone(),
-          entry.store !== route.store && entry.store,
+          entry.store !== route.store && storeName(entry.store),
           key === "foreign" && entry.owner,
         ]
           .filter(Boolean)

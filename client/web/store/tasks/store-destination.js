@@ -45,8 +45,9 @@ export function destinationField() {
   /** @param {StoreEntry} store */
   function choice(store) {
     const { storeId, name } = store;
+    const isUnique = name && storeCalled(name) === store;
     function choose() {
-      field.input.value = storeId;
+      field.input.value = isUnique ? name : storeId;
       field.input.dispatchEvent(new Event("input", { bubbles: true }));
     }
     const isChosen = store === storeCalled(typed());
@@ -55,7 +56,7 @@ export function destinationField() {
       "data-key": storeId,
       "aria-pressed": String(isChosen),
     });
-    element.append(userText(name && name !== storeId ? `${name} (${storeId})` : storeId));
+    element.append(userText(isUnique ? name : name ? `${name} (${storeId})` : storeId));
     if (tradingStateOf(store) === "PAUSED") element.append(` · ${text.paused()}`);
     return element;
   }

@@ -114,7 +114,7 @@ function describe(lines) {
     h("p", {}, h("strong", {}, text.corrects({ count: lines.length, ...sums }))),
     named.length > 0 && h("ul", { class: "s-lines s-large", "aria-label": text.largeList() }, named.map(entry)),
     unnamed.length > 0 && h("p", { class: "s-hint" }, text.moreLarge({ count: unnamed.length })),
-  ].filter(Boolean);
+  ].filter((part) => part !== false);
 }
 
 /** @param {StocktakeLine[]} lines A large posting takes more than taps. Null for any other. */

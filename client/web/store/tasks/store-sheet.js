@@ -12,6 +12,7 @@ import { unitOf } from "../data/store-amounts.js";
 import { matchInCopy } from "../data/store-catalog.js";
 import { connectionChange, isOnline, isTransient } from "../data/store-connection.js";
 import { copy, redraw } from "../data/store-copy.js";
+import { storeName } from "../data/store-directory.js";
 import { discard, enqueue, waiting } from "../data/store-outbox.js";
 import { CHANGED } from "../data/store-write.js";
 import { text } from "../messages/messages-sheet.js";
@@ -124,7 +125,7 @@ class SheetDialog {
       "div",
       {},
       h("h2", { id: "sheet-title", tabindex: -1, autofocus: true }, title),
-      h("p", { class: "s-subject" }, userText(subject), h("span", {}, " · ", userText(copy.store))),
+      h("p", { class: "s-subject" }, userText(subject), h("span", {}, " · ", userText(storeName(copy.store)))),
     );
     /** @type {HTMLFormElement} */
     const form = h(
@@ -168,7 +169,7 @@ class SheetDialog {
   /** @param {Form} form */
   show(form) {
     this.#form = form;
-    this.fields.append(...form.body.filter((child) => child !== null && child !== false));
+    this.fields.append(...form.body.flatMap((child) => child || []));
     form.onInput?.();
     this.submit.disabled = false;
     this.say("", "wait");

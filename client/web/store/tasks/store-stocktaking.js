@@ -5,6 +5,7 @@ import { isLikelyTypo } from "../../shared/differences.js";
 import { h } from "../../shared/elements.js";
 import { MAX_ID_BYTES } from "../../shared/ids.js";
 import { dateTime } from "../../shared/locale.js";
+import { referenceText } from "../../shared/references.js";
 import { rejectScan } from "../../shared/store-toast.js";
 import { decimalsOf } from "../data/store-amounts.js";
 import { stocktakePath } from "../data/store-api.js";
@@ -38,7 +39,7 @@ export const placeName = (place) => PLACES[/** @type {keyof typeof PLACES} */ (p
 
 /** @param {Stocktake} stocktake */
 export const stocktakeName = ({ reference, category, openedAt }) =>
-  reference || (category ? `${category}, ${dateTime(openedAt)}` : text.unnamed({ time: dateTime(openedAt) }));
+  referenceText(reference) || (category ? `${category}, ${dateTime(openedAt)}` : text.unnamed({ time: dateTime(openedAt) }));
 
 /** @param {StocktakeLine} line */
 export const total = (line) => line.tallies.reduce((sum, { qty }) => sum + qty, 0);

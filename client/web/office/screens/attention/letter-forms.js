@@ -15,7 +15,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, select } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { banner } from "../../parts/layout.js";
-import { detailsOf } from "../../parts/letter-causes.js";
+import { detailsOf, reasonLabel } from "../../parts/letter-causes.js";
 import { itemPicker } from "../../parts/item-picker.js";
 import { progressBar } from "../../parts/progress.js";
 import { goodsOf, readGroup } from "./letter-screen.js";
@@ -113,7 +113,7 @@ export function groupActions(group, known, store, listUrl, proposesEvents) {
           throw new InputError(
             [
               isUnknown && name !== "replay" ? text.catalogIsChanged() : "",
-              text.failedAgain({ settled, count: failed.length, reason: failed[0].reason }),
+              text.failedAgain({ settled, count: failed.length, reason: reasonLabel(failed[0].reason) }),
             ].join(" "),
           );
         return { message: text.booked({ count: settled }), url: listUrl };

@@ -3,11 +3,13 @@
 
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
+import { isReadable } from "../../../shared/errors.js";
 import { dateTime } from "../../../shared/locale.js";
 import { refusals } from "../../messages/messages-office-file-refusals.js";
 import { rejections, skipLabels } from "../../messages/messages-office-file-rejections.js";
 import { warnings } from "../../messages/messages-office-file-warnings.js";
 import { text } from "../../messages/messages-office-files.js";
+import { inEnglish } from "../../parts/english.js";
 import { withFieldNames } from "./upload-options.js";
 
 /** @typedef {import("../../data/jobs.js").FileMessage} FileMessage */
@@ -17,7 +19,7 @@ const WORDINGS = new Map(Object.entries({ ...refusals, ...rejections, ...warning
 const SKIP_LABELS = new Map(Object.entries(skipLabels));
 
 /** @param {string} message For a text that has no code. */
-export const english = (message) => h("span", { lang: "en" }, userText(withFieldNames(message)));
+export const english = (message) => inEnglish(withFieldNames(message));
 
 /** @param {string} name */
 export const fieldName = (name) => (Object.hasOwn(text, `field_${name}`) ? text[/** @type {"field_item"} */ (`field_${name}`)]() : name);
@@ -42,7 +44,8 @@ export const fileMessage = (message) =>
     "span",
     { "data-code": message.code },
     userText(sentence(message)),
-    message.params.detail ? [" (", english(message.params.detail), ")"] : null,
+    message.params.detail &&
+      (isReadable(message.params.detail) ? [" (", english(message.params.detail), ")"] : english(message.params.detail)),
   );
 
 /** @param {{ skippedByReason: Record<string, number>, warningDetails: FileMessage[] }} report */

@@ -3,15 +3,18 @@
 
 import { h } from "../../../shared/elements.js";
 import { number } from "../../../shared/locale.js";
+import { referenceText } from "../../../shared/references.js";
 import { refresh } from "../../app/router.js";
 import { at, find, request } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { runJob } from "../../data/jobs.js";
 import { listOf } from "../../data/sources.js";
+import { storeName } from "../../data/stores.js";
 import { hasVersion9, may, requiredStore } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
+import { failureDetails } from "../../parts/english.js";
 import { openDialog } from "../../parts/forms.js";
 import { action, banner, card, figures, hint, page } from "../../parts/layout.js";
 import { movementList } from "../../parts/movement-list.js";
@@ -51,7 +54,7 @@ const fieldList = (name, title, fields) =>
         items: ({ itemId }) => [itemId],
         pageSize: 20,
         columns: [
-          { title: common.store(), value: ({ storeId }) => storeId ?? common.allStores() },
+          { title: common.store(), value: ({ storeId }) => (storeId ? storeName(storeId) : common.allStores()) },
           ...itemColumns((/** @type {ListedField} */ { itemId }) => itemId),
           { title: text.setting(), value: ({ field }) => fieldName(field) },
           { title: text.now(), value: ({ field, before, itemId }) => fieldValue(field, before, itemId) },
@@ -159,6 +162,7 @@ async function previewUndo(runId, element, signal) {
       banner(
         "bad",
         failureText(error),
+        failureDetails(error),
         action("preview", common.tryAgain(), () => previewUndo(runId, element, signal)),
       ),
     );
@@ -186,7 +190,7 @@ export async function runScreen({ ids: [runId], query, signal }) {
   const stocktake = upload ? null : await find(stocktakeUrl, { limit: 1 });
   if (stocktake)
     return page(
-      text.postingOf({ name: stocktake.reference ?? stocktake.storeId }),
+      text.postingOf({ name: referenceText(stocktake.reference) ?? storeName(stocktake.storeId) }),
       { back: [stocktakeUrl, common.stocktake()] },
       undo,
       movements,

@@ -7,9 +7,11 @@ import { JobError } from "../../data/jobs.js";
 import { hasVersion9, settings } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
+import { failureDetails } from "../../parts/english.js";
 import { InputError, input } from "../../parts/fields.js";
 import { banner, tabs } from "../../parts/layout.js";
-import { english, fileMessage } from "./file-messages.js";
+import { fileMessage } from "./file-messages.js";
+import { withFieldNames } from "./upload-options.js";
 
 /** @typedef {{ name: string, bytes: Promise<Blob> }} ChosenFile A copy, because the file may be saved again after its preview. */
 
@@ -38,9 +40,11 @@ export function takeFile(chooser) {
   return { file: { name: chosen.name, bytes: chosen.arrayBuffer().then((bytes) => new Blob([bytes])) } };
 }
 
-/** @param {JobError} error */
-const causesOf = ({ causes, message }) => (causes.length > 0 ? causes.map((cause) => h("p", {}, fileMessage(cause))) : english(message));
+/** @param {unknown} error */
+function explanation(error) {
+  if (error instanceof JobError && error.causes.length > 0) return error.causes.map((cause) => h("p", {}, fileMessage(cause)));
+  return [h("p", {}, withFieldNames(failureText(error))), ...failureDetails(error)];
+}
 
 /** @param {unknown} error */
-export const errorBanner = (error) =>
-  Object.assign(banner("bad", error instanceof JobError ? causesOf(error) : failureText(error)), { role: "alert" });
+export const errorBanner = (error) => Object.assign(banner("bad", explanation(error)), { role: "alert" });

@@ -10,6 +10,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { banner, card, facts, figures, hint } from "../../parts/layout.js";
 import { money } from "../../parts/money.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
+import { unitLines } from "../../parts/total-columns.js";
 import { fieldValue, settingChanges } from "./field-values.js";
 import { fieldName, fileMessage, fileNotes, sentence } from "./file-messages.js";
 
@@ -21,7 +22,8 @@ import { fieldName, fileMessage, fileNotes, sentence } from "./file-messages.js"
  * @typedef {FileMessage & { line: number }} Rejection
  * @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem
  * @typedef {{ line: number, before: CatalogItem | null, after: CatalogItem }} ListedEntry
- * @typedef {{ rows: number, unitsAdded: number, unitsRemoved: number, unitsBefore: number }} StockChange
+ * @typedef {{ rows: number, unitsAdded: number, unitsRemoved: number, unitsBefore: number }
+ *   & Record<"addedByUnit" | "removedByUnit" | "beforeByUnit", import("../../data/totals.js").UnitTotal[]>} StockChange
  *
  * @typedef {object} ImportReport
  * @property {boolean} dryRun
@@ -52,6 +54,9 @@ const LARGE = { share: 0.2, units: 100 };
 /** @param {StockChange} change */
 export const isLarge = ({ unitsAdded, unitsRemoved, unitsBefore }) =>
   unitsBefore > 0 && (unitsRemoved >= unitsBefore || unitsAdded + unitsRemoved > Math.max(LARGE.units, LARGE.share * unitsBefore));
+
+/** @param {StockChange["addedByUnit"]} totals */
+const totalOf = (totals) => (totals.some(({ unit }) => unit) ? unitLines(totals) : number(totals[0]?.qty ?? 0));
 
 /** @param {ImportReport} report */
 export const changesAnything = ({ created, changed, stockChange, catalog }) =>
@@ -197,8 +202,8 @@ export async function importReport(report, mode) {
   const totals = figures([
     [text.newRows(), number(created)],
     [text.changedRows(), number(changed)],
-    [text.unitsAdded(), number(stockChange.unitsAdded)],
-    [text.unitsRemoved(), number(stockChange.unitsRemoved), isLarge(stockChange) && "warn"],
+    [text.unitsAdded(), totalOf(stockChange.addedByUnit)],
+    [text.unitsRemoved(), totalOf(stockChange.removedByUnit), isLarge(stockChange) && "warn"],
     [text.rejectedLines(), number(rejected), rejected > 0 && "bad"],
   ]);
   return [

@@ -10,6 +10,7 @@ import { forgetItems } from "../../data/catalog.js";
 import { at } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { JobError, runJob } from "../../data/jobs.js";
+import { sumByUnit } from "../../data/totals.js";
 import { hasVersion9, may, settings, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -17,6 +18,7 @@ import { InputError, checkbox, choice, field } from "../../parts/fields.js";
 import { action, actionLink, banner, card, hint, page } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
 import { progressBar } from "../../parts/progress.js";
+import { unitText } from "../../parts/total-columns.js";
 import { uploadOptions } from "./upload-options.js";
 import { errorBanner, fileInput, takeFile, uploadTabs } from "./upload-parts.js";
 import { changesAnything, importReport, isLarge } from "./upload-report.js";
@@ -78,7 +80,7 @@ export async function uploadScreen({ signal }) {
    * @type {(report: ImportReport, parameters: import("../../data/client.js").Parameters, chosen: NonNullable<typeof file>) => HTMLElement}
    */
   function decision(report, parameters, chosen) {
-    const { unitsAdded, unitsRemoved, unitsBefore } = report.stockChange;
+    const { unitsAdded, unitsRemoved, addedByUnit, removedByUnit, beforeByUnit } = report.stockChange;
     // A count that agrees with the books is still worth recording.
     if (!changesAnything(report) && !(parameters["physical-count"] && report.existed > 0))
       return card(text.preview(), hint(text.nothingWouldChange()));
@@ -94,7 +96,8 @@ export async function uploadScreen({ signal }) {
     }
     confirm.disabled = isLarge(report.stockChange);
     accepted.addEventListener("change", () => (confirm.disabled = !accepted.checked));
-    const warning = confirm.disabled && choice(accepted, text.acceptLarge({ units: unitsAdded + unitsRemoved, before: unitsBefore }));
+    const size = { units: unitText(sumByUnit([...addedByUnit, ...removedByUnit])), before: unitText(beforeByUnit) };
+    const warning = confirm.disabled && choice(accepted, text.acceptLarge(size));
     return h(
       "section",
       { class: "o-card" },
@@ -138,7 +141,7 @@ export async function uploadScreen({ signal }) {
       [file, chooser.value] = [null, ""];
     } catch (error) {
       if (signal.aborted) return void notify(failureText(error), "bad");
-      const isStale = error instanceof JobError && error.message.includes("--max-change");
+      const isStale = error instanceof JobError && error.detail.includes("--max-change");
       status.replaceChildren(
         errorBanner(isStale ? new InputError(text.previewIsStale()) : error),
         isStale ? h("div", {}, action("preview", text.previewAgain(), preview, "primary")) : hint(text.applyAgain()),

@@ -22,7 +22,7 @@ export async function healthCard(signal) {
   const element = h("section", { class: "o-card", "data-list": "health" }, await check());
   pollWhileShown(signal, POLL_MS, async () => {
     const content = await check();
-    const opened = new Set([...element.querySelectorAll("details[open]")].map(({ dataset }) => dataset.key));
+    const opened = new Set([...element.querySelectorAll("details")].filter(({ open }) => open).map(({ dataset }) => dataset.key));
     patch(element, content);
     for (const details of element.querySelectorAll("details")) details.open = opened.has(details.dataset.key);
   });

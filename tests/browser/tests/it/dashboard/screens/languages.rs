@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use holdfast_kit::scenario::requests::put;
 use holdfast_kit::{Cluster, Http};
 use serde_json::{Value, json};
 
@@ -40,7 +41,10 @@ async fn waste_entered_in_spanish_is_read_in_portuguese() {
     phone.enrol_as(&admin, "phone-1", "floor").await;
     phone.open(COLA).await;
     phone.shows(".s-headline", "12.500 para vender").await;
+    put(&admin, &format!("/stores/{STORE}"), json!({"name": "Almacén Sur"})).await.expect(200);
+    phone.shows("#store h1", "Almacén Sur").await;
     phone.act("waste").await;
+    phone.shows(".s-subject", "Almacén Sur").await;
     phone.enter("#sheet-qty", "1.000").await;
     phone.save("1.000").await;
     phone.in_sync().await;

@@ -94,7 +94,7 @@ async fn requests_are_shipped_offline_and_booked_once_whatever_happened_to_them(
     phone.tab("stock").await;
     phone.open(TEA).await;
     phone.act("transfer").await;
-    assert_eq!(phone.browser.text("#sheet-stores").await, "Westgate (West)");
+    assert_eq!(phone.browser.text("#sheet-stores").await, "Westgate");
     phone.audit("destination").await;
     for (typed, message) in [("Hull", "That store is closed"), ("Wst", "No store with that id")] {
         phone.enter("[name=to]", typed).await;
