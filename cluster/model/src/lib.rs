@@ -53,7 +53,9 @@ pub use types::orders::fulfillment::{
     OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest, TaggedOrder,
 };
 pub use types::orders::held::{HeldRefund, HoldCause};
-pub use types::orders::progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting};
+pub use types::orders::progress::{
+    Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting, WEIGHED,
+};
 pub use types::orders::sourcing::{
     GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, Strategy, UnsourcedLine,
 };

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use holdfast_model::{
     Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, OrderStatus, ReasonCode,
-    StoreId, UtcMillis,
+    StoreId, UtcMillis, WEIGHED,
 };
 
 use crate::Lookup;
@@ -161,6 +161,10 @@ impl Promises {
         if changes.values().any(|change| change.is_merge) {
             return self.follow_merge(event.order, &changes);
         }
+        let is_weighing = is_weighing(event, &changes);
+        for change in changes.values_mut().filter(|change| is_weighing && change.committed > 0) {
+            change.was_oversold = false;
+        }
         let mut by_item = BTreeMap::<&ItemId, i128>::new();
         for ((_, item), change) in &changes {
             *by_item.entry(item).or_default() += i128::from(change.promised);
@@ -168,6 +172,7 @@ impl Promises {
         let has_substitute = by_item.values().any(|&units| units > 0);
         // If the records show which lines were short, the others were only cancelled with them.
         let blames_all = names_shortage(event)
+            && !is_weighing
             && !changes.values().any(|change| change.promised < 0 && change.was_oversold);
         let mut lines = BTreeMap::from_iter(self.orders.remove(&event.order).unwrap_or_default());
         // A substitute, or the rest of a broken line in another store, is no new promise that could still be kept.
@@ -217,6 +222,15 @@ impl Promises {
             self.orders.insert(event.order, lines.into_iter().collect());
         }
     }
+}
+
+/// Whether an edit states real weights. Before model version 10, the store view called that a substitute for the same item.
+fn is_weighing(event: &OrderEvent, changes: &BTreeMap<Row, Change>) -> bool {
+    let Some(reason) = &event.reason else { return false };
+    let mut changed = changes.values().filter(|change| change.promised != 0);
+    let resizes_one_line =
+        changed.next().is_some_and(|change| change.committed > 0) && changed.next().is_none();
+    reason.as_str() == WEIGHED || (reason.as_str() == "substitute" && resizes_one_line)
 }
 
 /// Whether a picker says that goods were missing, whatever the records show.

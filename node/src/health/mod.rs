@@ -97,6 +97,7 @@ impl Health<'_> {
             findings.extend(self.replica.read(stores::check));
             findings.extend(self.measurements.due_refunds.lock().check(Instant::now()));
             findings.extend(self.replica.read(|inventory| orders::check(inventory, now)));
+            findings.extend(self.replica.read(orders::check_payments_due));
         }
         let mut report = HealthReport::of_node(status.me.id, status.epoch, findings);
         report.dead_letters = has_quorum.then(|| self.replica.read(|state| DeadLetterCounts::from(state)));

@@ -1,4 +1,4 @@
-//! The check for abandoned orders, which reserve their stock for ever if they have no deadline.
+//! The checks for unpaid orders: abandoned ones, which reserve their stock for ever, and too many that were handed over.
 
 use holdfast_api::{HealthCheck, HealthFinding};
 use holdfast_model::{
@@ -29,6 +29,14 @@ pub fn check(inventory: &Inventory, now: UtcMillis) -> Option<HealthFinding> {
          stays reserved."
     );
     Some(HealthCheck::OrdersNeverExpire.finding("cluster", message))
+}
+
+/// Warns before the list of payments due loses an order.
+pub fn check_payments_due(inventory: &Inventory) -> Option<HealthFinding> {
+    let (bytes, limit) = inventory.unpaid_orders_bytes();
+    let message =
+        format!("Unpaid orders that were handed over take {} of their {} MiB.", bytes >> 20, limit >> 20);
+    (bytes >= limit / 4 * 3).then(|| HealthCheck::PaymentsDueNearLimit.finding("cluster", message))
 }
 
 fn has_deposit(order: &OrderView) -> bool {

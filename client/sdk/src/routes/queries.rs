@@ -70,6 +70,8 @@ pub struct OrderQuery {
     pub created_before: Option<Timestamp>,
     /// A time before which a store had picked all of its open units of the order.
     pub ready_before: Option<Timestamp>,
+    /// Selects only unpaid orders of which goods were handed over and not all returned. Releases before 0.6 refuse it.
+    pub payment_due: bool,
     /// Words that must all occur somewhere in the reference and the owner, whatever their case and accents.
     pub contains: Option<String>,
     /// Which come first. This, `contains`, `since` and `until` each make the list a search, which includes archived records. Its pages
@@ -148,6 +150,8 @@ pub struct MovementQuery {
     pub item_id: Option<ItemId>,
     /// The record's external reference.
     pub reference: Option<Reference>,
+    /// That reference, whatever its case, separators and leading zeros. Releases before 0.6 refuse it.
+    pub document_number: Option<Reference>,
     /// The API key or token subject that sent the record's command.
     pub actor: Option<Actor>,
     /// The person whom that caller named.
@@ -172,6 +176,7 @@ impl OrderQuery {
             .with("owner", self.owner.as_ref())
             .with("createdBefore", self.created_before)
             .with("readyBefore", self.ready_before)
+            .with("paymentDue", self.payment_due.then_some(true))
             .with("contains", self.contains.as_ref())
             .with("order", self.order.map(ListOrder::name))
             .with("since", self.since)
@@ -187,6 +192,7 @@ impl MovementQuery {
             .with("storeId", self.store_id.as_ref())
             .with("itemId", self.item_id.as_ref())
             .with("reference", self.reference.as_ref())
+            .with("documentNumber", self.document_number.as_ref())
             .with("actor", self.actor.as_ref())
             .with("staff", self.staff.as_ref())
             .with("runId", self.run_id)

@@ -210,6 +210,9 @@ checks! {
     NoticesDropped: "notices_dropped", Warning,
         "There is no space for new notices, or there was none in the last day. Below model version 10, that starts when the dead letters are half full.",
         "Settle the letters that `holdfast dead-letter groups` lists, or raise `maxDeadLetters` and `deadLetterCapBytes`. Dropped notices do not return, so work through the count lists and check the refunds of that time.";
+    PaymentsDueNearLimit: "payments_due_near_limit", Warning,
+        "The unpaid orders that were handed over take three quarters of their memory. At its limit, the oldest leave the list of payments due.",
+        "Record the payments of `GET /orders?paymentDue=true`, or raise `recentHistoryBytes`. With `since`, that request also finds archived orders.";
 }
 
 impl HealthCheck {

@@ -77,6 +77,9 @@ open_responses! {
         added: Vec<OrderUnits>,
         /// The open units that it lost.
         removed: Vec<OrderUnits>,
+        /// The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and before model version 10.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        weighed: Vec<OrderUnits>,
         /// The refund that the edit made due. If it spans several payments, this is the first.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         refund_id: Option<String>,
@@ -156,6 +159,7 @@ impl From<&model::Edit> for OrderEdit {
             edit_id: edit.id.to_string(),
             added: units_of(&edit.added),
             removed: units_of(&edit.removed),
+            weighed: Vec::new(),
             refund_id: edit.refund.as_ref().map(ToString::to_string),
             seq: edit.seq.0,
         }

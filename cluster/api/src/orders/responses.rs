@@ -187,6 +187,9 @@ extended_response! {
         /// True if a read has left out lines of stores that the caller has no access to, and otherwise absent.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         has_other_stores: bool,
+        /// True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise absent.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        payment_due: bool,
         /// By `payment_id`, why a payment became due for a refund as a whole. In JSON, it is that payment's `cause`.
         #[serde(skip)]
         refund_causes: BTreeMap<String, String>,
@@ -288,6 +291,14 @@ impl From<&OrderView> for OrderDetails {
     fn from(order: &OrderView) -> Self {
         let mut body = Self::from(Order::from(order));
         let Some(detail) = &order.detail else { return body };
+        body.payment_due = order.is_payment_due();
+        let mut weights = BTreeMap::<_, Vec<_>>::new();
+        for (edit, line) in &detail.tagged.weights {
+            weights.entry(edit.as_str()).or_default().push(line.clone());
+        }
+        for edit in &mut body.edits {
+            edit.weighed = units_of(&weights.remove(edit.edit_id.as_str()).unwrap_or_default());
+        }
         body.held_refunds = detail.tagged.held_refunds.iter().map(HeldRefund::from).collect();
         let causes = detail.tagged.refund_causes.iter();
         body.refund_causes =

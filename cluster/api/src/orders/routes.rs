@@ -131,6 +131,11 @@ pub(crate) mod openapi {
                     .query::<Owner>("owner", "Only orders with this owner.")
                     .query::<Timestamp>("createdBefore", "Only orders that were placed before this time.")
                     .query::<Timestamp>("readyBefore", "Only orders that a store has had ready since before this time.")
+                    .query::<bool>(
+                        "paymentDue",
+                        "If true, only unpaid orders of which goods were handed over and not all returned. Archived ones are listed only \
+                         with `reference`, `contains`, `since` or `until`.",
+                    )
                     .searches("the reference and the owner")
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()

@@ -156,6 +156,7 @@ fn find(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<String
             query.selection = status.or_else(|| variant(args, others)).unwrap_or_default();
             (query.reference, query.stores, query.item) = (reference.as_ref(), stores, item);
             query.owner = owner.as_ref();
+            query.payment_due = args.flag("payment_due");
             query.created_before = args.parse("created_before")?.map(UtcMillis);
             query.ready_before = args.parse("ready_before")?.map(UtcMillis);
             page(inventory.scan_orders(&query, args.parse("after")?, limit))

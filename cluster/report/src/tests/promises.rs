@@ -67,6 +67,18 @@ fn a_substitution_without_a_reason_is_no_kept_promise_but_a_weight_is() {
 }
 
 #[test]
+fn a_lighter_weight_is_a_kept_promise() {
+    for (reason, counted) in [("weighed", 2), ("substitute", 8)] {
+        let mut shop = promised();
+        count_mugs(&mut shop, "S1", counted);
+        shop.send(&json!({"op": "replaceOrderLines", "orderId": ORDER, "editId": "w", "lines": mugs(2), "reason": reason}));
+        fulfil_rest(&mut shop);
+        let total = figures(&shop, 0);
+        assert_eq!([total.kept, total.broken, total.substituted], [1, 0, 0], "{reason}");
+    }
+}
+
+#[test]
 fn a_line_is_kept_by_its_last_parcel_until_that_is_reversed() {
     let mut shop = promised();
     fulfil_one(&mut shop);

@@ -73,6 +73,7 @@ async fn list(State(app): State<App>, principal: Principal, request: Request) ->
             "owner",
             "createdBefore",
             "readyBefore",
+            "paymentDue",
             "contains",
             "order",
             "since",
@@ -91,6 +92,7 @@ async fn list(State(app): State<App>, principal: Principal, request: Request) ->
     (query.created_before, query.ready_before) = (time("createdBefore")?, time("readyBefore")?);
     (query.selection, query.reference, query.owner) = (selection, reference.as_ref(), owner.as_ref());
     (query.stores, query.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
+    query.payment_due = params.boolean("paymentDue")?;
     let search = Search::parse(&params)?;
     await_consistency(&app, &params).await?;
     if let Some(search) = search {
@@ -183,12 +185,13 @@ async fn order(
 
 /// The response body for an order, with only the caller's lines and its remaining time as of `now`.
 pub(super) fn body_for(principal: &Principal, mut order: OrderView, now: ClusterTime) -> OrderDetails {
-    let all_lines = order.hold.lines.len();
+    let (all_lines, is_payment_due) = (order.hold.lines.len(), order.is_payment_due());
     if let Some(stores) = principal.stores() {
         order.restrict_to(stores);
     }
     refresh_expiry(&mut order.hold, now);
     let mut body = OrderDetails::from(&order);
+    body.payment_due = is_payment_due;
     body.has_other_stores = order.hold.lines.len() < all_lines;
     body
 }

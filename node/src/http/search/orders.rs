@@ -50,7 +50,11 @@ async fn examine(
 ) -> Result<(Window, Vec<(u64, OrderId)>), Problem> {
     let in_memory = app.replica().read(|it| it.candidate_orders(query, window.list_start(), window.capacity));
     window.shorten_to(&in_memory);
-    let events = if query.selection.includes_archived() {
+    // Orders with a payment due stay in memory up to a limit. Only a search that is narrowed looks for those beyond it.
+    let is_narrowed = query.reference.is_some()
+        || query.contains.is_some()
+        || query.created_since.or(query.created_before).is_some();
+    let events = if query.selection.includes_archived() && (is_narrowed || !query.payment_due) {
         read_events(app, query, &mut window).await?
     } else {
         Vec::new()

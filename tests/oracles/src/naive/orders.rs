@@ -374,6 +374,10 @@ impl Naive {
         let more =
             hold_request.lines.iter().map(|(row, qty)| (row.clone(), qty.saturating_sub(of_row(&own, row))));
         let more: Vec<(RowKey, u64)> = more.collect();
+        let unchanged = Vec::from_iter(
+            own.iter().filter(|line| hold_request.lines.contains(line)).map(|(row, _)| row.clone()),
+        );
+        let first = self.ledger.len();
         let reason = Reason::new("the order's lines were replaced").expect("a reason");
         let giving_back = Attribution {
             reason: Some(reason),
@@ -384,6 +388,14 @@ impl Naive {
             naive.give_back(order.hold, &own, &giving_back);
             naive.take_goods(hold, hold_request, id, old.deadline, attribution);
         })?;
+        for record in &mut self.ledger[first..] {
+            if let Record::Movement(it) = record
+                && self.model_version >= 10
+                && unchanged.iter().any(|row| (&row.store, &row.item) == (&it.store, &it.item))
+            {
+                it.reason = Reason::new("another line of the order changed").ok();
+            }
+        }
         self.change_order(id, |order| order.hold = hold);
         self.queue(id, &own);
         self.record_event(id, OrderEventKind::LinesReplaced, None, attribution);

@@ -72,7 +72,7 @@ impl Facet {
 pub type Condition = Vec<RangeInclusive<Facet>>;
 
 /// A set of classes, with one bit for each.
-pub type Classes = u16;
+pub type Classes = u32;
 
 fn each(classes: Classes) -> impl Iterator<Item = usize> {
     let rests = std::iter::successors(Some(classes), |rest| Some(rest & rest.wrapping_sub(1)));

@@ -252,5 +252,7 @@ tagged! {
         6 => pub reported: Vec<Reported>,
         /// Why each payment became due for a refund as a whole, from model version 10 on.
         7 => pub refund_causes: Vec<(PaymentId, RefundCause)>,
+        /// The lines that edits have weighed, each with its weight, from model version 10 on.
+        8 => pub weights: Vec<(EditId, Line)>,
     }
 }

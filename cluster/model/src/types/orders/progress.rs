@@ -7,6 +7,9 @@ use crate::{
     SourcedLine, StoreId, UtcMillis,
 };
 
+/// The reason of an edit that states the real weight of the lines which it changes.
+pub const WEIGHED: &str = "weighed";
+
 /// The parts of an order that most orders lack.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]

@@ -199,6 +199,18 @@ impl OrderView {
             || self.detail.iter().flat_map(|detail| &detail.refunds).any(Refund::is_due)
     }
 
+    /// Whether the order was committed without a payment, is still unpaid, and its buyer has some of its goods.
+    #[must_use]
+    pub fn is_payment_due(&self) -> bool {
+        let Some(detail) = &self.detail else { return false };
+        let returned =
+            detail.returns.iter().flat_map(|part| &part.lines).map(|line| u128::from(line.qty.get()));
+        matches!(self.status, OrderStatus::Committed | OrderStatus::Fulfilled)
+            && detail.paid_at.is_none()
+            && detail.progress.as_ref().is_some_and(|progress| progress.committed_at.is_some())
+            && self.hold.lines.iter().map(|line| u128::from(line.confirmed)).sum::<u128>() > returned.sum()
+    }
+
     /// The idempotency key of a refund at the payment provider, or `None` if that is the refund's or payment's id.
     #[must_use]
     pub fn refund_key(&self, of: &Owed) -> Option<String> {
@@ -238,6 +250,7 @@ impl OrderView {
         };
         // So does a fulfillment whose units another reporter has booked. A reversed one has no content hash.
         detail.fulfillments.retain_mut(|it| has_own_lines(&mut it.lines) || (is_whole && it.content != 0));
+        detail.tagged.weights.retain(|(_, line)| stores.contains(&line.store));
         detail.tagged.reported.retain(|total| stores.contains(&total.row.store));
         detail.tagged.held_refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));
         detail.tagged.withdrawn_refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));

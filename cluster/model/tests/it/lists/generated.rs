@@ -120,6 +120,11 @@ impl Check<'_> {
                 Vec::from_iter(expected),
                 "{query:?}"
             );
+            let (mut expected, _) = read(|after| self.state.scan_orders(&query, after, 2));
+            expected.retain(holdfast_model::OrderView::is_payment_due);
+            let mut due = query;
+            due.payment_due = true;
+            assert_eq!(read(|after| self.state.scan_orders(&due, after, 2)).0, expected, "{due:?}");
         }
     }
 

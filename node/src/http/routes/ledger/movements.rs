@@ -73,6 +73,7 @@ async fn movements(State(app): State<App>, principal: crate::auth::Principal, ur
             "storeId",
             "itemId",
             "reference",
+            "documentNumber",
             "runId",
             "actor",
             "staff",
@@ -81,6 +82,7 @@ async fn movements(State(app): State<App>, principal: crate::auth::Principal, ur
     )?;
     let run = params.id::<RunId>("runId")?;
     let reference = params.id::<Reference>("reference")?;
+    let number = params.id::<Reference>("documentNumber")?.map(|number| LedgerKey::document_number(&number));
     let (mut after, limit) = (Seq(params.number("after")?.unwrap_or(0)), params.limit()?);
     let before = params.number("before")?;
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
@@ -101,7 +103,7 @@ async fn movements(State(app): State<App>, principal: crate::auth::Principal, ur
         (after, last) = (after.max(Seq(run.first_seq - 1)), Seq(run.last_seq));
     }
     let mut page = PageScan {
-        filter: RecordFilter { store, has_order_events, item, reference, run, actor, staff },
+        filter: RecordFilter { store, has_order_events, item, reference, number, run, actor, staff },
         order: if before.is_some() { ScanOrder::NewestFirst } else { ScanOrder::OldestFirst },
         limit,
         remaining: after.next().0..last.next().0.min(before.unwrap_or(u64::MAX)),
@@ -129,6 +131,7 @@ struct RecordFilter {
     has_order_events: bool,
     item: Option<ItemId>,
     reference: Option<Reference>,
+    number: Option<LedgerKey>,
     run: Option<RunId>,
     actor: Option<Actor>,
     staff: Option<Description>,
@@ -143,6 +146,7 @@ impl RecordFilter {
         self.store.as_ref().is_none_or(is_of_store)
             && self.item.as_ref().is_none_or(|item| Some(item) == record.item())
             && self.reference.as_ref().is_none_or(|reference| Some(reference) == reference_of(record))
+            && self.number.as_ref().is_none_or(|number| number.matches(record))
             && (self.run.is_none() || self.run == run_of(record))
             && self.actor.as_ref().is_none_or(|actor| Some(actor) == record.actor())
             && self.staff.as_ref().is_none_or(|staff| Some(staff) == record.staff())
@@ -152,6 +156,7 @@ impl RecordFilter {
     fn key(&self) -> Option<LedgerKey> {
         let keys = [
             self.reference.clone().map(LedgerKey::Reference),
+            self.number.clone(),
             self.staff.clone().map(LedgerKey::Staff),
             self.store.clone().map(LedgerKey::Store),
             self.run.map(LedgerKey::Run),

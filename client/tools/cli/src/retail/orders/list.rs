@@ -43,6 +43,9 @@ pub struct ListArgs {
     /// List only orders that a store has had ready for more than this long, such as 3d
     #[arg(long, value_name = "DURATION", value_parser = duration::period)]
     ready_for: Option<Duration>,
+    /// List only unpaid orders of which goods were handed over
+    #[arg(long)]
+    payment_due: bool,
     /// List only orders with each of these words somewhere in their reference or owner, including archived ones
     #[arg(long, value_name = "TEXT")]
     contains: Option<String>,
@@ -93,6 +96,7 @@ impl ListArgs {
         (query.status, query.reference) = (self.status.and_then(paging::api_name), self.reference);
         (query.store_id, query.item_id) = row_name::filter(self.row, self.store, self.item);
         query.owner = self.owner;
+        query.payment_due = self.payment_due;
         (query.created_before, query.ready_before) = (self.older_than.map(ago), self.ready_for.map(ago));
         let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));

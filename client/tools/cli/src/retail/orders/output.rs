@@ -44,6 +44,9 @@ pub fn print(out: &Output, order: &OrderDetails) -> CliResult {
     if !times.is_empty() {
         out.line(&times)?;
     }
+    if order.payment_due {
+        out.line("payment due: goods were handed over, and the order is not paid")?;
+    }
     for (key, value) in &order.metadata {
         out.line(&format!("metadata {key}={value}"))?;
     }
@@ -91,7 +94,17 @@ fn held_refund(held: &HeldRefund) -> String {
 }
 
 fn edit(edit: &OrderEdit) -> String {
-    let changes = [("added", &edit.added), ("removed", &edit.removed)];
+    let unweighed = |lines: &[OrderUnits]| {
+        let is_weighed = |line: &OrderUnits| {
+            edit.weighed.iter().any(|it| (&it.store_id, &it.item_id) == (&line.store_id, &line.item_id))
+        };
+        Vec::from_iter(lines.iter().filter(|line| !is_weighed(line)).cloned())
+    };
+    let changes = [
+        ("weighed", edit.weighed.clone()),
+        ("added", unweighed(&edit.added)),
+        ("removed", unweighed(&edit.removed)),
+    ];
     let changes = changes.iter().filter(|(_, lines)| !lines.is_empty());
     let changes = changes.map(|(name, lines)| format!("{name} {}", units(lines)));
     let parts = Vec::from_iter(changes.chain(edit.refund_id.iter().map(|id| format!("refund {id}"))));
@@ -146,6 +159,7 @@ pub fn list(orders: &[OrderDetails]) -> Table {
             Vec::from_iter(order.ready.iter().map(|store| store.store_id.as_str())).join(", "),
             amounts_due(order),
             amounts_held(order),
+            or_blank(order.payment_due.then_some("yes")),
         ]
     };
     let always = ["order", "status", "refund due", "owner", "reference", "units", "payments"];
@@ -158,6 +172,7 @@ pub fn list(orders: &[OrderDetails]) -> Table {
         "ready in",
         "due, in minor units",
         "held, in minor units",
+        "payment due",
     ];
     numbers(sparse_table(&always, &optional, orders.iter().map(line).collect()), 5)
 }

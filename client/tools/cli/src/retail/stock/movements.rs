@@ -28,6 +28,9 @@ pub struct Movements {
     /// Show only records with this external reference, oldest first
     #[arg(long)]
     reference: Option<Reference>,
+    /// Like --reference, whatever the case, separators and leading zeros: "alb 80" finds ALB-080
+    #[arg(long, value_name = "NUMBER", conflicts_with = "at_seq")]
+    document_number: Option<Reference>,
     /// Show only records of this API key or token subject, oldest first
     #[arg(long, conflicts_with = "at_seq")]
     actor: Option<Actor>,
@@ -48,7 +51,10 @@ pub struct Movements {
 impl Movements {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let wanted = paging::one_more(self.limit);
-        let is_filtered = self.reference.is_some() || self.actor.is_some() || self.staff.is_some();
+        let is_filtered = self.reference.is_some()
+            || self.document_number.is_some()
+            || self.actor.is_some()
+            || self.staff.is_some();
         let found: Vec<RecordDetails> = match (row_name::filter(self.row, self.store, self.item), self.at_seq)
         {
             ((Some(store), Some(item)), Some(seq)) => {
@@ -61,6 +67,7 @@ impl Movements {
             (filter, _) => {
                 let mut query = MovementQuery::default();
                 ((query.store_id, query.item_id), query.reference) = (filter, self.reference);
+                query.document_number = self.document_number;
                 (query.actor, query.staff) = (self.actor, self.staff);
                 let found = paging::collect(wanted, async |after: Option<u64>, size| {
                     (query.after, query.limit) = (after.or(self.after), Some(size));

@@ -79,7 +79,10 @@ impl Inventory {
     }
 
     fn next_to_evict(&self) -> Option<Evictable> {
-        let config = &self.config;
+        let (config, (unpaid_bytes, unpaid_limit)) = (&self.config, self.unpaid_orders_bytes());
+        if unpaid_bytes > unpaid_limit {
+            return self.orders.unpaid.next_to_evict().map(Evictable::Order);
+        }
         let is_over_limit = self.recent_history_bytes() > config.retention.recent_history_bytes;
         let is_due = |at: ClusterTime, window_ms: u64| is_over_limit || self.is_past_window(at, window_ms);
         let key = self.keys.oldest().filter(|key| {
@@ -101,7 +104,8 @@ impl Inventory {
         candidates.into_iter().flatten().min_by_key(|&(at, _)| at).map(|(_, evictable)| evictable)
     }
 
-    /// Removes a record from its table. Returns `None` for a key that is past its window, which is not worth archiving.
+    /// Removes a record from its table. Returns `None` for a key that is past its window, which is not worth archiving, and for an
+    /// order that stays.
     fn take_out(&mut self, evictable: Evictable) -> Option<Body> {
         Some(match evictable {
             Evictable::Key => {
@@ -114,11 +118,25 @@ impl Inventory {
                 Body::Transfer(self.remove_transfer(ix))
             }
             Evictable::Order(ix) => {
+                if self.keep_if_unpaid(ix) {
+                    return None;
+                }
                 self.keep_order_reference(ix);
                 let (order, hold) = self.remove_order(ix);
                 Body::Order(order, hold)
             }
         })
+    }
+
+    /// Keeps an order whose payment is due in memory, where the list of those finds it. Returns false if it was kept already.
+    fn keep_if_unpaid(&mut self, ix: OrderSlot) -> bool {
+        let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
+        let is_kept =
+            self.rules().orders_condensed && order.kept_unpaid().is_none() && order.is_payment_due(hold);
+        let Some(line) = hold.lines.iter().find(|line| is_kept && line.confirmed > 0) else { return false };
+        let kept = (self.row_key(line.row).store, hold.accounted_bytes());
+        self.change_order_tags(ix, |tags| tags.rare.kept_unpaid = Some(kept));
+        true
     }
 
     fn is_within_key_window(&self, key: &DedupRecord) -> bool {

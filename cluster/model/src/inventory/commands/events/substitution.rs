@@ -17,7 +17,7 @@ use crate::inventory::tables::orders::rare::Substitution;
 use crate::inventory::tables::recent::events::Report;
 use crate::inventory::tables::reports::{Act, FiledReport};
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{EditId, HoldId, ItemId, Line, Metadata, OrderId, Quantity, Reason, RowKey, codec};
+use crate::{EditId, HoldId, ItemId, Line, Metadata, OrderId, Quantity, Reason, RowKey, WEIGHED, codec};
 
 /// The reason of a substitute that states none. Reports and plans know by it that the ordered goods were missing.
 const SUBSTITUTE: &str = "substitute";
@@ -160,6 +160,12 @@ impl Inventory {
         let (mut by, content) = (report.by(), hash_of(&(order, hold)));
         let reason = Reason::new(SUBSTITUTE).ok().filter(|_| !is_weight);
         by.reason = by.reason.or(reason.as_ref());
+        // The store view of release 0.5 calls a weight a substitute.
+        let weighed = Reason::new(WEIGHED).ok();
+        if is_weight && self.rules().refunds_explained && by.reason.is_none_or(|it| it.as_str() == SUBSTITUTE)
+        {
+            by.reason = weighed.as_ref();
+        }
         self.swap_hold(step, by, ix, (hold, &content), &lines, &terms).ok()?;
         if self.orders.get(ix).progress().rerouting.is_some() {
             self.change_order(ix, |order| order.tagged.substitutes.extend(report.lines()));

@@ -10,7 +10,9 @@ use crate::inventory::commands::money::sharing::{Share, share_amount};
 use crate::inventory::commands::op::requests::{Conditions, OrderEdit};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
-use crate::{Amount, Edit, EditId, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId, Refusal};
+use crate::{
+    Amount, Edit, EditId, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId, Refusal, WEIGHED,
+};
 
 impl Inventory {
     pub(in crate::inventory::commands) fn edit_order(
@@ -69,6 +71,13 @@ impl Inventory {
     ) {
         let (after, part) = (self.open_rows(ix), OrderPart::Edit(id.clone()));
         let (added, removed) = (self.excess_over(&after, before), self.excess_over(before, &after));
+        if self.rules().refunds_explained && by.reason.is_some_and(|reason| reason.as_str() == WEIGHED) {
+            let changed = after.iter().filter(|(row, qty)| before.get(row).is_some_and(|old| old != *qty));
+            let weights = Vec::from_iter(
+                changed.filter_map(|(&row, &qty)| Some((id.clone(), self.line_on(row, qty)?))),
+            );
+            self.change_order_tags(ix, |tags| tags.rare.weights.extend(weights));
+        }
         let edit = Edit { id, added, removed, refund, seq: self.clock.last_seq.next(), content };
         self.change_order(ix, |order| order.progress_mut().edits.push(edit));
         let lines = self.excess_over(&after, &BTreeMap::new());

@@ -17,12 +17,14 @@ use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Replacement;
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot, RowSlot};
 use crate::{
-    HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, ReasonCode, Record, Refusal, RowKey,
-    Seq, ShortLine, SourcedLine,
+    Cause, HoldId, ItemId, Line, MAX_RECORDED_LINES, Movement, MovementKind, OrderEventKind, Reason,
+    ReasonCode, Record, Refusal, RowKey, Seq, ShortLine, SourcedLine,
 };
 
 /// The reason on the movements that release an order's replaced lines.
 const LINES_REPLACED: &str = "the order's lines were replaced";
+/// The reason on the movements that only carry a line over to the order's new hold.
+const LINE_UNCHANGED: &str = "another line of the order changed";
 /// The reason on the order event and the new reservations of a rerouted order.
 const REROUTED: &str = "rerouted";
 
@@ -213,7 +215,7 @@ impl Inventory {
         self.end_sold_units(old, false);
         let before =
             (is_paid && self.rules().filed_reports).then(|| self.order_units(ix, |line| line.reserved));
-        let reason = Reason::new(LINES_REPLACED).ok();
+        let (reason, first_record) = (Reason::new(LINES_REPLACED).ok(), step.records.len());
         self.release_parts(
             step,
             Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by },
@@ -228,6 +230,9 @@ impl Inventory {
             self.change_hold(new, |hold| {
                 (hold.lines, hold.made_seq) = (lines.into_iter().collect(), hold.last_seq);
             });
+        }
+        if self.rules().refunds_explained {
+            explain_unchanged_lines(&mut step.records[first_record..]);
         }
         self.change_order(ix, |order| order.hold = hold);
         self.return_allowance(new);
@@ -294,5 +299,27 @@ impl Inventory {
         let short_line = |(row, requested)| ShortLine { row: self.row_key(row), requested, available: 0 };
         let lines = Vec::from_iter(unavailable.map(short_line));
         if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
+    }
+}
+
+/// The request's reason, such as `substitute`, is not true of a row on which `records` reserve as much as they release.
+fn explain_unchanged_lines(records: &mut [Record]) {
+    let row_of = |movement: &Movement| (movement.store.clone(), movement.item.clone());
+    let mut changes = BTreeMap::new();
+    for movement in records.iter().filter_map(Record::movement) {
+        *changes.entry(row_of(movement)).or_insert(0) += match movement.kind {
+            MovementKind::Reserved => movement.qty,
+            MovementKind::Released => -movement.qty,
+            _ => 0,
+        };
+    }
+    let reason = Reason::new(LINE_UNCHANGED).ok();
+    for record in records {
+        if let Record::Movement(movement) = record
+            && matches!(movement.cause, Cause::Hold { .. })
+            && changes[&row_of(movement)] == 0
+        {
+            movement.reason.clone_from(&reason);
+        }
     }
 }

@@ -132,14 +132,19 @@ impl Inventory {
         }
     }
 
-    /// Changes an order. The digest follows at the end of the entry.
+    /// Changes an order. The digest follows at the end of the entry. If the order was kept unpaid, the next eviction decides that anew.
     pub(in crate::inventory::commands) fn change_order(
         &mut self,
         ix: OrderSlot,
         change: impl FnOnce(&mut Order),
     ) {
         self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
-        self.orders.change(ix, change);
+        self.orders.change(ix, |order| {
+            if order.kept_unpaid().is_some() {
+                order.tagged.rare.kept_unpaid = None;
+            }
+            change(order);
+        });
     }
 
     pub(in crate::inventory::commands) fn change_order_tags(

@@ -15,6 +15,7 @@ const READY: Classes = 2;
 pub(super) const MOVABLE: Classes = 4;
 
 const REFUND_HELD: Classes = 1 << 15;
+const PAYMENT_DUE: Classes = 1 << 16;
 
 /// Each order is in one of these classes, besides any of those above.
 const fn class(status: OrderStatus, is_open: bool) -> Classes {
@@ -49,7 +50,7 @@ pub enum OrderSelection {
 impl OrderSelection {
     fn classes(self) -> Classes {
         match self {
-            Self::All => !(REFUND_DUE | REFUND_HELD | READY | MOVABLE),
+            Self::All => OrderStatus::all().map(|status| Self::Status(status).classes()).sum(),
             Self::Status(status) => class(status, true) | class(status, false),
             Self::RefundDue => REFUND_DUE,
             Self::RefundHeld => REFUND_HELD,
@@ -106,6 +107,8 @@ pub struct OrderQuery<'a> {
     pub created_since: Option<UtcMillis>,
     /// This text occurs in the order's reference and owner.
     pub contains: Option<&'a SearchText>,
+    /// The order was committed without a payment, is still unpaid, and its buyer has some of its goods.
+    pub payment_due: bool,
 }
 
 impl Inventory {
@@ -178,7 +181,11 @@ impl Inventory {
     }
 
     fn order_candidates(&self, query: &OrderQuery<'_>) -> Vec<&Postings<u64, OrderSlot>> {
-        let classes = if query.ready_before.is_some() { READY } else { query.selection.classes() };
+        let classes = match query.ready_before {
+            _ if query.payment_due => PAYMENT_DUE,
+            Some(_) => READY,
+            None => query.selection.classes(),
+        };
         let conditions = [
             query.owner.map(owned_by),
             self.on_rows(query.stores, query.item),
@@ -206,6 +213,7 @@ impl Inventory {
         let only_if = |is_member: bool, class: Classes| if is_member { class } else { 0 };
         let classes = class(order.status, order.ended_at.is_none())
             | only_if(order.is_refund_due(), REFUND_DUE)
+            | only_if(order.is_payment_due(hold), PAYMENT_DUE)
             | only_if(order.has_held_refund(), REFUND_HELD)
             | only_if(!order.progress().ready.is_empty(), READY)
             | only_if(order.active_rerouting(hold).is_some(), MOVABLE);
@@ -254,6 +262,7 @@ impl Inventory {
                 && (query.ready_before.is_none() || is_ready(order))
                 && query.created_since.zip(order.created_at()).is_none_or(|(since, created)| since <= created)
                 && query.contains.is_none_or(|text| text.occurs_in(searched_fields(order, hold)))
+                && (!query.payment_due || order.is_payment_due(hold))
                 && has_line(hold)
                 && is_selected(order, hold, searches)
         }

@@ -16,6 +16,9 @@ use crate::{
 /// The memory of a dedup record with its index entry, in bytes. It decides eviction, so changing it needs a new model version.
 const DEDUP_ACCOUNTED_BYTES: u64 = 80;
 
+/// The least memory for ended orders whose payment is due, which is about 50,000 small ones. It decides eviction too.
+const MIN_UNPAID_ORDERS_BYTES: u64 = 64 << 20;
+
 impl Inventory {
     /// The extent of the archive.
     #[must_use]
@@ -32,8 +35,15 @@ impl Inventory {
     /// The memory that counts against [`crate::Setting::RecentHistoryBytes`].
     #[must_use]
     pub fn recent_history_bytes(&self) -> u64 {
-        let ended = self.holds.ended_bytes() + self.orders.ended_bytes() + self.transfers.ended_bytes();
+        let holds = self.holds.ended_bytes().saturating_sub(self.orders.unpaid.hold_bytes);
+        let ended = holds + self.orders.ended_bytes() + self.transfers.ended_bytes();
         ended + (self.keys.len() + self.events.len()) * DEDUP_ACCOUNTED_BYTES + self.keys.heap_bytes()
+    }
+
+    /// The memory of the ended orders that are not archived because their payment is due, and the limit on it.
+    #[must_use]
+    pub fn unpaid_orders_bytes(&self) -> (u64, u64) {
+        (self.orders.unpaid.bytes, self.config.retention.recent_history_bytes.max(MIN_UNPAID_ORDERS_BYTES))
     }
 
     /// Whether records wait to be archived because they exceed a limit on memory.

@@ -161,7 +161,7 @@ impl Hold {
     }
 
     /// The hold's approximate memory with its index entries. It decides eviction, so changing it needs a new model version.
-    fn accounted_bytes(&self) -> u64 {
+    pub fn accounted_bytes(&self) -> u64 {
         160 + 16 * self.lines.len() as u64
     }
 

@@ -6,6 +6,7 @@ pub mod accounts;
 pub mod claims;
 pub mod held;
 pub mod rare;
+mod unpaid;
 
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -16,7 +17,9 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
 use self::rare::Rare;
+use self::unpaid::UnpaidOrders;
 use super::digest::{self, DigestInput, DigestKind};
+use super::holds::Hold;
 use super::list_index::ListIndex;
 use crate::codec::tagged::tagged;
 use crate::collections::paged::Paged;
@@ -28,7 +31,7 @@ use crate::version::Rules;
 use crate::{
     ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
     OrderProgress, OrderStatus, Owed, Payment, PaymentId, PaymentState, Reference, Refund, RefundId,
-    RefundKey, Refusal, Return, Seq, UtcMillis, codec,
+    RefundKey, Refusal, Return, Seq, StoreId, UtcMillis, codec,
 };
 
 /// A payment and the sequence number of its most recent event.
@@ -169,6 +172,7 @@ impl Order {
             shown.tagged.version = Some(self.version());
             shown.tagged.reported.clone_from(&self.tagged.rare.reported);
             shown.tagged.refund_causes.clone_from(&self.tagged.rare.refund_causes);
+            shown.tagged.weights.clone_from(&self.tagged.rare.weights);
             self.show_accounts(&mut payments, shown);
         }
         crate::OrderView {
@@ -224,6 +228,20 @@ impl Order {
 
     pub fn is_paid(&self) -> bool {
         self.final_payments().next().is_some()
+    }
+
+    /// Whether the buyer has goods of this order, whose hold is `hold`, and has not paid for them.
+    pub fn is_payment_due(&self, hold: &Hold) -> bool {
+        let returned =
+            self.returns().iter().flat_map(|part| &part.lines).map(|line| u128::from(line.qty.get()));
+        matches!(self.status, OrderStatus::Committed | OrderStatus::Fulfilled)
+            && !self.is_paid()
+            && hold.lines.iter().map(|line| u128::from(line.confirmed)).sum::<u128>() > returned.sum()
+    }
+
+    /// See [`rare::RareFields::kept_unpaid`].
+    pub fn kept_unpaid(&self) -> Option<&(StoreId, u64)> {
+        self.tagged.rare.if_allocated()?.kept_unpaid.as_ref()
     }
 
     pub fn progress(&self) -> &OrderProgress {
@@ -295,9 +313,10 @@ impl Order {
         fulfilled.chain(refunded).chain(returned).sum::<usize>() + self.progress().recorded_lines()
     }
 
-    /// The start of the retention window, or `None` while the order is open or has a refund that is due or held.
+    /// The start of the retention window, or `None` while the order is open, has a refund that is due or held, or is kept unpaid.
     fn retention_start(&self) -> Option<ClusterTime> {
-        self.ended_at.filter(|_| !self.is_refund_due() && !self.has_held_refund())
+        self.ended_at
+            .filter(|_| !self.is_refund_due() && !self.has_held_refund() && self.kept_unpaid().is_none())
     }
 
     /// The order's approximate memory with its index entries. It decides eviction, so changing it needs a new model version.
@@ -357,6 +376,7 @@ pub struct Orders {
     /// The orders that have a reference, by its hash and then in creation order.
     by_reference: BTreeSet<(u64, u64, OrderSlot)>,
     ended: BTreeSet<(ClusterTime, u64, OrderSlot)>,
+    pub unpaid: UnpaidOrders,
     /// See [`Self::ended_bytes`].
     ended_bytes: u64,
     /// By slot, the hash that [`Self::rehash`] last computed, and the sum of them all.
@@ -425,6 +445,7 @@ impl Orders {
         self.by_status[order.status as usize] += 1;
         self.open += u64::from(order.ended_at.is_none());
         self.refund_held += u64::from(order.has_held_refund());
+        self.unpaid.add(ix, order);
         self.refund_due.extend(order.is_refund_due().then_some((order.made_seq, ix)));
         if let Some(at) = order.retention_start() {
             self.ended.insert((at, order.made_seq, ix));
@@ -438,6 +459,7 @@ impl Orders {
         self.by_status[order.status as usize] -= 1;
         self.open -= u64::from(order.ended_at.is_none());
         self.refund_held -= u64::from(order.has_held_refund());
+        self.unpaid.remove(ix, order);
         self.refund_due.remove(&(order.made_seq, ix));
         if let Some(at) = order.retention_start() {
             self.ended.remove(&(at, order.made_seq, ix));
@@ -550,6 +572,21 @@ mod tests {
         assert_eq!(orders.refund_due_after(4).next(), None);
         orders.change(ix, |order| pay(order, PaymentState::Refunded));
         assert_eq!((orders.first_ended(), orders.refund_due_count()), (Some((ClusterTime(7), ix)), 0));
+    }
+
+    #[test]
+    fn the_store_with_the_most_unpaid_orders_loses_its_oldest() {
+        let mut orders = Orders::default();
+        let slots = [(1, "quiet"), (3, "busy"), (2, "busy")].map(|(made_seq, store)| {
+            let mut kept = order(made_seq, OrderStatus::Fulfilled, Some(7));
+            kept.tagged.rare.kept_unpaid = Some((store.parse().unwrap(), 176));
+            orders.insert(kept)
+        });
+        assert_eq!((orders.first_ended(), orders.unpaid.next_to_evict()), (None, Some(slots[2])));
+        for ix in slots {
+            orders.evict(ix);
+        }
+        assert_eq!((orders.unpaid.next_to_evict(), orders.unpaid.bytes), (None, 0));
     }
 
     #[test]

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::held::RefundHold;
 use crate::codec::tagged::tagged;
-use crate::{ItemId, Line, Owed, PaymentId, RefundCause, RefundId, Reported, RowKey};
+use crate::{EditId, ItemId, Line, Owed, PaymentId, RefundCause, RefundId, Reported, RowKey, StoreId};
 
 tagged! {
     pub struct RareFields {
@@ -32,6 +32,10 @@ tagged! {
         10 => pub late_substitutes: Vec<(ItemId, ItemId)>,
         /// Why each payment became due for a refund as a whole.
         11 => pub refund_causes: Vec<(PaymentId, RefundCause)>,
+        /// If the order stays in memory only because its payment is due, the store that it counts for, and the memory of its hold.
+        12 => pub kept_unpaid: Option<(StoreId, u64)>,
+        /// The lines that edits have weighed, each with its weight.
+        13 => pub weights: Vec<(EditId, Line)>,
     }
 }
 
@@ -48,6 +52,12 @@ tagged! {
 /// [`RareFields`] that are allocated when they are first changed. Empty ones equal none, and so are not encoded.
 #[derive(Debug, Clone, Default, Eq, Serialize, Deserialize)]
 pub struct Rare(Option<Box<RareFields>>);
+
+impl Rare {
+    pub fn if_allocated(&self) -> Option<&RareFields> {
+        self.0.as_deref()
+    }
+}
 
 impl PartialEq for Rare {
     fn eq(&self, other: &Self) -> bool {

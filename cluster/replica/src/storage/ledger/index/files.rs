@@ -16,6 +16,9 @@ use super::key::KeyHash;
 use super::table::{Table, TableWriter, corrupt, get_varint, put_varint};
 use crate::storage::derived_dir;
 
+/// Part of the directory's name. A release that changes the keys raises it, and so rebuilds the index.
+const FORMAT: u32 = 2;
+
 /// The spans of a volume, each of which is one bit of a key's value.
 pub const VOLUME_SPANS: u64 = if cfg!(test) { 4 } else { u32::BITS as u64 };
 
@@ -50,7 +53,7 @@ pub struct IndexFiles {
 impl IndexFiles {
     /// Opens the files of the cluster with this `epoch`, and deletes all others.
     pub fn open(root: &Path, epoch: &str) -> io::Result<Self> {
-        let dir = derived_dir::open(root, epoch)?;
+        let dir = derived_dir::open(root, &format!("{epoch}-{FORMAT}"))?;
         let mut present = BTreeSet::new();
         for entry in fs::read_dir(&dir)? {
             let entry = entry?;

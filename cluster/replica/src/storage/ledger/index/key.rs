@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Actor, Cause, Description, Movement, MovementKind, OrderEventKind, OrderStatus, Record, Reference, RunId,
-    StoreId,
+    StoreId, spelling_key,
 };
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
@@ -16,6 +16,8 @@ pub enum LedgerKey {
     Documents(StoreId),
     /// A movement's reference, or that of the order which an event announces.
     Reference(Reference),
+    /// The references that have this [`spelling_key`].
+    DocumentNumber(String),
     /// An API key, or a token's subject.
     Actor(Actor),
     /// The name in a request's `Holdfast-Staff`.
@@ -57,14 +59,26 @@ fn store_hash(kind: Kind, store: Option<&StoreId>) -> KeyHash {
     hash(kind, store.map_or("", StoreId::as_str))
 }
 
+/// All spellings of a reference share their hash, so one entry serves both keys.
+fn reference_hash(reference: &Reference) -> KeyHash {
+    hash(Kind::Reference, spelling_key(reference.as_str()))
+}
+
 impl LedgerKey {
+    /// The key of all spellings of `number`.
+    #[must_use]
+    pub fn document_number(number: &Reference) -> Self {
+        Self::DocumentNumber(spelling_key(number.as_str()))
+    }
+
     pub(super) fn hashes(&self) -> impl Iterator<Item = KeyHash> {
         let (first, second) = match self {
             Self::Store(store) => {
                 (hash(Kind::Rows, store.as_str()), Some(hash(Kind::Documents, store.as_str())))
             }
             Self::Documents(store) => (hash(Kind::Documents, store.as_str()), None),
-            Self::Reference(reference) => (hash(Kind::Reference, reference.as_str()), None),
+            Self::Reference(reference) => (reference_hash(reference), None),
+            Self::DocumentNumber(key) => (hash(Kind::Reference, key), None),
             Self::Actor(actor) => (hash(Kind::Actor, actor.as_str()), None),
             Self::Staff(staff) => (hash(Kind::Staff, staff.as_str()), None),
             Self::Run(run) => (hash(Kind::Run, run.uuid().as_bytes()), None),
@@ -83,6 +97,9 @@ impl LedgerKey {
             Self::Store(store) => concerns(store),
             Self::Documents(store) => is_of_documents(record) && concerns(store),
             Self::Reference(reference) => reference_of(record) == Some(reference),
+            Self::DocumentNumber(key) => {
+                reference_of(record).is_some_and(|it| spelling_key(it.as_str()) == *key)
+            }
             Self::Actor(actor) => record.actor() == Some(actor),
             Self::Staff(staff) => record.staff() == Some(staff),
             Self::Run(run) => run_of(record) == Some(*run),
@@ -106,7 +123,7 @@ pub fn store_hashes(record: &Record) -> impl Iterator<Item = KeyHash> {
 /// The other keys of a record.
 pub fn label_hashes(record: &Record) -> impl Iterator<Item = KeyHash> {
     let labels = [
-        reference_of(record).map(|reference| hash(Kind::Reference, reference.as_str())),
+        reference_of(record).map(reference_hash),
         record.actor().map(|actor| hash(Kind::Actor, actor.as_str())),
         record.staff().map(|staff| hash(Kind::Staff, staff.as_str())),
         run_of(record).map(|run| hash(Kind::Run, run.uuid().as_bytes())),
