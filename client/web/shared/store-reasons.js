@@ -25,6 +25,9 @@ export const REASONS = {
 /** The reason of a count that is made from the count list. It has no `reasonCode`. */
 export const COUNT_LIST = "count list";
 
+/** The reason of an edit that states the real weight of a line. */
+export const WEIGHED = "weighed";
+
 /** The reason of the event that records the dismissal of a held refund. */
 export const DISMISSED = "dismissed";
 
@@ -38,6 +41,8 @@ const STORED = {
   CART_EDITED: "the hold's lines were replaced",
   ORDER_EDITED: "the order's lines were replaced",
   REFUND_HELD: "held until a person releases it",
+  LINE_UNCHANGED: "another line of the order changed",
+  WEIGHED,
   DISMISSED,
   COUNT_LIST,
   RETURNED_UNSELLABLE: "returned unsellable",

@@ -3,6 +3,7 @@
 
 import { matchPath } from "../../shared/navigation.js";
 
+import { numberFilter } from "../data/numbered-documents.js";
 import { chained, listOf } from "../data/sources.js";
 import { hasVersion9 } from "../data/viewer.js";
 import { text } from "../messages/messages-office-lists.js";
@@ -76,6 +77,16 @@ async function filtersFor(route, endpoint, criteria) {
 }
 
 /**
+ * The filter for a searched text that is a document's number. The ledger's index finds that at any age, which reading the list does not.
+ * @type {(endpoint: Endpoint, typed: string) => Promise<import("../data/client.js").Parameters | false>}
+ */
+async function knownNumber({ path, member, filters, direction }, typed) {
+  if (!typed || filters.reference || filters.documentNumber) return false;
+  const found = await listOf(path, member, { ...filters, ...numberFilter(typed) }, direction)(undefined, 1).catch(() => null);
+  return Boolean(found?.records.length) && numberFilter(typed);
+}
+
+/**
  * Gives the cluster the criteria that it can apply. `rest` has those that the page must apply itself.
  * @template T
  * @param {import("../data/sources.js").Source<T>} source
@@ -87,11 +98,12 @@ export async function narrow(source, criteria) {
   if (!route || !source.endpoints) return { source, rest: criteria };
   /** @type {import("../data/sources.js").Source<T>[]} */
   const parts = [];
+  const number = route.name === "movements" && (await knownNumber(source.endpoints[0], criteria.q.trim()));
   for (const endpoint of source.endpoints) {
-    const filters = await filtersFor(route, endpoint, criteria);
+    const filters = { ...number, ...(await filtersFor(route, endpoint, criteria)) };
     parts.push(listOf(endpoint.path, endpoint.member, filters, endpoint.direction, endpoint.onPage));
   }
-  const rest = { ...criteria, ...(route.searches && { q: "" }), ...(route.dates && { from: "", to: "" }) };
+  const rest = { ...criteria, ...((route.searches || number) && { q: "" }), ...(route.dates && { from: "", to: "" }) };
   const records = parts.reduce((first, second) => chained(first, second));
   return { source: source.regroup?.(records) ?? records, rest };
 }

@@ -274,6 +274,7 @@ export const orderStatuses = messages({
   FULFILLED: { en: "Handed over", es: "Entregado", pt: "Entregue" },
   CANCELLED: { en: "Cancelled", es: "Cancelado", pt: "Cancelado" },
   EXPIRED: { en: "Expired", es: "Vencido", pt: "Expirado" },
+  PAYMENT_DUE: { en: "Payments due", es: "Cobros pendientes", pt: "Pagamentos a receber" },
   REFUND_DUE: { en: "Refund due", es: "Reembolso pendiente", pt: "Reembolso pendente" },
   REFUND_HELD: { en: "Refund held", es: "Reembolso retenido", pt: "Reembolso retido" },
 });

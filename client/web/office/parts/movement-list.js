@@ -7,7 +7,7 @@ import { dateTime } from "../../shared/locale.js";
 import { text as movementText } from "../../shared/messages/messages-movements.js";
 import { describe } from "../../shared/movement-labels.js";
 import { url } from "../../shared/navigation.js";
-import { reasonText } from "../../shared/store-reasons.js";
+import { WEIGHED, reasonText } from "../../shared/store-reasons.js";
 import { amount } from "../data/catalog.js";
 import { at } from "../data/client.js";
 import { orderEvents } from "../messages/messages-office-orders.js";
@@ -35,6 +35,8 @@ export const changeOf = (movement) => describe(movement).factor * movement.qty |
 /** @param {LedgerRecord} record */
 export function labelOf(record) {
   if (isMovement(record)) return describe(record).label;
+  // A weight has two events, and the first would say that the order may have moved.
+  if (record.kind === "ORDER_LINES_REPLACED" && record.reason === WEIGHED) return orderEvents.ORDER_EDITED();
   // A requested refund is recorded as the cancellation of no lines.
   const kind = record.kind === "ORDER_LINES_CANCELLED" && !record.lines?.length ? "ORDER_REFUND_DUE" : record.kind;
   return Object.hasOwn(orderEvents, kind) ? orderEvents[/** @type {keyof typeof orderEvents} */ (kind)]() : kind;

@@ -8,6 +8,7 @@ import { url } from "../../shared/navigation.js";
 import { go } from "../app/router.js";
 import { identify, itemsContaining, noMatches } from "../data/catalog.js";
 import { PAGE_SIZE, at } from "../data/client.js";
+import { numberedDocuments } from "../data/numbered-documents.js";
 import { listOf } from "../data/sources.js";
 import { allStores, folded, storeName } from "../data/stores.js";
 import { hasVersion9 } from "../data/viewer.js";
@@ -15,10 +16,12 @@ import { listCard } from "../lists/list-card.js";
 import { text as lists } from "../messages/messages-office-lists.js";
 import { text as orderText } from "../messages/messages-office-orders.js";
 import { text } from "../messages/messages-office.js";
+import { linesUrl, numberedList } from "../parts/document-results.js";
 import { banner, hint, page } from "../parts/layout.js";
 import { itemUrl, link } from "../parts/links.js";
 import { storeColumn } from "../parts/table.js";
 import { catalogList } from "./catalog/item-screens.js";
+import { stocktakeList } from "./goods/stocktake-screens.js";
 import { documentsOf } from "./goods/transfer-document.js";
 import { documentUrl } from "./goods/transfer-records.js";
 import { documentList, transferLines } from "./goods/transfer-screens.js";
@@ -29,6 +32,8 @@ const SCREENS = { O: "orders", H: "holds", T: "transfers", ST: "stocktakes", RUN
 const BARCODE = /^\d{8,}$/;
 /** It is two of the longest documents that the form creates. */
 const MAX_TRANSFER_LINES = 1000;
+/** Stocktakes have no index of their names, so one page of them is searched. */
+const MAX_STOCKTAKES = 1000;
 /** Each kind of record shows this many at first, so that the next kind is in sight. */
 const RESULTS_PER_PAGE = 10;
 
@@ -100,6 +105,27 @@ async function findTransfers(typed) {
   };
 }
 
+/** @type {(typed: string, transfers: Promise<Results>) => Promise<Results>} A transfer is listed only if its own search has missed it. */
+async function findDocuments(typed, transfers) {
+  const [found, { targets }] = await Promise.all([numberedDocuments(typed), transfers]);
+  const documents = found.filter(({ transferId }) => !transferId || targets.length === 0);
+  return { list: numberedList(documents), targets: documents.map(linesUrl), hasExact: documents.length > 0, further: false };
+}
+
+/** @type {(typed: string) => Promise<Results>} */
+async function findStocktakes(typed) {
+  const { records } = await listOf("/stocktakes", "stocktakes")(undefined, MAX_STOCKTAKES).catch(noMatches);
+  const found = /** @type {import("../../shared/api-types.d.ts").Stocktake[]} */ (records).filter(
+    ({ reference }) => reference && folded(reference) === folded(typed),
+  );
+  return {
+    list: { ...stocktakeList(), title: text.stocktakes(), source: found },
+    targets: found.map(({ stocktakeId }) => at`/stocktakes/${stocktakeId}`),
+    hasExact: found.length > 0,
+    further: false,
+  };
+}
+
 /** @type {(typed: string) => Promise<Results>} */
 async function findStores(typed) {
   const namesOf = (/** @type {string} */ id) => [id, storeName(id)].map(folded);
@@ -130,7 +156,16 @@ export async function searchScreen({ query, signal }) {
 
   const exact = (await identify(typed))?.entry;
   if (exact && BARCODE.test(typed)) return open(itemUrl(exact.itemId));
-  const results = await Promise.all([findItems(typed, exact), findOrders(typed), findTransfers(typed), findStores(typed)]);
+  const transfers = findTransfers(typed);
+  const results = await Promise.all([
+    findItems(typed, exact),
+    findOrders(typed),
+    transfers,
+    findDocuments(typed, transfers),
+    // A stocktake of one item is named after it.
+    ...(exact ? [] : [findStocktakes(typed)]),
+    findStores(typed),
+  ]);
   const found = results.filter(({ targets }) => targets.length > 0).sort((one, other) => Number(other.hasExact) - Number(one.hasExact));
   const unfinished = results.flatMap(({ further, list }) => (further ? [link(further, lists.continueIn({ list: list.title }))] : []));
   const isUnique = found.length === 1 && found[0].targets.length === 1;

@@ -15,6 +15,8 @@ export const reasons = messages({
   EMPTY_SHELF: { en: "empty shelf", es: "estante vacío", pt: "prateleira vazia" },
   SHORT_PICK: { en: "short pick", es: "faltante al preparar", pt: "falta na separação" },
   SUBSTITUTE: { en: "substitute", es: "sustitución", pt: "substituição" },
+  WEIGHED: { en: "weighed", es: "pesado", pt: "pesado" },
+  LINE_UNCHANGED: { en: "another line of the order changed", es: "cambió otra línea del pedido", pt: "outra linha do pedido mudou" },
   DID_NOT_ARRIVE: { en: "did not arrive", es: "no llegó", pt: "não chegou" },
   MISTAKE: { en: "entered by mistake", es: "ingresado por error", pt: "lançado por engano" },
   WASTE: { en: "waste", es: "merma", pt: "perda" },

@@ -119,6 +119,7 @@ export const text = messages({
   saveShortPick: { en: "Save short pick", es: "Guardar faltante", pt: "Salvar falta" },
   unitsOf: { en: "Units of {name}", es: "Cantidad de {name}", pt: "Quantidade de {name}" },
   inPlaceOf: { en: "In place of {goods}", es: "En lugar de {goods}", pt: "No lugar de {goods}" },
+  weighedFor: { en: "Weighed {goods} for {order}", es: "Se pesó {goods} para {order}", pt: "Pesou-se {goods} para {order}" },
   substituted: {
     en: "{goods} in place of {replaced} for {order}",
     es: "{goods} en lugar de {replaced} para {order}",

@@ -4,7 +4,7 @@
 
 import { h } from "../../shared/elements.js";
 import { randomHex } from "../../shared/ids.js";
-import { REASONS } from "../../shared/store-reasons.js";
+import { REASONS, WEIGHED } from "../../shared/store-reasons.js";
 import { amount, unitOf } from "../data/store-amounts.js";
 import { hasOpenUnits, hasRole, openLines, unitsInStore } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
@@ -51,7 +51,7 @@ const WEIGHING = "store-weight-";
  * @returns {import("../data/store-write.js").Write}
  */
 function replacement(caller, order, line, { replacesQty, itemId, qty }, count) {
-  const [{ orderId }, { storeId }, reason] = [order, line, REASONS.SUBSTITUTE];
+  const [{ orderId }, { storeId }, reason] = [order, line, itemId === line.itemId ? WEIGHED : REASONS.SUBSTITUTE];
   const target = order.lines.find((other) => other.storeId === storeId && other.itemId === itemId) ?? {
     storeId,
     itemId,
@@ -69,7 +69,8 @@ function replacement(caller, order, line, { replacesQty, itemId, qty }, count) {
     ready: [],
     edits: [...(order.edits ?? []), { editId, added: [part(target, qty)], removed: [part(line, replacesQty)] }],
   };
-  const summary = text.substituted({ goods: units(qty, itemId), replaced: units(replacesQty, line.itemId), order: orderName(order) });
+  const goods = { goods: units(qty, itemId), order: orderName(order) };
+  const summary = target === line ? text.weighedFor(goods) : text.substituted({ ...goods, replaced: units(replacesQty, line.itemId) });
   const common = { summary, items: [itemId, line.itemId] };
   if (sendsFacts()) {
     const event = fact("SUBSTITUTION", { eventId: editId, orderId, replacesItemId: line.itemId, replacesQty, itemId, qty, reason });

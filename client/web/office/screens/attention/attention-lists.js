@@ -3,8 +3,9 @@
 
 import { listOf } from "../../data/sources.js";
 import { differingOrPaused } from "../../data/tills.js";
-import { hasVersion9, may, requiredStore } from "../../data/viewer.js";
+import { hasVersion9, hasVersion10, may, requiredStore } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
+import { text as orders } from "../../messages/messages-office-order-history.js";
 import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
 import { itemColumns, storeColumn, timeColumn } from "../../parts/table.js";
@@ -57,6 +58,15 @@ export function attentionLists(query) {
         storeColumn((/** @type {Row} */ row) => row.storeId),
         ...balanceColumns(),
       ],
+    },
+    hasVersion10() && {
+      ...orderList(),
+      name: "payments",
+      title: orders.paymentsDue(),
+      summary: orders.paymentsDueSummary(),
+      about: orders.paymentsDueAbout(),
+      source: listOf("/orders", "orders", { paymentDue: true, storeId }),
+      hasStoreFilter: true,
     },
     {
       ...orderList({ showsDue: true }),

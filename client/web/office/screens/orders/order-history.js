@@ -5,7 +5,7 @@ import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { DISMISSED, reasonText } from "../../../shared/store-reasons.js";
-import { at, find } from "../../data/client.js";
+import { find } from "../../data/client.js";
 import { hasVersion10, seesChain } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { orderEvents, text } from "../../messages/messages-office-orders.js";
@@ -14,6 +14,7 @@ import { card, hint } from "../../parts/layout.js";
 import { money } from "../../parts/money.js";
 import { labelOf } from "../../parts/movement-list.js";
 import { refundCauseOf } from "./order-accounts.js";
+import { changesOf } from "./order-changes.js";
 import { storesOf } from "./order-status.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
@@ -21,24 +22,9 @@ import { storesOf } from "./order-status.js";
 
 /** The history reads this many of an order's latest records, with one request each. */
 const MOST_EVENTS = 20;
-const SEARCHED_MOVEMENTS = 200;
 /** A dismissal is looked for in a store's latest page of records, and in this many pages after the refund was held. */
 const SEARCHED_PAGES = 5;
 const PAGE_RECORDS = 1000;
-
-/**
- * The movement that began the order's present hold, if that is not the one with which it was placed. It is found among the row's latest.
- * @param {Order} order
- * @returns {Promise<import("../../../shared/api-types.d.ts").Movement[]>}
- */
-async function lastMove({ holdId, createdAt, lines: [line] }) {
-  const found = line && (await find(at`/inventory/${line.storeId}/items/${line.itemId}/movements`, { limit: SEARCHED_MOVEMENTS }));
-  const first = found?.movements.findLast(
-    (/** @type {import("../../../shared/api-types.d.ts").Movement} */ movement) =>
-      movement.holdId === holdId && movement.kind === "RESERVED",
-  );
-  return first && createdAt && first.at > createdAt ? [first] : [];
-}
 
 /**
  * The events that dismissed held refunds. The order does not have their sequence numbers, so they are searched for.
@@ -74,22 +60,19 @@ export async function historyCard(order) {
   const parts = [order.fulfillments, order.refunds, order.withdrawnRefunds, order.returns, order.edits, order.cancellations].flatMap(
     (entries) => entries?.map(({ seq }) => seq) ?? [],
   );
-  const seqs = seesChain() ? [...new Set(parts)].sort((one, other) => one - other).slice(-MOST_EVENTS) : [];
+  const [changes, dismissed] = await Promise.all([changesOf(order), dismissals(order)]);
+  const others = parts.filter((seq) => !changes.some((change) => change.seq === seq));
+  const seqs = seesChain() ? [...new Set(others)].sort((one, other) => one - other).slice(-MOST_EVENTS) : [];
   /** @type {OrderEvent[]} */
   const records = (await Promise.all(seqs.map((seq) => find("/movements", { before: seq + 1, limit: 1 }).catch(() => null)))).flatMap(
     (found) => found?.movements ?? [],
   );
-  const [move, dismissed] = await Promise.all([lastMove(order), dismissals(order)]);
   records.push(...dismissed);
-  await loadAuthors([...records, ...move]);
+  await loadAuthors([...records, ...changes.map(({ movement }) => movement)]);
   const entries = [
     { at: order.createdAt, label: orderEvents.ORDER_PLACED() },
     // A payment or a commit that moves the order has the same time as its move.
-    ...move.map((movement) => ({
-      at: movement.at,
-      label: text.movedTo({ stores: storesOf(order).join(", ") }),
-      by: authorLinks(movement),
-    })),
+    ...changes.map(({ label, movement }) => ({ at: movement.at, label, by: authorLinks(movement) })),
     { at: order.committedAt, label: orderEvents.ORDER_COMMITTED() },
     { at: order.paidAt, label: orderEvents.ORDER_PAID() },
     ...(order.ready ?? []).map(({ storeId, readyAt }) => ({ at: readyAt, label: text.readyIn({ store: storeId }) })),
@@ -102,7 +85,7 @@ export async function historyCard(order) {
   entries.sort((one, other) => one.at.localeCompare(other.at));
   return card(
     text.history(),
-    !seesChain() && parts.length > 0 && hint(entryText.partialHistory()),
+    !seesChain() && others.length > 0 && hint(entryText.partialHistory()),
     h(
       "ol",
       { class: "o-entries" },

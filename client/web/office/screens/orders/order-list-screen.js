@@ -6,7 +6,7 @@ import { withFilters } from "../../app/router.js";
 import { nameOf } from "../../data/catalog.js";
 import { at } from "../../data/client.js";
 import { listOf } from "../../data/sources.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { hasVersion9, hasVersion10, may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { orderStatuses, text } from "../../messages/messages-office-orders.js";
@@ -83,13 +83,14 @@ export const orderList = ({ showsDue = false, showsHeld = false } = {}) => ({
 export async function ordersScreen({ query }) {
   const [storeId, reference] = [query.get("store") ?? "", query.get("reference")];
   /** @type {(keyof typeof orderStatuses)[]} */
-  const known = ["OPEN", "PLACED", "READY", "REFUND_DUE", "REFUND_HELD", "FULFILLED", "CANCELLED", "ALL"];
-  const views = known.filter((name) => name !== "REFUND_HELD" || hasVersion9());
+  const known = ["OPEN", "PLACED", "READY", "PAYMENT_DUE", "REFUND_DUE", "REFUND_HELD", "FULFILLED", "CANCELLED", "ALL"];
+  const views = known.filter((name) => (name !== "REFUND_HELD" || hasVersion9()) && (name !== "PAYMENT_DUE" || hasVersion10()));
   const view = views.find((name) => name === query.get("status")) ?? (reference ? "ALL" : "OPEN");
+  const selection = view === "PAYMENT_DUE" ? { paymentDue: true } : { status: view !== "ALL" && view };
   const list = await listCard({
     ...orderList({ showsDue: view === "REFUND_DUE", showsHeld: view === "REFUND_HELD" }),
     title: orderStatuses[view](),
-    source: listOf("/orders", "orders", { storeId, reference, status: view !== "ALL" && view, order: hasVersion9() && "newest" }),
+    source: listOf("/orders", "orders", { storeId, reference, ...selection, order: hasVersion9() && "newest" }),
     filters: [await storeFilter(storeId), reference && textFilter("reference", common.reference(), query)],
     empty: text.noOrders(),
     // A released node lists the oldest first, and no archived orders.

@@ -11,6 +11,7 @@ import { lettersAbout } from "../../data/letter-bodies.js";
 import { hasVersion8, hasVersion9, may, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { deliveries, text as entryText } from "../../messages/messages-office-order-entry.js";
+import { text as historyText } from "../../messages/messages-office-order-history.js";
 import { paymentStatuses, text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
@@ -154,6 +155,7 @@ export async function orderScreen({ ids: [orderId] }) {
     short.length > 0 && banner("bad", short),
     ...notices,
     repetition,
+    Boolean(order.paymentDue) && banner("warn", historyText.handedOverUnpaid()),
     unpricedBanner(order),
     Boolean(order.hasOtherStores) && banner("warn", text.sharedOrder()),
     heldRefundsCard(order),

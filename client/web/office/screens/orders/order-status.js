@@ -44,10 +44,13 @@ export function statusLabel(order) {
   return orderStatuses[statusOf(order)]?.() ?? order.status;
 }
 
+/** @param {Order} order Nothing is owed for goods that have all come back. */
+const keepsGoods = ({ paymentDue, lines }) => paymentDue || lines.some(({ confirmed, returned }) => confirmed > (returned ?? 0));
+
 /** @param {Order} order */
 export const badgesOf = (order) => [
   badge(statusLabel(order), ["FULFILLED", "PAID", "READY"].includes(statusOf(order)) ? "good" : undefined),
-  order.status !== "PLACED" && awaitsPayment(order) && badge(text.paymentDue(), "warn"),
+  (order.status === "COMMITTED" || keepsGoods(order)) && awaitsPayment(order) && badge(text.paymentDue(), "warn"),
   order.lines.some(({ backordered }) => backordered) && badge(text.short(), "bad"),
   order.lines.map(({ itemId, reserved }) => reserved > 0 && stopBadge(itemId)).find(Boolean),
   order.refundDue && badge(orderStatuses.REFUND_DUE(), "warn"),

@@ -1,0 +1,36 @@
+// @ts-check
+// Finds the documents that exist only as movements with a number, such as a supplier return or a delivery note that nobody announced.
+
+import { describe } from "../../shared/movement-labels.js";
+import { noMatches } from "./catalog.js";
+import { listOf } from "./sources.js";
+import { hasVersion10, viewer } from "./viewer.js";
+
+/** @typedef {import("../../shared/api-types.d.ts").Movement} Movement */
+
+/** The latest movements with one number that are read. It is two of the longest documents that a form creates. */
+const MAX_MOVEMENTS = 1000;
+
+/**
+ * The filter of `GET /movements` for a typed number. Below model version 10, a node may know only exact references.
+ * @param {string | null} typed
+ */
+export const numberFilter = (typed) => (hasVersion10() ? { documentNumber: typed } : { reference: typed });
+
+/**
+ * The latest movement of each document with the number, newest first. Stores may use the same number for different documents.
+ * @param {string} typed
+ * @returns {Promise<Movement[]>}
+ */
+export async function numberedDocuments(typed) {
+  const spellings = new Set(hasVersion10() ? [typed] : [typed, typed.toUpperCase()]);
+  const sources = (viewer.stores ?? [null]).flatMap((storeId) =>
+    [...spellings].map((number) => listOf("/movements", "movements", { storeId, ...numberFilter(number) }, "before")),
+  );
+  const pages = await Promise.all(sources.map((source) => source(undefined, MAX_MOVEMENTS).catch(noMatches)));
+  const movements = /** @type {Movement[]} */ (pages.flatMap(({ records }) => records)).filter(({ itemId, orderId }) => itemId && !orderId);
+  // A reversal would hide what kind of document it was.
+  const booked = movements.filter(({ kind }) => kind !== "REVERSED").sort((one, other) => one.seq - other.seq);
+  const keyOf = (/** @type {Movement} */ it) => JSON.stringify([it.storeId, it.reference, Boolean(it.transferId) || describe(it).factor]);
+  return [...new Map(booked.map((movement) => [keyOf(movement), movement])).values()].sort((one, other) => other.seq - one.seq);
+}
