@@ -74,6 +74,8 @@ const rule = (when, label) => ({ when, text: label });
 /** The first rule that applies gives a movement's label. They are data, so that a download's job can apply them too. */
 export const LABEL_RULES = [
   rule({ alreadyCounted: true }, text.alreadyCounted()),
+  rule({ reason: ["another line of the order changed"], orderId: true }, text.keptForOrder()),
+  rule({ reason: ["weighed"], kind: ["COMMITTED"] }, text.weighed()),
   rule({ reasonCode: ["MATCHED"], reversedKind: true }, text.replaced()),
   rule({ reasonCode: ["MATCHED"] }, text.redated()),
   rule({ reasonCode: ["TRANSFER_REQUEST"], kind: ["RESERVED"] }, text.setAside()),

@@ -6,6 +6,8 @@ import { messages } from "../locale.js";
 export const text = messages({
   created: { en: "Added to the store", es: "Agregado a la tienda", pt: "Adicionado à loja" },
   held: { en: "Held for a customer", es: "Reservado para un cliente", pt: "Reservado para um cliente" },
+  keptForOrder: { en: "Still set aside for its order", es: "Sigue apartado para su pedido", pt: "Continua separado para o pedido" },
+  weighed: { en: "Weighed for an order", es: "Pesado para un pedido", pt: "Pesado para um pedido" },
   sold: { en: "Sold", es: "Vendido", pt: "Vendido" },
   released: { en: "Released", es: "Liberado", pt: "Liberado" },
   expired: { en: "Hold expired", es: "Reserva vencida", pt: "Reserva expirada" },

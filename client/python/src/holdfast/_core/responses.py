@@ -23,6 +23,7 @@ EMPTY_LISTS: dict[object, tuple[str, ...]] = {
         "withdrawnPayments",
         "withdrawnRefunds",
     ),
+    types.OrderEdit: ("weighed",),
     types.OrderEvent: ("lines",),
     types.StoreAvailability: ("incoming",),
     types.StoreStatus: ("agents", "silences"),

@@ -176,11 +176,6 @@ export const checks = messages({
     es: "Un reembolso espera una decisión, en Requiere atención.",
     pt: "Um reembolso aguarda uma decisão, em Requer atenção.",
   },
-  payments_due_near_limit: {
-    en: "So many orders await payment that the oldest may leave the list of payments due. Record the payments that have arrived.",
-    es: "Hay tantos pedidos sin cobrar que los más antiguos pueden salir de la lista de cobros pendientes. Registre los pagos recibidos.",
-    pt: "Há tantos pedidos não pagos que os mais antigos podem sair da lista de pagamentos a receber. Registre os pagamentos recebidos.",
-  },
   backup_overdue: {
     en: "No backup is known from the last 26 hours. Take one, and schedule them.",
     es: "No consta ninguna copia de seguridad de las últimas 26 horas. Haga una y prográmelas.",
@@ -265,5 +260,10 @@ export const checks = messages({
     en: "Too many cases were open, so new notices may have been lost. Settle the open ones under Needs attention.",
     es: "Había demasiados casos abiertos y pueden haberse perdido avisos nuevos. Resuelva los abiertos en Requiere atención.",
     pt: "Havia casos abertos demais, e novos avisos podem ter sido perdidos. Resolva os abertos em Requer atenção.",
+  },
+  payments_due_near_limit: {
+    en: "So many orders await payment that the oldest may leave the list of payments due. Record the payments that have arrived.",
+    es: "Hay tantos pedidos sin cobrar que los más antiguos pueden salir de la lista de cobros pendientes. Registre los pagos recibidos.",
+    pt: "Há tantos pedidos não pagos que os mais antigos podem sair da lista de pagamentos a receber. Registre os pagamentos recebidos.",
   },
 });

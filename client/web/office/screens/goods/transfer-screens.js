@@ -14,6 +14,7 @@ import { text as documents } from "../../messages/messages-office-documents.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as lists } from "../../messages/messages-office-lists.js";
 import { text as common } from "../../messages/messages-office.js";
+import { documentsBeside } from "../../parts/document-results.js";
 import { checkbox, choice, storeFilter, textFilter } from "../../parts/fields.js";
 import { actionLink, page, tabs } from "../../parts/layout.js";
 import { link, storeCell } from "../../parts/links.js";
@@ -153,5 +154,6 @@ export async function transfersScreen({ query }) {
     { actions },
     tabs(views.map(([status, label]) => [withFilters({ status }), label, status === view])),
     list,
+    await documentsBeside(list),
   );
 }
