@@ -148,9 +148,17 @@ pub async fn collect_page<T, C: Copy, E, F: Future<Output = Result<Scan<T, C>, E
 
 /// Counts the holds that match `filter`, on all pages.
 pub async fn count_holds(app: &App, filter: &HoldFilter<'_>) -> u64 {
+    count_all(app, |inventory, after| inventory.count_holds(filter, after)).await
+}
+
+/// Counts a list's records. `count_part` counts those in the part that follows a cursor, and returns the cursor of the next part.
+pub async fn count_all<C: Copy>(
+    app: &App,
+    count_part: impl Fn(&Inventory, Option<C>) -> (u64, Option<C>),
+) -> u64 {
     let (mut total, mut after) = (0, None);
     loop {
-        let (count, resume) = app.replica().read(|inventory| inventory.count_holds(filter, after));
+        let (count, resume) = app.replica().read(|inventory| count_part(inventory, after));
         total += count;
         if resume.is_none() {
             return total;

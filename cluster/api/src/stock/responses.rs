@@ -26,6 +26,9 @@ open_responses! {
         /// The end of that pause, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         paused_until: Option<String>,
+        /// The number of rows that its list has with `lowOrSoldOut=true`. Only a list with `withLowOrSoldOut=true` has it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        low_or_sold_out: Option<u64>,
     }
 
     /// One page of stores.
@@ -68,6 +71,7 @@ impl StockedStore {
             trading_state: record.map(|record| record.state),
             paused_from,
             paused_until,
+            low_or_sold_out: None,
         }
     }
 }

@@ -119,6 +119,7 @@ pub(crate) mod openapi {
                     .query::<String>("prefix", "Only items whose id starts with this text.")
                     .contains_in("the item's id, name and barcodes")
                     .query::<bool>("lowStock", "Only rows at or below their `lowStockAt`.")
+                    .query::<bool>("lowOrSoldOut", "Like `lowStock`, with a level of 0 for a row that has none. It leaves out closed stores and untracked items.")
                     .query::<bool>("oversold", "Only rows that have promised more than they can supply.")
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()
@@ -133,6 +134,7 @@ pub(crate) mod openapi {
                     .answers::<RowPage>(200, "A page of rows."),
                 StockRoute::ListStores => document
                     .operation(route, "stockedStores", "List the caller's stores that have rows")
+                    .query::<bool>("withLowOrSoldOut", "Whether each store has `lowOrSoldOut`. A page can then be short and still have a `next`.")
                     .query::<StoreId>("after", "The `next` value of the previous page.")
                     .pages()
                     .looks()

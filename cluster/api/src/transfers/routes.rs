@@ -87,6 +87,7 @@ pub(crate) mod openapi {
                     .query::<StoreId>("storeId", "Only transfers from or to this store.")
                     .query::<StoreId>("fromStoreId", "Only transfers from this store.")
                     .query::<StoreId>("toStoreId", "Only transfers to this store.")
+                    .query_of("source", &["SUPPLIER", "STORE"], "Only deliveries from suppliers, or only transfers between stores.")
                     .query::<ItemId>("itemId", "Filter by item.")
                     .query_of("status", &["SHIPPED", "RECEIVED", "CANCELLED", "REQUESTED"], "Filter by status. Only `REQUESTED` lists requests.")
                     .query::<Reference>(

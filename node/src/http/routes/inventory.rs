@@ -23,9 +23,12 @@ use super::orders::order_page;
 use crate::auth::Principal;
 use crate::errors::of_read_error;
 use crate::http::App;
-use crate::http::paging::{page_response, read_page};
+use crate::http::paging::{await_scan_turn, count_all, page_response, read_page};
 use crate::http::read_path::{await_consistency, parse_query, read_history, search_text};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+
+/// The rows that one page of stores counts, which takes well under a second.
+const MAX_COUNTED_ROWS: u64 = 1_000_000;
 
 /// The routes for stock rows and for holds on a single row.
 pub fn routes() -> Routes<App> {
@@ -93,7 +96,8 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
 }
 
 async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["prefix", "contains", "lowStock", "oversold", "after", "limit"])?;
+    let params =
+        parse_query(&uri, &["prefix", "contains", "lowStock", "lowOrSoldOut", "oversold", "after", "limit"])?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     let prefix = params.prefix();
     let text = search_text(&params)?;
@@ -101,6 +105,7 @@ async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri)
     filter.prefix = &prefix;
     filter.contains = text.as_ref();
     (filter.low_stock, filter.oversold) = (params.boolean("lowStock")?, params.boolean("oversold")?);
+    filter.low_or_sold_out = params.boolean("lowOrSoldOut")?;
     let store: StoreId = id(&store)?;
     await_consistency(&app, &params).await?;
     let page = read_page(&app, after, limit, |inventory, after, limit| {
@@ -113,14 +118,37 @@ async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri)
 }
 
 async fn stocked_stores(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["after", "limit"])?;
+    let params = parse_query(&uri, &["withLowOrSoldOut", "after", "limit"])?;
     let (after, limit) = (params.id::<StoreId>("after")?, params.limit()?);
+    let with_counts = params.boolean("withLowOrSoldOut")?;
     await_consistency(&app, &params).await?;
-    let page = app.replica().read(|inventory| {
+    let mut page = app.replica().read(|inventory| {
         let (stores, has_more) = inventory.stocked_stores(principal.stores(), after.as_ref(), limit);
         StockedStorePage::new(stores, has_more).with_records(inventory)
     });
+    if with_counts {
+        count_low_or_sold_out(&app, &mut page).await;
+    }
     page_response(&app, page.stores.len(), || page).await
+}
+
+/// Adds each store's count to `page`, and ends the page early once it has covered [`MAX_COUNTED_ROWS`].
+async fn count_low_or_sold_out(app: &App, page: &mut StockedStorePage) {
+    let mut filter = RowFilter::default();
+    filter.low_or_sold_out = true;
+    let mut examined = 0;
+    for position in 0..page.stores.len() {
+        if examined >= MAX_COUNTED_ROWS {
+            page.stores.truncate(position);
+            page.next = page.stores.last().map(|last| last.store_id.clone());
+            return;
+        }
+        let store = &mut page.stores[position];
+        let count = |inventory: &Inventory, after| inventory.count_rows(&store.store_id, &filter, after);
+        store.low_or_sold_out = Some(count_all(app, count).await);
+        examined += store.rows;
+        await_scan_turn(app).await;
+    }
 }
 
 async fn oversold_rows(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {

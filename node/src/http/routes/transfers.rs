@@ -57,6 +57,7 @@ async fn list(State(app): State<App>, principal: Principal, request: Request) ->
             "storeId",
             "fromStoreId",
             "toStoreId",
+            "source",
             "itemId",
             "status",
             "reference",
@@ -80,6 +81,7 @@ async fn list(State(app): State<App>, principal: Principal, request: Request) ->
     let status = choice(&params, "status", [shipped, received, cancelled, ("REQUESTED", None)])?;
     (filter.status, filter.requested) = (status.flatten(), status == Some(None));
     (filter.from, filter.to) = (from.as_ref(), to.as_ref());
+    filter.from_supplier = choice(&params, "source", [("SUPPLIER", true), ("STORE", false)])?;
     (filter.stores, filter.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     filter.expected_before =
         time::parse_member("expectedBefore", params.text("expectedBefore")).map_err(malformed)?;

@@ -1,6 +1,8 @@
 //! Lists of items that depend on rows: those of a store, and those without a catalog entry.
 
 use super::{Inventory, Scan, SearchText, scan, scan_by_lines};
+use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::slots::RowSlot;
 use crate::{CatalogItem, ItemId, StoreId};
 
 impl Inventory {
@@ -16,6 +18,37 @@ impl Inventory {
     pub fn is_stocked_in(&self, stores: Option<&[StoreId]>, item: &ItemId) -> bool {
         self.has_rows(item)
             && stores.is_none_or(|stores| stores.iter().any(|store| self.find_row(store, item).is_some()))
+    }
+
+    /// The units of an item that are on hand in `stores`, or in all stores. For a kit, these are the whole kits that each store's
+    /// components make. An untracked or merged item has no such figure.
+    #[must_use]
+    pub fn on_hand_in(&self, stores: Option<&[StoreId]>, item: &ItemId) -> Option<i64> {
+        if self.merged_into(item).is_some() {
+            return None;
+        }
+        let parts = self.stocked_components(item);
+        let first = parts.as_ref().and_then(|parts| parts.first()).map_or(item, |(part, _)| part);
+        if self.item_tags(first).untracked {
+            return None;
+        }
+        let in_store = |ix: RowSlot| {
+            let row = self.rows.get(ix);
+            let Some(parts) = &parts else { return row.on_hand() };
+            let kits = parts.iter().map(|(part, per_kit)| {
+                let found = self.find_row(self.stores.text(row.store), part);
+                found.map_or(0, |ix| self.rows.get(ix).on_hand().max(0) / signed(per_kit.get()))
+            });
+            kits.min().unwrap_or(0)
+        };
+        let mut rows = match stores {
+            Some(stores) => stores.iter().filter_map(|store| self.find_row(store, first)).collect(),
+            None => self.item_slots(first).to_vec(),
+        };
+        // A caller's scope can name a store twice.
+        rows.sort_unstable();
+        rows.dedup();
+        Some(rows.into_iter().map(in_store).fold(0, i64::saturating_add))
     }
 
     /// Up to `limit` catalog entries of the items that a store has rows for, in the creation order of the rows.

@@ -4,7 +4,7 @@ use super::orders::MOVABLE;
 use super::{Inventory, MAX_EXAMINED, Scan, SearchText, scan};
 use crate::inventory::tables::list_index::{Classes, Condition, Facet, Listing, MAX_MERGED, merge};
 use crate::inventory::tables::slots::RowSlot;
-use crate::{RowView, StoreId};
+use crate::{RowView, StoreId, TradingState};
 
 const OVERSOLD: Classes = 1;
 /// The oversold rows with an order that may be rerouted.
@@ -18,6 +18,8 @@ pub struct RowFilter<'a> {
     pub prefix: &'a str,
     /// The row is neither retired nor stopped, and its sellable quantity is at or below its low-stock level.
     pub low_stock: bool,
+    /// Like `low_stock`, with a level of 0 for a row that has none. Closed stores and untracked items need no stock, and never match.
+    pub low_or_sold_out: bool,
     /// The row is oversold.
     pub oversold: bool,
     /// This text occurs in the item's id, name and codes.
@@ -62,22 +64,39 @@ impl Inventory {
         after: Option<u64>,
         limit: usize,
     ) -> Scan<RowView> {
-        let matching = |ix| {
-            let row = self.rows.get(ix);
-            let extra = self.extras.get(ix);
-            let is_low = |level: u64| {
-                !row.retired && !extra.sale_stopped && i128::from(extra.signalled(row)) <= i128::from(level)
-            };
-            let is_match = (!filter.oversold || row.is_oversold(extra.preordered))
-                && (!filter.low_stock || extra.low_stock_at.is_some_and(is_low))
-                && self.items.text(row.item).as_str().starts_with(filter.prefix)
-                && filter.contains.is_none_or(|text| self.item_contains(self.items.text(row.item), text));
-            is_match.then(|| self.row_view(ix))
-        };
+        let matching = |ix| self.row_matches(ix, filter).then(|| self.row_view(ix));
         match filter.oversold.then(|| self.oversold_rows_after(store, after)).flatten() {
             Some(rows) => scan(rows.into_iter(), limit, matching),
             None => scan(self.store_rows_after(store, after), limit, matching),
         }
+    }
+
+    /// Counts the matching rows in the part of a store that follows `after`, and returns the cursor of the next part.
+    #[must_use]
+    pub fn count_rows(
+        &self,
+        store: &StoreId,
+        filter: &RowFilter<'_>,
+        after: Option<u64>,
+    ) -> (u64, Option<u64>) {
+        let rows = self.store_rows_after(store, after);
+        let part = scan(rows, usize::MAX, |ix| self.row_matches(ix, filter).then_some(()));
+        (part.items.len() as u64, part.resume)
+    }
+
+    fn row_matches(&self, ix: RowSlot, filter: &RowFilter<'_>) -> bool {
+        let (row, extra) = (self.rows.get(ix), self.extras.get(ix));
+        let item = || self.items.text(row.item);
+        let is_low = |level: u64| {
+            !row.retired && !extra.sale_stopped && i128::from(extra.signalled(row)) <= i128::from(level)
+        };
+        let needs_stock =
+            || self.state_of_row(ix) != TradingState::Closed && !self.item_tags(item()).untracked;
+        (!filter.oversold || row.is_oversold(extra.preordered))
+            && (!filter.low_stock || extra.low_stock_at.is_some_and(is_low))
+            && (!filter.low_or_sold_out || (is_low(extra.low_stock_at.unwrap_or(0)) && needs_stock()))
+            && item().as_str().starts_with(filter.prefix)
+            && filter.contains.is_none_or(|text| self.item_contains(item(), text))
     }
 
     /// Up to `limit` oversold rows of `stores`, or of all stores. The cursor is the row's slot, so the order is stable but arbitrary.

@@ -38,6 +38,8 @@ pub struct TransferFilter<'a> {
     pub from: Option<&'a StoreId>,
     /// The destination store.
     pub to: Option<&'a StoreId>,
+    /// Selects only deliveries from suppliers, or only transfers between stores.
+    pub from_supplier: Option<bool>,
     /// The item that is transferred.
     pub item: Option<&'a ItemId>,
     /// The goods are expected before this time.
@@ -103,6 +105,7 @@ impl Inventory {
             filter.classes() & class_of(transfer) != 0
                 && (is_wanted(transfer.from) || is_wanted(transfer.to))
                 && has_item(transfer.to)
+                && filter.from_supplier.is_none_or(|wanted| wanted == transfer.is_delivery())
                 && filter.from.is_none_or(|from| !transfer.is_delivery() && store_of(transfer.from) == from)
                 && filter
                     .possible_reference
