@@ -174,4 +174,6 @@ rules! {
     recent_limits_per_store: 10,
     /// Each [`crate::LetterRoom`] has the limits of dead letters to itself, and a notice that does not fit is counted.
     letter_rooms: 10,
+    /// The shortfall of a closed transfer occurs at the time that its request states.
+    shortfalls_dated: 10,
 }

@@ -109,7 +109,8 @@ extended_response! {
         /// Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
         /// `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
         /// of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
-        /// whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer. Otherwise the code of one of the store view's reasons, such as
+        /// whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that
+        /// brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as
         /// `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason_code: Option<String>,
@@ -192,7 +193,10 @@ impl From<&model::Movement> for Movement {
                 .or_else(|| movement.is_of_negative_balance().then_some(model::ReasonCode::NegativeBalance))
                 .or_else(|| movement.reason_code())
                 .or_else(|| model::ReasonCode::of_reason(movement.reason.as_ref()?.as_str()))
-                .map(|code| code.name().to_owned()),
+                .map(model::ReasonCode::name)
+                .filter(|_| !movement.cancels_transfer())
+                .or_else(|| movement.cancels_transfer().then_some("TRANSFER_CANCELLED"))
+                .map(str::to_owned),
             run_id: tagged.run.map(|run| run.to_string()),
             staff: tagged.staff.as_ref().map(ToString::to_string),
             book_entry: tagged.book_entry,

@@ -1,8 +1,7 @@
 //! Request bodies for transfers and expected deliveries, and their conversion into commands.
 
 use holdfast_model::{
-    Action, Command, CommandOptions, HoldId, ItemId, Origin, Quantity, Reason, Reference, Reporter, StoreId,
-    TransferId,
+    Action, Command, HoldId, ItemId, Origin, Quantity, Reason, Reference, Reporter, StoreId, TransferId,
 };
 use uuid::Uuid;
 
@@ -124,6 +123,9 @@ open_requests! {
         /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
+        /// When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
     }
 
     /// Cancels a transfer.
@@ -238,7 +240,7 @@ impl TransferClosure {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, transfer: TransferId) -> Command {
-        let options = only_if(CommandOptions::default(), None, self.if_open_qty);
+        let options = only_if(dated(self.occurred_at), None, self.if_open_qty);
         Command::CloseTransfer { transfer, reason: self.reason }
             .with_options(at_version(options, self.if_version))
     }

@@ -268,7 +268,7 @@ impl Inventory {
                         conditions,
                     ),
                     TransferOp::Reschedule(expected_at) => self.reschedule(step, by, ix, expected_at),
-                    TransferOp::Close => self.close_transfer(step, by, ix, conditions),
+                    TransferOp::Close => self.close_transfer(step, by, ix, conditions, timing),
                     TransferOp::Cancel => self.cancel_transfer(step, by, ix),
                 }
             }

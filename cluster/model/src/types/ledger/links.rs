@@ -277,6 +277,12 @@ impl Movement {
         self.tagged().is_some_and(|tagged| tagged.agreed.is_some())
     }
 
+    /// Whether this books the goods of a cancelled transfer back into the store that sent them.
+    #[must_use]
+    pub fn cancels_transfer(&self) -> bool {
+        self.kind == MovementKind::TransferIn && self.destination().is_some_and(|to| *to != self.store)
+    }
+
     /// The store that the movement's transfer is bound for.
     pub(crate) fn destination(&self) -> Option<&StoreId> {
         let incoming = self.detail.as_ref()?.incoming.as_ref();

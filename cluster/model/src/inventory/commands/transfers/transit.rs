@@ -2,6 +2,7 @@
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::requests::Conditions;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
@@ -80,6 +81,7 @@ impl Inventory {
         by: Attribution<'_>,
         ix: TransferSlot,
         conditions: Conditions,
+        timing: Timing,
     ) -> Decision {
         let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
         if transfer.status != TransferStatus::Shipped {
@@ -99,6 +101,14 @@ impl Inventory {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(to)) });
         }
         self.book_transfer(step, by, id, to, MovementKind::Shortfall, signed(rest));
+        // The goods were on no shelf, so no count includes their loss, and the row's timeline stays as it is.
+        if let Timing::Fact { occurred_at } = timing
+            && self.rules().shortfalls_dated
+            && occurred_at <= self.clock.utc().0
+        {
+            let fact = self.fact_cause(to, None, Some(occurred_at));
+            step.change_last_movement(|movement| movement.set_fact(fact));
+        }
         self.change_sums(item, |sums| sums.shortfall += rest);
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
     }
