@@ -212,6 +212,31 @@ export const text = messages({
   },
   cost: { en: "Cost", es: "Costo", pt: "Custo" },
   costOfPiece: { en: "Cost of a piece", es: "Costo por unidad", pt: "Custo por unidade" },
+  costHistory: { en: "Cost history", es: "Historial de costos", pt: "Histórico de custos" },
+  costFrom: { en: "Cost applies from", es: "El costo rige desde", pt: "O custo vale desde" },
+  costFromHint: {
+    en: "If empty, it applies from now. With a date, the cost replaces any later ones, and reports change from that day on.",
+    es: "Déjelo vacío para que rija desde ahora. Con una fecha, el costo reemplaza los posteriores y los informes cambian desde ese día.",
+    pt: "Deixe vazio para valer a partir de agora. Com uma data, o custo substitui os posteriores e os relatórios mudam a partir desse dia.",
+  },
+  badCostFrom: {
+    en: "Enter today or an earlier date.",
+    es: "Ingrese la fecha de hoy o una anterior.",
+    pt: "Digite a data de hoje ou uma anterior.",
+  },
+  costNeeded: { en: "Enter the cost.", es: "Ingrese el costo.", pt: "Digite o custo." },
+  costOutOfOrder: {
+    en: "Choose a date between those of the previous cost and the next.",
+    es: "Elija una fecha entre la del costo anterior y la del siguiente.",
+    pt: "Escolha uma data entre a do custo anterior e a do seguinte.",
+  },
+  fromTheStart: { en: "The start", es: "El inicio", pt: "O início" },
+  correctCost: { en: "Correct", es: "Corregir", pt: "Corrigir" },
+  correctCostHint: {
+    en: "Use this for a mistyped cost. The reports change for the time in which it applied. For a new cost, edit the item.",
+    es: "Úselo para un costo mal escrito. Cambian los informes del período en que rigió. Para un costo nuevo, edite el artículo.",
+    pt: "Use para um custo digitado errado. Os relatórios do período em que ele valeu mudam. Para um custo novo, edite o item.",
+  },
   costOfUnit: { en: "Cost of 1 {unit}", es: "Costo de 1 {unit}", pt: "Custo de 1 {unit}" },
   badCurrency: {
     en: "Enter the currency's code of three letters, such as EUR.",

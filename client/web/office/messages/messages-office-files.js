@@ -300,6 +300,7 @@ export const text = messages({
   field_category: { en: "Category", es: "Categoría", pt: "Categoria" },
   field_supplier: { en: "Supplier", es: "Proveedor", pt: "Fornecedor" },
   field_attributes: { en: "Attributes", es: "Atributos", pt: "Atributos" },
+  field_costHistory: { en: "Earlier costs", es: "Costos anteriores", pt: "Custos anteriores" },
   field_cost: { en: "Cost", es: "Costo", pt: "Custo" },
   field_currency: { en: "Currency", es: "Moneda", pt: "Moeda" },
   field_stopSale: { en: "Stop-sale", es: "Venta detenida", pt: "Venda suspensa" },

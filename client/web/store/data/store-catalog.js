@@ -42,8 +42,9 @@ function indexed() {
   return index;
 }
 
-/** @param {import("./store-api.js").CatalogItem} item */
-function putCatalogItem(item) {
+/** @param {import("./store-api.js").CatalogItem} entry */
+function putCatalogItem(entry) {
+  const item = { ...entry, cost: undefined, costHistory: undefined };
   if (isFollowed(item.itemId) || JSON.stringify(copy.catalog.items.get(item.itemId)) === JSON.stringify(item)) return;
   copy.catalog = { ...copy.catalog, items: copy.catalog.items.set(item.itemId, item) };
   changed("catalog");

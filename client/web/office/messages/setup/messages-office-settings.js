@@ -180,9 +180,9 @@ export const text = messages({
     pt: "Só é possível excluir um item sem estoque. Ele sai do catálogo e de todas as lojas, e os kits que o contêm não poderão ser pedidos.",
   },
   removeItemWarning: {
-    en: "This cannot be undone. Its history loses its name, unit and cost, which also changes the reports of past periods.",
-    es: "No se puede deshacer. Su historial pierde el nombre, la unidad y el costo, lo que también cambia los informes de períodos pasados.",
-    pt: "Não é possível desfazer. Seu histórico perde o nome, a unidade e o custo, o que também altera os relatórios de períodos passados.",
+    en: "This cannot be undone. Its history loses its name and category, which can also change the reports of past periods.",
+    es: "No se puede deshacer. Su historial pierde el nombre y la categoría, lo que también puede cambiar los informes de períodos pasados.",
+    pt: "Não é possível desfazer. Seu histórico perde o nome e a categoria, o que também pode alterar os relatórios de períodos passados.",
   },
   itemIsStopped: {
     en: "An item cannot be removed while its sale is stopped.",

@@ -3,9 +3,10 @@
 
 import { h } from "../../../shared/elements.js";
 import { folded } from "../../data/stores.js";
+import { hasVersion10 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, field, input, newId, optional } from "../../parts/fields.js";
+import { InputError, field, input, localTime, newId, optional } from "../../parts/fields.js";
 import { action } from "../../parts/layout.js";
 import { moneyInput } from "../../parts/money.js";
 
@@ -55,8 +56,20 @@ function attributeFields(attributes) {
   };
 }
 
-/** @param {CatalogItem} entry */
-function costFields({ cost, unit }) {
+/** The day from which a cost applies. It is read as the start of that day in the viewer's zone. */
+export function costDateField(hint = text.costFromHint(), value = "") {
+  const today = () => localTime(new Date()).slice(0, 10);
+  const control = input("cost-from", { type: "date", value, max: today() });
+  function read() {
+    if (control.validity.badInput || (control.value && (control.value < "1970" || control.value > today())))
+      throw new InputError(text.badCostFrom(), control);
+    return control.value ? new Date(`${control.value}T00:00:00`).toISOString() : undefined;
+  }
+  return { element: field(text.costFrom(), control, hint), control, read };
+}
+
+/** @param {Pick<CatalogItem, "cost" | "unit">} entry */
+export function costFields({ cost, unit }) {
   const amount = moneyInput(false, { allowsZero: true });
   const currency = input("currency", { value: cost?.currency ?? localStorage.getItem(LAST_CURRENCY), maxlength: 3 });
   if (cost) amount.set(cost.amountMinor, cost.currency);
@@ -70,7 +83,12 @@ function costFields({ cost, unit }) {
   }
   /** @param {CatalogItem["unit"]} chosen */
   const showUnit = (chosen) => amountField.querySelector("label")?.replaceChildren(costLabel(chosen));
-  return { element: h("div", { class: "o-pair" }, amountField, field(common.currency(), currency)), read, showUnit };
+  return {
+    element: h("div", { class: "o-pair" }, amountField, field(common.currency(), currency)),
+    control: amount.control,
+    read,
+    showUnit,
+  };
 }
 
 /**
@@ -87,6 +105,12 @@ export function detailFields(entry, categories) {
   const category = input("category", { value: entry.category, list: suggestions.id, maxlength: 120 });
   const supplier = input("supplier", { value: entry.supplier, maxlength: 120 });
   const [attributes, cost] = [attributeFields(entry.attributes ?? {}), costFields(entry)];
+  const date = hasVersion10() ? costDateField() : null;
+  function readCost() {
+    const [amount, costFrom] = [cost.read(), date?.read()];
+    if (costFrom && !amount) throw new InputError(text.costNeeded(), cost.control);
+    return { cost: amount, costFrom };
+  }
   function readCategory() {
     const typed = optional(category);
     // Only an item that is in the category already can correct its spelling.
@@ -100,8 +124,8 @@ export function detailFields(entry, categories) {
     field(common.supplier(), supplier),
   );
   return {
-    elements: [names, cost.element, ...attributes.elements],
-    read: () => ({ category: readCategory(), supplier: optional(supplier) ?? null, attributes: attributes.read(), cost: cost.read() }),
+    elements: [names, cost.element, ...(date ? [date.element] : []), ...attributes.elements],
+    read: () => ({ category: readCategory(), supplier: optional(supplier) ?? null, attributes: attributes.read(), ...readCost() }),
     showUnit: cost.showUnit,
   };
 }

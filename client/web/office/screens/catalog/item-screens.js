@@ -24,6 +24,7 @@ import { stopBadge } from "../../parts/marks.js";
 import { money } from "../../parts/money.js";
 import { itemColumns } from "../../parts/table.js";
 import { valueColumns } from "../../parts/total-columns.js";
+import { costHistoryCard } from "./cost-history.js";
 import { costLabel } from "./detail-fields.js";
 import { openAddToStore, openEditItem, openNewItem } from "./item-forms.js";
 import { launchAction, launchCard } from "./launch.js";
@@ -204,5 +205,6 @@ export async function itemScreen({ ids: [itemId], query }) {
     card(common.details(), details, ordersLink(itemId)),
     filter,
     stores,
+    await costHistoryCard(entry),
   );
 }

@@ -1,6 +1,7 @@
 // @ts-check
 // Words the settings of a row and the parts of a catalog entry, for the previews of an upload and of an undo.
 
+import { day } from "../../../shared/locale.js";
 import { amount } from "../../data/catalog.js";
 import { text } from "../../messages/messages-office-files.js";
 import { money } from "../../parts/money.js";
@@ -14,6 +15,8 @@ export function fieldValue(field, value, item) {
   if (typeof value === "boolean") return value ? text.yes() : text.no();
   if (typeof value === "number") return amount(value, item);
   if (typeof value === "string") return value;
+  if (field === "costHistory")
+    return [...value].map(({ from, cost }) => (money(cost ?? {}) ?? "—") + (Date.parse(from) > 0 ? ` (${day(from)})` : "")).join(", ");
   if (Array.isArray(value))
     return value.map(({ code, itemId, qty }) => (code ?? itemId) + (qty === 1 ? "" : ` × ${amount(qty, itemId ?? item)}`)).join(", ");
   if (field === "cost") return money(value) || "";

@@ -2,10 +2,11 @@
 // The form that says how to read and apply a stock file. Its fields are the options of `holdfast import`.
 
 import { h } from "../../../shared/elements.js";
-import { hasVersion8, hasVersion9, may } from "../../data/viewer.js";
+import { hasVersion10, hasVersion8, hasVersion9, may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { InputError, checkbox, choice, field, input, localTime, optional, radio, select } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
+import { costDateField } from "../catalog/detail-fields.js";
 
 /** The columns that somebody may have to point out. */
 export const NAMED_COLUMNS = /** @type {const} */ ([
@@ -124,7 +125,7 @@ export function uploadOptions() {
       checkbox(name),
     ]),
   );
-  const duplicates = duplicateOptions();
+  const [duplicates, costDate] = [duplicateOptions(), costDateField()];
   const headers = h("datalist", { id: "file-headers" });
   const columns = NAMED_COLUMNS.map((name) => input(`column-${name}`, { list: headers.id, placeholder: text.detect() }));
 
@@ -166,6 +167,7 @@ export function uploadOptions() {
       field(text.sheet(), sheet),
       field(text.location(), locations, text.onePerLine()),
       hasVersion9() && may.editCatalog() && field(text.currencyOfCosts(), currency),
+      hasVersion10() && may.editCatalog() && costDate.element,
     ),
     selection.elements,
     hasVersion8() && may.editCatalog() && choice(switches["adopt-units"], text.adoptUnits()),
@@ -183,6 +185,7 @@ export function uploadOptions() {
     return {
       mode: set.checked ? "set" : "create",
       [asOf.value === savedAt ? "saved-at" : "as-of"]: set.checked && new Date(asOf.value).toISOString(),
+      "cost-from": !isOn("no-catalog") && costDate.read(),
       location: linesOf(locations),
       ...selection.read(),
       ...duplicates.read(),

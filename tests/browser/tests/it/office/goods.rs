@@ -54,7 +54,7 @@ async fn describe_an_item(desk: &Desk, admin: &Http) {
     desk.fill("[name=attribute]", "milk").await;
     desk.fill("[name=attribute-value]", "sheep").await;
     desk.sees("label", "Cost of 1 kg").await;
-    desk.fill("[name=amount]", "12.50").await;
+    desk.fill("[name=amount]", "12.05").await;
     desk.fill("[name=currency]", "JPY").await;
     refuses(desk, "an amount such as 1250").await;
     desk.fill("[name=currency]", "eur").await;
@@ -62,8 +62,12 @@ async fn describe_an_item(desk: &Desk, admin: &Http) {
     desk.save("was saved").await;
     assert_fields(
         &admin.get("/catalog/CHEESE").await.body,
-        json!({"category": "Dairy", "supplier": "Hill Farm", "attributes": {"milk": "sheep"}, "cost": {"amountMinor": 1250, "currency": "EUR"}}),
+        json!({"category": "Dairy", "supplier": "Hill Farm", "attributes": {"milk": "sheep"}, "cost": {"amountMinor": 1205, "currency": "EUR"}}),
     );
+    desk.act("correct-cost").await;
+    desk.fill("[name=amount]", "12.50").await;
+    desk.save("was saved").await;
+    desk.sees("[data-list=costs] tbody", "The start12.50 EUR").await;
     desk.follow("milk: sheep").await;
     desk.sees("[data-list=items] tbody", "DairyHill Farm12.50 EUR").await;
     assert_eq!(desk.count("tbody tr").await, 1);

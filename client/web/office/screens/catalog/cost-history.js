@@ -1,0 +1,84 @@
+// @ts-check
+// An item's costs over time, and the dialog that corrects one of them.
+
+import { dateTime } from "../../../shared/locale.js";
+import { write } from "../../data/client.js";
+import { staleError } from "../../data/failures.js";
+import { hasVersion10, may } from "../../data/viewer.js";
+import { listCard } from "../../lists/list-card.js";
+import { text } from "../../messages/messages-office-catalog.js";
+import { text as common } from "../../messages/messages-office.js";
+import { InputError, localTime } from "../../parts/fields.js";
+import { dialogAction, openDialog } from "../../parts/forms.js";
+import { hint } from "../../parts/layout.js";
+import { money } from "../../parts/money.js";
+import { costDateField, costFields, costLabel } from "./detail-fields.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
+/** @typedef {NonNullable<CatalogItem["costHistory"]>[number]} DatedCost */
+
+/** No cost is older, so one from this time replaces all others. */
+const EARLIEST = "1970-01-01T00:00:00Z";
+
+/**
+ * A dated cost replaces the later ones, so the batch puts those again.
+ * @type {(entry: CatalogItem, costs: DatedCost[], wrong: DatedCost) => void}
+ */
+function openCorrection({ itemId, name, codes, components, unit, version }, costs, wrong) {
+  const position = costs.indexOf(wrong);
+  const [previous, later] = [costs[position - 1], costs.slice(position + 1)];
+  const day = localTime(new Date(wrong.from)).slice(0, 10);
+  const [amount, date] = [costFields({ cost: wrong.cost, unit }), previous && costDateField("", day)];
+
+  /** @param {import("../../parts/forms.js").Attempt} attempt */
+  async function act(attempt) {
+    const cost = amount.read();
+    if (!cost) throw new InputError(text.costNeeded(), amount.control);
+    const from = (date && date.control.value !== day && date.read()) || wrong.from;
+    const isInOrder = !(previous && position > 1 && from <= previous.from) && !(later[0] && from >= later[0].from);
+    if (!isInOrder) throw new InputError(text.costOutOfOrder(), date.control);
+    const dated = [...(previous?.cost ? [{ ...previous, from: position === 1 ? EARLIEST : wrong.from }] : []), { cost, from }, ...later];
+    // A removal cannot be dated, so only one that is still in force is repeated.
+    const puts = [
+      ...dated.filter((it) => it.cost).map((it) => ({ cost: it.cost, costFrom: it.from })),
+      ...(dated.at(-1)?.cost ? [] : [{ cost: null }]),
+    ];
+    const commands = puts.map((put, at) => ({
+      op: "putCatalogItem",
+      itemId,
+      name,
+      codes,
+      components,
+      ...put,
+      ifVersion: at === 0 ? version : undefined,
+    }));
+    await write(attempt.uuid(JSON.stringify(commands)), "POST", "/batch", { atomic: true, commands }).catch((error) => {
+      throw error.problem?.failures?.[0]?.code === "version_conflict" ? staleError() : error;
+    });
+    return { message: text.saved() };
+  }
+  openDialog(text.correctCost(), { content: [hint(text.correctCostHint()), amount.element, date?.element], submit: common.save(), act });
+}
+
+/** @param {CatalogItem} entry */
+export async function costHistoryCard(entry) {
+  const costs = entry.costHistory ?? (entry.cost ? [{ from: EARLIEST, cost: entry.cost }] : []);
+  const mayCorrect = may.editCatalog() && !entry.mergedInto;
+  if (!hasVersion10() || costs.length < (mayCorrect ? 1 : 2)) return null;
+  return listCard({
+    name: "costs",
+    title: text.costHistory(),
+    source: costs.toReversed(),
+    isPlain: true,
+    isDownloadable: false,
+    pageSize: 10,
+    columns: [
+      { title: text.costFrom(), show: (it) => (it === costs[0] ? text.fromTheStart() : dateTime(it.from)) },
+      { title: costLabel(entry.unit), show: ({ cost }) => money(cost ?? {}) ?? "—", isNumber: true },
+      mayCorrect && {
+        title: "",
+        show: (it) => it.cost && dialogAction("correct-cost", text.correctCost(), () => openCorrection(entry, costs, it)),
+      },
+    ],
+  });
+}
