@@ -42,6 +42,12 @@ export function go(target, { replace = false } = {}) {
   return show();
 }
 
+/** @param {string} target Another address of the screen that is loading, which may be in another section. */
+export function relocate(target) {
+  visit(target, { replace: true });
+  document.dispatchEvent(new Event("office-navigate"));
+}
+
 /** Reads the current screen's records again. */
 export const refresh = () => show({ keepsScroll: true });
 

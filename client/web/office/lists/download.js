@@ -33,10 +33,14 @@ function cell(value) {
 function describeList({ baselinesOf }, { endpoints }) {
   const route = routeOf({ endpoints });
   if (!route || !endpoints) return undefined;
+  // The download of Items has no stock column, so the nodes need not sum the stock.
   const sources = endpoints.map(({ path, filters }) => {
     const ids = matchPath(route.pattern, path) ?? [];
     const target = ids.length === 1 ? ids[0] : ids;
-    return { list: ids.length === 0 ? route.name : { [route.name]: target }, query: [...new URLSearchParams(url("", filters))] };
+    return {
+      list: ids.length === 0 ? route.name : { [route.name]: target },
+      query: [...new URLSearchParams(url("", { ...filters, withOnHand: false }))],
+    };
   });
   const columns = [...route.columns(endpoints[0].filters), ...(baselinesOf ? [plain("baseline", "baseline")] : [])];
   return { list: { sources, columns, baselinesOf: baselinesOf || null, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone } };

@@ -21,8 +21,12 @@ export const text = messages({
   live: { en: "Live", es: "En vivo", pt: "Ao vivo" },
   notLive: { en: "Not updating", es: "Sin actualizar", pt: "Sem atualizar" },
   allClear: { en: "Nothing needs attention here.", es: "Aquí nada requiere atención.", pt: "Nada requer atenção aqui." },
-  letters: { en: "Dead letters", es: "Eventos rechazados", pt: "Eventos rejeitados" },
-  lettersSummary: { en: "Till events that were not booked", es: "Eventos de caja sin registrar", pt: "Eventos de caixa não registrados" },
+  letters: { en: "Sales not booked", es: "Ventas sin registrar", pt: "Vendas não registradas" },
+  lettersSummary: {
+    en: "And other till entries that failed",
+    es: "Y otros apuntes de caja que fallaron",
+    pt: "E outros lançamentos de caixa que falharam",
+  },
   notices: { en: "Notices", es: "Avisos", pt: "Avisos" },
   noticesSummary: {
     en: "Money, orders and stock to check",
@@ -115,7 +119,7 @@ export const text = messages({
   clusterSays: { en: "Details", es: "Detalles", pt: "Detalhes" },
   settled: { en: "All settled", es: "Todo resuelto", pt: "Tudo resolvido" },
   settledHint: {
-    en: "No dead letter with this cause is left.",
+    en: "No event with this cause is left.",
     es: "No queda ningún evento con esta causa.",
     pt: "Não resta nenhum evento com esta causa.",
   },

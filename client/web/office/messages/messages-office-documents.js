@@ -4,7 +4,7 @@
 import { messages } from "../../shared/locale.js";
 
 export const text = messages({
-  deliveryNamed: { en: "Delivery {reference}", es: "Entrega {reference}", pt: "Entrega {reference}" },
+  deliveryNamed: { en: "Supplier order {reference}", es: "Pedido a proveedor {reference}", pt: "Pedido a fornecedor {reference}" },
   transferNamed: { en: "Transfer {reference}", es: "Transferencia {reference}", pt: "Transferência {reference}" },
   route: { en: "From {from} to {to}", es: "De {from} a {to}", pt: "De {from} para {to}" },
   documents: { en: "Documents", es: "Documentos", pt: "Documentos" },
@@ -17,7 +17,7 @@ export const text = messages({
     pt: "Esta referência tem linhas demais para um documento, então esta é só uma delas.",
   },
   goBack: { en: "Go back", es: "Volver", pt: "Voltar" },
-  cancelDelivery: { en: "Cancel the delivery", es: "Cancelar la entrega", pt: "Cancelar a entrega" },
+  cancelDelivery: { en: "Cancel the order", es: "Cancelar el pedido", pt: "Cancelar o pedido" },
   cancelTransfer: { en: "Cancel the transfer", es: "Cancelar la transferencia", pt: "Cancelar a transferência" },
   cancelTransferExplained: {
     en: "The goods never left, and go back into the stock of {store}.",

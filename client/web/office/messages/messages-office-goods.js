@@ -4,9 +4,7 @@
 import { messages } from "../../shared/locale.js";
 
 export const text = messages({
-  newDelivery: { en: "New delivery", es: "Nueva entrega", pt: "Nova entrega" },
-  betweenStores: { en: "Between stores", es: "Entre tiendas", pt: "Entre lojas" },
-  fromSupplier: { en: "From a supplier", es: "De un proveedor", pt: "De um fornecedor" },
+  newDelivery: { en: "New supplier order", es: "Nuevo pedido a proveedor", pt: "Novo pedido a fornecedor" },
   transferExplained: {
     en: "The goods leave the sending store's stock now, and join the other's when it receives them.",
     es: "La mercadería sale ahora del stock de la tienda que envía, y entra en el de la otra cuando la recibe.",
@@ -56,7 +54,7 @@ export const text = messages({
   noLines: { en: "Add at least one item.", es: "Agregue al menos un artículo.", pt: "Adicione pelo menos um item." },
   sameStore: { en: "Choose two different stores.", es: "Elija dos tiendas distintas.", pt: "Escolha duas lojas diferentes." },
   ship: { en: "Send the goods", es: "Enviar la mercadería", pt: "Enviar a mercadoria" },
-  announce: { en: "Create the delivery", es: "Crear la entrega", pt: "Criar a entrega" },
+  announce: { en: "Create the order", es: "Crear el pedido", pt: "Criar o pedido" },
   transferCreated: {
     en: { one: "A transfer of {count} line is on its way.", other: "A transfer of {count} lines is on its way." },
     es: { one: "Una transferencia de {count} línea está en camino.", other: "Una transferencia de {count} líneas está en camino." },
@@ -83,11 +81,8 @@ export const text = messages({
     es: "{reference} se guardó. No lo ingrese de nuevo.",
     pt: "{reference} foi salvo. Não o digite de novo.",
   },
-  noTransfers: {
-    en: "No such transfers or deliveries.",
-    es: "No hay transferencias ni entregas así.",
-    pt: "Não há transferências nem entregas assim.",
-  },
+  noTransfers: { en: "No such transfers.", es: "No hay transferencias así.", pt: "Não há transferências assim." },
+  noSupplierOrders: { en: "No such supplier orders.", es: "No hay pedidos a proveedores así.", pt: "Não há pedidos a fornecedores assim." },
   transferOf: { en: "Transfer of {item}", es: "Transferencia de {item}", pt: "Transferência de {item}" },
   deliveryOf: { en: "Delivery of {item}", es: "Entrega de {item}", pt: "Entrega de {item}" },
   allLinesOf: { en: "All lines of {reference}", es: "Todas las líneas de {reference}", pt: "Todas as linhas de {reference}" },

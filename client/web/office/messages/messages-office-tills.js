@@ -25,7 +25,7 @@ export const text = messages({
   comparedRows: { en: "Compared rows", es: "Filas comparadas", pt: "Linhas comparadas" },
   differingRows: { en: "Differing rows", es: "Filas que difieren", pt: "Linhas divergentes" },
   readyWhen: {
-    en: "The store will be ready to cut over once it has agreed for {period}, is reporting through one agent, and has no warning or dead letter.",
+    en: "The store will be ready to cut over once it has agreed for {period}, is reporting through one agent, and has no warning or rejected event.",
     es: "La tienda estará lista para migrar cuando coincida durante {period}, informe con un solo agente y no tenga advertencias ni eventos rechazados.",
     pt: "A loja ficará pronta para migrar quando conferir por {period}, informar com um só agente e não tiver alertas nem eventos rejeitados.",
   },

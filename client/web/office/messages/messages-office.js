@@ -10,6 +10,8 @@ export const text = messages({
   items: { en: "Items", es: "Artículos", pt: "Itens" },
   stores: { en: "Stores", es: "Tiendas", pt: "Lojas" },
   orders: { en: "Orders", es: "Pedidos", pt: "Pedidos" },
+  supplierOrders: { en: "Supplier orders", es: "Pedidos a proveedores", pt: "Pedidos a fornecedores" },
+  itemsSold: { en: "Items sold", es: "Artículos vendidos", pt: "Itens vendidos" },
   transfers: { en: "Transfers", es: "Transferencias", pt: "Transferências" },
   stocktakes: { en: "Stocktakes", es: "Inventarios", pt: "Inventários" },
   upload: { en: "Upload", es: "Cargar archivo", pt: "Enviar arquivo" },

@@ -37,7 +37,7 @@ function balances(movements) {
 }
 
 /** @param {number} value The next of 1, 2, 5, 10, 20 and so on. */
-function roundUp(value) {
+export function roundUp(value) {
   const size = 10 ** Math.floor(Math.log10(Math.max(1, value)));
   return size * ([1, 2, 5].find((step) => step * size >= value) ?? 10);
 }

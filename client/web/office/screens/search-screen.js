@@ -101,7 +101,7 @@ async function findTransfers(typed) {
     list: { ...documentList(), title: text.transfers(), source: documents },
     targets: documents.map(({ lines }) => documentUrl(lines[0].transferId)),
     hasExact: found.hasExact,
-    further: found.hasMore && url("/transfers", { status: "ALL", "transfers.q": typed }),
+    further: found.hasMore && url("/transfers", { status: "ALL", any: true, "transfers.q": typed }),
   };
 }
 

@@ -7,11 +7,6 @@ export const text = messages({
   health: { en: "System health", es: "Estado del sistema", pt: "Situação do sistema" },
   allPass: { en: "All checks pass", es: "Todo en orden", pt: "Tudo em ordem" },
   cannotCheck: { en: "Could not be checked", es: "No se pudo comprobar", pt: "Não foi possível verificar" },
-  needsAllStores: {
-    en: "The system's health is not checked here, because that needs access to all stores.",
-    es: "Aquí no se comprueba el estado del sistema, porque hace falta acceso a todas las tiendas.",
-    pt: "A situação do sistema não é verificada aqui, porque isso exige acesso a todas as lojas.",
-  },
   failure: { en: "Failure", es: "Fallo", pt: "Falha" },
   warning: { en: "Warning", es: "Aviso", pt: "Aviso" },
   forOperator: {

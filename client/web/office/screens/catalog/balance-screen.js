@@ -141,7 +141,7 @@ export async function balanceScreen({ ids: [store, named] }) {
   ]);
   const actions = [
     actionLink(itemUrl(item), text.inEveryStore()),
-    hasVersion9() && may.stock(store) && actionLink(url("/transfers/return", { item, store }), goods.returnToSupplier()),
+    hasVersion9() && may.stock(store) && actionLink(url("/supplier-orders/return", { item, store }), goods.returnToSupplier()),
     may.floor() && actionLink(url("/transfers/new", { item, to: store }), common.newTransfer()),
   ];
   const chart = card(text.onHandOverTime(), balanceChart(records, item) ?? hint(text.noChanges()));

@@ -9,25 +9,28 @@ import { RequestError } from "../../../shared/transport.js";
 import { filterBy } from "../../app/router.js";
 import { amount, attributesOf, loadItems, nameOf, rememberItems } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
+import { lowStockTitle } from "../../data/low-stock.js";
 import { arrayOf, listOf } from "../../data/sources.js";
 import { fewStores } from "../../data/stores.js";
-import { hasVersion8, hasVersion9, may, seesCosts, viewer } from "../../data/viewer.js";
+import { hasVersion8, hasVersion9, hasVersion10, may, seesCosts, viewer } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
+import { text as homeText } from "../../messages/messages-office-home.js";
 import { text as lists } from "../../messages/messages-office-lists.js";
 import { text as common } from "../../messages/messages-office.js";
 import { categoryFilter, checkbox, choice, storeFilter, textFilter } from "../../parts/fields.js";
 import { dialogAction } from "../../parts/forms.js";
-import { actionLink, banner, card, facts, filterBar, page } from "../../parts/layout.js";
+import { actionLink, banner, card, facts, filterBar, page, tabs } from "../../parts/layout.js";
 import { balanceUrl, itemLink, link, marked, storeCell } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
 import { money } from "../../parts/money.js";
-import { itemColumns } from "../../parts/table.js";
+import { itemColumns, quantityColumn } from "../../parts/table.js";
 import { valueColumns } from "../../parts/total-columns.js";
 import { costHistoryCard } from "./cost-history.js";
 import { costLabel } from "./detail-fields.js";
 import { openAddToStore, openEditItem, openNewItem } from "./item-forms.js";
 import { launchAction, launchCard } from "./launch.js";
+import { lowStockList } from "./low-stock-list.js";
 import { openMerge } from "./merge-form.js";
 import { removeItemAction } from "./removal-forms.js";
 import { ordersLink, stopBanner, stopSaleAction } from "./stop-sale.js";
@@ -54,10 +57,11 @@ const detailColumns = () => [
 ];
 
 /**
- * @type {(source: import("../../data/sources.js").Source<CatalogItem> | CatalogItem[]) =>
+ * The download has no stock, because an upload would take that for one store's count.
+ * @type {(source: import("../../data/sources.js").Source<CatalogItem> | CatalogItem[], showsStock?: boolean) =>
  *   import("../../lists/list-card.js").List<CatalogItem>}
  */
-export const catalogList = (source) => ({
+export const catalogList = (source, showsStock = false) => ({
   name: "items",
   title: common.items(),
   source,
@@ -65,6 +69,7 @@ export const catalogList = (source) => ({
   items: (entry) => (rememberItems([entry]), []),
   columns: [
     ...itemColumns((/** @type {CatalogItem} */ { itemId }) => itemId),
+    showsStock && quantityColumn(common.onHand(), (/** @type {CatalogItem} */ { onHand }) => onHand),
     { title: text.barcodes(), value: ({ codes }) => codes.map(({ code }) => code).join(" ") },
     ...(hasVersion9() ? detailColumns() : []),
     { title: common.notes(), show: (entry) => [entry.unit ? badge(entry.unit.name) : null, ...badgesOf(entry)] },
@@ -85,6 +90,18 @@ async function detailFilters(query) {
 
 /** @type {import("../../app/router.js").Screen} */
 export async function itemsScreen({ query }) {
+  const isLow = query.get("view") === "low";
+  const views = tabs([
+    ["/items", text.catalog(), !isLow],
+    ["/items?view=low", lowStockTitle(), isLow],
+  ]);
+  if (isLow)
+    return page(
+      common.items(),
+      { actions: [actionLink("/plan", homeText.planRestock())] },
+      views,
+      await lowStockList(query.get("store") ?? ""),
+    );
   const [, name, value] = /^([^=]+?)\s*=\s*(.*)$/.exec(query.get("attribute") ?? "") ?? [];
   const details = hasVersion9() && {
     category: query.get("category"),
@@ -98,16 +115,10 @@ export async function itemsScreen({ query }) {
     query.has("q") && textFilter("q", text.nameContains(), query, { type: "search" }),
     ...(hasVersion9() ? await detailFilters(query) : []),
   ];
-  const source = listOf("/catalog", "items", { q: query.get("q"), ...details });
-  const list = await listCard({ ...catalogList(source), title: text.catalog(), filters });
+  const source = listOf("/catalog", "items", { q: query.get("q"), ...details, withOnHand: hasVersion10() });
+  const list = await listCard({ ...catalogList(source, hasVersion10()), title: text.catalog(), filters });
   const actions = [may.editCatalog() && dialogAction("add-item", common.addItem(), openNewItem, "primary")];
-  return page(
-    common.items(),
-    { actions },
-
-    query.has("attribute") && !name && banner("warn", text.badAttributeFilter()),
-    list,
-  );
+  return page(common.items(), { actions }, views, query.has("attribute") && !name && banner("warn", text.badAttributeFilter()), list);
 }
 
 /**

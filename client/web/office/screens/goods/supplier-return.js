@@ -66,7 +66,7 @@ export async function supplierReturnScreen({ query }) {
   const content = [card(common.details(), hint(text.returnExplained()), header), card(common.items(), lines.elements), questions.element];
   return page(
     text.returnToSupplier(),
-    { back: ["/transfers", common.transfers()] },
+    { back: ["/supplier-orders", common.supplierOrders()] },
     writeForm({ content, submit: text.bookReturn(), act }),
   );
 }

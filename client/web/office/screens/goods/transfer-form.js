@@ -3,7 +3,7 @@
 
 import { h } from "../../../shared/elements.js";
 import { RequestError } from "../../../shared/transport.js";
-import { refresh, withFilters } from "../../app/router.js";
+import { refresh } from "../../app/router.js";
 import { identify } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
@@ -14,8 +14,9 @@ import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, endOfDay, field, input, optional, radio, storeInput } from "../../parts/fields.js";
 import { isUnknown, writeForm } from "../../parts/forms.js";
-import { action, actionLink, banner, card, hint, page, tabs } from "../../parts/layout.js";
+import { action, actionLink, banner, card, hint, page } from "../../parts/layout.js";
 import { duplicateGuard } from "./transfer-duplicates.js";
+import { currentSection, isInSupplierOrders } from "./transfer-labels.js";
 import { lineEditor, referenceInput } from "./transfer-lines.js";
 import { documentUrl, findLine, isRevisionTaken, withHeader } from "./transfer-records.js";
 
@@ -40,7 +41,7 @@ async function readDraft(stored) {
 /** @type {import("../../app/router.js").Screen} */
 export async function newTransferScreen({ query, signal }) {
   if (!may.floor()) throw new RequestError(403, { code: "forbidden" });
-  const isDelivery = query.get("kind") === "delivery";
+  const isDelivery = isInSupplierOrders();
   const stored = `holdfast-office-draft ${isDelivery} ${viewer.name}`;
   const { draft, saved } = await readDraft(stored);
   // A viewer with a store scope may ship to any store. Below model version 9 it cannot list the others.
@@ -165,10 +166,6 @@ export async function newTransferScreen({ query, signal }) {
     duplicates.element,
     card(common.items(), lines.elements),
   ];
-  const kinds = tabs([
-    [withFilters({ kind: "" }), text.betweenStores(), !isDelivery],
-    [withFilters({ kind: "delivery" }), text.fromSupplier(), isDelivery],
-  ]);
   const notice = saved
     ? banner(
         "good",
@@ -183,8 +180,7 @@ export async function newTransferScreen({ query, signal }) {
       );
   return page(
     isDelivery ? text.newDelivery() : common.newTransfer(),
-    { back: ["/transfers", common.transfers()] },
-    kinds,
+    { back: currentSection() },
     notice,
     writeForm({ content, submit: isDelivery ? text.announce() : text.createTransfer(), act }),
   );

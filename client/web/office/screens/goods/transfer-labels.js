@@ -6,9 +6,16 @@ import { nameOf } from "../../data/catalog.js";
 import { storeName } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
+import { text as common } from "../../messages/messages-office.js";
 import { isCancelled, isOnItsWay, isRequested } from "./transfer-document.js";
 
 /** @typedef {import("./transfer-document.js").Transfer} Transfer */
+
+export const isInSupplierOrders = () => location.pathname.startsWith("/supplier-orders");
+
+/** @returns {[href: string, label: string]} The list of the section that is open. */
+export const currentSection = () =>
+  isInSupplierOrders() ? ["/supplier-orders", common.supplierOrders()] : ["/transfers", common.transfers()];
 
 /** @type {(lines: Transfer[]) => [string, ("good" | "bad" | "warn")?]} */
 export function statusOf(lines) {

@@ -22,7 +22,7 @@ import { requestActions } from "./request-forms.js";
 import { dueDateInput, mayAmend } from "./transfer-amendment.js";
 import { closure, commandOn, redated } from "./transfer-commands.js";
 import { dueAt, isOnItsWay, isOpen, isRequested, totalOf } from "./transfer-document.js";
-import { senderOf, statusOf, titleOf } from "./transfer-labels.js";
+import { currentSection, senderOf, statusOf, titleOf } from "./transfer-labels.js";
 import { printedNote } from "./transfer-note.js";
 import { documentUrl, documentWriter, readDocument } from "./transfer-records.js";
 
@@ -179,17 +179,17 @@ export async function transferScreen({ ids: [transferId] }) {
     [common.movements(), reference && link(url("/movements", { store, "movements.q": reference }), reference)],
     [common.id(), lines.length === 1 && transferId],
   ]);
-  const next = [actionLink("/transfers/new?kind=delivery", goods.newDelivery()), actionLink("/transfers/new", common.newTransfer())];
+  const next = fromStoreId ? actionLink("/transfers/new", common.newTransfer()) : actionLink("/supplier-orders/new", goods.newDelivery());
   return page(
     titleOf(shipment),
     {
-      back: ["/transfers", common.transfers()],
+      back: currentSection(),
       badges: [badge(...statusOf(lines))],
       actions: actionsOn(shipment, documentUrl(transferId)),
     },
     shipment.isTooLong &&
       reference &&
-      banner("warn", text.tooLong(), actionLink(url("/transfers", { reference }), goods.allLinesOf({ reference }))),
+      banner("warn", text.tooLong(), actionLink(url(currentSection()[0], { reference }), goods.allLinesOf({ reference }))),
     card(common.details(), details),
     await listCard({ name: "document-lines", title: common.items(), source: rows, columns: columnsOf(shipment), pageSize: rows.length }),
     may.floor() && h("div", { class: "o-actions" }, next),

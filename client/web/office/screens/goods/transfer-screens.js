@@ -1,5 +1,5 @@
 // @ts-check
-// The list of transfers between stores and deliveries from suppliers, by document and by line.
+// The lists of transfers between stores and of supplier orders, by document and by line.
 
 import { badge, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
@@ -8,7 +8,7 @@ import { url } from "../../../shared/navigation.js";
 import { filterBy, withFilters } from "../../app/router.js";
 import { amount } from "../../data/catalog.js";
 import { chained, listOf } from "../../data/sources.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { hasVersion9, hasVersion10, may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as documents } from "../../messages/messages-office-documents.js";
 import { text } from "../../messages/messages-office-goods.js";
@@ -20,7 +20,7 @@ import { actionLink, page, tabs } from "../../parts/layout.js";
 import { link, storeCell } from "../../parts/links.js";
 import { itemColumns, quantityColumn, storeColumn, timeColumn } from "../../parts/table.js";
 import { documentsOf, dueAt } from "./transfer-document.js";
-import { numberOf, senderOf, statusOf } from "./transfer-labels.js";
+import { currentSection, isInSupplierOrders, numberOf, senderOf, statusOf } from "./transfer-labels.js";
 import { documentUrl } from "./transfer-records.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Transfer} Transfer */
@@ -93,19 +93,35 @@ export function byDocument(lines) {
 }
 
 /** @type {(filters: import("../../data/client.js").Parameters) => import("../../data/sources.js").Source<Transfer>} */
-export function transferLines({ status, ...filters }) {
+export function transferLines({ status, source, ...given }) {
+  // Below model version 10 a node may not know `source`, so the page drops the other lines itself.
+  const filters = { ...given, source: hasVersion10() && source };
+  /** @param {{ transfers: Transfer[] }} found */
+  function dropOthers(found) {
+    if (source) found.transfers = found.transfers.filter(({ fromStoreId }) => Boolean(fromStoreId) === (source === "STORE"));
+  }
   /** @type {(wanted: typeof status) => import("../../data/sources.js").Source<Transfer>} */
   const withStatus = (wanted) =>
-    listOf("/transfers", "transfers", { ...filters, status: wanted, withReference: true, order: hasVersion9() && "newest" });
+    listOf(
+      "/transfers",
+      "transfers",
+      { ...filters, status: wanted, withReference: true, order: hasVersion9() && "newest" },
+      "after",
+      dropOthers,
+    );
   // The list without a status leaves out requests.
   return !status && hasVersion9() ? chained(withStatus("REQUESTED"), withStatus(null)) : withStatus(status);
 }
 
-export function documentList() {
+export function documentList(isOfSuppliers = false) {
   /** @type {import("../../parts/table.js").Column<TransferDocument>[]} */
   const columns = [
     { title: common.reference(), value: ({ header }) => header.reference, show: ({ lines }) => documentLink(lines[0]) },
-    { title: text.from(), value: ({ header }) => senderOf(header), show: ({ header }) => senderCell(header) },
+    {
+      title: isOfSuppliers ? common.supplier() : text.from(),
+      value: ({ header }) => senderOf(header),
+      show: ({ header }) => senderCell(header),
+    },
     storeColumn(({ header }) => header.toStoreId, text.to()),
     { title: documents.linesInView(), value: ({ rows }) => rows.length, isNumber: true },
     {
@@ -123,8 +139,11 @@ export function documentList() {
 /** @type {import("../../app/router.js").Screen} */
 export async function transfersScreen({ query }) {
   const [storeId, reference] = [query.get("store") ?? "", query.get("reference")];
+  const isOfSuppliers = isInSupplierOrders();
+  // A link that knows only a reference or a search text finds supplier orders under Transfers too.
+  const sender = isOfSuppliers ? "SUPPLIER" : !reference && !query.has("any") && "STORE";
   const views = [
-    ...(hasVersion9() ? [["REQUESTED", text.requested()]] : []),
+    ...(hasVersion9() && !isOfSuppliers ? [["REQUESTED", text.requested()]] : []),
     ["SHIPPED", text.onTheWay()],
     ["RECEIVED", text.received()],
     ["CANCELLED", text.cancelled()],
@@ -132,7 +151,7 @@ export async function transfersScreen({ query }) {
   ];
   const named = (/** @type {string | null} */ wanted) => views.find(([name]) => name === wanted);
   const [view] = named(query.get("status")) ?? named(reference ? "ALL" : "SHIPPED") ?? views[0];
-  const source = transferLines({ storeId, reference, status: view !== "ALL" && view });
+  const source = transferLines({ storeId, reference, source: sender, status: view !== "ALL" && view });
   const showsLines = checkbox("lines", query.has("lines"));
   showsLines.addEventListener("change", () => filterBy({ lines: showsLines.checked ? "true" : "" }));
   const filters = [
@@ -140,17 +159,19 @@ export async function transfersScreen({ query }) {
     reference && textFilter("reference", common.reference(), query),
     choice(showsLines, lists.showLines()),
   ];
-  const shared = { name: "transfers", filters, empty: text.noTransfers() };
+  const shared = { name: "transfers", filters, empty: isOfSuppliers ? text.noSupplierOrders() : text.noTransfers() };
   const list = showsLines.checked
     ? await listCard({ ...transferList(), ...shared, title: documents.lines(), source })
-    : await listCard({ ...documentList(), ...shared, source: byDocument(source) });
+    : await listCard({ ...documentList(isOfSuppliers), ...shared, source: byDocument(source) });
   const actions = [
-    hasVersion9() && may.stock() && actionLink(url("/transfers/return", { store: storeId }), text.returnToSupplier()),
-    may.floor() && actionLink("/transfers/new?kind=delivery", text.newDelivery()),
-    may.floor() && actionLink("/transfers/new", common.newTransfer(), "primary"),
+    isOfSuppliers &&
+      hasVersion9() &&
+      may.stock() &&
+      actionLink(url("/supplier-orders/return", { store: storeId }), text.returnToSupplier()),
+    may.floor() && actionLink(`${currentSection()[0]}/new`, isOfSuppliers ? text.newDelivery() : common.newTransfer(), "primary"),
   ];
   return page(
-    common.transfers(),
+    currentSection()[1],
     { actions },
     tabs(views.map(([status, label]) => [withFilters({ status }), label, status === view])),
     list,

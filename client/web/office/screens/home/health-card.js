@@ -7,6 +7,7 @@ import { pollWhileShown } from "../../app/polling.js";
 import { request } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { seesChain } from "../../data/viewer.js";
+import { text as homeText } from "../../messages/messages-office-home.js";
 import { checks, text } from "../../messages/setup/messages-office-health.js";
 import { hint } from "../../parts/layout.js";
 import { link, storeLink } from "../../parts/links.js";
@@ -16,35 +17,57 @@ import { link, storeLink } from "../../parts/links.js";
 /** Each check asks every member, and many people leave the home page open. */
 const POLL_MS = 30_000;
 
-/** @param {AbortSignal} signal */
-export async function healthCard(signal) {
-  if (!seesChain()) return hint(text.needsAllStores());
-  const element = h("section", { class: "o-card", "data-list": "health" }, await check());
-  pollWhileShown(signal, POLL_MS, async () => {
-    const content = await check();
-    const opened = new Set([...element.querySelectorAll("details")].filter(({ open }) => open).map(({ dataset }) => dataset.key));
-    patch(element, content);
-    for (const details of element.querySelectorAll("details")) details.open = opened.has(details.dataset.key);
-  });
-  return element;
+/**
+ * The failures, as a card that is hidden without any, and the warnings, folded into one line. Both need access to all stores.
+ * @param {AbortSignal} signal
+ * @param {string[]} [leftOut] The codes of warnings that the page already shows in other words.
+ */
+export function healthParts(signal, leftOut = []) {
+  const [outage, warnings] = [h("section", { class: "o-card o-outage", role: "alert" }), h("section", { "data-list": "health" })];
+  async function update() {
+    const contents = await check(leftOut);
+    [outage, warnings].forEach((element, position) => {
+      const opened = new Set([...element.querySelectorAll("details")].filter(({ open }) => open).map(({ dataset }) => dataset.key));
+      patch(element, contents[position]);
+      for (const details of element.querySelectorAll("details")) details.open = opened.has(details.dataset.key);
+    });
+    warnings.removeAttribute("aria-busy");
+  }
+  if (seesChain()) {
+    warnings.setAttribute("aria-busy", "true");
+    void update().then(() => pollWhileShown(signal, POLL_MS, update));
+  }
+  return { outage, warnings };
 }
 
-/** @param {HTMLElement | false} state */
-const heading = (state) => h("div", { class: "o-title" }, h("h2", {}, text.health()), state);
+/** @param {AbortSignal} signal */
+export const healthCard = async (signal) => h("div", { class: "o-stack" }, Object.values(healthParts(signal)));
 
-async function check() {
+/** @type {(state: HTMLElement, content: HTMLElement[]) => HTMLElement} */
+const folded = (state, content) =>
+  h(
+    "details",
+    { class: "o-system", "data-key": "system" },
+    h("summary", {}, text.health(), " ", state),
+    h("div", { class: "o-card" }, content),
+  );
+
+/** @type {(leftOut: string[]) => Promise<[failures: HTMLElement[], warnings: HTMLElement[]]>} */
+async function check(leftOut) {
   /** @type {Finding[]} */
   let findings;
   try {
     ({ findings } = await request("/cluster/health"));
   } catch (error) {
-    return [heading(badge(text.cannotCheck(), "warn")), hint(failureText(error))];
+    return [[], [folded(badge(text.cannotCheck(), "warn"), [hint(failureText(error))])]];
   }
-  const codes = [...new Set(findings.map(({ code }) => code))];
-  return [
-    heading(codes.length === 0 && badge(text.allPass(), "good")),
-    ...codes.map((code) => checkEntry(findings.filter((finding) => finding.code === code))),
-  ];
+  /** @param {Finding[]} some */
+  const entries = (some) => [...new Set(some.map(({ code }) => code))].map((code) => checkEntry(some.filter((one) => one.code === code)));
+  const failures = entries(findings.filter(({ level }) => level === "FAILURE"));
+  const warnings = entries(findings.filter(({ level, code }) => level !== "FAILURE" && !leftOut.includes(code)));
+  const outage = failures.length > 0 ? [h("h2", {}, text.health()), ...failures] : [];
+  if (warnings.length > 0) return [outage, [folded(badge(homeText.warnings({ count: warnings.length })), warnings)]];
+  return [outage, failures.length > 0 ? [] : [hint(text.health(), " ", badge(text.allPass(), "good"))]];
 }
 
 /** @param {Finding} finding */

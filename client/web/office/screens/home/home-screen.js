@@ -1,74 +1,59 @@
 // @ts-check
-// The first screen: what needs attention, the cluster's health, and the chain's latest movements. A chain without stock gets its first
-// steps instead.
+// The first screen: the business's figures, the problems that exist, the latest movements, and last the system's health. A chain
+// without stock gets its first steps instead.
 
 import { patch } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
-import { number } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { pollWhileShown } from "../../app/polling.js";
 import { loadItems } from "../../data/catalog.js";
 import { PAGE_SIZE } from "../../data/client.js";
 import { listOf } from "../../data/sources.js";
-import { storeList } from "../../data/stores.js";
+import { storeList, storeName } from "../../data/stores.js";
 import { may, requiredStore } from "../../data/viewer.js";
 import { text as homeText } from "../../messages/messages-office-attention.js";
 import { text } from "../../messages/messages-office.js";
 import { actionLink, page } from "../../parts/layout.js";
 import { isMovement, movementList } from "../../parts/movement-list.js";
 import { tableFrame, tableParts } from "../../parts/table.js";
-import { attentionLists } from "../attention/attention-lists.js";
 import { devicesReminder, firstSteps } from "./first-steps.js";
-import { healthCard } from "./health-card.js";
+import { healthCard, healthParts } from "./health-card.js";
+import { keyFigures } from "./key-figures.js";
+import { livePart } from "./live-part.js";
+import { problems } from "./problems.js";
+import { salesChart, salesReader } from "./sales-chart.js";
 
-/** A tile counts this far, so that its cost does not grow with the chain. */
-const MOST_COUNTED = 20;
 const LATEST_MOVEMENTS = 10;
 const POLL_MS = 4000;
+/** A node adds up this many rows in a fraction of a second. */
+const SMALL_CHAIN_ROWS = 100_000;
+/** The health checks that repeat a list of Needs attention. */
+const SHOWN_AS_PROBLEMS = ["store_silent", "till_differs", "write_back_paused", "refunds_held", "refund_overdue"];
 
 /** @type {import("../../app/router.js").Screen} */
 export async function homeScreen({ query, signal }) {
-  const store = requiredStore(query);
-  const checking = healthCard(signal);
   const { records, next } = await storeList(undefined, PAGE_SIZE);
-  const isSmall = next === null;
-  if (isSmall && records.every(({ rows }) => rows === 0)) return firstSteps(records.length > 0, await checking);
-  const [tiles, latest, health, reminder] = await Promise.all([
-    Promise.all(attentionLists(query).map(tile)),
-    latestMovements(store, signal),
-    checking,
-    isSmall && devicesReminder(),
-  ]);
+  const rows = next === null ? records.reduce((sum, store) => sum + store.rows, 0) : Infinity;
+  if (rows === 0) return firstSteps(records.length > 0, await healthCard(signal));
   const actions = [
     may.stock() && actionLink("/upload", text.uploadFile()),
     may.floor() && actionLink("/transfers/new", text.newTransfer()),
   ];
-  const hasFailure = health.querySelector(".o-finding > [data-state=bad]") !== null;
+  const readSales = salesReader();
+  const { outage, warnings } = healthParts(signal, SHOWN_AS_PROBLEMS);
+  /** @param {() => Promise<HTMLElement | null>} read The page does without a part that cannot be read. */
+  const optional = (read) => livePart(h("div", { class: "o-stack" }), async () => [await read().catch(() => null)]);
   return page(
     text.home(),
     { actions },
-    hasFailure && health,
-    reminder,
-    h("section", {}, h("h2", { class: "o-section-title" }, text.attention()), h("ul", { class: "o-tiles" }, tiles)),
-    !hasFailure && health,
-    latest,
+    outage,
+    keyFigures(readSales, rows > SMALL_CHAIN_ROWS, signal),
+    salesChart(readSales, signal),
+    problems(signal),
+    next === null && optional(devicesReminder),
+    optional(() => latestMovements(requiredStore(query), signal)),
+    warnings,
   );
-}
-
-/** @param {import("../attention/attention-lists.js").AttentionList} list */
-async function tile({ name, title, summary, source, count, isUrgent = () => true }) {
-  // One list that cannot be read, as on a cluster below model version 7, must not take the others with it.
-  const found = await source(undefined, MOST_COUNTED).catch(() => null);
-  const total = found ? (count?.(found.records) ?? found.records.length) : 0;
-  const figure = !found ? "?" : `${number(total)}${found.next === null ? "" : "+"}`;
-  const link = h(
-    "a",
-    { href: `/attention/${name}`, "data-state": found?.records.some(isUrgent) && "warn" },
-    h("b", {}, figure),
-    h("span", {}, title),
-    h("small", {}, summary),
-  );
-  return h("li", {}, link);
 }
 
 /** @type {(store: string, signal: AbortSignal) => Promise<HTMLElement>} */
@@ -96,7 +81,7 @@ async function latestMovements(storeId, signal) {
         () => show(false),
       );
   });
-  const title = storeId ? homeText.latestIn({ store: storeId }) : homeText.latest();
+  const title = storeId ? homeText.latestIn({ store: storeName(storeId) }) : homeText.latest();
   const top = h(
     "div",
     { class: "o-card-top" },

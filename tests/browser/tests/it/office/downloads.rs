@@ -227,7 +227,7 @@ async fn a_download_that_is_uploaded_again_changes_nothing() {
                 ("/items/007".to_owned(), "item-stores", set, 0),
                 ("/attention/oversold".to_owned(), "oversold", set, 0),
                 ("/stores".to_owned(), "stores", STORES, 0),
-                ("/transfers?lines=true&status=ALL".to_owned(), "transfers", TRANSFERS, 0),
+                ("/transfers?lines=true&status=ALL&any=true".to_owned(), "transfers", TRANSFERS, 0),
                 ("/movements".to_owned(), "movements", set, 2),
                 ("/plan/replenishment".to_owned(), "replenishment", set, 2),
             ] {

@@ -334,7 +334,7 @@ async fn work_on_the_floor(office: &Office, admin: &Http) {
     desk.open("/transfers/new").await;
     desk.sign_in(key.body["secret"].as_str().unwrap()).await;
     desk.sees("[name=to] option", "West End (S2) · Closed").await;
-    for path in ["/items", "/items/MUG", "/reports", "/reports/items"] {
+    for path in ["/", "/items", "/items/MUG", "/reports", "/reports/items"] {
         desk.open(path).await;
         desk.sees("main", "Mug").await;
         let shown = desk.browser.text("main").await;

@@ -22,9 +22,11 @@ async fn head_office_does_its_twelve_jobs_without_a_terminal() {
     desk.inspect("sign-in").await;
     desk.act("provider").await;
     desk.sees(".o-viewer", CLERK).await;
-    desk.sees(".o-tiles", "Dead letters").await;
+    desk.sees(".o-tiles", "Sales not booked").await;
     desk.inspect("home").await;
     done("11. sign in");
+    compare_home_with_the_api(&desk, &chain).await;
+    done("open the low stock");
     find_an_item(&desk, &chain).await;
     done("1. find an item in three ways");
     explain_a_balance(&desk, &chain).await;
@@ -147,6 +149,37 @@ async fn settle_dead_letters(desk: &Desk, chain: &Sample) {
     );
 }
 
+async fn compare_home_with_the_api(desk: &Desk, chain: &Sample) {
+    let digits = async |selector: &str| {
+        desk.browser.text(selector).await.replace(|it: char| !it.is_ascii_digit(), "").parse::<i64>().unwrap()
+    };
+    let (mut value, mut low, mut casseroles) = (0, 0, 0);
+    for store in listed(&chain.get("/report/stock-value").await, "stores") {
+        value += store["value"][0]["amountMinor"].as_i64().unwrap_or(0);
+        let rows = format!("/inventory/{}/items?", store["storeId"].as_str().unwrap());
+        low += chain.get(&format!("{rows}lowOrSoldOut=true")).await["rows"].as_array().unwrap().len();
+        casseroles +=
+            chain.get(&format!("{rows}prefix=K-2006")).await["rows"][0]["onHand"].as_i64().unwrap_or(0);
+    }
+    let zone = desk.browser.run("return Intl.DateTimeFormat().resolvedOptions().timeZone;").await;
+    let report = chain.get(&format!("/report?timeZone={}", zone.as_str().unwrap())).await;
+    let sold = report["total"]["soldItems"].as_i64().unwrap();
+    let open = listed(&chain.get("/orders?status=OPEN").await, "orders").len();
+    assert_eq!(desk.count(".o-bars li").await, 28);
+    for (figure, expected) in [("value", value), ("sold", sold), ("low", low as i64), ("orders", open as i64)]
+    {
+        assert!(expected > 0, "the sample has no {figure}");
+        assert_eq!(digits(&format!("[data-figure={figure}] b")).await, expected, "{figure}");
+    }
+    assert_eq!(desk.count(".o-tiles a[href='/attention/tills']").await, 0, "an empty list has no tile");
+    desk.click("[data-figure=low]", "").await;
+    desk.sees("[data-list=low-stock] tbody", "Sold out").await;
+    assert_eq!(desk.count("tbody tr").await, low as u64);
+    desk.inspect("low-stock").await;
+    desk.open("/items?items.q=K-2006").await;
+    assert_eq!(digits("tbody td:nth-child(2)").await, casseroles);
+}
+
 async fn create_a_transfer_and_a_delivery(desk: &Desk, chain: &Sample) {
     let before = chain.on_hand("Leeds", "K-2006").await;
     desk.section("Transfers").await;
@@ -167,7 +200,10 @@ async fn create_a_transfer_and_a_delivery(desk: &Desk, chain: &Sample) {
     assert_eq!(chain.on_hand("Leeds", "K-2006").await, before - 2);
     assert_eq!(chain.get("/inventory/York/items/K-2006").await["incoming"], 2);
 
-    desk.follow("New delivery").await;
+    desk.section("Supplier orders").await;
+    desk.sees("tbody", "PO-2037").await;
+    assert!(!desk.browser.text("tbody").await.contains("TR-200"));
+    desk.follow("New supplier order").await;
     desk.fill("[name=supplier]", "Ridgeway Ceramics").await;
     desk.choose("to", "Bath").await;
     // The order of day and month follows the browser's own language.
@@ -181,6 +217,7 @@ async fn create_a_transfer_and_a_delivery(desk: &Desk, chain: &Sample) {
     let lines = [("K-1001", 24), ("K-1002", 12), ("K-3007", 2500)]
         .map(|(item, qty)| json!({"itemId": item, "qty": qty, "toStoreId": "Bath"}));
     assert_fields(&chain.get("/transfers?reference=PO-3000").await, json!({"transfers": lines}));
+    desk.sees(".o-nav [aria-current]", "Supplier orders").await;
     desk.inspect("transfers").await;
     desk.act("change-date").await;
     desk.fill("[name=expected]", "04042099").await;

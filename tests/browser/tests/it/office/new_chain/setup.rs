@@ -7,6 +7,7 @@ use crate::office::desk::ENTER;
 
 pub async fn run(chain: &Chain) {
     chain.desk.section("Inicio").await;
+    chain.desk.click("[data-list=health] summary", "Estado del sistema").await;
     chain.desk.sees("[data-list=health]", "copia de seguridad").await;
     chain.desk.inspect("chain-health").await;
     refuse_unknown_stores(chain).await;

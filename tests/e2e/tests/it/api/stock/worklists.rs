@@ -1,5 +1,6 @@
 //! The lists behind an operator's numbers and a store device's offline copy.
 
+use holdfast_kit::scenario::requests::{assert_fields, create, put};
 use holdfast_kit::{Cluster, Http};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -41,6 +42,26 @@ async fn oversold_rows_a_store_catalog_and_overdue_deliveries_are_listed_within_
     store.get("/catalog?storeId=S1").await.expect_problem(403, "forbidden");
     store.get("/catalog?storeId=S2&q=B").await.expect_problem(400, "malformed");
 
+    // No row has a low-stock level. On hand are A: -1 in S1; B: 1 in S1 and -1 in S2; C: 0 in S2; D: 7 in S1 and 5 in S2.
+    assert_eq!(
+        listed(&admin, "/inventory/S1/items?lowOrSoldOut=true&", "rows", "itemId").await,
+        json!(["A"])
+    );
+    let stores = admin.get("/inventory?withLowOrSoldOut=true").await.expect(200).body;
+    assert_fields(&stores, json!({"stores": [{"lowOrSoldOut": 1}, {"lowOrSoldOut": 2}]}));
+    create(&admin, "S1", "D", 7).await;
+    create(&admin, "S2", "D", 5).await;
+    put(&admin, "/catalog/PAIR", json!({"components": [{"itemId": "D", "qty": 2}]})).await.expect(200);
+    put(&admin, "/catalog/BAG", json!({"tracked": false})).await.expect(200);
+    for (caller, on_hand) in
+        [(&admin, json!([-1, 0, 0, 5, null, 12])), (&store, json!([0, -1, 0, 2, null, 5]))]
+    {
+        assert_eq!(
+            listed(caller, "/catalog?uncataloged=true&withOnHand=true&", "items", "onHand").await,
+            on_hand
+        );
+    }
+
     for (reference, expected_at) in [
         ("late", json!("2021-01-01T00:00:00Z")),
         ("due", json!("2099-01-01T00:00:00Z")),
@@ -53,6 +74,8 @@ async fn oversold_rows_a_store_catalog_and_overdue_deliveries_are_listed_within_
         ("withReference=true", json!(["late", "due", "undated"])),
         ("withReference=true&expectedBefore=2030-01-01T00:00:00Z", json!(["late"])),
         ("expectedBefore=2030-01-01T00:00:00Z", json!(["late"])),
+        ("source=SUPPLIER&order=newest", json!(["undated", "due", "late"])),
+        ("source=STORE", json!([])),
     ] {
         assert_eq!(
             listed(&store, &format!("/transfers?{query}&"), "transfers", "reference").await,
