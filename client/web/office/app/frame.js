@@ -45,6 +45,7 @@ export function showFrame() {
     { class: "o-top" },
     skip,
     h("a", { class: "o-brand", href: "/", "aria-label": "Holdfast" }, brand()),
+    h("button", { type: "button", class: "o-nav-opener s-secondary", popovertarget: "sections" }, icon("menu"), viewText.menu()),
     searchBox(),
     viewerMenu(),
   );
@@ -53,15 +54,18 @@ export function showFrame() {
   return main;
 }
 
+/** In a narrow window it is a popover behind the button "Menu". In a wide one, the styles always show it. */
 function navigation() {
   const shown = sections().filter(([, , , isShown = true]) => isShown);
   /** @type {HTMLAnchorElement[]} */
   const links = shown.map(([path, name, label]) => h("a", { href: path }, icon(name), label));
+  const nav = h("nav", { class: "o-nav", id: "sections", popover: "auto", "aria-label": text.sections() }, links);
   document.addEventListener("office-navigate", () => {
+    nav.togglePopover(false);
     const section = `/${location.pathname.split("/")[1]}`;
     for (const link of links) link.ariaCurrent = link.pathname === section ? "page" : null;
   });
-  return h("nav", { class: "o-nav", "aria-label": text.sections() }, links);
+  return nav;
 }
 
 function searchBox() {

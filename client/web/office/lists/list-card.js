@@ -7,7 +7,7 @@ import { rememberFilters } from "../app/router.js";
 import { PAGE_SIZE } from "../data/client.js";
 import { failureText } from "../data/failures.js";
 import { text } from "../messages/messages-office-lists.js";
-import { action } from "../parts/layout.js";
+import { action, hint } from "../parts/layout.js";
 import { tableFrame, tableParts } from "../parts/table.js";
 import { downloadButton } from "./download.js";
 import { listToolbar, sortingHead } from "./list-controls.js";
@@ -26,7 +26,8 @@ const SHORT_LIST_ROWS = 10;
  * @property {(import("../parts/table.js").Column<T> | false)[]} columns
  * @property {(record: T) => (string | null | undefined)[]} [items] The items whose names and units the columns need.
  * @property {(records: T[]) => Promise<unknown>} [prepare] Reads whatever else the columns show.
- * @property {import("../../shared/components.js").Child[]} [filters] The screen's own fields, which go beside the search field.
+ * @property {import("../../shared/components.js").Child[]} [filters] The screen's own fields. The first is always in view.
+ * @property {HTMLElement[]} [actions] Buttons for the ticked rows, which stay in view while the list scrolls.
  * @property {number} [sort] The order until the viewer chooses another.
  * @property {string} [empty] What to say without records.
  * @property {string} [about] Explains the list.
@@ -59,9 +60,10 @@ export async function listCard(list) {
   const status = h("p", { class: "o-hint o-list-status", role: "status" });
   const more = action("more", text.showMore(), update);
   const download = downloadButton(list, () => selection);
-  const heading = h("div", {}, h("h2", {}, title), about && h("p", { class: "o-hint" }, about));
-  const top = h("div", { class: "o-card-top" }, heading, isDownloadable && download);
-  const card = h("section", { class: "o-card o-list", "data-list": name }, top, toolbar, status, frame, none, more);
+  const heading = h("div", {}, h("h2", {}, title), status);
+  const actions = list.actions && h("div", { class: "o-actions o-list-actions" }, list.actions);
+  const top = h("div", { class: "o-list-top" }, heading, toolbar, isDownloadable && download, actions);
+  const card = h("section", { class: "o-card o-list", "data-list": name }, top, about && hint(about), frame, none, more);
 
   /** @type {(message: string, isBad?: boolean) => void} */
   function say(message, isBad = false) {

@@ -1,9 +1,12 @@
 // @ts-check
-// A list's search field, its days, and the headings that sort it.
+// A list's search field, its filters, and the headings that sort it.
 
+import { badge } from "../../shared/components.js";
 import { h } from "../../shared/elements.js";
+import { number } from "../../shared/locale.js";
 import { text } from "../messages/messages-office-lists.js";
-import { field, input } from "../parts/fields.js";
+import { field, input, newId } from "../parts/fields.js";
+import { action } from "../parts/layout.js";
 import { validDay } from "./list-criteria.js";
 import { routeOf } from "./list-routes.js";
 import { columnsOf, timeColumnOf } from "./list-selection.js";
@@ -36,10 +39,41 @@ function liveInput(name, attributes, apply) {
   return control;
 }
 
-/** @type {<T>(list: import("./list-card.js").List<T>, criteria: Criteria, onChange: OnChange) => HTMLElement} */
+/** @type {string | null} The list whose further filters are open. They stay so when a filter draws the screen again. */
+let unfolded = null;
+
+/**
+ * The button "More filters" and the fields behind it. It counts those that are set, and starts open if any is.
+ * @type {(list: string, fields: Node[]) => HTMLElement[]}
+ */
+function moreFilters(list, fields) {
+  const panel = h("div", { class: "o-filters o-more-filters", id: newId() }, fields);
+  const toggle = action("more-filters", text.moreFilters(), () => show(panel.hidden));
+  /** @param {boolean} isOpen */
+  function show(isOpen) {
+    [panel.hidden, toggle.ariaExpanded] = [!isOpen, String(isOpen)];
+    if (isOpen || unfolded === list) unfolded = isOpen ? list : null;
+  }
+  function countActive() {
+    const controls = [...panel.querySelectorAll("input"), ...panel.querySelectorAll("select")];
+    const { length } = controls.filter((control) => (control.type === "checkbox" ? control.matches(":checked") : control.value));
+    toggle.replaceChildren(text.moreFilters(), length > 0 ? badge(number(length), "good") : "");
+    return length;
+  }
+  toggle.setAttribute("aria-controls", panel.id);
+  panel.addEventListener("input", countActive);
+  show(countActive() > 0 || unfolded === list);
+  return [toggle, panel];
+}
+
+/**
+ * One line with the search field and the list's first filter. The other filters and the days are folded away.
+ * @type {<T>(list: import("./list-card.js").List<T>, criteria: Criteria, onChange: OnChange) => HTMLElement}
+ */
 export function listToolbar(list, criteria, onChange) {
   const route = Array.isArray(list.source) ? undefined : routeOf(list.source);
-  const attributes = { type: "search", value: criteria.q, maxlength: MAX_SEARCH_LENGTH, placeholder: route?.searches?.() };
+  const placeholder = route?.searches?.() ?? text.search();
+  const attributes = { type: "search", value: criteria.q, maxlength: MAX_SEARCH_LENGTH, placeholder, "aria-label": text.search() };
   const search = liveInput("list-search", attributes, (typed) => onChange({ q: typed.trim() }));
   const what = route?.dates ? text[route.dates]() : timeColumnOf(list)?.title;
   /** @param {"from" | "to"} end */
@@ -47,7 +81,9 @@ export function listToolbar(list, criteria, onChange) {
     const control = liveInput(`list-${end}`, { type: "date", value: criteria[end] }, (typed) => onChange({ [end]: validDay(typed) }));
     return what ? field(text[end]({ what }), control) : null;
   }
-  return h("div", { class: "o-filters o-list-tools" }, field(text.search(), search), list.filters ?? [], dayField("from"), dayField("to"));
+  const [main, ...others] = (list.filters ?? []).filter((filter) => filter instanceof Node);
+  const folded = [...others, dayField("from"), dayField("to")].filter((filter) => filter !== null);
+  return h("div", { class: "o-filters o-list-tools" }, search, main, folded.length > 0 && moreFilters(list.name, folded));
 }
 
 /**

@@ -8,6 +8,7 @@ export const text = messages({
   searchesItems: { en: "Name, id or barcode", es: "Nombre, ID o código de barras", pt: "Nome, ID ou código de barras" },
   searchesOrders: { en: "Reference or customer id", es: "Referencia o ID de cliente", pt: "Referência ou ID do cliente" },
   searchesTransfers: { en: "Reference or supplier", es: "Referencia o proveedor", pt: "Referência ou fornecedor" },
+  moreFilters: { en: "More filters", es: "Más filtros", pt: "Mais filtros" },
   created: { en: "Created", es: "Creación", pt: "Criação" },
   booked: { en: "Booked", es: "Registro", pt: "Registro" },
   from: { en: "{what}: from", es: "{what}: desde", pt: "{what}: de" },

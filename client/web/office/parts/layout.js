@@ -16,19 +16,14 @@ import { text } from "../messages/messages-office.js";
 export function page(title, { back, badges = [], detail, actions = [] }, ...content) {
   const titles = h(
     "div",
-    {},
-    h("div", { class: "o-title" }, h("h1", { tabindex: -1, dir: "auto" }, title), badges),
+    { class: "o-title" },
+    back && h("a", { class: "o-back", href: back[0] }, icon("back"), back[1]),
+    h("h1", { tabindex: -1, dir: "auto" }, title),
+    badges,
     detail ? h("p", {}, detail) : null,
   );
-  const backLink = back ? h("a", { class: "o-back", href: back[0] }, icon("back"), back[1]) : null;
-  return {
-    title,
-    content: [
-      backLink,
-      h("div", { class: "o-heading" }, titles, h("div", { class: "o-actions" }, actions)),
-      ...content.map((child) => child ?? null),
-    ],
-  };
+  const heading = h("div", { class: "o-heading" }, titles, h("div", { class: "o-actions" }, actions));
+  return { title, content: [heading, ...content.map((child) => child ?? null)] };
 }
 
 /** @type {(title: string, ...content: (Child | Child[])[]) => HTMLElement} */
@@ -36,6 +31,10 @@ export const card = (title, ...content) => h("section", { class: "o-card" }, h("
 
 /** @type {(...content: Child[]) => HTMLElement} */
 export const sideBySide = (...content) => h("div", { class: "o-columns" }, content);
+
+/** @type {(aside: Child[], ...content: Child[]) => HTMLElement} In a narrow window, `aside` goes above the content. */
+export const withAside = (aside, ...content) =>
+  h("div", { class: "o-stack o-with-aside" }, h("div", { class: "o-stack" }, aside), h("div", { class: "o-stack" }, content));
 
 /** @type {(...content: (Child | Child[])[]) => HTMLElement} */
 export const hint = (...content) => h("p", { class: "o-hint" }, ...content);

@@ -7,7 +7,7 @@ import { requiredStore, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office.js";
 import { storeFilter } from "../../parts/fields.js";
-import { filterBar, page, tabs } from "../../parts/layout.js";
+import { page, tabs } from "../../parts/layout.js";
 import { attentionLists } from "./attention-lists.js";
 
 /** @type {import("../../app/router.js").Screen} */
@@ -16,15 +16,12 @@ export async function attentionScreen({ ids: [name], query }) {
   const list = name ? lists.find((known) => known.name === name) : lists[0];
   if (!list) throw new RequestError(404);
   const isRequired = ["letters", "notices"].includes(list.name) && !seesChain();
-  const [filter, table] = await Promise.all([
-    list.hasStoreFilter && storeFilter(isRequired ? requiredStore(query) : (query.get("store") ?? ""), { isRequired }),
-    listCard(list),
-  ]);
+  const store = isRequired ? requiredStore(query) : (query.get("store") ?? "");
+  const table = await listCard({ ...list, filters: list.hasStoreFilter ? [await storeFilter(store, { isRequired })] : undefined });
   return page(
     text.attention(),
     {},
     tabs(lists.map((one) => [url(`/attention/${one.name}`, { store: query.get("store") }), one.title, one === list])),
-    filter && filterBar(filter),
     table,
   );
 }

@@ -19,7 +19,7 @@ import { text as common, tradingStates } from "../../messages/messages-office.js
 import { text as access } from "../../messages/setup/messages-office-access.js";
 import { text as setup } from "../../messages/setup/messages-office-settings.js";
 import { dialogAction } from "../../parts/forms.js";
-import { actionLink, banner, page, tabs } from "../../parts/layout.js";
+import { actionLink, banner, page, tabs, withAside } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
 import { storeBadge } from "../../parts/marks.js";
 import { storeViewLink } from "../../parts/store-view-link.js";
@@ -166,11 +166,12 @@ export async function storeScreen({ ids: [store], query }) {
     tradingBanner(status),
     silenceBanner(status),
     status.warning ? banner("warn", userText(status.warning)) : null,
-    tradingCard(status),
     status.tradingState === "CLOSED" && (await stayingOrders(store)),
-    // The differences would push a filtered list out of sight.
-    await tillCard(status, { showsDifferences: !filter }),
-    tabs(views.map(([name, label]) => [url(at`/stores/${store}`, { view: name }), label, name === filter])),
-    list,
+    withAside(
+      // On a phone, the differences would push a filtered list out of sight.
+      [tradingCard(status), await tillCard(status, { showsDifferences: !filter })],
+      tabs(views.map(([name, label]) => [url(at`/stores/${store}`, { view: name }), label, name === filter])),
+      list,
+    ),
   );
 }

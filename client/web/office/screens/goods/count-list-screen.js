@@ -39,14 +39,15 @@ function rankFilter(rankBy) {
   return field(text.rankBy(), control);
 }
 
-/** @type {(storeId: string, rows: Row[]) => Promise<HTMLElement>} */
-const rowsCard = (storeId, rows) =>
+/** @type {(storeId: string, rows: Row[], filters: HTMLElement) => Promise<HTMLElement>} */
+const rowsCard = (storeId, rows, filters) =>
   listCard({
     name: "count-list",
     title: text.countList(),
     about: text.countListAbout(),
     empty: text.nothingToCount(),
     source: rows,
+    filters: [filters],
     items: ({ itemId }) => [itemId],
     columns: [
       ...itemColumns(
@@ -69,7 +70,8 @@ export async function countListScreen({ query }) {
   const rankBy = seesCosts() && query.get("rankBy") === "VALUE" ? "VALUE" : "UNITS";
   /** @type {import("../../../shared/api-types.d.ts").CountList} */
   const { rows, complete, results } = await request(at`/stores/${storeId}/count-list`, { rankBy });
-  const [filter, list] = await Promise.all([storeFilter(storeId, { isRequired: true }), rowsCard(storeId, rows)]);
+  const filters = filterBar(await storeFilter(storeId, { isRequired: true }), seesCosts() && rankFilter(rankBy));
+  const list = await rowsCard(storeId, rows, filters);
   const items = rows.map(({ itemId }) => itemId);
   const actions = [
     actionLink(url("/reports", { store: storeId }), text.allCountsReport()),
@@ -81,12 +83,11 @@ export async function countListScreen({ query }) {
     common.stocktakes(),
     { actions },
     tabs,
-    filterBar(filter, seesCosts() && rankFilter(rankBy)),
     !complete && banner("warn", text.listIncomplete()),
+    list,
     figures([
       [text.listCounts({ days: results.days }), number(results.counts)],
       [text.errorsFound(), results.counts > 0 ? `${number(results.errorsFound)} (${share(results.errorsFound, results.counts)})` : "–"],
     ]),
-    list,
   );
 }

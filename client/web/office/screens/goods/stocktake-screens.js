@@ -19,7 +19,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { actorName } from "../../parts/authors.js";
 import { storeFilter } from "../../parts/fields.js";
 import { dialogAction } from "../../parts/forms.js";
-import { actionLink, banner, figures, filterBar, page, tabs } from "../../parts/layout.js";
+import { actionLink, banner, figures, page, tabs } from "../../parts/layout.js";
 import { link, storeLink } from "../../parts/links.js";
 import { itemColumns, quantityColumn, storeColumn, timeColumn } from "../../parts/table.js";
 import { valueColumns } from "../../parts/total-columns.js";
@@ -81,15 +81,11 @@ export async function stocktakesScreen({ query }) {
   const storeId = query.get("store") ?? "";
   const [status, title] = statusViews().find(([name]) => name === query.get("status")) ?? statusViews()[0];
   const source = listOf("/stocktakes", "stocktakes", { storeId, status, submitted: !status });
-  const [filter, list] = await Promise.all([
-    storeFilter(storeId),
-    listCard({ ...stocktakeList(), title, source, empty: text.noStocktakes() }),
-  ]);
+  const list = await listCard({ ...stocktakeList(), title, source, filters: [await storeFilter(storeId)], empty: text.noStocktakes() });
   return page(
     common.stocktakes(),
     { actions: [may.floor() && dialogAction("new-stocktake", text.newStocktake(), () => openNewStocktake(storeId), "primary")] },
     stocktakeTabs(storeId, status),
-    filterBar(filter),
     list,
   );
 }
@@ -249,8 +245,8 @@ export async function stocktakeScreen({ ids: [stocktakeId], query, signal }) {
       [text.itemsCounted(), number(stocktake.countedItems)],
       isOpen ? [counts.uncountedWithStock(), number(review.zeroable.length)] : [text.itemsBooked(), number(stocktake.bookedItems)],
       [text.differences(), number(differences.length), differences.length > 0 && "warn"],
+      ...(differences.length > 0 ? differenceTotals(differences) : []),
     ]),
-    differences.length > 0 && figures(differenceTotals(differences)),
     uncostedHint(differences),
     tabs(views.map(({ name, title }) => [withFilters({ view: name }), title, name === view.name])),
     lines,

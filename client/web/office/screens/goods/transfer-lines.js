@@ -79,7 +79,9 @@ export function lineEditor(readSource, { showsOnHand = false, booked = [] } = {}
         : null;
     items.forEach((item, position) => {
       const row = found?.items[position]?.stores[0];
-      lines.get(item)?.stock.replaceChildren(!store ? userText(item) : row ? stockOf(row, item) : found ? text.notStocked() : "");
+      const cell = lines.get(item)?.stock;
+      cell?.setAttribute("data-title", stockHeading.textContent);
+      cell?.replaceChildren(!store ? userText(item) : row ? stockOf(row, item) : found ? text.notStocked() : "");
     });
   }
 
@@ -102,10 +104,11 @@ export function lineEditor(readSource, { showsOnHand = false, booked = [] } = {}
       stock: h("td", { class: "number" }),
     };
     const remove = action("remove-line", common.remove(), () => (lines.delete(item), line.row.remove(), (table.hidden = lines.size === 0)));
+    const arrived = received > 0 && h("small", {}, `${text.received()}: ${amount(received, item)}`);
     line.row.append(
       h("td", {}, marked(userText(nameOf(item)), stopBadge(item))),
       line.stock,
-      h("td", {}, line.qty.element, received > 0 && h("small", {}, `${text.received()}: ${amount(received, item)}`)),
+      h("td", { "data-title": common.quantity() }, line.qty.element, arrived),
       h("td", {}, isRemovable && remove),
     );
     // Enter leads back to the search for the next line, and does not submit half a document.

@@ -13,7 +13,7 @@ import { text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
 import { actorName, authorLinks, authorUrl, isAccount, loadAuthors } from "../../parts/authors.js";
 import { field, input, storeFilter, textFilter } from "../../parts/fields.js";
-import { card, filterBar, page } from "../../parts/layout.js";
+import { page } from "../../parts/layout.js";
 import { isMovement, labelOf, movementList } from "../../parts/movement-list.js";
 import { timeColumn } from "../../parts/table.js";
 
@@ -102,7 +102,7 @@ export async function activityScreen({ query, signal }) {
   who.addEventListener("focus", () => keyNames().then(suggest, () => suggest([])), { once: true });
   const form = h(
     "form",
-    { class: "o-filters" },
+    { class: "o-filters", "aria-label": text.whoDidWhat() },
     field(text.personOrDevice(), h("span", {}, who, suggestions)),
     h("button", {}, text.show()),
   );
@@ -110,21 +110,19 @@ export async function activityScreen({ query, signal }) {
     event.preventDefault();
     go(url("/activity", { who: who.value.trim(), store: query.get("store") }));
   });
-  const [filter, list] = await Promise.all([
-    ledgerStoreFilter(query),
-    listCard({
-      name: "authors",
-      title: text.recentlyActive(),
-      source: recent,
-      isDownloadable: false,
-      empty: text.noAuthors(),
-      columns: [
-        { title: common.who(), show: authorLinks },
-        { title: text.lastAction(), value: ({ record }) => labelOf(record) },
-        { title: common.store(), value: ({ record }) => (isMovement(record) ? record.storeId : record.storeIds?.join(", ")) },
-        timeColumn(common.when(), ({ record }) => record.at),
-      ],
-    }),
-  ]);
-  return page(common.activity(), {}, card(text.whoDidWhat(), form), filterBar(filter), list);
+  const list = await listCard({
+    name: "authors",
+    title: text.recentlyActive(),
+    source: recent,
+    filters: [await ledgerStoreFilter(query)],
+    isDownloadable: false,
+    empty: text.noAuthors(),
+    columns: [
+      { title: common.who(), show: authorLinks },
+      { title: text.lastAction(), value: ({ record }) => labelOf(record) },
+      { title: common.store(), value: ({ record }) => (isMovement(record) ? record.storeId : record.storeIds?.join(", ")) },
+      timeColumn(common.when(), ({ record }) => record.at),
+    ],
+  });
+  return page(common.activity(), {}, form, list);
 }

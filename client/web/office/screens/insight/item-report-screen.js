@@ -85,6 +85,7 @@ export async function itemReportScreen({ query }) {
   /** @type {Omit<import("../../../shared/api-types.d.ts").ItemReport, "items" | "next">} */
   let period = { from: "", to: "" };
   const filters = { storeId, from: query.get("from"), to: query.get("to"), category: query.get("category") };
+  const category = await categoryFilter(query);
   /** @param {string | undefined} timeZone */
   const read = (timeZone) =>
     listCard({
@@ -93,16 +94,17 @@ export async function itemReportScreen({ query }) {
       title: text.itemReport(),
       about: text.balancesAbout(),
       empty: text.noBalances(),
+      filters: [category],
       source: listOf("/report/items", "items", { ...filters, timeZone }, "after", (found) => (period = found)),
       items: (/** @type {Line} */ { itemId }) => [itemId],
       columns: columns(storeId),
     });
-  const [list, category] = await Promise.all([inOwnZone(read), categoryFilter(query)]);
+  const list = await inOwnZone(read);
   return page(
     common.reports(),
     { detail: text.daysIn({ zone: period.timeZone ?? "UTC" }) },
     tabs,
-    filterBar(store, ...periodFilters(period), category),
+    filterBar(store, ...periodFilters(period)),
     period.ledgerStartsAt ? banner("warn", text.trimmedIntoOpening({ time: dateTime(period.ledgerStartsAt) })) : null,
     list,
   );

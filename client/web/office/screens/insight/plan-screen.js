@@ -14,7 +14,7 @@ import { text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, localTime, storeInput } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
-import { action, banner, card, hint, page, tabs } from "../../parts/layout.js";
+import { action, banner, card, page, tabs } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
 import { progressBar } from "../../parts/progress.js";
 import { itemColumns, storeColumn } from "../../parts/table.js";
@@ -41,10 +41,10 @@ const MOST_NAMED = 10;
 /** @param {Plan} plan */
 async function omissions({ leftOut: { closedStores, stoppedItems }, pausedStores = [] }) {
   await loadItems(stoppedItems.slice(0, MOST_NAMED));
-  /** @type {(message: (values: { names: string }) => string, ids: string[], name: (id: string) => string) => HTMLElement[]} */
+  /** @type {(message: (values: { names: string }) => string, ids: string[], name: (id: string) => string) => string[]} */
   function note(message, ids, name) {
     const [names, count] = [ids.slice(0, MOST_NAMED).map(name).join(", "), ids.length - MOST_NAMED];
-    return ids.length === 0 ? [] : [hint(message({ names: count > 0 ? text.andOthers({ names, count }) : names }))];
+    return ids.length === 0 ? [] : [message({ names: count > 0 ? text.andOthers({ names, count }) : names })];
   }
   return [
     ...note(text.leftOutStores, closedStores, storeName),
@@ -53,8 +53,8 @@ async function omissions({ leftOut: { closedStores, stoppedItems }, pausedStores
   ];
 }
 
-/** @type {(kind: import("./plan-kinds.js").PlanKind, lines: Suggestion[], unlisted: number) => Promise<HTMLElement>} */
-async function suggestions(kind, lines, unlisted) {
+/** @type {(kind: import("./plan-kinds.js").PlanKind, lines: Suggestion[], notes: string[]) => Promise<HTMLElement>} */
+async function suggestions(kind, lines, notes) {
   const plannedAt = Date.now();
   /** @type {Map<Suggestion, { box: HTMLInputElement, result: HTMLElement }>} The lines that are shown, and can still be accepted. */
   const open = new Map();
@@ -117,10 +117,11 @@ async function suggestions(kind, lines, unlisted) {
   const list = await listCard({
     name: kind.name,
     title: text.suggestionCount({ count: lines.length }),
-    about: unlisted > 0 ? text.unlisted({ count: unlisted }) : undefined,
+    about: notes.join(" ") || undefined,
     source: lines,
     items: ({ itemId }) => [itemId],
     pageSize: PAGE_SIZE,
+    actions: mayAccept ? [all, confirm] : undefined,
     empty: text.noSuggestions(),
     columns: [
       mayAccept && { title: text.accept(), show: selector },
@@ -134,7 +135,6 @@ async function suggestions(kind, lines, unlisted) {
   });
   update();
   list.addEventListener("list-change", update);
-  if (mayAccept) list.append(h("div", { class: "o-actions o-sticky" }, all, confirm));
   return list;
 }
 
@@ -158,11 +158,13 @@ export async function planScreen({ ids: [name = "replenishment"], query, signal 
       /** @type {Plan} */
       const report = await runJob(kind.name, { store: await store.read(), ...options.read() }, { ...progress, signal });
       const total = kind.changes?.(report) ?? report.lines.length + report.unlistedLines;
+      const unlisted = total > report.lines.length ? [text.unlisted({ count: total - report.lines.length })] : [];
       result.replaceChildren(
-        ...(await omissions(report)),
-        await suggestions(kind, report.lines.slice(0, total), Math.max(0, total - report.lines.length)),
+        await suggestions(kind, report.lines.slice(0, total), [...(await omissions(report)), ...unlisted]),
         ...(report.suppliers?.length ? [await supplierList(report.suppliers)] : []),
       );
+      // On a phone, the options fill the window.
+      if (matchMedia("(width < 48rem)").matches) result.scrollIntoView();
     } catch (error) {
       result.replaceChildren(Object.assign(banner("bad", failureText(error)), { role: "alert" }));
     }
@@ -170,9 +172,9 @@ export async function planScreen({ ids: [name = "replenishment"], query, signal 
   });
   return page(
     common.planning(),
-    {},
+    { detail: kind.about },
     tabs(kinds.map((one) => [`/plan/${one.name}`, one.title, one === kind])),
-    card(kind.title, hint(kind.about), form),
+    form,
     result,
   );
 }

@@ -73,7 +73,8 @@ export function orderLineEditor(readSource) {
 
   /** @param {string} item */
   function addLine(item) {
-    const line = { qty: quantityInput(item, null, `${common.quantity()}: ${nameOf(item)}`), stock: h("td") };
+    const stock = h("td", { "data-title": entryText.forSale() });
+    const line = { qty: quantityInput(item, null, `${common.quantity()}: ${nameOf(item)}`), stock };
     const remove = action("remove-line", common.remove(), () => {
       lines.delete(item);
       row.remove();
@@ -81,7 +82,7 @@ export function orderLineEditor(readSource) {
       picker.control.focus();
     });
     const name = h("span", { class: "o-item" }, userText(nameOf(item)), nameOf(item) !== item && h("small", {}, userText(item)));
-    const row = h("tr", {}, h("td", {}, name), line.stock, h("td", {}, line.qty.element), h("td", {}, remove));
+    const row = h("tr", {}, h("td", {}, name), stock, h("td", { "data-title": common.quantity() }, line.qty.element), h("td", {}, remove));
     line.qty.control.addEventListener("input", () => showAvailability(item, line));
     line.qty.control.addEventListener("keydown", (event) => event.key === "Enter" && picker.control.focus());
     lines.set(item, line);

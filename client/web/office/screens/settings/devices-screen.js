@@ -15,7 +15,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { roleHints, roleNames, text } from "../../messages/setup/messages-office-access.js";
 import { InputError, choice, field, input, radio, storeFilter, storeInput } from "../../parts/fields.js";
 import { dialogAction, openDialog } from "../../parts/forms.js";
-import { banner, filterBar } from "../../parts/layout.js";
+import { banner } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
 import { storeColumn, timeColumn } from "../../parts/table.js";
 import { enrolmentCard } from "./enrolment-card.js";
@@ -62,6 +62,7 @@ export async function devicesScreen({ query, signal }) {
     title: text.devices(),
     about: text.devicesAbout(),
     empty: text.noDevices(),
+    filters: [await storeFilter(store)],
     source: devices.filter((device) => !store || storeOf(device) === store),
     columns: [
       { title: common.name(), value: ({ name }) => name, show: ({ name }) => link(at`/activity/devices/${name}`, name) },
@@ -72,8 +73,7 @@ export async function devicesScreen({ query, signal }) {
       { title: common.actions(), show: deviceActions },
     ],
   });
-  const filters = filterBar(await storeFilter(store));
-  return settingsPage([dialogAction("enrol", text.enrol(), () => openEnrol(store), "primary")], issuedCode(devices, signal), filters, list);
+  return settingsPage([dialogAction("enrol", text.enrol(), () => openEnrol(store), "primary")], issuedCode(devices, signal), list);
 }
 
 /** @type {(devices: Key[], signal: AbortSignal) => HTMLElement | null} The code while it works, and then once what became of it. */
