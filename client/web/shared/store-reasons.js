@@ -1,7 +1,7 @@
 // @ts-check
 // The reasons that the page records. Tasks name them by code, and each reader sees them in their own language.
 
-import { reasons } from "./messages/messages-reasons.js";
+import { reasons, text } from "./messages/messages-reasons.js";
 
 /**
  * The `reason` of each code in requests and in the ledger. These are storage format and are never translated: reports group by them, and
@@ -31,7 +31,7 @@ export const WEIGHED = "weighed";
 /** The reason of the event that records the dismissal of a held refund. */
 export const DISMISSED = "dismissed";
 
-/** @type {Record<keyof typeof reasons, string>} Includes the reasons that the cluster gives by itself. */
+/** @type {Record<keyof typeof reasons, string>} Includes the reasons that the cluster and our other programs give by themselves. */
 const STORED = {
   ...REASONS,
   WASTE: "waste",
@@ -47,6 +47,18 @@ const STORED = {
   COUNT_LIST,
   RETURNED_UNSELLABLE: "returned unsellable",
   SUPPLIER_RETURN: "supplier return",
+  MATCHED: "matched with its document",
+  HANDED_OVER_UNPAID: "handed over before payment",
+  HANDED_OVER_ELSEWHERE: "handed over by the earlier store",
+  HAND_OVER_UNDONE: "the earlier store's hand-over was taken back",
+  ROW_RESTORED: "restored: a cancelled transfer had returned these units to a removed row",
+  KIT_WITHOUT_STOCK: "a kit has no stock of its own",
+  NEGATIVE_IMPORT: "import: negative balance",
+  STORE_REMOVED: "store removed",
+  CHANGED_IN_TILL: "changed in the till",
+  LETTERS_IN_OPENING: "the opening stock includes earlier dead letters",
+  MEDUSA_UNCOMMITTED: "not committed in Medusa",
+  MEDUSA_NEGATIVE: "negative stock in Medusa",
 };
 
 const WASTE = "waste: ";
@@ -59,10 +71,11 @@ const CODES = /** @type {(keyof typeof reasons)[]} */ (Object.keys(STORED));
  * @returns {string}
  */
 export function reasonText(stored) {
+  if (stored.startsWith("undo of RUN-")) return text.undoOfRun();
   if (stored.startsWith(SUPPLIER_RETURN)) return `${reasons.SUPPLIER_RETURN()}: ${reasonText(stored.slice(SUPPLIER_RETURN.length))}`;
   const reason = stored.startsWith(WASTE) ? stored.slice(WASTE.length) : stored;
   const code = CODES.find((known) => STORED[known] === reason);
-  return code ? reasons[code]() : reason;
+  return code ? reasons[code]() : reason.replace(" was merged into ", " → ");
 }
 
 /** The stored reasons that `reasonText` translates. */

@@ -208,7 +208,6 @@ export const text = messages({
   stocktake: { en: "Stocktake", es: "Inventario", pt: "Inventário" },
   hold: { en: "Reservation", es: "Reserva", pt: "Reserva" },
   run: { en: "Bulk change", es: "Cambio masivo", pt: "Alteração em massa" },
-  undoOfRun: { en: "undo of a bulk change", es: "anulación de un cambio masivo", pt: "estorno de uma alteração em massa" },
   reported: { en: "Reported", es: "Informado", pt: "Informado" },
   category: { en: "Category", es: "Categoría", pt: "Categoria" },
   allCategories: { en: "All categories", es: "Todas las categorías", pt: "Todas as categorias" },

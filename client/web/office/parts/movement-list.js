@@ -72,9 +72,7 @@ function why(record) {
   // The label says that the goods went back to the supplier.
   if (isMovement(record) && record.reasonCode === "SUPPLIER_RETURN")
     return reasonText(record.reason.replace(/^supplier return(: |$)/i, ""));
-  return isMovement(record) && record.reasonCode === "MERGED"
-    ? record.reason.replace(" was merged into ", " → ")
-    : reasonText(record.reason).replace(/^undo of RUN-.*/, text.undoOfRun());
+  return reasonText(record.reason);
 }
 
 /** @param {LedgerRecord} record The document whose reference must be read. A receipt does not repeat its delivery's. */

@@ -29,4 +29,36 @@ export const reasons = messages({
   REFUND_HELD: { en: "held for a decision", es: "retenido hasta que se decida", pt: "retido até uma decisão" },
   DISMISSED: { en: "dismissed", es: "descartado", pt: "dispensado" },
   SUPPLIER_RETURN: { en: "supplier return", es: "devolución al proveedor", pt: "devolução ao fornecedor" },
+  MATCHED: { en: "matched with its document", es: "conciliado con su documento", pt: "conciliado com o seu documento" },
+  HANDED_OVER_UNPAID: { en: "handed over before payment", es: "entregado antes del pago", pt: "entregue antes do pagamento" },
+  HANDED_OVER_ELSEWHERE: {
+    en: "handed over by the earlier store",
+    es: "entregado por la tienda anterior",
+    pt: "entregue pela loja anterior",
+  },
+  HAND_OVER_UNDONE: {
+    en: "the earlier store's hand-over was taken back",
+    es: "se anuló la entrega de la tienda anterior",
+    pt: "a entrega da loja anterior foi estornada",
+  },
+  ROW_RESTORED: {
+    en: "restored: a cancelled transfer had returned these units to a removed row",
+    es: "recuperado de una transferencia cancelada",
+    pt: "recuperado de uma transferência cancelada",
+  },
+  KIT_WITHOUT_STOCK: { en: "a kit has no stock of its own", es: "un kit no tiene stock propio", pt: "um kit não tem estoque próprio" },
+  NEGATIVE_IMPORT: { en: "import: negative balance", es: "saldo negativo importado", pt: "saldo negativo importado" },
+  STORE_REMOVED: { en: "store removed", es: "tienda eliminada", pt: "loja removida" },
+  CHANGED_IN_TILL: { en: "changed in the till", es: "modificado en la caja", pt: "alterado no caixa" },
+  LETTERS_IN_OPENING: {
+    en: "the opening stock includes earlier dead letters",
+    es: "el stock inicial incluye eventos anteriores sin registrar",
+    pt: "o estoque inicial inclui eventos anteriores não registrados",
+  },
+  MEDUSA_UNCOMMITTED: { en: "not committed in Medusa", es: "sin confirmar en Medusa", pt: "não confirmado no Medusa" },
+  MEDUSA_NEGATIVE: { en: "negative stock in Medusa", es: "stock negativo en Medusa", pt: "estoque negativo no Medusa" },
+});
+
+export const text = messages({
+  undoOfRun: { en: "undo of a bulk change", es: "anulación de un cambio masivo", pt: "estorno de uma alteração em massa" },
 });

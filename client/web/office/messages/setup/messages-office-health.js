@@ -177,9 +177,9 @@ export const checks = messages({
     pt: "Não consta nenhum backup das últimas 26 horas. Faça um e agende os próximos.",
   },
   model_version_raisable: {
-    en: "An upgrade is installed, but its new features are off until the model version is raised.",
-    es: "Hay una actualización instalada, pero sus funciones nuevas no se activan hasta subir la versión del modelo.",
-    pt: "Há uma atualização instalada, mas os novos recursos só são ativados ao elevar a versão do modelo.",
+    en: "An upgrade is installed, but its new features are off until your operator turns them on.",
+    es: "Hay una actualización instalada, pero sus funciones nuevas no se activan hasta que el equipo técnico lo decida.",
+    pt: "Há uma atualização instalada, mas os novos recursos só funcionam quando a equipe técnica os ativar.",
   },
   node_unchecked: {
     en: "A server did not run its checks. Check its version and its load.",

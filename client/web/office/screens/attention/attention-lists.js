@@ -14,6 +14,7 @@ import { balanceColumns, linkBadge } from "../catalog/store-screens.js";
 import { stocktakeList } from "../goods/stocktake-screens.js";
 import { transferList } from "../goods/transfer-screens.js";
 import { orderList } from "../orders/order-list-screen.js";
+import { inEnglish } from "../../parts/english.js";
 import { groupReader, letterGroupList } from "./letter-screen.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
@@ -123,7 +124,11 @@ export function attentionLists(query) {
         timeColumn(text.salesUntil(), (/** @type {StoreStatus} */ status) => status.completeThrough),
         timeColumn(text.lastHeard(), (/** @type {StoreStatus} */ status) => status.lastHeartbeatAt),
         { title: text.waitingEvents(), value: (/** @type {StoreStatus} */ status) => status.backlog, isNumber: true },
-        { title: common.notes(), value: (/** @type {StoreStatus} */ status) => status.warning },
+        {
+          title: common.notes(),
+          value: (/** @type {StoreStatus} */ status) => status.warning,
+          show: ({ warning }) => warning && inEnglish(warning),
+        },
       ],
     },
     hasVersion9() && {
@@ -136,7 +141,11 @@ export function attentionLists(query) {
         storeColumn((/** @type {StoreStatus} */ status) => status.storeId),
         { title: common.status(), show: linkBadge },
         ...tillColumns((/** @type {StoreStatus} */ status) => status),
-        { title: common.notes(), value: (/** @type {StoreStatus} */ status) => status.warning },
+        {
+          title: common.notes(),
+          value: (/** @type {StoreStatus} */ status) => status.warning,
+          show: ({ warning }) => warning && inEnglish(warning),
+        },
       ],
     },
     {

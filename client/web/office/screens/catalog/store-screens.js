@@ -1,7 +1,7 @@
 // @ts-check
 // The list of stores, and one store's till and stock.
 
-import { badge, userText } from "../../../shared/components.js";
+import { badge } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
@@ -19,6 +19,7 @@ import { text as common, tradingStates } from "../../messages/messages-office.js
 import { text as access } from "../../messages/setup/messages-office-access.js";
 import { text as setup } from "../../messages/setup/messages-office-settings.js";
 import { dialogAction } from "../../parts/forms.js";
+import { inEnglish } from "../../parts/english.js";
 import { actionLink, banner, page, tabs, withAside } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
 import { storeBadge } from "../../parts/marks.js";
@@ -165,7 +166,7 @@ export async function storeScreen({ ids: [store], query }) {
     any.rows.length === 0 && status.tradingState !== "CLOSED" && emptyStoreBanner(store),
     tradingBanner(status),
     silenceBanner(status),
-    status.warning ? banner("warn", userText(status.warning)) : null,
+    status.warning ? banner("warn", inEnglish(status.warning)) : null,
     status.tradingState === "CLOSED" && (await stayingOrders(store)),
     withAside(
       // On a phone, the differences would push a filtered list out of sight.

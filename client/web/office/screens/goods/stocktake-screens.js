@@ -5,6 +5,7 @@ import { badge, userText } from "../../../shared/components.js";
 import { isLargeLine, isLikelyTypo, likelyTypos } from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime, number } from "../../../shared/locale.js";
+import { referenceText } from "../../../shared/references.js";
 import { url } from "../../../shared/navigation.js";
 import { refresh, withFilters } from "../../app/router.js";
 import { amount, loadItems, nameOf as itemName } from "../../data/catalog.js";
@@ -44,7 +45,7 @@ function stateOf({ status, submitted, heldItems }) {
 }
 
 /** @param {Stocktake} stocktake */
-const nameOf = ({ reference }) => reference ?? common.stocktake();
+const nameOf = ({ reference }) => referenceText(reference) ?? common.stocktake();
 
 /** @param {Stocktake} stocktake */
 const countersOf = ({ counters = [], openedBy }) =>

@@ -14,6 +14,7 @@ import { text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, localTime, storeInput } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
+import { failureDetails } from "../../parts/english.js";
 import { action, banner, card, page, tabs } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
 import { progressBar } from "../../parts/progress.js";
@@ -166,7 +167,7 @@ export async function planScreen({ ids: [name = "replenishment"], query, signal 
       // On a phone, the options fill the window.
       if (matchMedia("(width < 48rem)").matches) result.scrollIntoView();
     } catch (error) {
-      result.replaceChildren(Object.assign(banner("bad", failureText(error)), { role: "alert" }));
+      result.replaceChildren(Object.assign(banner("bad", failureText(error), failureDetails(error)), { role: "alert" }));
     }
     start.disabled = false;
   });
