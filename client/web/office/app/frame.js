@@ -26,6 +26,7 @@ const sections = () => [
   ["/stores", "store", text.stores()],
   ["/orders", "pick", text.orders()],
   ["/transfers", "transfer", text.transfers()],
+  ["/supplier-orders", "receive", text.supplierOrders()],
   ["/stocktakes", "count", text.stocktakes()],
   ["/upload", "upload", text.upload(), may.stock()],
   ["/plan", "plan", text.planning()],
